@@ -45,7 +45,7 @@ export class RestoreController {
     const key = restoreRecord.key();
     const restore = records.get(key);
     if (restore === undefined) return;
-    for (const hostId of view.aliveIds()) {
+    for (const hostId of view.liveHostIds()) {
       if (records.get(adoptionRecords.key(hostId)) || view.recordOf(hostId)?.engine.state !== 'ready') continue;
       signal.throwIfAborted();
       const value = decideAdoption(records, hostId, view.containers());

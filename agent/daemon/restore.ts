@@ -85,15 +85,23 @@ export async function writeKeys(dataDir: string, backup: Awaited<ReturnType<type
 export async function rejoinMesh(config: AgentConfig, tokenText: string, newName: string | undefined) {
   const { dataDir } = config;
   const before = await readMeshFile(dataDir);
-  if (before.isWorker) throw new ShoalError('conflict', msg('uplink.no-rejoin'));
   const token = parseJoinToken(tokenText);
   if (token.meshId === before.meshId && before.isRejoining !== true) return before;
   const name = newName ?? before.name;
   const path = dataFiles.store(dataDir);
   await using opened = new AsyncDisposableStack();
   const store = opened.adopt(await LevelStore.open(path), (level) => level.close());
-  const own = await Array.fromAsync(storedRecords(store));
   const { meshId, meshKey, records: initial } = await requestAdmission({ ...config, name }, tokenText);
+  if (before.isWorker) {
+    // The response has the mesh key only if the mesh does not know this host as a worker.
+    if (meshKey.length > 0) throw new ShoalError('conflict', msg('backups.unrelated-mesh', { name }));
+    await opened.disposeAsync();
+    await rm(path, { recursive: true });
+    const worker = { name: before.name, isWorker: true, labelMeshId: before.labelMeshId ?? before.meshId };
+    await enrol(config, meshId, initial, worker);
+    return { meshId, ...worker };
+  }
+  const own = await Array.fromAsync(storedRecords(store));
   const isRelated = Buffer.compare(meshKey, (await readMeshKey(dataDir)) ?? new Uint8Array()) === 0;
   const downloaded = isRelated ? await downloadCatalog(dataDir, meshId, token.addresses) : [];
   if (valuesOf(downloaded, restoreRecord).length === 0) {

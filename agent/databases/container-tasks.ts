@@ -27,7 +27,7 @@ const TaskRequest = Type.Object({
   tenant: Type.Optional(Tenant),
 });
 type TaskRequest = Type.Static<typeof TaskRequest>;
-const taskStream = defineStream('databases.task', { request: TaskRequest, timeoutMs: 30_000 });
+const taskStream = defineStream('databases.task', { request: TaskRequest, timeoutMs: 30_000, toWorkers: true });
 
 /** A database server's container. */
 export type Server = Omit<TaskRequest, 'direction'> & { readonly hostId: HostId };

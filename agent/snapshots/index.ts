@@ -79,7 +79,7 @@ function addChecks({ access, runner, catalog, view }: SnapshotsModuleDeps): void
   }
   runner.check('snapshot.create', ({ group, volume }) => {
     const copy = currentCopy(records, group, volume);
-    if (copy === undefined || view.aliveIds().includes(copy.hostId)) return;
+    if (copy === undefined || view.liveHostIds().includes(copy.hostId)) return;
     throw new ShoalError('host-unreachable', msg('snapshots.host-down', { host: copy.hostName }));
   });
   runner.check('group.delete', ({ group }) => {

@@ -48,7 +48,7 @@ export function runSchedules(deps: SchedulerDeps): void {
       const stored = scheduleRecords.owns(key) ? records.get(key) : undefined;
       if (stored === undefined) return;
       const nowMs = clock.nowMs();
-      const command = dueSnapshot(records, stored, view.aliveIds(), nowMs);
+      const command = dueSnapshot(records, stored, view.liveHostIds(), nowMs);
       if (command === undefined) return { requeueAfterMs: (nextTick(stored.schedule, nowMs) ?? Infinity) - nowMs };
       const context = { actor, signal: AbortSignal.any([signal, deadlineAfter(limits.apiCommandMs)]) };
       await commands.run(command, context).catch((error: unknown) => {

@@ -7,12 +7,13 @@ import { type SeedEntry, SeedListing } from '../../protocol/schemas/seed.ts';
 import { hashSeed, packSeed, type SeedItem, unpackSeed } from '../../protocol/seed-archive.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
 import { counted } from '../lib/archive-file.ts';
 import { Limiter } from '../lib/limiter.ts';
 import type { Calls } from '../mesh/calls.ts';
 import { defineCall } from '../mesh/define-call.ts';
 import { currentCopy } from '../volumes/core/copies.ts';
-import type { VolumeFiles } from '../volumes/volume-files.ts';
+import type { VolumesServices } from '../volumes/index.ts';
 import type { TaskContext } from '../volumes/volume-task.ts';
 import { mergeSeed, namesOf, pathsToInspect } from './core/merge-seed.ts';
 import { seedsOf } from './core/snapshots.ts';
@@ -42,9 +43,9 @@ interface Target {
   readonly id: string;
 }
 
-export interface SeedsDeps extends Pick<CatalogServices, 'catalog'> {
+export interface SeedsDeps extends Pick<CatalogServices, 'catalog'>, Pick<VolumesServices, 'dataHosts'> {
   readonly calls: Calls;
-  readonly volumeFiles: VolumeFiles;
+  readonly view: Pick<MeshView, 'isWorker'>;
 }
 
 /** Copies the changes in a stack's directory to its volume. Each version of the directory is a snapshot, called a seed. */
@@ -63,20 +64,23 @@ export class Seeds {
 
   /** Asks the volume's host what an update would do, and returns the first names of each kind. */
   async compare(hostId: HostId, request: Request, signal: AbortSignal): Promise<Comparison> {
-    return this.#deps.calls.call(hostId, compareCall, request, { signal });
+    const { calls, view } = this.#deps;
+    return calls.call(view.isWorker(hostId) ? calls.hostId : hostId, compareCall, request, { signal });
   }
 
   async #compareHere({ group, volume, listing, snapshot }: Request, signal: AbortSignal): Promise<Comparison> {
-    const { catalog, calls, volumeFiles } = this.#deps;
+    const { catalog, calls, view, dataHosts } = this.#deps;
     const records = catalogViewOf(catalog);
     const copy = currentCopy(records, group, volume);
-    if (copy?.hostId !== calls.hostId)
+    if (copy === undefined || (copy.hostId !== calls.hostId && !view.isWorker(copy.hostId)))
       throw new ShoalError('conflict', msg('volumes.not-here', { volume: `${group}/${volume}` }));
     const base = await this.#entriesOf(group, seedsOf(records, group, volume)[0]?.id, signal);
     const next = snapshot
       ? await this.#entriesOf(group, snapshot, signal)
       : [...(listing.isComplete ? [] : base), ...listing.entries];
-    const live = await volumeFiles.inspect(copy.dockerName, pathsToInspect(base, next), signal);
+    const live = await dataHosts
+      .of(copy.hostId)
+      .volumeFiles.inspect(copy.dockerName, pathsToInspect(base, next), signal);
     const { conflicts, written, removed } = mergeSeed({ base, next, live });
     return {
       conflicts: namesOf(conflicts),
@@ -87,8 +91,9 @@ export class Seeds {
 
   /** Updates the current copy. @throws ShoalError conflict, before it writes anything, if the app has changed the user's files */
   async update({ group, volume, id }: Target, overwrites: boolean, task: TaskContext): Promise<void> {
-    const { catalog, volumeFiles } = this.#deps;
+    const { catalog } = this.#deps;
     const { signal } = task;
+    const { volumeFiles } = task.host;
     const baseId = seedsOf(catalogViewOf(catalog), group, volume)[0]?.id;
     if (baseId === id && !overwrites) return;
     const dockerName = await task.currentCopy();

@@ -46,13 +46,13 @@ export class AutoFailover {
     });
   }
 
-  /** Returns a set whose newest standby is on this host, while its own host is not alive. */
+  /** Returns a set whose newest standby is on this host or a worker that it acts for, while its own host is not alive. */
   #candidate(key: string): { readonly set: StandbySet; readonly standby: Standby } | undefined {
-    const { setAt, records, view, hostId } = this.#context;
+    const { setAt, records, view, performsFor } = this.#context;
     const set = setAt(key);
-    if (!set?.isAutomatic || view.aliveIds().includes(set.hostId)) return undefined;
+    if (!set?.isAutomatic || view.liveHostIds().includes(set.hostId)) return undefined;
     const standby = set.names.map((name) => standbyOf(records, set, name)).find((each) => each !== undefined);
-    return standby?.hostId === hostId ? { set, standby } : undefined;
+    return standby && performsFor(standby.hostId) ? { set, standby } : undefined;
   }
 
   async #reconcile(key: string, signal: AbortSignal): Promise<Result> {
@@ -80,9 +80,10 @@ export class AutoFailover {
 
   /** Returns why there is no failover, or undefined if it has happened or it is too early to tell. */
   async #attempt(set: StandbySet, standby: Standby, signal: AbortSignal): Promise<Message | undefined> {
-    const { calls, view, records, clock, events, hostId, name: host } = this.#context;
+    const { calls, view, records, clock, events } = this.#context;
+    const { hostId, hostName: host } = standby;
     const { group, names, hostId: lost } = set;
-    if (!view.isMember(lost)) return msg('standbys.why-removed');
+    if (!view.isHost(lost)) return msg('standbys.why-removed');
     const own = await this.#witness.opinionOf(lost, signal);
     const silentMs = this.#witness.silentMs(lost);
     if (silentMs < timing.silenceMs || own === 'undecided') return undefined;
@@ -104,11 +105,15 @@ export class AutoFailover {
     const choose = () => {
       const latest = this.#candidate(keyOf(set));
       const isAgreed = clock.monotonicMs() - askedMs < timing.voteMs && this.#witness.silentMs(lost) >= silentMs;
-      return isAgreed && !isBusy() && latest?.set.hostId === lost && latest.standby.isComplete
+      return isAgreed &&
+        !isBusy() &&
+        latest?.set.hostId === lost &&
+        latest.standby.hostId === hostId &&
+        latest.standby.isComplete
         ? latest.standby
         : undefined;
     };
-    if ((await this.#receiver.promote(set, choose, signal)) === undefined) return undefined;
+    if ((await this.#receiver.promote(set, hostId, choose, signal)) === undefined) return undefined;
     const message = msg('standbys.event-failed-over-automatically', {
       volumes: names.map((name) => `${group}/${name}`),
       from: set.sources[0].hostName,

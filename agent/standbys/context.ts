@@ -20,9 +20,9 @@ const groupIn = (recordKey: string): string => recordKey.split('/')[1] ?? '';
 const NO_SETS: ReadonlyMap<string, StandbySet> = new Map();
 
 /** Adds the sets of volumes, and the helpers that all services of this module use, to the context of the volumes module. */
-export function createContext({ forStandbys, pointInTime, dataplane, tunnelPort }: StandbysModuleDeps) {
+export function createContext({ forStandbys, dataHosts, pointInTime, dataplane, tunnelPort }: StandbysModuleDeps) {
   const { context, copies } = forStandbys;
-  const { catalog, records, write, hostId } = context;
+  const { catalog, records, write, hostId, hasWorkers, performsFor } = context;
   const withPolicy = new RecordIndex(catalog, volumeRecords.prefix(), (v) => (v.standbyIntervalMs ? [v.group] : []));
   const local = new RecordIndex(catalog, copyRecords.prefix(), (copy) => (copy.hostId === hostId ? [copy.group] : []));
   const cache = new Map<string, ReadonlyMap<string, StandbySet>>();
@@ -41,12 +41,16 @@ export function createContext({ forStandbys, pointInTime, dataplane, tunnelPort 
     return sets;
   }
   const setOf = (group: string, name: string) => setsIn(group).get(name);
-  const localCopiesIn = (group: string) => local.get(group).map(({ value }) => value);
+  const ownCopies = (group?: string) =>
+    (group === undefined ? local.terms() : [group]).flatMap((each) => local.get(each));
+  const allCopies = (group?: string) =>
+    records.list(group === undefined ? copyRecords.prefix() : copyRecords.prefix(group));
   const distinctSets = (group: string) => [...new Set(setsIn(group).values())];
 
   return {
     ...context,
     copies,
+    hostOf: dataHosts.of,
     pointInTime,
     dataplane,
     tunnelPort,
@@ -58,13 +62,14 @@ export function createContext({ forStandbys, pointInTime, dataplane, tunnelPort 
       return set && keyOf(set) === key ? set : undefined;
     },
     allSets: () => withPolicy.terms().flatMap(distinctSets),
-    /** Lists the sets of the groups that have a copy on this host, or those of one such group. */
+    /** Lists the sets of the groups that may have a copy on this host or a worker, or those of one such group. */
     nearbySets: (group?: string) =>
       (group === undefined ? withPolicy.terms() : [group]).flatMap((each) =>
-        withPolicy.get(each).length > 0 && local.get(each).length > 0 ? distinctSets(each) : [],
+        withPolicy.get(each).length > 0 && (local.get(each).length > 0 || hasWorkers()) ? distinctSets(each) : [],
       ),
-    /** Lists this host's copies of the volumes of one group, or of all groups. */
-    localCopies: (group?: string) => (group === undefined ? local.terms() : [group]).flatMap(localCopiesIn),
+    /** Lists the copies of this host and of the workers that it acts for, in one group or in all. */
+    localCopies: (group?: string) =>
+      (hasWorkers() ? allCopies : ownCopies)(group).flatMap(({ value }) => (performsFor(value.hostId) ? value : [])),
     /** Watches the records from which the sets of a group follow. */
     watchSets: (keysOf: (group: string) => readonly string[]): Watch =>
       watchRecords(catalog, groupKinds, (key) => keysOf(groupIn(key))),

@@ -14,8 +14,8 @@ const HEALTHY_MS = 15 * 60_000;
 /** Performs a user's failover on the standby's host, and waits for the apps. */
 export const failoverTask =
   (context: StandbysContext, receiver: StandbyReceiver): VolumeTask =>
-  async ({ operation: { id, group, volumes }, signal, report }) => {
-    const { records, stateOf, events, waitUntil, localContainers, hostId, name: host } = context;
+  async ({ operation: { id, group, volumes }, host: { hostId, name: host }, signal, report }) => {
+    const { records, stateOf, events, waitUntil, view } = context;
     const plan = () => {
       const planned = planFailover(records, { group, volume: volumes[0] ?? '' }, stateOf);
       if ('reason' in planned) throw new ShoalError('conflict', planned.reason);
@@ -23,7 +23,7 @@ export const failoverTask =
       return planned;
     };
     const { set, standby } = plan();
-    await receiver.promote(set, () => plan().standby, signal, id);
+    await receiver.promote(set, hostId, () => plan().standby, signal, id);
     const message = msg('standbys.event-failed-over', {
       volumes: volumes.map((name) => `${group}/${name}`),
       from: set.sources[0].hostName,
@@ -34,7 +34,9 @@ export const failoverTask =
     report({ phase: 'switched' });
     const isHealthy = () =>
       usesOfAll(records, group, volumes).every((use) => {
-        const containers = localContainers().filter((container) => isContainerOf(use, container));
+        const containers = (view.recordOf(hostId)?.containers ?? []).filter((container) =>
+          isContainerOf(use, container),
+        );
         if (containers.some(({ phase }) => phase === 'failed')) throw notHealthy();
         return (
           use.replicas === 0 ||

@@ -17,6 +17,7 @@ import { Leases } from './leases.ts';
 import { standbyRoutes } from './routes.ts';
 import { StandbyReceiver } from './standby-receiver.ts';
 import { StandbySender } from './standby-sender.ts';
+import { serveTransfers } from './transfer-instant.ts';
 import { Witness } from './witness.ts';
 
 export const standbysModule = { commands: standbyCommands, routes: [standbyRoutes] };
@@ -28,7 +29,8 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
   const receiver = new StandbyReceiver(context);
   const leases = new Leases(context);
   new StandbySender(context, receiver);
-  new AutoFailover(context, receiver, new Witness(context));
+  if (context.isWorkerHost) serveTransfers(context, deps.forStandbys.stepServer);
+  else new AutoFailover(context, receiver, new Witness(context));
   deps.volumeTasks.register('volume-failover', failoverTask(context, receiver));
   addChecks(context);
 
@@ -72,18 +74,18 @@ function addChecks({ runner, records, stateOf, view }: StandbysContext): void {
   // Until its host has removed the old containers, the copy's record keeps them out of routing.
   runner.check('volume-copy.recover', ({ group, volume, copy: id }) => {
     const copy = records.get(copyRecords.key(group, volume, id));
-    if (copy !== undefined && (stateOf(copy.hostId) === 'down' || !view.isMember(copy.hostId)))
+    if (copy !== undefined && (stateOf(copy.hostId) === 'down' || !view.isHost(copy.hostId)))
       throw new ShoalError('conflict', msg('standbys.old-copy-unavailable', { host: copy.hostName }));
   });
 }
 
 /** Both hosts of a set report its age, so that the series outlives the loss of either. */
-function ageMetric({ nearbySets, records, clock, hostId }: StandbysContext): MetricDefinition {
+function ageMetric({ nearbySets, records, clock, performsFor }: StandbysContext): MetricDefinition {
   const read = () =>
     nearbySets().flatMap((set) =>
       set.names.flatMap((volume) => {
         const standby = standbyOf(records, set, volume);
-        if (set.hostId !== hostId && standby?.hostId !== hostId) return [];
+        if (!performsFor(set.hostId) && !performsFor(standby?.hostId)) return [];
         const ageMs = standby === undefined ? Number.POSITIVE_INFINITY : Math.max(0, elapsedMs(clock, standby.takenAt));
         return [[{ group: set.group, volume }, ageMs / 1_000] as const];
       }),

@@ -69,7 +69,7 @@ export class Leases {
   #standbyHostsOf(set: StandbySet): HostId[] {
     const { records, view } = this.#context;
     const hostIds = new Set(standbyCopiesOf(records, set).map(({ hostId }) => hostId));
-    return [...hostIds].filter((hostId) => hostId !== set.hostId && view.isMember(hostId));
+    return [...hostIds].filter((hostId) => hostId !== set.hostId && view.isHost(hostId));
   }
 
   #leaseOf({ id }: VolumeCopy): Lease {
@@ -114,7 +114,7 @@ export class Leases {
     return { requeueAfterMs: sets.length > 0 ? timing.renewMs : undefined };
   }
 
-  /** A majority grants a lease. The hosts of the standby alone may extend it, because no other host can promote. */
+  /** A majority grants a lease. The hosts of the standby alone may extend it, because no other host can promote. That excludes workers. */
   async #renew(sets: readonly StandbySet[], signal: AbortSignal): Promise<void> {
     const { calls, view, clock } = this.#context;
     const claims = sets.flatMap(({ sources }) => sources.map(({ group, volume, id }) => ({ group, volume, id })));
@@ -122,6 +122,7 @@ export class Leases {
     const [alive, { majority }] = [view.aliveIds(), view.conditions()];
     const canExtend = (set: StandbySet) =>
       this.#standbyHostsOf(set).length > 0 &&
+      this.#standbyHostsOf(set).every((hostId) => view.isMember(hostId)) &&
       (!set.isAutomatic || (majority && set.sources.every((c) => this.#isValid(c))));
     const needsAll = (set: StandbySet) =>
       !canExtend(set) ||
@@ -131,7 +132,9 @@ export class Leases {
     const standbyHosts = sets.flatMap((set) =>
       this.#standbyHostsOf(set).filter((hostId) => alive.includes(hostId) || this.isUnconfirmed(set)),
     );
-    const asked = [...new Set([...standbyHosts, ...(sets.some(needsAll) ? alive : [])])];
+    const asked = [...new Set([...standbyHosts, ...(sets.some(needsAll) ? alive : [])])].filter((hostId) =>
+      view.isMember(hostId),
+    );
     for (const set of sets) leasesOf(set);
     const sentMs = clock.monotonicMs();
     const responses = await Promise.all(asked.map((hostId) => calls.tryCall(hostId, leaseCall, claims, { signal })));

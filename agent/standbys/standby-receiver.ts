@@ -4,7 +4,7 @@ import { imagesOf } from '../../protocol/extra-containers.ts';
 import { type HostId, type OperationId, ulid } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../protocol/messages/message.ts';
-import { Bytes, Name, VolumeName } from '../../protocol/schemas/common.ts';
+import { Bytes, HostIdSchema, Name, VolumeName } from '../../protocol/schemas/common.ts';
 import { codedDetail } from '../../protocol/schemas/message.ts';
 import { CopyId, type VolumeCopy } from '../../protocol/schemas/volume.ts';
 import { tenantOfGroup } from '../access/core/tenants.ts';
@@ -32,6 +32,8 @@ const Begin = Type.Object({
   volumes: list(Type.Object({ name: VolumeName, sourceId: CopyId, sizeBytes: Bytes })),
   /** True if the last transfer broke, so that its tickets may be dead. */
   needsNewTickets: Type.Boolean(),
+  /** The worker that holds the standby, for which the receiver acts. */
+  worker: Type.Optional(HostIdSchema),
 });
 type Begin = Type.Static<typeof Begin>;
 const Begun = Type.Object({ updateId: CopyId, tickets: list(Type.String({ maxLength: 8_192 })) });
@@ -61,7 +63,7 @@ interface Session {
 
 const changed = () => new ShoalError('conflict', msg('standbys.changed'));
 
-/** Keeps the standbys on this host. It alone writes their records, under the locks of their volumes, so no update races a promotion. */
+/** Keeps the standbys on this host, and on the workers that it acts for. It alone writes their records, under the locks of their volumes, so no update races a promotion. */
 export class StandbyReceiver {
   readonly #context: StandbysContext;
   readonly #sessions = new Map<string, Session>();
@@ -75,11 +77,12 @@ export class StandbyReceiver {
 
   constructor(context: StandbysContext) {
     this.#context = context;
-    const { copies, controllers, hostChanges, localCopies, watchSets } = context;
+    const { controllers, hostChanges, localCopies, watchSets, hostId } = context;
     const locked =
       <Q extends Begin, R>(handle: (request: Q, from: HostId) => Promise<R>) =>
       (request: Q, from: HostId) =>
-        copies.exclusively(
+        this.#locked(
+          request.worker ?? hostId,
           request.group,
           request.volumes.map(({ name }) => name),
           () => handle(request, from),
@@ -97,29 +100,42 @@ export class StandbyReceiver {
     const keys = (group?: string) =>
       [...localCopies(group).filter(isStandby), ...this.#sessions.values().map(({ copy }) => copy)]
         .filter((copy) => (group ?? copy.group) === copy.group)
-        .map((copy) => `${copy.group}/${copy.volume}`);
+        .map((copy) => `${copy.group}/${copy.volume}/${copy.hostId}`);
     controllers.define({
       name: 'standby-copies',
-      watches: [watchSets(keys), watch(hostChanges.status, () => keys())],
+      watches: [watchSets(keys), watch(hostChanges.status, () => keys()), ...context.performerWatches],
       keys,
       requires: ['synced'],
       // Records that are written together can arrive one by one.
       debounceMs: 5_000,
       reconcile: (key) => {
-        const [group = '', name = ''] = key.split('/');
-        return copies.exclusively(group, [name], () => this.#discardUnneeded(group, name));
+        const [group, name, holder] = key.split('/') as [string, string, HostId];
+        return this.#locked(holder, group, [name], () => this.#discardUnneeded(holder, group, name));
       },
     });
   }
 
+  /** A worker has its own locks here, so that a slow one cannot hold up this host's containers. */
+  #locked<T>(holder: HostId, group: string, names: readonly string[], work: () => Promise<T>): Promise<T> {
+    const { copies, hostId } = this.#context;
+    return copies.exclusively(holder === hostId ? group : `${holder}/${group}`, names, work);
+  }
+
   /**
-   * Makes a standby on this host current, if `choose` still returns it once no update can interfere.
+   * Makes a standby current, if `choose` still returns it once no update can interfere.
    *
    * @throws ShoalError conflict if Docker has lost one of its copies
    */
-  promote(set: StandbySet, choose: () => Standby | undefined, signal: AbortSignal, operationId?: OperationId) {
-    const { copies, records, clock, write, name: host } = this.#context;
-    return copies.exclusively(set.group, set.names, async () => {
+  promote(
+    set: StandbySet,
+    holder: HostId,
+    choose: () => Standby | undefined,
+    signal: AbortSignal,
+    operationId?: OperationId,
+  ) {
+    const { records, clock, write, hostOf } = this.#context;
+    const { localCopies: copies, name: host } = hostOf(holder);
+    return this.#locked(holder, set.group, set.names, async () => {
       for (const copy of choose()?.copies ?? [])
         if (!(await copies.exists(copy, signal)))
           throw new ShoalError(
@@ -134,18 +150,25 @@ export class StandbyReceiver {
     });
   }
 
-  /** Returns the set, if the sender holds the current copies of exactly its volumes. */
+  /** Returns the set, if the sender holds, or acts for a worker that holds, the current copies of exactly its volumes. */
   #setOf({ group, volumes }: Begin, from: HostId): StandbySet {
     const set = this.#context.setOf(group, volumes[0]?.name ?? '');
     const isSame = set?.sources.every(
       ({ id, volume }, at) => volumes[at]?.sourceId === id && volumes[at].name === volume,
     );
-    if (set?.hostId !== from || !isSame || set.sources.length !== volumes.length) throw changed();
+    if (
+      set === undefined ||
+      this.#context.performerOf(set.hostId) !== from ||
+      !isSame ||
+      set.sources.length !== volumes.length
+    )
+      throw changed();
     return set;
   }
 
-  #own(group: string, name: string): StandbyCopy[] {
-    const { records, hostId } = this.#context;
+  #own(hostId: HostId, group: string, name: string): StandbyCopy[] {
+    const { records, performsFor } = this.#context;
+    if (!performsFor(hostId)) return [];
     return copiesOf(records, group, name)
       .filter(isStandby)
       .filter((copy) => copy.hostId === hostId);
@@ -156,38 +179,42 @@ export class StandbyReceiver {
   }
 
   async #begin(request: Begin, from: HostId): Promise<Type.Static<typeof Begun>> {
-    const { clock } = this.#context;
+    const { clock, performsFor, hostId } = this.#context;
+    const holder = request.worker ?? hostId;
+    if (!performsFor(holder)) throw changed();
     const set = this.#setOf(request, from);
     const updateId = ulid(clock.nowMs(), () => clock.random());
     const tickets = [];
     let neededBytes = 0;
     for (const { name, sourceId, sizeBytes } of request.volumes) {
-      const spare = await this.#spareOf(set, name);
-      const heldBytes = this.#own(set.group, name).reduce((sum, copy) => sum + (copy.sizeBytes ?? 0), 0);
+      const spare = await this.#spareOf(holder, set, name);
+      const heldBytes = this.#own(holder, set.group, name).reduce((sum, copy) => sum + (copy.sizeBytes ?? 0), 0);
       neededBytes += Math.max(0, 2 * sizeBytes - heldBytes);
       const old = this.#sessions.get(spare.id);
       const hasGrown = sizeBytes > (old?.checkedBytes ?? 0) * UNCHECKED_GROWTH.factor + UNCHECKED_GROWTH.bytes;
       if (request.needsNewTickets || hasGrown || old?.sourceId !== sourceId) old?.close();
-      const session = this.#sessions.get(spare.id) ?? (await this.#open(spare, sourceId, sizeBytes, neededBytes));
+      const session = this.#sessions.get(spare.id) ?? (await this.#open(spare, set, sourceId, sizeBytes, neededBytes));
       session.updateId = updateId;
       tickets.push(session.ticket);
     }
-    this.#pullImages(set);
+    // A worker gets images only for its replicas.
+    if (holder === hostId) this.#pullImages(set);
     return { updateId, tickets };
   }
 
   /** Returns the copy that may be overwritten. It creates one if needed, and forgets those that Docker has lost. */
-  async #spareOf(set: StandbySet, name: string): Promise<VolumeCopy> {
-    const { copies, records, write, stopped, hostId } = this.#context;
-    for (const copy of this.#own(set.group, name)) {
+  async #spareOf(holder: HostId, set: StandbySet, name: string): Promise<VolumeCopy> {
+    const { records, write, stopped, hostOf } = this.#context;
+    const copies = hostOf(holder).localCopies;
+    for (const copy of this.#own(holder, set.group, name)) {
       if (await copies.exists(copy, stopped)) continue;
       this.#sessions.get(copy.id)?.close();
       await write([{ key: copyKey(copy), value: undefined }]);
     }
-    const found = this.#own(set.group, name).find((copy) => !isFinishedStandby(copy));
+    const found = this.#own(holder, set.group, name).find((copy) => !isFinishedStandby(copy));
     // The highest number keeps the copy from being discarded in favour of the standby that it is about to replace.
     const [newest] = standbyCopiesOf(records, set).sort((a, b) => b.standby.sequence - a.standby.sequence);
-    if (found !== undefined && newest?.hostId === hostId) return found;
+    if (found !== undefined && newest?.hostId === holder) return found;
     const spare = {
       ...(found ?? (await copies.create(set.group, name, stopped))),
       standby: { sequence: this.#nextSequence(set) },
@@ -196,12 +223,23 @@ export class StandbyReceiver {
     return spare;
   }
 
-  async #open(copy: VolumeCopy, sourceId: string, checkedBytes: number, neededBytes: number): Promise<Session> {
-    const { volumeFiles, records, stopped } = this.#context;
+  async #open(
+    copy: VolumeCopy,
+    set: StandbySet,
+    sourceId: string,
+    checkedBytes: number,
+    neededBytes: number,
+  ): Promise<Session> {
+    const { hostOf, records, stopped } = this.#context;
     using stack = new DisposableStack();
     stack.use(this.#pool.take(tenantOfGroup(records, copy.group)));
     const ended = stack.adopt(new AbortController(), (abort) => abort.abort());
-    const ticket = await volumeFiles.receive(copy.dockerName, neededBytes, AbortSignal.any([ended.signal, stopped]));
+    const ticket = await hostOf(copy.hostId).receive(
+      copy.dockerName,
+      neededBytes,
+      set.hostId,
+      AbortSignal.any([ended.signal, stopped]),
+    );
     stack.defer(() => void this.#sessions.delete(copy.id));
     const resources = stack.move();
     const session = { copy, sourceId, ticket, checkedBytes, close: () => resources.dispose() };
@@ -210,18 +248,19 @@ export class StandbyReceiver {
   }
 
   async #commit(request: Commit, from: HostId): Promise<Type.Static<typeof Committed>> {
-    const { records, volumeFiles, clock, stateOf, stopped } = this.#context;
+    const { records, hostOf, clock, stateOf, stopped, hostId } = this.#context;
+    const holder = request.worker ?? hostId;
     const takenAt = timestamp({ nowMs: clock.nowMs() - request.ageMs });
     const { pausedMs, isFenced } = request;
     const received = [];
     for (const { name, sourceId } of request.volumes) {
-      const spare = this.#own(request.group, name).find(
+      const spare = this.#own(holder, request.group, name).find(
         ({ id }) => this.#sessions.get(id)?.updateId === request.updateId,
       );
       const session = spare && this.#sessions.get(spare.id);
       if (spare === undefined || session?.sourceId !== sourceId) throw changed();
       session.updateId = undefined;
-      const { sizeBytes, isEmpty } = await volumeFiles.measure(spare.dockerName, stopped);
+      const { sizeBytes, isEmpty } = await hostOf(holder).volumeFiles.measure(spare.dockerName, stopped);
       received.push({ spare, sizeBytes, finished: { takenAt, sourceId, isEmpty, isFenced, pausedMs } });
     }
     const set = this.#setOf(request, from);
@@ -229,7 +268,7 @@ export class StandbyReceiver {
     await this.#store(
       received.flatMap(({ spare, sizeBytes, finished }) => [
         { ...spare, sizeBytes, standby: { sequence, finished } },
-        ...this.#own(set.group, spare.volume)
+        ...this.#own(holder, set.group, spare.volume)
           .filter(isFinishedStandby)
           .map(({ standbyProblem: _problem, ...old }) =>
             mustKeep(records, old, finished, stateOf) ? retired(old) : { ...old, standby: { sequence } },
@@ -242,9 +281,9 @@ export class StandbyReceiver {
 
   /** Stores the records in one write, which is on this host's disk when it resolves. */
   async #store(copies: readonly VolumeCopy[]): Promise<void> {
-    const { write, events, hostId, name: host } = this.#context;
+    const { write, events } = this.#context;
     await write(copies.map(followUp));
-    for (const { group, volume } of copies.filter(({ standby }) => standby?.isRetired)) {
+    for (const { group, volume, hostId, hostName: host } of copies.filter(({ standby }) => standby?.isRetired)) {
       const message = msg('standbys.event-retired', { volume: `${group}/${volume}`, host });
       events.record({ kind: 'volume.standby-kept', message, group, host: hostId });
     }
@@ -265,10 +304,10 @@ export class StandbyReceiver {
       .then((problem) => Object.assign(pull, { isRunning: false, problem }));
   }
 
-  /** Deletes or retires this host's standby of a volume once it is turned off, or another host has a newer one. */
-  async #discardUnneeded(group: string, name: string): Promise<void> {
+  /** Deletes or retires a host's standby of a volume once it is turned off, or another host has a newer one. */
+  async #discardUnneeded(holder: HostId, group: string, name: string): Promise<void> {
     const { records, stateOf, clock, setOf } = this.#context;
-    const own = this.#own(group, name);
+    const own = this.#own(holder, group, name);
     const successor = successorOf(records, own, stateOf)?.standby.finished;
     if (own.length > 0 && (successor !== undefined || setOf(group, name) === undefined)) {
       const expiresAt = timestamp({ nowMs: clock.nowMs() });
@@ -276,9 +315,15 @@ export class StandbyReceiver {
         own.map((copy) => (mustKeep(records, copy, successor, stateOf) ? retired(copy) : { ...copy, expiresAt })),
       );
     }
-    const left = this.#own(group, name);
+    const left = this.#own(holder, group, name);
     if (left.length === 0) this.#pulls.delete(`${group}/${name}`);
     for (const { copy, close } of this.#sessions.values())
-      if (copy.group === group && copy.volume === name && !left.some(({ id }) => id === copy.id)) close();
+      if (
+        copy.hostId === holder &&
+        copy.group === group &&
+        copy.volume === name &&
+        !left.some(({ id }) => id === copy.id)
+      )
+        close();
   }
 }

@@ -8,20 +8,18 @@ import { SharedPool } from '../lib/shared-pool.ts';
 import { checkTarget, rankHosts } from '../volumes/choose-host.ts';
 import { currentCopy } from '../volumes/core/copies.ts';
 import { baseName } from '../volumes/core/mounts.ts';
-import type { Captured } from '../volumes/point-in-time.ts';
+import { mayHold } from '../volumes/core/worker-volumes.ts';
 import { volumeRecords } from '../volumes/records.ts';
-import type { StagedTransfer } from '../volumes/volume-files.ts';
+import { StepClient } from '../volumes/workers/step-client.ts';
 import type { StandbysContext } from './context.ts';
 import { keyOf, type StandbySet, standbyOf } from './core/sets.ts';
 import type { StandbyReceiver } from './standby-receiver.ts';
+import { transferInstant, transferStep } from './transfer-instant.ts';
 
 const UPDATES_MAX = 8;
 const RETRY_MS = 10_000;
 /** The least time between the end of an update and the next one. */
 const REST_MS = 2_000;
-/** Copying is repeated while the app runs, until a pass is this short or the limit is reached. That keeps the staged files few. */
-const SHORT_PASS_MS = 5_000;
-const LIVE_ATTEMPTS_MAX = 4;
 /** A standby stays on a host that is down or unfit for this long, because another host needs a full copy. */
 const REPLACE_AFTER_MS = 60_000;
 /** How long other hosts are preferred to one on which updates have failed. */
@@ -38,7 +36,7 @@ interface Progress {
   readonly avoidedUntilMs: Map<HostId, number>;
 }
 
-/** Chooses the hosts for the standbys of this host's volumes, and updates them. */
+/** Chooses the hosts for the standbys of this host's volumes and of the workers that it acts for, and updates them. */
 export class StandbySender {
   readonly #context: StandbysContext;
   readonly #receiver: StandbyReceiver;
@@ -48,11 +46,11 @@ export class StandbySender {
   constructor(context: StandbysContext, receiver: StandbyReceiver) {
     this.#context = context;
     this.#receiver = receiver;
-    const { controllers, hostChanges, nearbySets, watchSets, hostId } = context;
-    const keys = (group?: string) => nearbySets(group).flatMap((set) => (set.hostId === hostId ? keyOf(set) : []));
+    const { controllers, hostChanges, nearbySets, watchSets, performsFor } = context;
+    const keys = (group?: string) => nearbySets(group).flatMap((set) => (performsFor(set.hostId) ? keyOf(set) : []));
     controllers.define({
       name: 'standby-updates',
-      watches: [watchSets(keys), watch(hostChanges.status, () => keys())],
+      watches: [watchSets(keys), watch(hostChanges.status, () => keys()), ...context.performerWatches],
       keys,
       requires: ['synced'],
       debounceMs: 500,
@@ -62,9 +60,10 @@ export class StandbySender {
   }
 
   async #reconcile(key: string, signal: AbortSignal): Promise<Result> {
-    const { setAt, records, clock, hostId, stateOf, setProblem } = this.#context;
+    const { setAt, records, clock, performsFor, stateOf, setProblem } = this.#context;
     const set = setAt(key);
-    if (set?.hostId !== hostId) return;
+    // A worker that is down cannot send, and its standby must stay as it is.
+    if (set === undefined || !performsFor(set.hostId) || ['down', 'gone'].includes(stateOf(set.hostId))) return;
     const progress = this.#progress.get(key) ?? {
       startedMs: Number.NEGATIVE_INFINITY,
       notBeforeMs: 0,
@@ -105,7 +104,9 @@ export class StandbySender {
 
   /** Returns a problem that does not prevent the update. */
   async #update(set: StandbySet, progress: Progress, signal: AbortSignal): Promise<Message | undefined> {
-    const { copies, volumeFiles, view, clock } = this.#context;
+    const { hostOf, performerOf, view, clock } = this.#context;
+    const { localCopies: copies, volumeFiles, claim } = hostOf(set.hostId);
+    using _claim = await claim(keyOf(set), signal);
     if (set.names.length > limits.volumesPerMove)
       throw new ShoalError('conflict', msg('volumes.too-many-linked', { max: limits.volumesPerMove }));
     const volumes = [];
@@ -115,13 +116,22 @@ export class StandbySender {
     }
     const { hostId, unfit } = await this.#chooseHost(set, progress, signal);
     const subject = { group: set.group, volumes: [...set.names] };
-    const request = { group: set.group, volumes, needsNewTickets: progress.needsNewTickets };
+    const request = {
+      group: set.group,
+      volumes,
+      needsNewTickets: progress.needsNewTickets,
+      ...(view.isWorker(hostId) && { worker: hostId }),
+    };
+    const receiver = performerOf(hostId);
     try {
-      const { updateId, tickets } = await this.#receiver.begin(hostId, subject, request, signal);
+      const { updateId, tickets } = await this.#receiver.begin(receiver, subject, request, signal);
       progress.needsNewTickets = false;
-      const { atMs, pausedMs } = await this.#transfer(set, hostId, tickets, signal);
-      const update = { updateId, ageMs: Math.round(clock.monotonicMs() - atMs), pausedMs, isFenced: set.isAutomatic };
-      const { imageProblem } = await this.#receiver.commit(hostId, subject, { ...request, ...update }, signal);
+      const transfer = { sources: [...set.sources], to: hostId, tickets };
+      const { ageMs, pausedMs, isFenced } = await (view.isWorker(set.hostId)
+        ? new StepClient(this.#context, set.hostId).run(transferStep, transfer, signal)
+        : transferInstant(this.#context, transfer, signal));
+      const update = { updateId, ageMs, pausedMs, isFenced: isFenced && set.isAutomatic };
+      const { imageProblem } = await this.#receiver.commit(receiver, subject, { ...request, ...update }, signal);
       const reason = unfit ?? (imageProblem && fromDetail(imageProblem));
       return reason && msg('standbys.unfit', { volume: keyOf(set), host: view.nameOf(hostId), reason });
     } catch (error) {
@@ -135,42 +145,13 @@ export class StandbySender {
     }
   }
 
-  /** Sends while the app runs, stages the remaining changes of one instant on this host, and sends those after the pause. */
-  async #transfer(set: StandbySet, hostId: HostId, tickets: readonly string[], signal: AbortSignal): Promise<Captured> {
-    const { volumeFiles, pointInTime, copies, view, clock } = this.#context;
-    const addresses = view.serverAddressesOf(hostId);
-    await using stack = new AsyncDisposableStack();
-    const transfers: StagedTransfer[] = [];
-    for (const [at, { dockerName }] of set.sources.entries())
-      transfers.push(
-        stack.use(await volumeFiles.startTransfer(dockerName, { addresses, ticket: tickets[at] ?? '' }, signal)),
-      );
-    for (let passes = 0; passes < LIVE_ATTEMPTS_MAX; passes++) {
-      const startMs = clock.monotonicMs();
-      await Promise.all(transfers.map((transfer) => transfer.send()));
-      if (clock.monotonicMs() - startMs < SHORT_PASS_MS) break;
-    }
-    // An operation that holds the containers may be changing the files.
-    const checkUnheld = () => {
-      if (set.sources.some((copy) => copies.isHeld(copy))) throw new ShoalError('conflict', msg('standbys.changed'));
-    };
-    checkUnheld();
-    const refs = set.names.map((name) => ({ group: set.group, name }));
-    const captured = await pointInTime.capture(refs, transfers, signal).catch((error: unknown) => {
-      // It is this host's disk that is full, so the standby's host must not be replaced.
-      const isFull = error instanceof ShoalError && error.code === 'disk-full';
-      throw isFull ? new ShoalError('conflict', error.codedMessage) : error;
-    });
-    checkUnheld();
-    await Promise.all(transfers.map((transfer) => transfer.finish()));
-    return captured;
-  }
-
   /** Returns the best host that can run the apps. If none can, an existing standby is still updated, because it holds the data. */
   async #chooseHost(set: StandbySet, progress: Progress, signal: AbortSignal) {
     const { records, view, clock, stateOf } = this.#context;
-    const existing = standbyOf(records, set, set.names[0], (id) => id !== set.hostId && view.isMember(id))?.hostId;
-    const ranked = this.#rank(set, existing, progress);
+    const isUsable = (id: HostId) =>
+      id !== set.hostId && view.isHost(id) && mayHold(records, id, set.group, set.names[0], false);
+    const existing = standbyOf(records, set, set.names[0], isUsable)?.hostId;
+    const ranked = this.#rank(set, existing, progress).filter(isUsable);
     const reasons = new Map<HostId, Message>();
     for (const hostId of ranked) {
       const reason = await checkTarget(this.#context, set.group, set.names, hostId, signal).then(
@@ -193,7 +174,7 @@ export class StandbySender {
     throw new ShoalError('unplaceable', unfit ?? [...reasons.values()][0] ?? msg('standbys.no-host'));
   }
 
-  /** Prefers hosts on which updates work, then another zone, then hosts without a sibling's volume, then the standby's host. */
+  /** Prefers hosts on which updates work, then members, then another zone, then hosts without a sibling's volume, then the standby's host. */
   #rank({ group, names, hostId: own }: StandbySet, existing: HostId | undefined, progress: Progress): HostId[] {
     const { records, view, clock } = this.#context;
     const zoneOf = (hostId: HostId) => view.host(hostId)?.labels.zone ?? view.recordOf(hostId)?.zone;
@@ -204,12 +185,11 @@ export class StandbySender {
         bases.has(baseName(name)) ? (currentCopy(records, group, name)?.hostId ?? []) : [],
       );
     const penalty = (hostId: HostId) =>
-      8 * Number((progress.avoidedUntilMs.get(hostId) ?? 0) > clock.monotonicMs()) +
+      16 * Number((progress.avoidedUntilMs.get(hostId) ?? 0) > clock.monotonicMs()) +
+      8 * Number(view.isWorker(hostId)) +
       4 * Number(zoneOf(hostId) === zoneOf(own)) +
       2 * Number(siblings.includes(hostId)) +
       Number(hostId !== existing);
-    return rankHosts(this.#context, group, names[0])
-      .filter((hostId) => hostId !== own && view.isMember(hostId))
-      .sort((a, b) => penalty(a) - penalty(b));
+    return rankHosts(this.#context, group, names[0]).sort((a, b) => penalty(a) - penalty(b));
   }
 }

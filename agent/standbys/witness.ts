@@ -51,18 +51,27 @@ export class Witness {
     this.#context = context;
     const { calls, records, clock } = context;
     this.#startedMs = clock.monotonicMs();
-    calls.serve(leaseCall, (claims, { from }) => {
-      this.#heardMs.set(from, clock.monotonicMs());
-      const replaced = claims.filter(({ group, volume, id }) => {
-        const copy = records.get(copyRecords.key(group, volume, id));
-        // The activation of a copy may not have arrived yet.
-        return copy !== undefined && (copy.generation > 0 ? !isCurrent(records, copy) : copy.expiresAt !== undefined);
-      });
-      return {
-        isGranted: this.#since(this.#votedMs, from) >= timing.promiseMs,
-        replaced: replaced.map(({ id }) => id),
-      };
-    });
+    calls.serve(
+      leaseCall,
+      (claims, { from }) => {
+        this.#heardMs.set(from, clock.monotonicMs());
+        const replaced = claims.filter(({ group, volume, id }) => {
+          const copy = records.get(copyRecords.key(group, volume, id));
+          // The activation of a copy may not have arrived yet.
+          return copy !== undefined && (copy.generation > 0 ? !isCurrent(records, copy) : copy.expiresAt !== undefined);
+        });
+        return {
+          isGranted: this.#since(this.#votedMs, from) >= timing.promiseMs,
+          replaced: replaced.map(({ id }) => id),
+        };
+      },
+      {
+        allowWorker: (claims, from) =>
+          claims.every(
+            ({ group, volume, id }) => (records.get(copyRecords.key(group, volume, id))?.hostId ?? from) === from,
+          ),
+      },
+    );
     calls.serve(voteCall, async (hostId, { signal }) => {
       const opinion = await this.opinionOf(hostId, signal);
       if (opinion === 'lost') this.#votedMs.set(hostId, clock.monotonicMs());

@@ -9,6 +9,7 @@ import type { VolumesContext } from './context.ts';
 import { currentCopy } from './core/copies.ts';
 import { whyStranded } from './core/locations.ts';
 import { isContainerOf, linkedVolumes, usesOfAll } from './core/mounts.ts';
+import { mayHold } from './core/worker-volumes.ts';
 
 /** How long a user's request waits for the bid of a slow host. */
 const REQUEST_BID_WAIT_MS = 5_000;
@@ -26,6 +27,8 @@ async function whyUnfit(
   const host = view.nameOf(hostId);
   if (stateOf(hostId) !== 'up') return msg('volumes.host-unavailable', { host });
   if (!checksOwnHost && names.some((name) => currentCopy(records, group, name)?.hostId === hostId)) return undefined;
+  const forbidden = names.find((name) => !mayHold(records, hostId, group, name, true));
+  if (forbidden !== undefined) return msg('worker-data.not-allowed', { host, volume: `${group}/${forbidden}` });
   if (!view.conditions().takesContainers(hostId)) return msg('volumes.host-cordoned', { host });
   if (view.recordOf(hostId)?.network?.isCutOff) return msg('volumes.host-cut-off', { host });
   for (const use of usesOfAll(records, group, names).filter(({ app }) => app.mode !== 'global')) {
@@ -73,8 +76,17 @@ export async function checkTarget(...args: Parameters<typeof whyUnfit>): Promise
 const freeBytes = ({ record }: HostView): number =>
   record ? record.capacity.allocatableBytes - record.capacity.promisedBytes : 0;
 
-/** Ranks all hosts for a volume: those that hold it or its linked volumes, then by fewest replicas of its apps, then by free memory. */
-export function rankHosts({ view, records, stateOf }: VolumesContext, group: string, name: string): HostId[] {
+/**
+ * Ranks all hosts for a volume: those that hold it or its linked volumes, then by fewest replicas of its apps, then by free memory.
+ *
+ * @param isNamed includes the workers that must not get the volume by default, for a user who names one
+ */
+export function rankHosts(
+  { view, records, stateOf }: VolumesContext,
+  group: string,
+  name: string,
+  isNamed = false,
+): HostId[] {
   const holders = linkedVolumes(records, group, name).flatMap(
     (linked) => currentCopy(records, group, linked)?.hostId ?? [],
   );
@@ -83,6 +95,7 @@ export function rankHosts({ view, records, stateOf }: VolumesContext, group: str
   const others = view
     .hosts()
     .filter(({ hostId }) => mayUseHost(records, ownerOf(records, 'group', group), hostId))
+    .filter(({ hostId }) => isNamed || mayHold(records, hostId, group, name, false))
     .toSorted(
       (a, b) => Number(a.cordoned) - Number(b.cordoned) || countOn(a) - countOn(b) || freeBytes(b) - freeBytes(a),
     );
@@ -113,7 +126,7 @@ export async function chooseHost(
   signal: AbortSignal,
   { canBeSlow = false } = {},
 ): Promise<HostId> {
-  const candidates = rankHosts(context, group, name).filter((hostId) =>
+  const candidates = rankHosts(context, group, name, wanted !== undefined).filter((hostId) =>
     [undefined, hostId, context.view.nameOf(hostId)].includes(wanted),
   );
   const [best] = candidates;

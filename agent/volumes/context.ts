@@ -8,6 +8,8 @@ import { RecordIndex } from '../catalog/record-index.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { BriefPauses } from '../docker/brief-pauses.ts';
 import { isReachable } from '../hosts/core/placed-container.ts';
+import { memberRecords } from '../hosts/records.ts';
+import { watch } from '../lib/controllers/controller.ts';
 import { nowSinceMs } from '../lib/elapsed.ts';
 import { pause } from '../lib/pause.ts';
 import type { RuntimeAdapters } from '../runtime/index.ts';
@@ -26,15 +28,25 @@ export const POLL = { requeueAfterMs: 3_000 };
 
 /** Adds the helpers that all services of this module use. `stopped` aborts when the agent stops. */
 export function createContext(deps: VolumesModuleDeps, stopped: AbortSignal) {
-  const { catalog, view, clock } = deps;
+  const { catalog, view, clock, hostChanges, hostId: own, isWorkerHost } = deps;
   const records = catalogViewOf(catalog);
   const byDrain = new RecordIndex(catalog, operationRecords.prefix(), (op) =>
     isVolumeOperation(op) && op.drainId ? [op.drainId] : [],
   );
+  /** Returns the member that performs the operations on a host's volumes: the host itself, or the steward of a worker. */
+  const performerOf = (hostId: HostId): HostId =>
+    view.isWorker(hostId) ? (view.stewardOf(memberRecords.key(hostId)) ?? own) : hostId;
+  const hasWorkers = () => view.hostIds().length > view.memberIds().length;
+  const ifWorkers = () => (hasWorkers() ? 'all' : []);
   return {
     ...deps,
     records,
     stopped,
+    hasWorkers,
+    performerOf,
+    performsFor: (hostId: HostId | undefined) => !isWorkerHost && hostId !== undefined && performerOf(hostId) === own,
+    /** They affect all keys whenever a worker may have got another performer. */
+    performerWatches: [watch(hostChanges.liveness, ifWorkers), watch(hostChanges.members, ifWorkers)],
     /** Stores what this host decides about its own copies and operations. That must also work while it is cut off. */
     write: async (writes: readonly Write[]): Promise<void> => catalog.commit(catalog.draft(writes)),
     /** Lists the moves that a drain has started, oldest first. */

@@ -25,6 +25,7 @@ const stageCall = defineCall('volumes.copy-stage', {
   request: Type.Object({ id: Type.String({ maxLength: 256 }), stage: Index }),
   response: Type.Object({ stage: Index, hasFailed: Type.Boolean() }),
   timeoutMs: POLL_MS + 3_000,
+  toWorkers: true,
 });
 
 interface Progress {
@@ -47,21 +48,26 @@ const ALONE: Barrier = { reach() {}, async waitFor() {}, pass() {}, [Symbol.disp
 export class CopyBarriers {
   readonly #context: VolumesContext;
   readonly #progress = new Map<string, Progress>();
+  readonly #hostIds = new Map<string, readonly HostId[]>();
   /** Aborts at the next change of any stage. */
   #changed = new AbortController();
 
   constructor(context: VolumesContext) {
     this.#context = context;
     const { calls, clock } = context;
-    calls.serve(stageCall, async ({ id, stage }) => {
-      const endMs = clock.monotonicMs() + POLL_MS;
-      for (;;) {
-        const progress = this.#progress.get(id) ?? { stage: 0, hasFailed: false };
-        const leftMs = endMs - clock.monotonicMs();
-        if (progress.stage >= stage || progress.hasFailed || leftMs < 1) return { ...progress };
-        await pause(clock, leftMs, this.#changed.signal);
-      }
-    });
+    calls.serve(
+      stageCall,
+      async ({ id, stage }) => {
+        const endMs = clock.monotonicMs() + POLL_MS;
+        for (;;) {
+          const progress = this.#progress.get(id) ?? { stage: 0, hasFailed: false };
+          const leftMs = endMs - clock.monotonicMs();
+          if (progress.stage >= stage || progress.hasFailed || leftMs < 1) return { ...progress };
+          await pause(clock, leftMs, this.#changed.signal);
+        }
+      },
+      { allowWorker: ({ id }, from) => this.#hostIds.get(id)?.includes(from) ?? true },
+    );
   }
 
   join(together: TakeOptions['together']): Barrier {
@@ -76,6 +82,7 @@ export class CopyBarriers {
       this.#changed = new AbortController();
     };
     this.#progress.set(id, progress);
+    this.#hostIds.set(id, others);
     change({ stage: STAGES.indexOf('joined') });
     let hasPassed = false;
     return {
@@ -93,7 +100,10 @@ export class CopyBarriers {
       },
       [Symbol.dispose]: () => {
         change({ hasFailed: !hasPassed });
-        clock.after(KEEP_MS, () => this.#progress.get(id) === progress && this.#progress.delete(id));
+        clock.after(
+          KEEP_MS,
+          () => this.#progress.get(id) === progress && this.#progress.delete(id) && this.#hostIds.delete(id),
+        );
       },
     };
   }

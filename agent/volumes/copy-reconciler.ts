@@ -9,12 +9,11 @@ import { RecordIndex } from '../catalog/record-index.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import { isLost } from '../docker/engine.ts';
 import { type Result, watch } from '../lib/controllers/controller.ts';
-import { elapsedMs } from '../lib/elapsed.ts';
 import type { VolumesContext } from './context.ts';
 import { POLL } from './context.ts';
+import type { CopyCatalog } from './copy-catalog.ts';
 import { copiesOf, copyKey, isCurrent, isUsable, readVolume, runningOperationOf } from './core/copies.ts';
-import { mayBeRestored } from './core/deletions.ts';
-import { isExpiredCopy, isUnfinished } from './core/expired-copies.ts';
+import { isUnfinished } from './core/expired-copies.ts';
 import type { LocalCopies } from './local-copies.ts';
 import { copyRecords, deletionRecords, volumeRecords } from './records.ts';
 
@@ -27,9 +26,10 @@ const SIZE_STEP = 0.02;
 /** How often a copy that is not current is checked for its expiry. */
 const EXPIRY_CHECK_MS = 60_000;
 
-/** The host's status shows that Docker is down, and a volume stays in use until its containers have stopped. */
+/** The host's status shows that Docker is down, a volume stays in use until its containers have stopped, and a worker may be cut off. */
 function waitForDocker(error: unknown): Result {
-  if (error instanceof ShoalError && (isLost(error) || error.code === 'conflict')) return POLL;
+  if (error instanceof ShoalError && (isLost(error) || ['conflict', 'host-unreachable'].includes(error.code)))
+    return POLL;
   throw error;
 }
 
@@ -37,6 +37,7 @@ function waitForDocker(error: unknown): Result {
 export class CopyReconciler {
   readonly #context: VolumesContext;
   readonly #copies: LocalCopies;
+  readonly #copyCatalog: CopyCatalog;
   /** When each copy is next checked, on the monotonic clock. */
   readonly #dueMs = new Map<string, number>();
   /** For each disposable copy, the last container that was about to be created on it. Docker does not know of that yet. */
@@ -44,12 +45,13 @@ export class CopyReconciler {
   /** The disposable copies on which a container has been ready, even if only between two checks. */
   readonly #started = new Set<string>();
 
-  constructor(context: VolumesContext, copies: LocalCopies) {
+  constructor(context: VolumesContext, copies: LocalCopies, copyCatalog: CopyCatalog) {
     this.#context = context;
+    this.#copyCatalog = copyCatalog;
     this.#copies = copies;
     const { controllers, catalog, records, hostChanges, hostId, view, findLocalContainer } = context;
     const byHost = new RecordIndex(catalog, copyRecords.prefix(), (copy) => [copy.hostId]);
-    const mayBeHere = (owner: string) => owner === hostId || !view.isMember(owner);
+    const mayBeHere = (owner: string) => owner === hostId || !view.isHost(owner);
     const ofVolume = watchRecords(catalog, [copyRecords, volumeRecords, deletionRecords], (key) => {
       const [, group = '', name = ''] = key.split('/');
       return copiesOf(records, group, name).flatMap((copy) => (mayBeHere(copy.hostId) ? copyKey(copy) : []));
@@ -116,7 +118,7 @@ export class CopyReconciler {
   /** Takes over a copy that this machine held under an earlier identity. Its generation stays, so a replaced copy stays replaced. */
   async #reclaim(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
     const { hostId, name, view, events } = this.#context;
-    if (view.isMember(copy.hostId) || this.#dueMs.has(copy.id)) return;
+    if (view.isHost(copy.hostId) || this.#dueMs.has(copy.id)) return;
     if (await this.#copies.exists(copy, signal)) {
       await this.#copies.observe(copy, { hostId, hostName: name });
       const message = msg('volumes.event-found', { volume: `${copy.group}/${copy.volume}`, host: name });
@@ -126,12 +128,14 @@ export class CopyReconciler {
   }
 
   #reconcile(listed: VolumeCopy, signal: AbortSignal): Promise<Result> {
-    const { records } = this.#context;
+    const { records, diskShortage } = this.#context;
     return this.#copies.exclusively(listed.group, [listed.volume], async () => {
       const copy = records.get(copyKey(listed));
       if (copy === undefined || this.#isKept(copy)) return;
-      if (mayBeRestored(records, copy)) return POLL;
-      if (this.#isExpired(copy)) {
+      const isDiskShort = diskShortage.bytesOf('volumes') > 0;
+      const fate = isCurrent(records, copy) ? 'kept' : await this.#copyCatalog.fateOf(copy, isDiskShort);
+      if (fate === 'undecided') return POLL;
+      if (fate === 'expired') {
         await this.#removeContainers(copy, true, signal);
         await this.#delete(copy, signal);
         const volume = `${copy.group}/${copy.volume}`;
@@ -144,12 +148,6 @@ export class CopyReconciler {
       }
       return copy.isDisposable === true ? POLL : { requeueAfterMs: EXPIRY_CHECK_MS };
     });
-  }
-
-  #isExpired(copy: VolumeCopy): boolean {
-    const { records, clock, stateOf, diskShortage } = this.#context;
-    const isDiskShort = diskShortage.bytesOf('volumes') > 0;
-    return isExpiredCopy(records, copy, { elapsedMs: (start) => elapsedMs(clock, start), stateOf, isDiskShort });
   }
 
   async #removeContainers(copy: VolumeCopy, includesCompleted: boolean, signal: AbortSignal): Promise<void> {
@@ -192,15 +190,8 @@ export class CopyReconciler {
   }
 
   async #delete(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
-    const { engine, records, write } = this.#context;
-    const { group, volume } = copy;
-    if (await this.#copies.exists(copy, signal)) await engine.removeVolume(copy.dockerName, signal);
-    const isLast =
-      copy.generation > 0 &&
-      copiesOf(records, group, volume).every(({ id, generation }) => id === copy.id || generation === 0);
-    const isUnwanted = isLast && readVolume(records, group, volume)?.isAutomatic === true;
-    const keys = [copyKey(copy), ...(isUnwanted ? [volumeRecords.key(group, volume)] : [])];
-    await write(keys.map((key) => ({ key, value: undefined, isFollowUp: true })));
+    if (await this.#copies.exists(copy, signal)) await this.#context.engine.removeVolume(copy.dockerName, signal);
+    await this.#copyCatalog.forget(copy);
   }
 
   async #measure(copy: VolumeCopy, signal: AbortSignal): Promise<Result> {

@@ -2,13 +2,12 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { VolumesContext } from './context.ts';
 import { activation, copyKey, isCurrent } from './core/copies.ts';
-import type { LocalCopies } from './local-copies.ts';
 import { copyRecords } from './records.ts';
 import type { VolumeTask } from './volume-task.ts';
 
-/** Returns the task that gives a volume an empty copy on this host, or adopts a Docker volume as its copy. */
+/** Returns the task that gives a volume an empty copy on the operation's host, or adopts a Docker volume as its copy. */
 export const createTask =
-  ({ engine, records, hostId, name: host, write }: VolumesContext, copies: LocalCopies): VolumeTask =>
+  ({ records, write }: VolumesContext): VolumeTask =>
   async ({
     operation: {
       id,
@@ -18,13 +17,14 @@ export const createTask =
       volumes: [volume = ''],
       adopt: name,
     },
+    host: { hostId, name: host, localCopies: copies, isPlain },
     replaceCopy,
     signal,
   }) => {
     if (name === undefined) return replaceCopy(async () => {}, kind === 'volume-reset' ? createdAt : undefined);
-    const found = await engine.findVolume(name, signal);
+    const found = await isPlain(name, signal);
     if (found === undefined) throw new ShoalError('not-found', msg('volumes.adopt-not-found', { name, host }));
-    if (!found.isPlain) throw new ShoalError('conflict', msg('volumes.adopt-not-local', { name }));
+    if (!found) throw new ShoalError('conflict', msg('volumes.adopt-not-local', { name }));
     const known = records
       .list(copyRecords.prefix())
       .flatMap(({ value }) => (value.hostId === hostId && value.dockerName === name ? value : []));

@@ -1,5 +1,6 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { isPrimary } from '../../protocol/held-roles.ts';
+import type { HostId } from '../../protocol/ids.ts';
 import { isMoveOperation, isVolumeOperation, type MoveOperationRecord } from '../../protocol/schemas/operation.ts';
 import { readMoveOperation } from '../apps/core/drains.ts';
 import type { RecordKey } from '../catalog/core/record-kind.ts';
@@ -15,23 +16,28 @@ import { copyRecords } from './records.ts';
 /** The pause before a failed move is tried again, so that the app is back and a lost target has been noticed. */
 const RETRY_MS = 10_000;
 
-/** Moves this host's volumes away while it is being drained. */
+/** Moves the volumes of a host away while it is being drained. The key is this host, or a worker that it acts for. */
 export function drainVolumes(context: VolumesContext): void {
-  const { controllers, runningOperations, catalog, view, records, hostId } = context;
-  const ifOwn = (owner?: { readonly hostId?: string }) => (owner?.hostId === hostId ? 'all' : []);
+  const { controllers, runningOperations, catalog, view, records, performsFor } = context;
+  const ifOwn = (owner?: { readonly hostId?: HostId }) =>
+    owner?.hostId && performsFor(owner.hostId) ? [owner.hostId] : [];
   controllers.define({
     name: 'volume-drain',
     watches: [
       watchRecords(catalog, [hostIntentRecords, copyRecords], (key) => ifOwn(records.get(key as RecordKey<object>))),
       runningOperations.watch(isMoveOperation, (operation) => ifOwn(operation)),
       runningOperations.watch(isVolumeOperation, (operation) => ifOwn(operation)),
+      ...context.performerWatches,
     ],
+    keys: () => view.hostIds().filter(performsFor),
     requires: ['synced'],
     debounceMs: 10,
-    async reconcile(_key, signal) {
+    async reconcile(key, signal) {
+      const hostId = key as HostId;
+      if (!performsFor(hostId)) return;
       const drain = readMoveOperation(records, view.host(hostId)?.drainedBy ?? '');
       if (drain?.state !== 'running' || drain.cancelRequested === true) return;
-      await startNextMove(context, drain, signal).catch((error: unknown) => {
+      await startNextMove(context, hostId, drain, signal).catch((error: unknown) => {
         if (!(error instanceof ShoalError && error.code === 'in-progress')) throw error;
       });
       return POLL;
@@ -39,8 +45,13 @@ export function drainVolumes(context: VolumesContext): void {
   });
 }
 
-async function startNextMove(context: VolumesContext, drain: MoveOperationRecord, signal: AbortSignal): Promise<void> {
-  const { records, hostId, runner, clock, movesOfDrain } = context;
+async function startNextMove(
+  context: VolumesContext,
+  hostId: HostId,
+  drain: MoveOperationRecord,
+  signal: AbortSignal,
+): Promise<void> {
+  const { records, runner, clock, movesOfDrain } = context;
   const primaries = context.view.recordOf(hostId)?.containers.filter(isPrimary);
   const { next } = planDrain(records, drain, movesOfDrain(drain.id), primaries);
   if (next === undefined || elapsedMs(clock, next.attempts.at(-1)?.finishedAt ?? '') < RETRY_MS) return;

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import {
   isVolumeOperation,
@@ -15,6 +16,7 @@ import type { VolumesApi } from './api.ts';
 import { chooseHost, rankHosts, whyCannotStart } from './choose-host.ts';
 import { volumeCommands } from './commands.ts';
 import { createContext, type VolumesContext, type VolumesModuleDeps } from './context.ts';
+import { createCopyCatalog } from './copy-catalog.ts';
 import { CopyReconciler } from './copy-reconciler.ts';
 import { currentCopy } from './core/copies.ts';
 import { acknowledgeDeletions } from './core/deletions.ts';
@@ -26,6 +28,7 @@ import { hasLocalData, pluginsOf } from './core/mounts.ts';
 import { allowedPlugins } from './core/plugins.ts';
 import { checkSharing, writerCommands } from './core/sharing.ts';
 import { createTask } from './create-task.ts';
+import { localDataHost } from './data-host.ts';
 import { drainVolumes } from './drain-volumes.ts';
 import { LocalCopies } from './local-copies.ts';
 import { LocalPointInTime } from './local-point-in-time.ts';
@@ -41,6 +44,10 @@ import { volumeRoutes } from './routes.ts';
 import { StartGuard } from './start-guard.ts';
 import { TaskRunner } from './task-runner.ts';
 import { VolumeMounter } from './volume-mounter.ts';
+import { serveRelayedTransfers } from './workers/relayed-transfers.ts';
+import { serveSteps } from './workers/serve-steps.ts';
+import { createWorkerArrivals, createWorkerCopyCatalog, serveWorkerCalls } from './workers/worker-calls.ts';
+import { workerDataHost } from './workers/worker-data-host.ts';
 
 export type { VolumesAdapters, VolumesModuleDeps } from './context.ts';
 
@@ -57,17 +64,23 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const stopped = new AbortController();
   const context = createContext(deps, stopped.signal);
   const { records, stateOf } = context;
-  const copies = new LocalCopies(context);
-  const reconciler = new CopyReconciler(context, copies);
+  const copyCatalog = deps.isWorkerHost ? createWorkerCopyCatalog(context) : createCopyCatalog(context);
+  const copies = new LocalCopies(context, copyCatalog);
+  const reconciler = new CopyReconciler(context, copies, copyCatalog);
   const plugins = new PluginVolumes(context);
-  const mounter = new VolumeMounter(context, copies, reconciler, plugins);
-  const source: MoveSource = new MoveSource(context, copies, () => target);
-  const target = new MoveTarget(context, copies, (id) => source.switchOver(id));
-  const guard = new StartGuard(context, copies, target, plugins);
+  const mounter = new VolumeMounter(context, copies, reconciler, plugins, copyCatalog);
   const pointInTime: PointInTime = new LocalPointInTime(context, copies);
-  const tasks = new TaskRunner(context, copies, target);
-  tasks.register('volume-create', createTask(context, copies));
-  tasks.register('volume-reset', createTask(context, copies));
+  const local = localDataHost(context, copies, pointInTime);
+  const hostOf = (hostId: HostId) => (hostId === deps.hostId ? local : workerDataHost(context, copyCatalog, hostId));
+  const source: MoveSource = new MoveSource(context, hostOf, () => target);
+  const target: MoveTarget = new MoveTarget(context, local, (id) => source.switchOver(id));
+  const tasks = new TaskRunner(context, hostOf, target);
+  const guard = new StartGuard(context, copies, deps.isWorkerHost ? createWorkerArrivals(context) : target, plugins);
+  const stepServer = deps.isWorkerHost ? serveSteps(context, copies, local) : undefined;
+  if (!deps.isWorkerHost) serveWorkerCalls(context, copyCatalog, target);
+  serveRelayedTransfers(context);
+  tasks.register('volume-create', createTask(context));
+  tasks.register('volume-reset', createTask(context));
   tasks.register('volume-move', (task) => source.run(task));
   drainVolumes(context);
   wakeApps(context);
@@ -106,15 +119,16 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       containerVolumes,
       volumeLocations: placementOf(context),
       volumeTasks: tasks,
-      runningUsersOf: copies.runningUsers.bind(copies),
+      /** Gives access to the volumes of this host, and of the workers for which it performs operations. */
+      dataHosts: { of: hostOf, performsFor: context.performsFor, watches: context.performerWatches },
       volumeHosts: { rank: rankHosts.bind(undefined, context), whyUnfit: whyCannotStart.bind(undefined, context) },
-      localCopies: copies,
       volumeHost: { write: context.write, waitUntil: context.waitUntil, stateOf },
       pointInTime,
       /** What the standbys module shares with this one. */
       forStandbys: {
         context,
         copies,
+        stepServer,
         connect(mayStart: (copy: VolumeCopy) => boolean, lookup: typeof standbyOf): void {
           guard.addGate(mayStart);
           standbyOf = lookup;

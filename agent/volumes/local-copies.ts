@@ -10,7 +10,8 @@ import type { VolumeUser } from '../docker/engine.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
 import { labelKeys } from '../runtime/labels.ts';
 import type { VolumesContext } from './context.ts';
-import { copyKey, copyWrite, currentCopy, isCurrent } from './core/copies.ts';
+import type { CopyCatalog, Observation } from './copy-catalog.ts';
+import { copyWrite, currentCopy, isCurrent } from './core/copies.ts';
 import { problemOfCopy } from './core/locations.ts';
 import { retryTimeouts } from './retry-timeouts.ts';
 
@@ -27,12 +28,14 @@ type User = VolumeUser & { readonly replica: ContainerState | undefined };
 /** The Docker volumes that hold this host's copies, and the containers that use them. */
 export class LocalCopies {
   readonly #context: VolumesContext;
+  readonly #copyCatalog: CopyCatalog;
   readonly #queue = new KeyedQueue(4 * limits.containersPerHost);
   /** The copies on which no container may start, once for each reason. An agent restart ends their operations, so memory is enough. */
   readonly #held = new Set<{ readonly id: string }>();
 
-  constructor(context: VolumesContext) {
+  constructor(context: VolumesContext, copyCatalog: CopyCatalog) {
     this.#context = context;
+    this.#copyCatalog = copyCatalog;
   }
 
   /** Runs `work` while nothing else on this host creates, deletes or starts a container on these volumes. */
@@ -88,10 +91,8 @@ export class LocalCopies {
       : found.labels[COPY_LABEL] === id;
   }
 
-  /** Records what this host has observed of a copy. It never overrides another host's decision about it. */
-  async observe(copy: VolumeCopy, change: Partial<VolumeCopy>): Promise<void> {
-    const latest = this.#context.records.get(copyKey(copy));
-    if (latest !== undefined) await this.#context.write([{ ...copyWrite({ ...latest, ...change }), isFollowUp: true }]);
+  observe(copy: VolumeCopy, change: Observation): Promise<void> {
+    return this.#copyCatalog.observe(copy, change);
   }
 
   /** Returns the current copy of a volume. @throws ShoalError conflict unless it is on this host and intact */

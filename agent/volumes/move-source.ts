@@ -22,7 +22,7 @@ import {
   readVolumeOperation,
 } from './core/copies.ts';
 import { isContainerOf, usesOfAll } from './core/mounts.ts';
-import type { LocalCopies } from './local-copies.ts';
+import type { DataHost } from './data-host.ts';
 import type { MoveTarget } from './move-target.ts';
 import { retryTimeouts, SLOW_HOST_MS } from './retry-timeouts.ts';
 import type { TaskContext } from './volume-task.ts';
@@ -39,20 +39,20 @@ type Move = VolumeOperationRecord & { readonly toHostId: HostId };
 
 /**
  * Performs moves from this host. The source alone decides between the switch to the target and a restart here, so no partition
- * can cause both.
+ * can cause both. For a worker, the member that performs the move decides, and the worker starts nothing until it has seen the result.
  */
 export class MoveSource {
   readonly #context: VolumesContext;
-  readonly #copies: LocalCopies;
+  readonly #hostOf: (hostId: HostId) => DataHost;
   readonly #target: () => MoveTarget;
   /** The source copies of the moves whose data is verified on the target, and whose containers have not run since. */
   readonly #switchable = new Map<OperationId, readonly VolumeCopy[]>();
   /** The last switch. Nothing may act on it before it is on disk. */
   #switching = Promise.resolve();
 
-  constructor(context: VolumesContext, copies: LocalCopies, target: () => MoveTarget) {
+  constructor(context: VolumesContext, hostOf: (hostId: HostId) => DataHost, target: () => MoveTarget) {
     this.#context = context;
-    this.#copies = copies;
+    this.#hostOf = hostOf;
     this.#target = target;
   }
 
@@ -65,8 +65,12 @@ export class MoveSource {
   }
 
   /** Makes the target's copies current, unless the move has been given up. */
-  switchOver(id: OperationId): Promise<void> {
-    const { records, write } = this.#context;
+  async switchOver(id: OperationId): Promise<void> {
+    const { records, write, hostId, stopped } = this.#context;
+    const sources = this.#switchable.get(id) ?? [];
+    const holder = sources[0]?.hostId ?? hostId;
+    // This member may have been cut off, and another one may have given up the move.
+    if (holder !== hostId) await this.#hostOf(holder).confirmHandover(sources, stopped);
     const move = readVolumeOperation(records, id);
     const isSwitchable = this.#switchable.get(id)?.every((copy) => isCurrent(records, copy)) === true;
     if (!isSwitchable || move?.state !== 'running') return this.#switching;
@@ -93,29 +97,31 @@ export class MoveSource {
   }
 
   async #transfer(move: Move, task: TaskContext): Promise<void> {
-    const { volumeFiles, view, clock, waitUntil } = this.#context;
-    const { signal, report } = task;
+    const { view, clock, waitUntil } = this.#context;
+    const { signal, report, host } = task;
+    const { volumeFiles, localCopies } = host;
     const { id, group, toHostId } = move;
     const retrying = <T>(step: () => Promise<T>) => retryTimeouts(this.#context, signal, step);
     const isTargetReady = () =>
       view.recordOf(toHostId)?.engine.state === 'ready' &&
-      retrying(() => this.#target().hasImages(toHostId, move, id, signal));
+      (view.isWorker(toHostId) || retrying(() => this.#target().hasImages(toHostId, move, id, signal)));
     this.#checkFirstStarts(move);
     await checkTarget(this.#context, group, move.volumes, toHostId, signal, { waitMs: SLOW_HOST_MS });
+    using cleanup = new DisposableStack();
+    const ended = cleanup.adopt(new AbortController(), (abort) => abort.abort());
     const transfers: { copy: VolumeCopy; ticket: string }[] = [];
     let [bytes, totalBytes] = [0, 0];
     for (const volume of move.volumes) {
-      const copy = await retrying(() => this.#copies.current(group, volume, signal));
+      const copy = await retrying(() => localCopies.current(group, volume, signal));
       const { sizeBytes } = await retrying(() => volumeFiles.measure(copy.dockerName, signal));
-      await this.#copies.observe(copy, { sizeBytes });
+      await localCopies.observe(copy, { sizeBytes });
       totalBytes += sizeBytes;
       transfers.push({
         copy,
-        ticket: await this.#target().requestTicket(toHostId, move, { id, volume, sizeBytes }, signal),
+        ticket: await this.#requestTicket(move, volume, sizeBytes, AbortSignal.any([signal, ended.signal])),
       });
     }
     report({ totalBytes });
-    const addresses = view.serverAddressesOf(toHostId);
     const pass = async (isFinal: boolean, passSignal = signal, onSent = () => {}) => {
       for (const { copy, ticket } of transfers) {
         const before = bytes;
@@ -124,7 +130,7 @@ export class MoveSource {
           bytes = before + sent;
           report({ bytes, totalBytes: Math.max(bytes, totalBytes) });
         };
-        await retrying(() => volumeFiles.send(copy.dockerName, { addresses, ticket, isFinal, onProgress }, passSignal));
+        await retrying(() => host.send(copy.dockerName, toHostId, { ticket, isFinal, onProgress }, passSignal));
       }
     };
     const liveStartMs = clock.monotonicMs();
@@ -138,14 +144,25 @@ export class MoveSource {
     const stallMs = SLOW_HOST_MS + clock.monotonicMs() - liveStartMs;
     report({ phase: 'stopping' });
     const sources = transfers.map(({ copy }) => copy);
-    await this.#copies.whileStopped(sources, signal, async () => {
+    await localCopies.whileStopped(sources, signal, async () => {
       report({ phase: 'finalizing' });
+      await host.confirmHandover(sources, signal);
       await this.#unlessStalled(move, stallMs, (stalled, onSent) =>
         pass(true, AbortSignal.any([signal, stalled]), onSent),
       );
       report({ totalBytes: bytes });
       await this.#awaitSwitch(move, sources, task);
     });
+  }
+
+  /** Creates a copy on the target. A worker's ticket is valid until the signal aborts. */
+  async #requestTicket(move: Move, volume: string, sizeBytes: number, signal: AbortSignal): Promise<string> {
+    const { id, group, hostId, toHostId } = move;
+    if (!this.#context.view.isWorker(toHostId))
+      return this.#target().requestTicket(toHostId, move, { id, volume, sizeBytes }, signal);
+    const target = this.#hostOf(toHostId);
+    const { dockerName } = await target.localCopies.stage(group, volume, id, signal);
+    return target.receive(dockerName, sizeBytes, hostId, signal);
   }
 
   /** Gives up a final pass that hangs although both hosts are alive, so that the app does not stay down. */
@@ -189,7 +206,8 @@ export class MoveSource {
   }
 
   async #awaitHealthy(move: Move, { signal, report }: TaskContext): Promise<void> {
-    const { records, view, clock, waitUntil, write, hostId } = this.#context;
+    const { records, view, clock, waitUntil, write } = this.#context;
+    const { hostId } = move;
     const notHealthy = (reason: Message) =>
       new ShoalError('container-unhealthy', msg('volumes.not-healthy', { host: view.nameOf(move.toHostId), reason }));
     const isHealthy = () => {

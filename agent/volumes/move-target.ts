@@ -10,8 +10,9 @@ import { isLost } from '../docker/engine.ts';
 import type { VolumesContext } from './context.ts';
 import { copiesMadeBy, expiry, hasTakenEffect, readVolumeOperation } from './core/copies.ts';
 import { usesOfAll } from './core/mounts.ts';
-import type { LocalCopies } from './local-copies.ts';
+import type { DataHost } from './data-host.ts';
 import { retryTimeouts, SLOW_HOST_MS } from './retry-timeouts.ts';
+import type { Arrivals } from './start-guard.ts';
 import { serveWithRecords } from './volume-calls.ts';
 
 /** A move to this host. */
@@ -22,8 +23,24 @@ interface Incoming {
   starts: number;
 }
 
+/** Implements `Arrivals.takeOver`. `requestSwitch` returns true if this host's records then show the result. */
+export async function takeOver(
+  { records, waitUntil }: VolumesContext,
+  copies: readonly VolumeCopy[],
+  signal: AbortSignal,
+  requestSwitch: (move: VolumeOperationRecord) => Promise<boolean>,
+): Promise<void> {
+  for (const { operationId } of copies.filter(({ generation }) => generation === 0)) {
+    const isDecided = async () => {
+      const move = readVolumeOperation(records, operationId);
+      return move?.state !== 'running' || hasTakenEffect(records, move) || requestSwitch(move);
+    };
+    await waitUntil(() => isDecided().catch(() => false), SLOW_HOST_MS, signal);
+  }
+}
+
 /** The receiving side of moves. */
-export class MoveTarget {
+export class MoveTarget implements Arrivals {
   readonly #context: VolumesContext;
   readonly #incoming = new Map<OperationId, Incoming>();
   readonly #requestSwitch;
@@ -33,7 +50,7 @@ export class MoveTarget {
   readonly hasImages;
 
   /** @param onSwitch makes the target's copies current, for a move from this host */
-  constructor(context: VolumesContext, copies: LocalCopies, onSwitch: (id: OperationId) => Promise<void>) {
+  constructor(context: VolumesContext, local: DataHost, onSwitch: (id: OperationId) => Promise<void>) {
     this.#context = context;
     const request = Type.Object({ id: OperationIdSchema, volume: VolumeName, sizeBytes: Bytes });
     this.requestTicket = serveWithRecords(
@@ -43,8 +60,10 @@ export class MoveTarget {
       async ({ id, volume, sizeBytes }, from) => {
         const move = this.#read(id, from);
         const signal = AbortSignal.any([this.#begin(move).ended.signal, context.stopped]);
-        const { dockerName } = await retryTimeouts(context, signal, () => copies.stage(move.group, volume, id, signal));
-        return retryTimeouts(context, signal, () => context.volumeFiles.receive(dockerName, sizeBytes, signal));
+        const { dockerName } = await retryTimeouts(context, signal, () =>
+          local.localCopies.stage(move.group, volume, id, signal),
+        );
+        return retryTimeouts(context, signal, () => local.receive(dockerName, sizeBytes, move.hostId, signal));
       },
       // The source must not repeat this call, because each one creates a copy.
       SLOW_HOST_MS,
@@ -76,20 +95,12 @@ export class MoveTarget {
     }
   }
 
-  /** Asks the source to make these copies current, if they belong to a move. They stay unusable if it has given up the move. */
-  async takeOver(copies: readonly VolumeCopy[], signal: AbortSignal): Promise<void> {
-    const { records, waitUntil } = this.#context;
-    for (const { operationId } of copies.filter(({ generation }) => generation === 0)) {
-      const isDecided = async () => {
-        const move = readVolumeOperation(records, operationId);
-        if (move?.state !== 'running' || hasTakenEffect(records, move)) return true;
-        return this.#requestSwitch(move.hostId, move, move.id, signal).then(
-          () => true,
-          () => false,
-        );
-      };
-      await waitUntil(isDecided, SLOW_HOST_MS, signal);
-    }
+  takeOver(copies: readonly VolumeCopy[], signal: AbortSignal): Promise<void> {
+    return takeOver(this.#context, copies, signal, (move) => this.requestSwitch(move, signal).then(() => true));
+  }
+
+  async requestSwitch(move: VolumeOperationRecord, signal: AbortSignal): Promise<void> {
+    await this.#requestSwitch(this.#context.performerOf(move.hostId), move, move.id, signal);
   }
 
   /** Starts a container. If Docker refuses the very first start after a move, nothing was written, so the source is current again. */
@@ -112,8 +123,10 @@ export class MoveTarget {
   }
 
   #read(id: OperationId, from: HostId): VolumeOperationRecord {
-    const move = readVolumeOperation(this.#context.records, id);
-    if (move?.state === 'running' && move.hostId === from && move.toHostId === this.#context.hostId) return move;
+    const { records, view, hostId } = this.#context;
+    const move = readVolumeOperation(records, id);
+    const isSender = move !== undefined && (move.hostId === from || view.isWorker(move.hostId));
+    if (isSender && move.state === 'running' && move.toHostId === hostId) return move;
     throw new ShoalError('not-found', msg('operations.not-found', { id }));
   }
 

@@ -5,9 +5,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { PluginRequest, StoredPlugin } from '../../protocol/schemas/volume-plugin.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
-
-/** Binds a ciphertext to its volume, so that it cannot be copied to another one. */
-const purposeOf = (group: string, name: string): string => `volume ${group}/${name}`;
+import { optionsPurposeOf } from './core/plugins.ts';
 
 /** Encrypts the driver options of a volume. The same request always gives the same Docker name. @throws ShoalError too-large */
 export function encryptPlugin(
@@ -22,12 +20,12 @@ export function encryptPlugin(
     throw new ShoalError('too-large', msg('volumes.plugin-options-too-large', { volume: `${group}/${name}`, max }));
   // The key keeps users from guessing a password by the name, and must survive a rotation.
   const hash = createHmac('sha256', cipher.firstKey ?? '')
-    .update(`${purposeOf(group, name)} ${driver} ${json}`)
+    .update(`${optionsPurposeOf(group, name)} ${driver} ${json}`)
     .digest('hex');
   return {
     driver,
     dockerName: `${group}.${name.replace('@', '.')}.plugin-${hash.slice(0, 12)}`,
-    ...(Object.keys(options).length > 0 && { encryptedOptions: cipher.encrypt(json, purposeOf(group, name)) }),
+    ...(Object.keys(options).length > 0 && { encryptedOptions: cipher.encrypt(json, optionsPurposeOf(group, name)) }),
   };
 }
 
@@ -38,4 +36,4 @@ export const decryptOptions = (
   name: string,
   { encryptedOptions }: StoredPlugin,
 ): Record<string, string> =>
-  encryptedOptions === undefined ? {} : JSON.parse(cipher.decrypt(encryptedOptions, purposeOf(group, name)));
+  encryptedOptions === undefined ? {} : JSON.parse(cipher.decrypt(encryptedOptions, optionsPurposeOf(group, name)));

@@ -85,7 +85,7 @@ export class PluginVolumes {
   /** Works like `describe`, but first gives all live hosts the time to check a plugin that has just been allowed. */
   async whenChecked(driver: string): Promise<VolumePlugin> {
     const { view, waitUntil, stopped } = this.#context;
-    await waitUntil(() => this.describe(driver).hosts.length >= view.aliveIds().length, FIRST_CHECK_MS, stopped);
+    await waitUntil(() => this.describe(driver).hosts.length >= view.liveHostIds().length, FIRST_CHECK_MS, stopped);
     return this.describe(driver);
   }
 

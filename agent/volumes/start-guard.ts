@@ -6,10 +6,9 @@ import { isReachable } from '../hosts/core/placed-container.ts';
 import { type ContainerIdentity, runsOnce } from '../runtime/core/container.ts';
 import { labelKeys } from '../runtime/labels.ts';
 import type { VolumesContext } from './context.ts';
-import { copiesOf, copyKey, isAwaitingSwitch, isUsable, readVolume } from './core/copies.ts';
+import { copiesOf, copyKey, isAwaitingSwitch, isHandingOver, isUsable, readVolume } from './core/copies.ts';
 import { isContainerOf, isExclusive, isSoleWriter, normalPath, usesOfAll } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
-import type { MoveTarget } from './move-target.ts';
 import { checkNfsVolume } from './nfs-volumes.ts';
 import type { PluginVolumes } from './plugin-volumes.ts';
 import { mountsOf, type NamedMount } from './volume-mounter.ts';
@@ -24,15 +23,22 @@ interface Mounted {
   readonly copy: VolumeCopy | undefined;
 }
 
+/** What the target of a move does when a container is about to start on the copies that it has received. */
+export interface Arrivals {
+  /** Asks the source to make these copies current, if they belong to a move. They stay unusable if it has given up the move. */
+  takeOver(copies: readonly VolumeCopy[], signal: AbortSignal): Promise<void>;
+  start(copies: readonly VolumeCopy[], start: () => Promise<void>): Promise<void>;
+}
+
 /** The last check before every start: no container starts on an outdated copy, during a final copy, or as a second writer. */
 export class StartGuard {
   readonly #context: VolumesContext;
   readonly #copies: LocalCopies;
-  readonly #target: MoveTarget;
+  readonly #target: Arrivals;
   readonly #plugins: PluginVolumes;
   #mayStart: (copy: VolumeCopy) => boolean = () => true;
 
-  constructor(context: VolumesContext, copies: LocalCopies, target: MoveTarget, plugins: PluginVolumes) {
+  constructor(context: VolumesContext, copies: LocalCopies, target: Arrivals, plugins: PluginVolumes) {
     this.#context = context;
     this.#copies = copies;
     this.#target = target;
@@ -50,7 +56,7 @@ export class StartGuard {
     start: () => Promise<void>,
     signal: AbortSignal,
   ): Promise<void> {
-    const { waitUntil, isReady, mesh, findLocalContainer, clock } = this.#context;
+    const { waitUntil, isReady, mesh, findLocalContainer, clock, records, isWorkerHost } = this.#context;
     if (mountsOf(this.#context, identity).length === 0) return start();
     await waitUntil(() => isReady() && mesh.hasEveryRecord(), WAIT_MS, signal);
     const mounted = await this.#inspect(identity, engineId, signal);
@@ -63,7 +69,8 @@ export class StartGuard {
       if (findLocalContainer(identity.containerId)?.phase === 'removing')
         throw new ShoalError('cancelled', msg('apps.cancelled'));
       if (copies.some((copy) => this.#copies.isHeld(copy))) return false;
-      if (names.some((name) => isAwaitingSwitch(this.#context.records, identity.group, name))) return false;
+      if (names.some((name) => isAwaitingSwitch(records, identity.group, name))) return false;
+      if (isWorkerHost && copies.some((copy) => isHandingOver(records, copy))) return false;
       if (!copies.every((copy) => this.#mayStart(copy))) return false;
       for (const each of mounted) {
         const container = await this.#otherWriter(identity, each, signal);

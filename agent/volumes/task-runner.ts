@@ -1,6 +1,6 @@
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { POINT_IN_TIME } from '../../protocol/features.ts';
-import type { OperationId } from '../../protocol/ids.ts';
+import type { HostId, OperationId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { problemOfError } from '../../protocol/problem.ts';
 import type { VolumeOperationRecord } from '../../protocol/schemas/operation.ts';
@@ -11,6 +11,7 @@ import type { Write } from '../catalog/core/verdict.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import { isFeatureUsable } from '../hosts/core/usable-feature.ts';
 import { type Controller, type Result, watch } from '../lib/controllers/controller.ts';
+import { pause } from '../lib/pause.ts';
 import { type PoolSlot, SharedPool } from '../lib/shared-pool.ts';
 import { recordEnds } from '../operations/change-operation.ts';
 import { endOperation, operationWrite, readOperation } from '../operations/core/lifecycle.ts';
@@ -28,7 +29,8 @@ import {
   runningOperationOf,
 } from './core/copies.ts';
 import { whyStranded } from './core/locations.ts';
-import type { LocalCopies } from './local-copies.ts';
+import { mayHold } from './core/worker-volumes.ts';
+import type { DataHost } from './data-host.ts';
 import type { MoveTarget } from './move-target.ts';
 import { stewardKeyOf, volumeRecords } from './records.ts';
 import type { TaskContext, TaskProgress, VolumeTask } from './volume-task.ts';
@@ -41,20 +43,21 @@ const HOST_LOST_MS = 15_000;
 /** A restore from an off-site backup has its own task. */
 type Kind = VolumeOperationRecord['kind'] | 'backup-restore';
 
-/** Performs the volume operations of this host, and ends those of lost hosts. */
+/** Performs the volume operations of this host and of the workers that it acts for, and ends those of lost hosts. */
 export class TaskRunner {
   readonly #context: VolumesContext;
-  readonly #copies: LocalCopies;
+  readonly #hostOf: (hostId: HostId) => DataHost;
   readonly #tasks = new Map<Kind, VolumeTask>();
   readonly #pool = new SharedPool('volume-operations', AT_ONCE_MAX, { adminSlots: 1 });
   readonly #running = new Map<OperationId, AbortController>();
   readonly #controller: Controller;
 
-  constructor(context: VolumesContext, copies: LocalCopies, target: MoveTarget) {
+  constructor(context: VolumesContext, hostOf: (hostId: HostId) => DataHost, target: MoveTarget) {
     this.#context = context;
-    this.#copies = copies;
-    const { controllers, runningOperations, hostChanges, catalog, records, hostId } = context;
-    const ifInvolved = (op?: VolumeOperationRecord) => (op && [op.hostId, op.toHostId].includes(hostId) ? [op.id] : []);
+    this.#hostOf = hostOf;
+    const { controllers, runningOperations, hostChanges, catalog, records, hostId, performsFor } = context;
+    const ifInvolved = (op?: VolumeOperationRecord) =>
+      op && (performsFor(op.hostId) || op.toHostId === hostId || this.#running.has(op.id)) ? [op.id] : [];
     const ofVolume = (key: string) =>
       runningOperationOf(records, volumeRecords.owns(key) ? records.get(key) : undefined);
     const active = () => [...this.#running.keys()];
@@ -65,6 +68,7 @@ export class TaskRunner {
         runningOperations.watch(isMoveOperation, active),
         watchRecords(catalog, [volumeRecords], (key) => [...ifInvolved(ofVolume(key)), ...active()]),
         watch(hostChanges.liveness, active),
+        ...context.performerWatches,
       ],
       keys: () => runningOperations.list(isVolumeOperation).flatMap(ifInvolved).sort(),
       requires: ['synced'],
@@ -115,11 +119,11 @@ export class TaskRunner {
 
   /** Starts or aborts the task of an operation. The task outlives this run, so that a later one can abort it. */
   #supervise(id: OperationId): Result {
-    const { records, hostId, log } = this.#context;
+    const { records, performsFor, log } = this.#context;
     const operation = this.#read(id);
     const reason = this.#whyAbort(operation);
     if (reason !== undefined) this.#running.get(id)?.abort(reason);
-    if (operation?.hostId !== hostId || operation.parentId !== undefined) return;
+    if (operation === undefined || !performsFor(operation.hostId) || operation.parentId !== undefined) return;
     // A drain is a mesh admin's work, whoever owns the volume.
     const tenant = { ...tenantOfGroup(records, operation.group), ...(operation.drainId && { isAdmin: true }) };
     if (this.#running.has(id) || !this.#pool.hasRoomFor(tenant)) return POLL;
@@ -148,17 +152,32 @@ export class TaskRunner {
     const abort = new AbortController();
     this.#running.set(operation.id, abort);
     const progress: TaskProgress = {};
-    const error = await this.#attempt(operation, progress, AbortSignal.any([abort.signal, stopped])).then(
-      () => undefined,
-      (thrown: unknown) => {
-        const cause: unknown = abort.signal.reason ?? thrown;
-        return cause instanceof ShoalError ? cause : new ShoalError('internal', messageOfError(cause), { cause });
-      },
-    );
+    const signal = AbortSignal.any([abort.signal, stopped]);
+    // The claim outlasts the write of the result, or the next member would take the operation for an interrupted one.
+    using claims = new DisposableStack();
+    // If another member has begun a move from a worker, only that one knows for sure that it has not switched.
+    let mayCleanUp = operation.kind !== 'volume-move' || operation.hostId === this.#context.hostId;
+    const claimed = async () => {
+      if (hasTakenEffect(records, operation)) return operation;
+      const { lost } = claims.use(await this.#claim(operation, signal));
+      lost.addEventListener('abort', () => hasTakenEffect(records, operation) || abort.abort(lost.reason));
+      const latest = readVolumeOperation(records, operation.id) ?? operation;
+      mayCleanUp ||= latest.phase === 'pending';
+      return latest;
+    };
+    const error = await claimed()
+      .then((latest) => this.#attempt(latest, progress, signal))
+      .then(
+        () => undefined,
+        (thrown: unknown) => {
+          const cause: unknown = abort.signal.reason ?? thrown;
+          return cause instanceof ShoalError ? cause : new ShoalError('internal', messageOfError(cause), { cause });
+        },
+      );
     try {
       if (stopped.aborted) return;
       const latest = readVolumeOperation(records, operation.id) ?? operation;
-      const cleanup = cleanupWrites(records, operation, clock.nowMs());
+      const cleanup = mayCleanUp ? cleanupWrites(records, operation, clock.nowMs()) : [];
       if (latest.state === 'running') await this.#end({ ...latest, ...progress }, error, cleanup);
       else await write([operationWrite(latest), ...cleanup]);
     } finally {
@@ -166,9 +185,22 @@ export class TaskRunner {
     }
   }
 
+  /** Waits while a member that was the worker's steward before is still performing the operation. */
+  async #claim({ id, hostId }: VolumeOperationRecord, signal: AbortSignal) {
+    for (;;) {
+      try {
+        return await this.#hostOf(hostId).claim(id, signal);
+      } catch (error) {
+        const isClaimed = error instanceof ShoalError && error.code === 'in-progress';
+        if (!isClaimed || !(await pause(this.#context.clock, POLL.requeueAfterMs, signal))) throw error;
+      }
+    }
+  }
+
   /** An operation that an earlier agent process began is not resumed, because its containers may have run since. */
   async #attempt(operation: VolumeOperationRecord, progress: TaskProgress, signal: AbortSignal): Promise<void> {
-    const { records, name: host } = this.#context;
+    const { records } = this.#context;
+    const { name: host } = this.#hostOf(operation.hostId);
     const hasEffect = hasTakenEffect(records, operation);
     if (hasEffect && operation.kind !== 'volume-move') return;
     const reason = this.#whyAbort(operation);
@@ -184,8 +216,11 @@ export class TaskRunner {
   }
 
   #checkHost({ kind, group, volumes: [name = ''], hostId }: VolumeOperationRecord): void {
+    const { records, stateOf } = this.#context;
+    const { name: hostName } = this.#hostOf(hostId);
+    if (currentCopy(records, group, name)?.hostId !== hostId && !mayHold(records, hostId, group, name, true))
+      throw new ShoalError('conflict', msg('worker-data.not-allowed', { host: hostName, volume: `${group}/${name}` }));
     if (kind !== 'volume-restore' && kind !== 'volume-reset') return;
-    const { records, stateOf, name: hostName } = this.#context;
     const reason = whyStranded(records, { group, name }, { hostId, hostName }, stateOf);
     if (reason !== undefined) throw new ShoalError('conflict', reason);
   }
@@ -214,17 +249,19 @@ export class TaskRunner {
       group,
       volumes: [name = ''],
     } = operation;
-    const current = () => this.#copies.current(group, name, signal);
+    const host = this.#hostOf(operation.hostId);
+    const copies = host.localCopies;
+    const current = () => copies.current(group, name, signal);
     return {
       operation,
+      host,
       signal,
       report,
       currentCopy: async () => (await current()).dockerName,
-      runningUsers: async () => this.#copies.runningUsers(await current(), signal),
-      whileStopped: async (work) => this.#copies.whileStoppedUntilReady([await current()], signal, work),
-      whileWritersStopped: async (work) => this.#copies.whileStopped([await current()], signal, work, 'writers'),
+      whileStopped: async (work) => copies.whileStoppedUntilReady([await current()], signal, work),
+      whileWritersStopped: async (work) => copies.whileStopped([await current()], signal, work, 'writers'),
       replaceCopy: async (fill, dataSince) => {
-        const copy = await this.#copies.stage(group, name, id, signal);
+        const copy = await copies.stage(group, name, id, signal);
         await fill(copy.dockerName);
         signal.throwIfAborted();
         const replaced = kind === 'volume-restore' ? currentCopy(records, group, name) : undefined;
@@ -252,9 +289,9 @@ export class TaskRunner {
   }
 
   async #end(operation: VolumeOperationRecord, error: ShoalError | undefined, cleanup: Write[]): Promise<void> {
-    const { write, events, clock, hostId } = this.#context;
+    const { write, events, clock, performsFor } = this.#context;
     const ended = endOperation(operation, error && problemOfError(error, operation.id), clock.nowMs());
-    const writes = [{ ...operationWrite(ended), isFollowUp: operation.hostId !== hostId }, ...cleanup];
+    const writes = [{ ...operationWrite(ended), isFollowUp: !performsFor(operation.hostId) }, ...cleanup];
     await write(writes);
     recordEnds(events, writes);
   }

@@ -1,3 +1,4 @@
+import type { Duplex } from 'node:stream';
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import { verbatim } from '../../protocol/messages/message.ts';
 import type { SeedEntry } from '../../protocol/schemas/seed.ts';
@@ -6,6 +7,7 @@ import type { FakeEngine } from '../docker/engine-fake.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
 import type {
+  Channel,
   PauseWatchdog,
   Receiver,
   Removals,
@@ -65,13 +67,24 @@ export class FakeVolumeFiles implements VolumeFiles {
     return ticket;
   }
 
-  async send(volume: string, { ticket, onProgress }: SendOptions, signal: AbortSignal): Promise<void> {
-    await this.#send(new Map(this.#files(volume, signal)), ticket, onProgress, signal);
+  /** A dialled connection carries the files as JSON, and an empty response confirms them. */
+  acceptorOf(ticket: string) {
+    const target = this.#tickets.get(ticket);
+    if (target === undefined || target.signal.aborted) return undefined;
+    return (_channel: Channel, connection: Duplex) =>
+      void this.extract(target.volume, connection.iterator({ destroyOnReturn: false }), target.signal).then(
+        () => connection.end(),
+        () => connection.destroy(),
+      );
   }
 
-  async startTransfer(volume: string, { ticket }: Receiver, signal: AbortSignal): Promise<StagedTransfer> {
+  async send(volume: string, options: SendOptions, signal: AbortSignal): Promise<void> {
+    await this.#send(new Map(this.#files(volume, signal)), options, options.onProgress, signal);
+  }
+
+  async startTransfer(volume: string, receiver: Receiver, signal: AbortSignal): Promise<StagedTransfer> {
     let staged: Files = new Map();
-    const send = (files: Files) => this.#send(files, ticket, () => {}, signal);
+    const send = (files: Files) => this.#send(files, receiver, () => {}, signal);
     return {
       send: async () => send(new Map(this.#files(volume, signal))),
       stage: async (isFinal, passSignal) => {
@@ -85,11 +98,21 @@ export class FakeVolumeFiles implements VolumeFiles {
     };
   }
 
-  async #send(files: Files, ticket: string, onProgress: SendOptions['onProgress'], signal: AbortSignal): Promise<void> {
+  async #send(
+    files: Files,
+    { ticket, dial }: Receiver,
+    onProgress: SendOptions['onProgress'],
+    signal: AbortSignal,
+  ): Promise<void> {
     const kills = this.#kills;
     for (const share of [0.5, 1]) {
       await pause(this.#clock, this.passMs / 2, signal);
       if (signal.aborted || kills !== this.#kills) throw failure('cancelled', 'cancelled');
+      if (dial !== undefined) {
+        if (share === 1) await Array.fromAsync((await dial('data', signal)).end(JSON.stringify([...files])));
+        onProgress(Math.floor(sizeOf(files) * share));
+        continue;
+      }
       const receiver = this.#reachable().find((host) => host.#tickets.has(ticket));
       const target = receiver === undefined ? undefined : receiver.#tickets.get(ticket);
       if (receiver === undefined || target === undefined || target.signal.aborted)
@@ -114,6 +137,15 @@ export class FakeVolumeFiles implements VolumeFiles {
       },
       [Symbol.asyncDispose]: this.#cleanup(() => this.#engine.volumes.delete(dockerName)),
     };
+  }
+
+  async createTemporary(...[sizeBytes, fill, signal]: Parameters<VolumeFiles['createTemporary']>) {
+    this.#requireSpace(sizeBytes);
+    const dockerName = `shoal__copy-${++this.#clones}`;
+    this.#engine.volumes.set(dockerName, { labels: {}, options: {}, files: new Map() });
+    const remove = this.#cleanup(() => this.#engine.volumes.delete(dockerName));
+    await fill(dockerName, signal).catch((error: unknown) => remove().then(() => Promise.reject(error)));
+    return { dockerName, [Symbol.asyncDispose]: remove };
   }
 
   async startWatchdog(): Promise<PauseWatchdog> {

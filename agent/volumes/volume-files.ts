@@ -1,3 +1,4 @@
+import type { Duplex } from 'node:stream';
 import type { SeedEntry } from '../../protocol/schemas/seed.ts';
 
 /** What a volume holds. */
@@ -22,12 +23,17 @@ export interface Removals {
   readonly emptied: readonly string[];
 }
 
+/** A pass has one connection for heartbeats, because its data connections are silent while a disk is busy. */
+export type Channel = 'heartbeat' | 'data';
+
 /** The host to which a volume is sent. */
 export interface Receiver {
   /** The IP addresses of the receiving host, best first. */
   readonly addresses: readonly string[];
   /** What `receive` returned on that host. It contains a secret, so it must not be logged or stored. */
   readonly ticket: string;
+  /** Replaces `addresses`: opens an encrypted connection that the receiver passes to its `acceptorOf`. */
+  readonly dial?: (channel: Channel, signal: AbortSignal) => Promise<Duplex>;
 }
 
 export interface SendOptions extends Receiver {
@@ -86,9 +92,17 @@ export interface VolumeFiles {
   /**
    * Lets one other host write to a volume until the signal aborts, and returns the ticket for its `send`.
    *
+   * @param options `isSpaceGuarded` ends the ticket when the disk runs low, for a sender that may lie about the size
    * @throws ShoalError disk-full if `sizeBytes` do not fit
    */
-  receive(volume: string, sizeBytes: number, signal: AbortSignal): Promise<string>;
+  receive(
+    volume: string,
+    sizeBytes: number,
+    signal: AbortSignal,
+    options?: { readonly isSpaceGuarded: boolean },
+  ): Promise<string>;
+  /** Returns the function that takes the connections of `Receiver.dial`, or undefined if the ticket is not valid. */
+  acceptorOf(ticket: string): ((channel: Channel, connection: Duplex) => void) | undefined;
   /** Makes the receiver's volume equal to this one. Later passes with the same ticket copy only what has changed. */
   send(volume: string, options: SendOptions, signal: AbortSignal): Promise<void>;
   startTransfer(volume: string, receiver: Receiver, signal: AbortSignal): Promise<StagedTransfer>;
@@ -98,6 +112,12 @@ export interface VolumeFiles {
    * @throws ShoalError disk-full if the copy would leave too little space for the apps
    */
   clone(volume: string, signal: AbortSignal): Promise<VolumeClone>;
+  /** Creates a temporary volume and lets `fill` write to it. Disposal deletes it. @throws ShoalError disk-full as soon as the disk runs low */
+  createTemporary(
+    sizeBytes: number,
+    fill: (dockerName: string, signal: AbortSignal) => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<{ readonly dockerName: string } & AsyncDisposable>;
   startWatchdog(signal: AbortSignal): Promise<PauseWatchdog>;
   /** Streams a volume as a tar archive. Files that change meanwhile are not an error. */
   archive(volume: string, signal: AbortSignal): AsyncIterable<Uint8Array>;

@@ -1,9 +1,8 @@
-import Type from 'typebox';
 import { ShoalError } from '../../protocol/errors.ts';
 import { extraNameIn } from '../../protocol/extra-containers.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { VolumeCopy, VolumeRecord } from '../../protocol/schemas/volume.ts';
+import type { VolumeCopy } from '../../protocol/schemas/volume.ts';
 import { isRemote } from '../../protocol/volume-mounts.ts';
 import { readApp } from '../apps/core/apps.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
@@ -11,15 +10,13 @@ import type { CreateContainer } from '../docker/engine.ts';
 import { outsidePauseOf } from '../hosts/core/outside-pause.ts';
 import { type ContainerIdentity, runsOnce } from '../runtime/core/container.ts';
 import type { VolumesContext } from './context.ts';
+import type { CopyCatalog } from './copy-catalog.ts';
 import type { CopyReconciler } from './copy-reconciler.ts';
-import { decideAssignment } from './core/assignment.ts';
 import { copiesOf, copyKey, currentCopy, readVolume, runningOperationOf } from './core/copies.ts';
 import { changesRemote, containerMounts, type Mount, volumeNameOf } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
 import { createNfsVolume } from './nfs-volumes.ts';
 import type { PluginVolumes } from './plugin-volumes.ts';
-import { stewardKeyOf } from './records.ts';
-import { serveWithRecords } from './volume-calls.ts';
 
 /** How long a new container waits for its volume: long enough for a lost steward to be replaced. */
 const ASSIGN_MS = 30_000;
@@ -47,26 +44,20 @@ export class VolumeMounter {
   readonly #copies: LocalCopies;
   readonly #reconciler: CopyReconciler;
   readonly #plugins: PluginVolumes;
-  readonly #assign;
+  readonly #copyCatalog: CopyCatalog;
 
-  constructor(context: VolumesContext, copies: LocalCopies, reconciler: CopyReconciler, plugins: PluginVolumes) {
+  constructor(
+    context: VolumesContext,
+    copies: LocalCopies,
+    reconciler: CopyReconciler,
+    plugins: PluginVolumes,
+    copyCatalog: CopyCatalog,
+  ) {
     this.#context = context;
     this.#copies = copies;
     this.#reconciler = reconciler;
     this.#plugins = plugins;
-    const request = Type.Object({ volume: VolumeRecord, copy: VolumeCopy, isJob: Type.Boolean() });
-    this.#assign = serveWithRecords(
-      context,
-      'volumes.claim',
-      { request, response: Type.Null() },
-      async (assignment) => {
-        if (!context.isReady()) throw new ShoalError('not-ready', msg('catalog.not-synced'));
-        await context.steward.change(stewardKeyOf(assignment.volume.group), () =>
-          decideAssignment(context.records, assignment, context.stateOf),
-        );
-        return null;
-      },
-    );
+    this.#copyCatalog = copyCatalog;
   }
 
   async mounts(
@@ -134,7 +125,7 @@ export class VolumeMounter {
 
   /** Offers an empty copy until the steward accepts it or shows that the volume's data is elsewhere. */
   async #askSteward(identity: ContainerIdentity, mount: NamedMount, signal: AbortSignal): Promise<void> {
-    const { records, view, hostId, engine, events, clock, waitUntil } = this.#context;
+    const { records, engine, events, clock, waitUntil } = this.#context;
     const { group, app } = identity;
     const { volume: name, sharing = 'shared', target: path } = mount;
     const image = mount.isFromImage && { image: { app, path } };
@@ -148,13 +139,8 @@ export class VolumeMounter {
     };
     const copy = { ...(await this.#copies.create(group, name, signal)), sizeBytes: 0 };
     const isDecided = async () => {
-      const steward = view.stewardOf(stewardKeyOf(group)) ?? hostId;
-      await this.#assign(
-        steward,
-        { group, volumes: [name] },
-        { volume, copy, isJob: runsOnce({ identity }) },
-        signal,
-      ).catch((error: unknown) => {
+      const assignment = { volume, copy, isJob: runsOnce({ identity }) };
+      await this.#copyCatalog.offer(assignment, identity.containerId, signal).catch((error: unknown) => {
         if (!(error instanceof ShoalError)) throw error;
       });
       if (this.#isHere(group, name)) return true;

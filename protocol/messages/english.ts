@@ -93,6 +93,7 @@ import { users } from './users.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
 import { whatif } from './whatif.ts';
+import { workerData } from './worker-data.ts';
 import { workers } from './workers.ts';
 
 /** The English template of every message, by code. */
@@ -191,6 +192,7 @@ export const english = {
   ...volumeFiles,
   ...volumes,
   ...whatif,
+  ...workerData,
   ...workers,
 };
 

@@ -5,7 +5,5 @@ export const uplink = {
   'uplink.not-connected': 'The worker is not connected to a member. Check its agent with `shoal doctor` on that host.',
   'uplink.refused': 'A worker is not allowed to do this ({what}).',
   'uplink.too-fast': 'The worker has exceeded its rate limit. Try again in a minute.',
-  'uplink.no-rejoin':
-    'A worker cannot rejoin a restored mesh. Copy its volumes, delete its data directory and join again.',
   'uplink.no-api': 'It serves no API. Run the command on a full member, or connect to one with `shoal login URL`.',
 } as const;

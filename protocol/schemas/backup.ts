@@ -3,6 +3,7 @@ import { OFFSITE_BACKUPS, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
 import { AppName, ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
 import { command } from './request.ts';
+import { WorkerRole } from './worker.ts';
 
 /** The blobs that a backup includes. */
 export interface BackupOptions {
@@ -14,8 +15,10 @@ export interface BackupOptions {
 export const RestoreRecord = Type.Object({
   backedUpAt: Timestamp,
   restoredAt: Timestamp,
-  /** The members at the time of the backup. */
-  hosts: Type.Array(Type.Object({ hostId: HostIdSchema, name: Name }), { maxItems: 2 * limits.members }),
+  /** The members and workers at the time of the backup. */
+  hosts: Type.Array(Type.Object({ hostId: HostIdSchema, name: Name, worker: Type.Optional(WorkerRole) }), {
+    maxItems: 2 * limits.members,
+  }),
   /** While true, no container is scheduled or removed, and no image is garbage-collected. */
   isWaiting: Type.Boolean(),
 });

@@ -127,5 +127,6 @@ export const notShared = {
     snapshots/last-with-data:KEPT_MAX volumes/local-point-in-time:LIVE_PASSES_MAX
     metrics/paths:ROUTE_PATHS_MAX metrics/ring-file:UNWRITTEN_POINTS_MAX metrics/ring-file:WAITING_MAX
     standbys/copy-writes:RETIRED_MAX
+    volumes/worker-calls:WRITES_PER_MINUTE_MAX
     volumes/move-source:LIVE_PASSES_MAX volumes/splice:BUFFERED_BYTES_MAX volumes/transfer-client:ADDRESSES_MAX`,
 };

@@ -81,7 +81,7 @@ describe('import cycles', () => {
 
 describe('pure code', () => {
   // Decisions read the catalog through record kinds, so `records.ts` must be pure too.
-  const isPure = (path: string) => /^agent\/[^/]+\/((snapshots\/)?core\/|(git-)?records\.ts$)/.test(path);
+  const isPure = (path: string) => /^agent\/[^/]+\/((snapshots\/)?core\/|(git-|offsite\/)?records\.ts$)/.test(path);
 
   it('imports only other pure code and the protocol', () => {
     const isAllowed = ({ target, isPackage, isTypeOnly, file }: Import) =>

@@ -72,7 +72,8 @@ export const publicFiles: Readonly<Record<string, string>> = {
   teams: 'core/acquire-name core/check-fork core/names',
   volumes: `plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
     choose-host volume-calls core/cleanup-writes core/left-behind core/standby-copies core/start-operation
-    core/expired-copies rsync/host-programs`,
+    core/expired-copies rsync/host-programs data-host core/plugins core/worker-volumes
+    workers/relayed-transfers workers/serve-steps workers/step-client workers/step-server workers/steps`,
 };
 
 /** Lists the files that only the daemon may import: adapters, and what it needs to connect modules and restore a backup. */

@@ -57,7 +57,7 @@ export function restoredRecords(
     .flatMap(({ isWaiting, hosts }) => (isWaiting ? hosts : []))
     .filter(({ hostId }) => !keys.has(memberRecords.key(hostId)));
   const hosts = [...valuesOf(records, memberRecords), ...stillAwaited]
-    .map(({ hostId, name }) => ({ hostId: hostId as HostId, name }))
+    .map(({ hostId, name, worker }) => ({ hostId: hostId as HostId, name, ...(worker && { worker }) }))
     .filter(({ hostId }) => !keys.has(evictionRecords.key(hostId)));
   const restore: RestoreRecord = { backedUpAt, restoredAt, hosts, isWaiting: true };
   const writes = [

@@ -59,9 +59,9 @@ export function runOperations(deps: OffsiteDeps): void {
 
   function hostsOf(id: string): Hosts {
     const since = downSince.get(id) ?? new Map<HostId, number>();
-    const alive = new Set(view.aliveIds());
+    const alive = new Set(view.liveHostIds());
     downSince.set(id, since);
-    for (const hostId of view.memberIds())
+    for (const hostId of view.hostIds())
       if (alive.has(hostId)) since.delete(hostId);
       else if (!since.has(hostId)) since.set(hostId, clock.monotonicMs());
     return {

@@ -1,4 +1,5 @@
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { BackedUpVolume } from '../../../protocol/schemas/backup-manifest.ts';
 import type { Repository } from '../../../protocol/schemas/backup-target.ts';
@@ -8,8 +9,9 @@ import { operationRecords } from '../../catalog/records.ts';
 import { watchRecords } from '../../catalog/watch-records.ts';
 import { readOperation } from '../../operations/core/lifecycle.ts';
 import { scheduleOf } from '../../snapshots/core/schedules.ts';
-import { isCopyTooLarge, runCommand } from '../../snapshots/tasks.ts';
+import { isCopyTooLarge } from '../../snapshots/tasks.ts';
 import { currentCopy, readVolume } from '../../volumes/core/copies.ts';
+import type { DataHost } from '../../volumes/data-host.ts';
 import type { FrozenVolume, PointInTimeCopy, TakeOptions, VolumeRef } from '../../volumes/point-in-time.ts';
 import { paths, tagsOf } from './core/layout.ts';
 import { backupOwnerOf } from './core/owners.ts';
@@ -21,6 +23,8 @@ import { watchWhile } from './watch-while.ts';
 
 const ATTEMPTS_MAX = 3;
 const PROGRESS_MS = 5_000;
+/** A worker must not hold up the backup of the whole mesh for as long as it likes. */
+const WORKER_TASK_HOURS = 6;
 /** restic reads the holes of sparse files. Without a limit, one huge empty file would keep a host from all its other volumes. */
 const readLimitOf = ({ sizeBytes }: FrozenVolume): number => 10 * sizeBytes + 64 * 1024 ** 3;
 
@@ -30,10 +34,13 @@ interface Reading {
   readonly isLive?: boolean;
 }
 
-/** Backs up this host's volumes and paths when the steward gives it a task. After a restart, it continues with the next volume. */
+/**
+ * Backs up this host's volumes and paths when the steward gives it a task, and the volumes of the workers that it acts for. After a
+ * restart, it continues with the next volume.
+ */
 export function runTasks(deps: OffsiteDeps): void {
-  const { controllers, catalog, records, hostId, runningOperations } = deps;
-  const own = (keys: readonly string[]) => keys.filter((key) => key.split('/')[2] === hostId);
+  const { controllers, catalog, records, dataHosts, runningOperations } = deps;
+  const own = (keys: readonly string[]) => keys.filter((key) => dataHosts.performsFor(key.split('/')[2] as HostId));
   const operationOf = (task: BackupTask | undefined) => {
     const operation = task?.isDone === false ? readOperation(records, task.operationId) : undefined;
     return operation?.kind === 'backup-run' && operation.state === 'running' && !operation.cancelRequested
@@ -47,13 +54,14 @@ export function runTasks(deps: OffsiteDeps): void {
       watchRecords(catalog, [taskRecords], (key) => own([key])),
       // A task can arrive before its operation.
       runningOperations.watch(isBackupOperation, ({ id }) => own(catalog.keys(taskRecords.prefix(id)))),
+      ...dataHosts.watches,
     ],
     keys: () => own(catalog.keys(taskRecords.prefix())),
     requires: ['synced', 'resumed'],
     async reconcile(key, stopped) {
       const read = () => (taskRecords.owns(key) ? records.get(key) : undefined);
       const [task, operation] = [read(), operationOf(read())];
-      if (task === undefined || operation === undefined) return;
+      if (task === undefined || operation === undefined || !dataHosts.performsFor(task.hostId)) return;
       using wanted = whileWanted(() => operationOf(read()) !== undefined, stopped);
       await new TaskRun(deps, task, wanted.signal).run(operation.target).catch((error: unknown) => {
         if (!wanted.signal.aborted) throw error;
@@ -65,6 +73,10 @@ export function runTasks(deps: OffsiteDeps): void {
 class TaskRun {
   readonly #deps: OffsiteDeps;
   readonly #signal: AbortSignal;
+  /** Also aborts when a worker has taken too long. */
+  readonly #hostSignal: AbortSignal;
+  readonly #late = new AbortController();
+  readonly #host: DataHost;
   readonly #hostName: string;
   /** The volumes whose command has failed. They are backed up anyway. */
   readonly #commandFailures = new Map<string, Message>();
@@ -74,10 +86,19 @@ class TaskRun {
     this.#deps = deps;
     this.#task = task;
     this.#signal = signal;
-    this.#hostName = deps.view.nameOf(deps.hostId);
+    this.#hostSignal = AbortSignal.any([signal, this.#late.signal]);
+    this.#host = deps.dataHosts.of(task.hostId);
+    this.#hostName = deps.view.nameOf(task.hostId);
   }
 
   async run(target: string): Promise<void> {
+    const { clock, view } = this.#deps;
+    using cleanup = new DisposableStack();
+    if (view.isWorker(this.#task.hostId)) {
+      const hours = WORKER_TASK_HOURS;
+      const giveUp = () => this.#late.abort(new ShoalError('timeout', msg('worker-data.too-slow', { hours })));
+      cleanup.defer(clock.after(hours * 3_600_000, giveUp));
+    }
     await this.#save({ attempts: this.#task.attempts + 1 });
     try {
       if (this.#task.attempts > ATTEMPTS_MAX)
@@ -127,7 +148,7 @@ class TaskRun {
 
   /** If no copy fits on the disk, or can be finished within a pause, it reads the volumes as their snapshot schedules allow. */
   async #backUpSet(repository: Repository, set: readonly VolumeRef[], isSeparate: boolean): Promise<void> {
-    const { records, pointInTime, clock } = this.#deps;
+    const { records, clock } = this.#deps;
     const stop = set.some((volume) => isStopped(records, volume));
     const isLive = !stop && set.every(({ group, name }) => scheduleOf(records, group, name)?.live);
     await using copy = await this.#take(set).catch((cause: unknown) => {
@@ -138,26 +159,24 @@ class TaskRun {
     if (copy) return await this.#uploadAll(repository, copy, isSeparate);
     const read = (volumes: readonly FrozenVolume[]) =>
       this.#uploadAll(repository, { volumes, takenAt: new Date(clock.nowMs()).toISOString(), isLive }, isSeparate);
-    await pointInTime.readInPlace(set, { stop }, read, this.#signal);
+    await this.#host.pointInTime.readInPlace(set, { stop }, read, this.#hostSignal);
   }
 
   async #take(volumes: readonly VolumeRef[], together?: TakeOptions['together']): Promise<PointInTimeCopy> {
-    const { pointInTime, records } = this.#deps;
+    const { records } = this.#deps;
     this.#signal.throwIfAborted();
     const stop = volumes.some((volume) => isStopped(records, volume));
-    return pointInTime.take(volumes, { stop, ...(together && { together }) }, this.#signal);
+    return this.#host.pointInTime.take(volumes, { stop, ...(together && { together }) }, this.#hostSignal);
   }
 
   async #runCommand(volume: VolumeRef): Promise<void> {
-    const { records, runningUsersOf } = this.#deps;
+    const { records } = this.#deps;
     const { exec } = scheduleOf(records, volume.group, volume.name) ?? {};
     const copy = currentCopy(records, volume.group, volume.name);
     if (exec === undefined || copy === undefined) return;
     try {
-      const users = await runningUsersOf(copy, this.#signal);
-      // Nothing writes to the volume of an app that is not running.
-      if (users.length > 0)
-        await runCommand(this.#deps, { runningUsers: async () => users, signal: this.#signal }, exec);
+      // Nothing writes to the volume of an app that is not running, so that is no failure.
+      await this.#host.runCommand(copy.dockerName, exec, this.#hostSignal);
     } catch (error) {
       this.#commandFailures.set(keyOfVolume(volume), msg('offsite.command-failed', { reason: messageOfError(error) }));
     }
@@ -190,18 +209,17 @@ class TaskRun {
     { takenAt, isLive = false }: Reading,
   ): Promise<BackedUpVolume> {
     const { records } = this.#deps;
-    const { group, name, dockerName, copyId, isEmpty, dataSince } = frozen;
+    const { group, name, copyId, isEmpty, dataSince } = frozen;
     // Read before the upload, during which the group could be deleted and its name taken by another team.
     const [volume, owner] = [readVolume(records, group, name), backupOwnerOf(records, group)];
     if (volume === undefined)
       throw new ShoalError('not-found', msg('volumes.not-found', { volume: keyOfVolume(frozen) }));
     const { sharing, multiWriter, image, createdAt } = volume;
     const settings = { sharing, createdAt, ...(multiWriter && { multiWriter }), ...(image && { image }) };
-    const result = await this.#upload(
-      repository,
-      { source: { dockerName, isLive }, path: paths.volume(group, name) },
-      readLimitOf(frozen),
-    );
+    const path = paths.volume(group, name);
+    const upload = (dockerName: string) =>
+      this.#upload(repository, { source: { dockerName, isLive }, path }, readLimitOf(frozen));
+    const result = await this.#host.readHere(frozen, upload, this.#hostSignal);
     // Vanished files are no error then, so a copy that was replaced and deleted would look like a complete one.
     if (isLive && currentCopy(records, group, name)?.id !== copyId)
       throw new ShoalError('conflict', msg('volumes.not-here', { volume: keyOfVolume(frozen) }));
@@ -232,7 +250,7 @@ class TaskRun {
     };
     const tags = tagsOf({ meshId, backupId: this.#task.operationId });
     return restic
-      .backUp(repository, { ...request, tags, onProgress }, AbortSignal.any([this.#signal, tooLarge.signal]))
+      .backUp(repository, { ...request, tags, onProgress }, AbortSignal.any([this.#hostSignal, tooLarge.signal]))
       .catch((error: unknown) => Promise.reject(tooLarge.signal.reason ?? error));
   }
 
@@ -246,7 +264,7 @@ class TaskRun {
 
   #reasonOf(error: unknown): Message {
     this.#signal.throwIfAborted();
-    return msg('common.labelled', { label: this.#hostName, text: messageOfError(error) });
+    return msg('common.labelled', { label: this.#hostName, text: messageOfError(this.#late.signal.reason ?? error) });
   }
 
   async #save(change: Partial<BackupTask>): Promise<void> {

@@ -4,6 +4,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { BackupSource } from '../../../protocol/schemas/backup-source.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { pause } from '../../lib/pause.ts';
+import type { DataHost } from '../../volumes/data-host.ts';
 import type { TaskContext } from '../../volumes/volume-task.ts';
 import { runningPrune } from '../offsite/maintenance.ts';
 import { targetRecords } from '../offsite/records.ts';
@@ -20,12 +21,22 @@ export async function restoreTask(deps: RecoveryDeps, context: TaskContext): Pro
   assert(backup !== undefined);
   context.report({ totalBytes: backup.sizeBytes });
   await context.replaceCopy((dockerName) =>
-    fillFromBackup(deps, backup, dockerName, (bytes) => context.report({ bytes }), context.signal),
+    fillFromBackup(deps, backup, context.host, dockerName, (bytes) => context.report({ bytes }), context.signal),
   );
 }
 
-/** Writes the data of a backup to an empty Docker volume. @throws ShoalError disk-full, and the errors of `Restic` */
-export async function fillFromBackup(
+/** Writes the data of a backup to an empty Docker volume. restic always runs on this member. @throws ShoalError disk-full, and the errors of `Restic` */
+export const fillFromBackup = (
+  deps: RecoveryDeps,
+  backup: BackupSource,
+  host: DataHost,
+  dockerName: string,
+  onProgress: (bytes: number) => void,
+  signal: AbortSignal,
+): Promise<void> =>
+  host.fillHere(dockerName, (here, limited) => restoreHere(deps, backup, here, onProgress, limited), signal);
+
+async function restoreHere(
   deps: RecoveryDeps,
   backup: BackupSource,
   dockerName: string,

@@ -131,11 +131,11 @@ export class VolumeRecovery {
     const { records, view, volumeHosts } = this.#deps;
     const held = linkedVolumes(records, group, volume)
       .flatMap((name) => currentCopy(records, group, name) ?? [])
-      .find(({ awaited, hostId }) => awaited === undefined && view.isMember(hostId));
+      .find(({ awaited, hostId }) => awaited === undefined && view.isHost(hostId));
     if (held !== undefined) return { hostId: held.hostId };
     const reasons: Message[] = [];
-    const members = volumeHosts.rank(group, volume).filter((hostId) => view.isMember(hostId));
-    for (const hostId of members.sort((a, b) => tried.indexOf(a) - tried.indexOf(b))) {
+    const hostIds = volumeHosts.rank(group, volume).filter((hostId) => view.isHost(hostId));
+    for (const hostId of hostIds.sort((a, b) => tried.indexOf(a) - tried.indexOf(b))) {
       const reason = await volumeHosts.whyUnfit(group, volume, hostId, signal);
       if (reason === undefined) return { hostId };
       reasons.push(reason);

@@ -74,7 +74,7 @@ export function decideAdmission(request: AdmissionRequest, view: CatalogView, co
 }
 
 /** A worker does not choose its name, or it could pose as another host. */
-function workerNameOf({ name, team, maxUses }: TokenRecord, hostId: HostId): string {
+export function workerNameOf({ name, team, maxUses }: TokenRecord, hostId: HostId): string {
   if (name !== undefined && maxUses === 1) return name;
   return `${(name ?? team ?? 'worker').slice(0, 56).replace(/-+$/, '')}-${hostId.slice(-6).toLowerCase()}`;
 }

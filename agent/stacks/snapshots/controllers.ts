@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import type { OperationId } from '../../../protocol/ids.ts';
+import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import {
@@ -68,37 +68,50 @@ export function coordinateOperations(deps: StackSnapshotsDeps): void {
   });
 }
 
-/** Performs this host's parts. The key is the id of their parent. */
+/** Performs the parts of this host, and of the workers that it acts for. The key is `PARENT/HOST`. */
 export function performParts(deps: StackSnapshotsDeps, fill: RestoreFiller): void {
-  const { controllers, runningOperations, hostId } = deps;
+  const { controllers, runningOperations, dataHosts } = deps;
   const keyOf = (part: VolumeOperationRecord) =>
-    part.parentId !== undefined && part.hostId === hostId && part.state === 'running' ? [part.parentId] : [];
+    part.parentId !== undefined && dataHosts.performsFor(part.hostId) && part.state === 'running'
+      ? [`${part.parentId}/${part.hostId}`]
+      : [];
   const keys = () => runningOperations.list(isVolumeOperation).flatMap(keyOf);
   controllers.define({
     name: 'stack-data-parts',
-    watches: [runningOperations.watch(isVolumeOperation, keyOf)],
+    watches: [runningOperations.watch(isVolumeOperation, keyOf), ...dataHosts.watches],
     keys,
     requires: ['synced'],
     // A part waits for other hosts, which must not hold up the parts that they wait for.
     concurrency: limits.groups,
     debounceMs: 10,
-    reconcile: (id, signal) =>
-      keys().includes(id as OperationId) ? perform(deps, id as OperationId, fill, signal) : undefined,
+    reconcile(key, signal) {
+      const [id, hostId] = key.split('/') as [OperationId, HostId];
+      return keys().includes(key) ? perform(deps, id, hostId, fill, signal) : undefined;
+    },
   });
 }
 
 async function perform(
   deps: StackSnapshotsDeps,
   id: OperationId,
+  hostId: HostId,
   fill: RestoreFiller,
   agentSignal: AbortSignal,
 ): Promise<Result> {
-  const { records, catalog, hostId, volumeHost } = deps;
+  const { records, catalog, dataHosts, volumeHost } = deps;
   const parent = readStackDataOperation(records, id);
   if (parent === undefined) return POLL;
   const ended = new AbortController();
-  const work = new HostWork(deps, parent, AbortSignal.any([ended.signal, agentSignal]));
+  const work = new HostWork(deps, dataHosts.of(hostId), parent, AbortSignal.any([ended.signal, agentSignal]));
   if (work.parts.length < parent.parts.filter((part) => part.hostId === hostId).length) return POLL;
+  using claim = await work.host.claim(id, agentSignal).catch((error: unknown) => {
+    if (!(error instanceof ShoalError)) throw error;
+    return undefined;
+  });
+  // Another member is performing the worker's parts, or the worker does not respond.
+  if (claim === undefined)
+    return parent.state === 'running' ? POLL : work.end(new ShoalError('cancelled', msg('apps.cancelled')));
+  claim.lost.addEventListener('abort', () => ended.abort(claim.lost.reason));
   const checkEnd = () => {
     if (work.parent.state !== 'running') ended.abort(new ShoalError('cancelled', msg('apps.cancelled')));
   };

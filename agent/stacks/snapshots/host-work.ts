@@ -4,6 +4,7 @@ import { problemOfError } from '../../../protocol/problem.ts';
 import type { StackDataOperationRecord, VolumeOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { endOperation, operationWrite } from '../../operations/core/lifecycle.ts';
 import { cleanupWrites } from '../../volumes/core/cleanup-writes.ts';
+import type { DataHost } from '../../volumes/data-host.ts';
 import { hasStopped, partsOf } from './core/next-writes.ts';
 import { readStackDataOperation } from './core/start-operations.ts';
 import type { StackSnapshotsDeps } from './deps.ts';
@@ -12,9 +13,11 @@ const PROGRESS_MS = 1_000;
 
 type Part = VolumeOperationRecord;
 
-/** This host's parts of one operation. They go through their phases together. */
+/** One host's parts of one operation. They go through their phases together. */
 export class HostWork {
   readonly deps: StackSnapshotsDeps;
+  /** This host, or a worker for which it performs the parts. */
+  readonly host: DataHost;
   /** Aborts when the operation ends, or the agent stops. */
   readonly signal: AbortSignal;
   readonly #started: StackDataOperationRecord;
@@ -22,8 +25,9 @@ export class HostWork {
   readonly #progress = new Map<string, { bytes: number; totalBytes: number }>();
   #nextReportMs = 0;
 
-  constructor(deps: StackSnapshotsDeps, parent: StackDataOperationRecord, signal: AbortSignal) {
+  constructor(deps: StackSnapshotsDeps, host: DataHost, parent: StackDataOperationRecord, signal: AbortSignal) {
     this.deps = deps;
+    this.host = host;
     this.signal = signal;
     this.#started = parent;
   }
@@ -33,7 +37,7 @@ export class HostWork {
   }
 
   get parts(): Part[] {
-    return partsOf(this.deps.records, this.#started).filter(({ hostId }) => hostId === this.deps.hostId);
+    return partsOf(this.deps.records, this.#started).filter(({ hostId }) => hostId === this.host.hostId);
   }
 
   /** Stores the phase on this host's disk. */
@@ -79,7 +83,7 @@ export class HostWork {
   async begin(): Promise<void> {
     this.signal.throwIfAborted();
     if (this.parts.some(({ phase }) => phase !== 'pending'))
-      throw new ShoalError('not-ready', msg('volumes.interrupted', { host: this.deps.name }));
+      throw new ShoalError('not-ready', msg('volumes.interrupted', { host: this.host.name }));
     await this.setPhase('copying');
   }
 

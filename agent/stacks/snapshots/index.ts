@@ -47,9 +47,9 @@ export function createStackSnapshotsModule(base: StackSnapshotsModuleDeps) {
     place: (targets, signal) => placeTargets(deps, targets, signal),
     addSource: (type, fill) => void fillers.set(type, fill as RestoreFiller),
   };
-  stackRestores.addSource('snapshot', async ({ group, id }, dockerName, onProgress, signal) => {
+  stackRestores.addSource('snapshot', async ({ group, id }, host, dockerName, onProgress, signal) => {
     const { archive } = await deps.snapshotStore.open(group, id, signal);
-    await deps.volumeFiles.extract(dockerName, counted(archive, onProgress), signal);
+    await host.volumeFiles.extract(dockerName, counted(archive, onProgress), signal);
   });
   coordinateOperations(deps);
   deleteUnfinished(deps);

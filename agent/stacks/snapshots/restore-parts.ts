@@ -4,6 +4,8 @@ import type { RestoreSource, RestoreTarget } from '../../../protocol/schemas/sta
 import type { VolumeCopy } from '../../../protocol/schemas/volume.ts';
 import { copiesMadeBy, currentCopy } from '../../volumes/core/copies.ts';
 import { whyStranded } from '../../volumes/core/locations.ts';
+import { mayHold } from '../../volumes/core/worker-volumes.ts';
+import type { DataHost } from '../../volumes/data-host.ts';
 import { hasStopped, takenVolumeOf } from './core/next-writes.ts';
 import type { HostWork } from './host-work.ts';
 
@@ -13,9 +15,10 @@ const REMOVE_MS = 30_000;
 const RESTART_MS = 2 * 60_000;
 const FOREVER = Number.POSITIVE_INFINITY;
 
-/** Writes the data of a source to an empty Docker volume on this host, and syncs it to disk. It fails by throwing a ShoalError. */
+/** Writes the data of a source to an empty Docker volume on a host, and syncs it to disk. It fails by throwing a ShoalError. */
 export type RestoreFiller<Source = RestoreSource> = (
   source: Source,
+  host: DataHost,
   dockerName: string,
   onProgress: (bytes: number) => void,
   signal: AbortSignal,
@@ -29,7 +32,8 @@ export type RestoreFiller<Source = RestoreSource> = (
  */
 export async function restoreParts(work: HostWork, fill: RestoreFiller, agentSignal: AbortSignal): Promise<void> {
   const { deps, signal } = work;
-  const { records, hostId, localCopies, volumeHost } = deps;
+  const { records, volumeHost } = deps;
+  const { hostId, localCopies } = work.host;
   // The start guard reads the phase, so the containers have stayed stopped while the agent restarted.
   if (work.parts.some(hasStopped)) {
     await awaitSwitch(work, agentSignal);
@@ -43,8 +47,7 @@ export async function restoreParts(work: HostWork, fill: RestoreFiller, agentSig
   const replaced = targets
     .flatMap(({ group, volume }) => currentCopy(records, group, volume) ?? [])
     .filter((copy) => copy.hostId === hostId);
-  const replicasOn = async (copies: readonly VolumeCopy[]) =>
-    (await localCopies.users(copies, agentSignal)).flatMap(({ replica }) => replica ?? []);
+  const replicasOn = (copies: readonly VolumeCopy[]) => work.host.replicasOn(copies, agentSignal);
   const readyOn = async (copies: readonly VolumeCopy[]) =>
     (await replicasOn(copies)).filter(({ ready }) => ready).length;
   // After the switch, nothing can fail the restore.
@@ -68,14 +71,16 @@ const newCopiesOf = ({ deps, parts }: HostWork) => parts.flatMap((part) => copie
 
 async function fillCopies(work: HostWork, targets: readonly RestoreTarget[], fill: RestoreFiller): Promise<void> {
   const { deps, signal } = work;
-  const { records, hostId, name: hostName, localCopies, volumeTasks, volumeHost } = deps;
+  const { records, volumeTasks, volumeHost } = deps;
+  const { hostId, name: hostName, localCopies } = work.host;
   for (const target of targets) {
-    const reason = whyStranded(
-      records,
-      { group: target.group, name: target.volume },
-      { hostId, hostName },
-      volumeHost.stateOf,
-    );
+    const { group, volume } = target;
+    if (currentCopy(records, group, volume)?.hostId !== hostId && !mayHold(records, hostId, group, volume, true))
+      throw new ShoalError(
+        'conflict',
+        msg('worker-data.not-allowed', { host: hostName, volume: `${group}/${volume}` }),
+      );
+    const reason = whyStranded(records, { group, name: volume }, { hostId, hostName }, volumeHost.stateOf);
     if (reason !== undefined) throw new ShoalError('conflict', reason);
     work.report(target, 0, target.sizeBytes);
   }
@@ -84,7 +89,7 @@ async function fillCopies(work: HostWork, targets: readonly RestoreTarget[], fil
   for (const part of work.parts) {
     for (const target of targets.filter(({ group }) => group === part.group)) {
       const { dockerName } = await localCopies.stage(target.group, target.volume, part.id, signal);
-      await fill(target.source, dockerName, (bytes) => work.report(target, bytes, target.sizeBytes), signal);
+      await fill(target.source, work.host, dockerName, (bytes) => work.report(target, bytes, target.sizeBytes), signal);
       signal.throwIfAborted();
     }
   }

@@ -7,7 +7,8 @@ import type { HostWork } from './host-work.ts';
 /** Copies this host's volumes within the pause that all hosts share, and stores each as a snapshot. */
 export async function takeParts(work: HostWork, draft: StackSnapshotRecord): Promise<void> {
   const { deps, parent, signal } = work;
-  const { pointInTime, snapshotStore, volumeFiles, volumeTasks, hostId } = deps;
+  const { snapshotStore, volumeTasks } = deps;
+  const { pointInTime, volumeFiles, hostId } = work.host;
   await work.begin();
   const members = draft.members.filter((member) => member.hostId === hostId);
   const { createdAt, createdBy } = draft;

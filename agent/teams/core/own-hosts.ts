@@ -2,10 +2,13 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { AdmitCommand } from '../../../protocol/schemas/admission.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { TokenRecord } from '../../../protocol/schemas/join-token.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { includesPrivilege, type Privilege } from '../../../protocol/team-values.ts';
 import { ownerOf } from '../../access/core/access.ts';
+import { restoreRecord } from '../../apps/records.ts';
 import { type CatalogView, type Refused, refuse } from '../../catalog/core/verdict.ts';
+import { workerNameOf } from '../../hosts/core/admission.ts';
 import { evictionRecords, memberRecords, tokenRecords } from '../../hosts/records.ts';
 import { excessesOf } from './ceilings.ts';
 import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
@@ -21,6 +24,16 @@ const hostsOf = (view: CatalogView, team: string) =>
     .list(memberRecords.prefix())
     .flatMap(({ value }) => (value.worker?.team === team ? (value.hostId as HostId) : []));
 
+/** Checks whether a token would make a worker of the mesh that this one was restored from a full member, or change its team or name. */
+function changesRole(view: CatalogView, hostId: HostId, token: TokenRecord): boolean {
+  const before = view.get(restoreRecord.key())?.hosts.find((host) => host.hostId === hostId);
+  // The volumes of global apps are named after their host.
+  return (
+    before?.worker !== undefined &&
+    (!token.worker || token.team !== before.worker.team || workerNameOf(token, hostId) !== before.name)
+  );
+}
+
 /** Refuses a join token for a team's own hosts, or a join with it, unless the team has the grant and is within its share. */
 export function refuseOwnHost(
   view: CatalogView,
@@ -30,6 +43,8 @@ export function refuseOwnHost(
   const stored = isJoin ? view.get(tokenRecords.key(command.tokenId)) : undefined;
   if (isJoin && (stored?.secretHash !== command.secretHash || stored.usedBy.includes(command.hostId))) return undefined;
   const { team, cluster } = (isJoin ? stored : command) ?? {};
+  if (isJoin && stored !== undefined && changesRole(view, command.hostId, stored))
+    return refuse('conflict', msg('worker-data.rejoin-as-worker', { host: command.name }));
   if (team === undefined || cluster === undefined) return undefined;
   const ever = hostsOf(view, team);
   const hosts = ever.filter((hostId) => view.get(evictionRecords.key(hostId)) === undefined);

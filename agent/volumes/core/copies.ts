@@ -55,6 +55,13 @@ export function isAwaitingSwitch(view: CatalogView, group: string, name: string)
   return part?.parentId !== undefined && part.kind === 'volume-restore' && part.phase === 'finalizing';
 }
 
+/** Checks whether a move may switch away from a copy at any moment. On a worker this stops all starts, because a member decides that. */
+export function isHandingOver(view: CatalogView, copy: VolumeCopy): boolean {
+  const move = runningOperationOf(view, readVolume(view, copy.group, copy.volume));
+  const isLate = move?.kind === 'volume-move' && ['finalizing', 'starting', 'switched'].includes(move.phase);
+  return isLate && move.hostId === copy.hostId;
+}
+
 export const isCurrent = (view: CatalogView, { group, volume, id }: VolumeCopy): boolean =>
   currentCopy(view, group, volume)?.id === id;
 

@@ -8,6 +8,9 @@ import { pluginSettingsRecord, volumeRecords } from '../records.ts';
 export const allowedPlugins = (view: CatalogView): readonly string[] =>
   view.get(pluginSettingsRecord.key())?.drivers ?? [];
 
+/** Binds the encrypted options to their volume, so that they cannot be copied to another one. */
+export const optionsPurposeOf = (group: string, name: string): string => `volume ${group}/${name}`;
+
 const isLocal = (driver: string): boolean => /^local(:|$)/i.test(driver);
 
 /** Returns why no volume may use a driver. */

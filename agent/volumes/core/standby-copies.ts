@@ -1,9 +1,8 @@
-import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { standbyIntervalsMs, type VolumeCopy, type VolumeRecord } from '../../../protocol/schemas/volume.ts';
 import { isRemote } from '../../../protocol/volume-mounts.ts';
 import { type CatalogView, type Refused, refuseField } from '../../catalog/core/verdict.ts';
-import { evictionRecords, memberRecords } from '../../hosts/records.ts';
+import { fullMembersOf } from '../../hosts/core/worker-rules.ts';
 import { copiesOf, currentCopy, isCurrent, readVolume, runningOperationOf } from './copies.ts';
 import { baseName, usesOfAll } from './mounts.ts';
 
@@ -27,8 +26,7 @@ export function standbyPolicyOf(view: CatalogView, volume: Subject): Required<Se
 }
 
 export const canFailOverAutomatically = (view: CatalogView): boolean =>
-  view.list(memberRecords.prefix()).filter(({ value }) => !view.get(evictionRecords.key(value.hostId as HostId)))
-    .length >= AUTO_FAILOVER_MEMBERS;
+  fullMembersOf(view).length >= AUTO_FAILOVER_MEMBERS;
 
 /** Checks the standby settings that a command changes. `volume` already has them. */
 export function refuseStandby(view: CatalogView, volume: Subject, change: Settings): Refused | undefined {

@@ -1,6 +1,7 @@
 import { lstat, stat, statfs } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { basename, dirname, join } from 'node:path';
+import type { Duplex } from 'node:stream';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { SeedEntry } from '../../../protocol/schemas/seed.ts';
@@ -50,13 +51,13 @@ export class RsyncVolumeFiles implements VolumeFiles {
     return translating(signal, async () => measureDirectory(await this.#pathOf(volume, signal), signal));
   }
 
-  receive(volume: string, sizeBytes: number, signal: AbortSignal): Promise<string> {
+  receive(volume: string, sizeBytes: number, signal: AbortSignal, { isSpaceGuarded = false } = {}): Promise<string> {
     return translating(signal, async () => {
       const path = await this.#pathOf(volume, signal);
       await requireSpace(path, sizeBytes);
       await using stack = new AsyncDisposableStack();
       const helper = stack.use(await this.#helpers.start(path, ['receive'], signal));
-      const onData = (remote: Socket) =>
+      const onData = (remote: Duplex) =>
         helper.accept().then(
           (local) => splice(local, remote),
           () => remote.destroy(),
@@ -64,28 +65,32 @@ export class RsyncVolumeFiles implements VolumeFiles {
       const ticket = stack.use(await this.#server.admit(onData));
       const resources = stack.move();
       const end = () => resources.disposeAsync();
-      helper.done.then(end, end);
+      (isSpaceGuarded ? whileSpaceLasts(path, helper.done, signal) : helper.done).then(end, end);
       return formatTicket(ticket);
     });
   }
 
-  send(volume: string, { addresses, ticket, isFinal, onProgress }: SendOptions, signal: AbortSignal): Promise<void> {
+  acceptorOf(ticket: string) {
+    return this.#server.acceptorOf(ticket);
+  }
+
+  send(volume: string, { ticket, isFinal, onProgress, ...receiver }: SendOptions, signal: AbortSignal): Promise<void> {
     return translating(signal, async () => {
       const path = await this.#pathOf(volume, signal);
       using client = new TransferClient(parseTicket(ticket), signal);
-      await client.start(addresses);
+      await client.start(receiver);
       await using helper = await this.#helpers.start(path, ['send', isFinal ? 'final' : 'live'], signal);
       await Promise.race([client.lost, helper.done, forward(helper, client, onProgress)]);
     });
   }
 
-  startTransfer(volume: string, { addresses, ticket }: Receiver, signal: AbortSignal): Promise<StagedTransfer> {
+  startTransfer(volume: string, { ticket, ...receiver }: Receiver, signal: AbortSignal): Promise<StagedTransfer> {
     return translating(signal, async () => {
       const path = await this.#pathOf(volume, signal);
       await using stack = new AsyncDisposableStack();
       const copyPath = stack.use(await this.#helpers.createVolume()).path;
       const client = stack.use(new TransferClient(parseTicket(ticket), signal));
-      await client.start(addresses);
+      await client.start(receiver);
       const helper = stack.use(await this.#helpers.start(path, ['transfer'], signal, { copyPath }));
       const socket = await helper.accept();
       const nextLine = linesOf(helper, socket);
@@ -115,6 +120,21 @@ export class RsyncVolumeFiles implements VolumeFiles {
         update: (isFinal, passSignal) => translating(passSignal, () => clone.update(isFinal, passSignal)),
       };
     });
+  }
+
+  async createTemporary(...[sizeBytes, fill, signal]: Parameters<VolumeFiles['createTemporary']>) {
+    await using stack = new AsyncDisposableStack();
+    const { name: dockerName, path } = stack.use(await translating(signal, () => this.#helpers.createVolume()));
+    await requireSpace(path, sizeBytes);
+    const ended = new AbortController();
+    const filled = fill(dockerName, AbortSignal.any([signal, ended.signal]));
+    await whileSpaceLasts(path, filled, signal).catch(async (error: unknown) => {
+      ended.abort();
+      await filled.catch(() => {});
+      throw error;
+    });
+    const resources = stack.move();
+    return { dockerName, [Symbol.asyncDispose]: () => resources.disposeAsync() };
   }
 
   startWatchdog(signal: AbortSignal): Promise<PauseWatchdog> {

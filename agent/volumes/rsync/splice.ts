@@ -1,15 +1,15 @@
-import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 
 const BUFFERED_BYTES_MAX = 512 * 1024;
 
 /** Copies between two sockets in both directions, with backpressure. `onSent` reports the bytes that were read from `local`. */
-export function splice(local: Socket, remote: Socket, onSent: (bytes: number) => void = () => {}): void {
+export function splice(local: Duplex, remote: Duplex, onSent: (bytes: number) => void = () => {}): void {
   copy(local, remote, onSent);
   copy(remote, local, () => {});
 }
 
 /** Works like `pipe`, but joins small writes and frees each chunk at once. Otherwise a gigabyte causes dozens of full collections. */
-function copy(from: Socket, to: Socket, onRead: (bytes: number) => void): void {
+function copy(from: Duplex, to: Duplex, onRead: (bytes: number) => void): void {
   if (from.destroyed) to.destroy();
   from.on('data', (chunk: Buffer<ArrayBuffer>) => {
     onRead(chunk.length);
@@ -23,5 +23,7 @@ function copy(from: Socket, to: Socket, onRead: (bytes: number) => void): void {
     if (to.writableLength > BUFFERED_BYTES_MAX) from.pause();
   });
   to.on('drain', () => from.resume());
-  from.on('end', () => to.end()).on('close', () => to.destroySoon());
+  from
+    .on('end', () => to.end())
+    .on('close', () => (to.writableFinished ? to.destroy() : to.end().once('finish', () => to.destroy())));
 }

@@ -12,8 +12,6 @@ export interface Ticket {
 /** OpenSSL uses a pre-shared key only with SHA-256 cipher suites. */
 export const TLS_OPTIONS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256', allowHalfOpen: true } as const;
 
-/** A pass has one connection for heartbeats, because its data connections are silent while a disk is busy. */
-export type Channel = 'heartbeat' | 'data';
 export const HEARTBEAT_MS = 5_000;
 
 export const newTicket = (port: number): Ticket => ({

@@ -1,9 +1,10 @@
 import { once } from 'node:events';
-import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import { type ErrorCode, messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { type Channel, HEARTBEAT_MS, type Ticket, TLS_OPTIONS } from './ticket.ts';
+import type { Channel, Receiver } from '../volume-files.ts';
+import { HEARTBEAT_MS, type Ticket, TLS_OPTIONS } from './ticket.ts';
 
 const CONNECT_MS = 5_000;
 const ADDRESSES_MAX = 6;
@@ -13,9 +14,10 @@ const SILENCE_MS = 5 * HEARTBEAT_MS;
 export class TransferClient implements Disposable {
   readonly #ticket: Ticket;
   readonly #signal: AbortSignal;
-  readonly #sockets: Socket[] = [];
+  readonly #sockets: Duplex[] = [];
   readonly #lost = Promise.withResolvers<never>();
   #address = '';
+  #dial: Receiver['dial'];
 
   constructor(ticket: Ticket, signal: AbortSignal) {
     this.#ticket = ticket;
@@ -29,15 +31,17 @@ export class TransferClient implements Disposable {
   }
 
   /** Connects to the first address that accepts the ticket. @throws ShoalError host-unreachable, timeout */
-  async start(addresses: readonly string[]): Promise<void> {
+  async start({ addresses, dial }: Pick<Receiver, 'addresses' | 'dial'>): Promise<void> {
+    this.#dial = dial;
     const errors: unknown[] = [];
-    for (const address of addresses.slice(0, ADDRESSES_MAX)) {
+    for (const address of dial ? [''] : addresses.slice(0, ADDRESSES_MAX)) {
       this.#address = address;
       try {
         const socket = await this.#connect('heartbeat', CONNECT_MS);
         const lose = () => this.#lost.reject(connectionLost());
-        socket.setTimeout(SILENCE_MS, () => this.#lost.reject(connectionLost('timeout')));
-        socket.on('end', lose).on('close', lose).resume();
+        const silence = setTimeout(() => this.#lost.reject(connectionLost('timeout')), SILENCE_MS);
+        socket.on('data', () => silence.refresh()).on('close', () => clearTimeout(silence));
+        socket.on('end', lose).on('close', lose);
         return;
       } catch (error) {
         errors.push(error);
@@ -47,7 +51,7 @@ export class TransferClient implements Disposable {
   }
 
   /** Opens a connection to the receiver's helper. */
-  open(): Promise<Socket> {
+  open(): Promise<Duplex> {
     return this.#connect('data', SILENCE_MS);
   }
 
@@ -55,7 +59,12 @@ export class TransferClient implements Disposable {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  async #connect(channel: Channel, timeoutMs: number): Promise<Socket> {
+  async #connect(channel: Channel, timeoutMs: number): Promise<Duplex> {
+    if (this.#dial !== undefined) {
+      const connection = await this.#dial(channel, this.#signal);
+      this.#sockets.push(connection);
+      return connection;
+    }
     const { port, id, key } = this.#ticket;
     const address = this.#address;
     const socket = connect({

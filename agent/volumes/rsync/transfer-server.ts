@@ -1,10 +1,13 @@
+import { timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
-import type { AddressInfo, Socket } from 'node:net';
+import type { AddressInfo } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { ConnectionLimit } from '../../lib/connection-limit.ts';
-import { type Channel, HEARTBEAT_MS, newTicket, type Ticket, TLS_OPTIONS } from './ticket.ts';
+import type { Channel } from '../volume-files.ts';
+import { formatTicket, HEARTBEAT_MS, newTicket, type Ticket, TLS_OPTIONS } from './ticket.ts';
 
 const CONNECTIONS_MAX = 256;
 const HANDSHAKE_MS = 10_000;
@@ -16,8 +19,8 @@ export interface TransferAddress {
 
 interface Admission {
   readonly ticket: Ticket;
-  readonly sockets: Set<Socket>;
-  readonly onData: (socket: Socket) => void;
+  readonly sockets: Set<Duplex>;
+  readonly onData: (socket: Duplex) => void;
 }
 
 /** Accepts TLS connections from hosts that have a ticket. The port is open only while a ticket is valid. */
@@ -45,7 +48,7 @@ export class TransferServer {
     this.#listening ??= this.#listen();
     server = await this.#listening;
     const ticket = newTicket((server.address() as AddressInfo).port);
-    const sockets = new Set<Socket>();
+    const sockets = new Set<Duplex>();
     this.#admissions.set(ticket.id, { ticket, sockets, onData });
     stack.defer(() => {
       this.#admissions.delete(ticket.id);
@@ -53,6 +56,19 @@ export class TransferServer {
     });
     const resources = stack.move();
     return { ...ticket, [Symbol.dispose]: () => resources.dispose() };
+  }
+
+  /** Implements `VolumeFiles.acceptorOf`. */
+  acceptorOf(ticket: string) {
+    const admission = this.#admissions.get(ticket.split('.')[1] ?? '');
+    if (admission === undefined) return undefined;
+    const [given, issued] = [Buffer.from(ticket), Buffer.from(formatTicket(admission.ticket))];
+    if (given.length !== issued.length || !timingSafeEqual(given, issued)) return undefined;
+    return (channel: Channel, connection: Duplex) => {
+      const isAdmitted = this.#admissions.has(admission.ticket.id) && admission.sockets.size < CONNECTIONS_MAX;
+      if (isAdmitted) serve(connection, channel, admission);
+      else connection.destroy();
+    };
   }
 
   async #listen(): Promise<Server> {
@@ -73,7 +89,7 @@ export class TransferServer {
       socket.on('error', () => socket.destroy());
       connections.hold(socket);
       if (admission === undefined) socket.destroy();
-      else serve(socket, admission);
+      else serve(socket, socket.alpnProtocol === 'heartbeat' ? 'heartbeat' : 'data', admission);
     });
     server.on('tlsClientError', (_, socket) => socket.destroy());
     try {
@@ -88,8 +104,8 @@ export class TransferServer {
   }
 }
 
-function serve(socket: TLSSocket, { sockets, onData }: Admission): void {
-  if (socket.alpnProtocol === 'heartbeat') {
+function serve(socket: Duplex, channel: Channel, { sockets, onData }: Admission): void {
+  if (channel === 'heartbeat') {
     // A new pass starts. A connection that is left from a broken one would block the helper.
     for (const old of sockets) old.destroy();
     const timer = setInterval(() => socket.write('.'), HEARTBEAT_MS);

@@ -71,10 +71,13 @@ export function setSchedule(
 ): Verdict {
   const { target, schedule, hostPaths } = fields;
   const problem = checkSchedule(schedule, context.nowMs);
-  const hosts = view.list(memberRecords.prefix()).map(({ value }) => value.name);
+  const all = view.list(memberRecords.prefix()).map(({ value }) => value);
+  const hosts = all.flatMap(({ name, worker }) => (worker ? [] : name));
   const unknown = hostPaths.find(({ host }) => !hosts.includes(host));
   if (problem !== undefined) return refuseField('invalid-request', `/schedule/${problem.field}`, problem.message);
   if (view.get(targetRecords.key(target)) === undefined) return refuseUnknown(target);
+  if (unknown !== undefined && all.some(({ name }) => name === unknown.host))
+    return refuseField('invalid-request', '/hostPaths', msg('worker-data.host-path', { host: unknown.host }));
   if (unknown !== undefined)
     return refuseField('not-found', '/hostPaths', msg('offsite.no-host', { host: unknown.host }));
   const distinct = new Map(hostPaths.map((each) => [`${each.host}:${each.path}`, each]));

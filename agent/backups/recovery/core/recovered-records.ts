@@ -8,6 +8,7 @@ import { isRemote } from '../../../../protocol/volume-mounts.ts';
 import { specHashOf } from '../../../apps/core/versions.ts';
 import { appRecords, restoreRecord, versionRecords } from '../../../apps/records.ts';
 import {
+  assignmentRecords,
   clusterRecords,
   hostIntentRecords,
   memberRecords,
@@ -35,6 +36,7 @@ import { sourceOf } from './restore-volume.ts';
 
 /** These describe the hosts of the old mesh, or data that only they had. Subnets would make the tunnel contact those hosts. */
 const droppedKinds = [
+  assignmentRecords,
   hostIntentRecords,
   restartRecords,
   subnetRecords,

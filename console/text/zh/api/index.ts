@@ -94,6 +94,7 @@ import { users } from './users.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
 import { whatif } from './whatif.ts';
+import { workerData } from './worker-data.ts';
 import { workers } from './workers.ts';
 
 /** The Chinese template of every message that the API sends, by code. */
@@ -192,5 +193,6 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...volumeFiles,
   ...volumes,
   ...whatif,
+  ...workerData,
   ...workers,
 };

@@ -5,6 +5,5 @@ export const uplink: Record<keyof typeof english, string> = {
   'uplink.not-connected': '该工作主机未连接到任何成员。请在该主机上用 `shoal doctor` 检查其代理。',
   'uplink.refused': '工作主机无权执行此操作（{what}）。',
   'uplink.too-fast': '该工作主机已超出速率限制。请一分钟后重试。',
-  'uplink.no-rejoin': '工作主机无法重新加入已恢复的网格。请先复制其卷，删除其数据目录，然后再次加入。',
   'uplink.no-api': '它不提供 API。请在完整成员上运行该命令，或用 `shoal login URL` 连接到完整成员。',
 };
