@@ -4,11 +4,11 @@ import type { BodyCodec } from '../../agent/mesh/codec/body.ts';
 import { bodyFingerprint } from './formats.ts';
 import { MemoryMesh } from './memory-mesh.ts';
 
-/** Starts a simulated agent, and returns the codecs of all that it serves, by `METHOD request` and `METHOD response`. */
+/** Starts a simulated member and worker, and returns the codecs of all that they serve, by `METHOD request` and `METHOD response`. */
 export async function servedBodies(): Promise<ReadonlyMap<string, BodyCodec<unknown>>> {
   const [calls, streams] = [mock.method(Calls.prototype, 'serve'), mock.method(Calls.prototype, 'serveStream')];
   try {
-    (await MemoryMesh.start({ hosts: 1 })).stop();
+    (await MemoryMesh.start({ hosts: 2, workers: [2] })).stop();
     const all = [...calls.mock.calls, ...streams.mock.calls];
     return new Map([
       ...all.map(({ arguments: [call] }) => [`${call.method} request`, call.request] as const),

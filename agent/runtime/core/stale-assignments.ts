@@ -2,7 +2,7 @@ import type { ContainerId } from '../../../protocol/ids.ts';
 import type { WorkerAssignment } from '../../../protocol/schemas/worker.ts';
 
 /** How long a worker's record and its assignments must differ before that is repaired. Either may still be on its way. */
-export const SETTLE_MS = 60_000;
+const SETTLE_MS = 60_000;
 
 /** What to repair for a worker. */
 export interface AssignmentRepairs {

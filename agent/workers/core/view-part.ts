@@ -5,7 +5,7 @@ import type { CatalogView, Write } from '../../catalog/core/verdict.ts';
 import type { WorkerScope } from './scope.ts';
 
 /** Decrypts a value with the mesh key, and encrypts it with the worker's key for the same purpose. */
-export type Reencrypt = (encrypted: string, purpose: string) => string;
+type Reencrypt = (encrypted: string, purpose: string) => string;
 
 /** A catalog record as a worker gets it. */
 export interface ViewRecord {
