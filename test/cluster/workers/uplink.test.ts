@@ -26,7 +26,12 @@ beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'ul', hosts: 3, agents: false, nat: { h2: 'random' } });
   await cluster.script('up', '2', '--worker', 'h2');
   const constraints = [{ label: 'host', op: '==' as const, values: ['h2'] }];
-  await deployed(cluster.host(1), 'shop/web', { spec: { allowWorkers: true, constraints } });
+  // A host that has just joined needs a moment to set up its network.
+  await waitFor(
+    'the deploy',
+    () => deployed(cluster.host(1), 'shop/web', { spec: { allowWorkers: true, constraints } }),
+    60_000,
+  );
 }, 300_000);
 afterAll(() => cluster?.down());
 

@@ -4,6 +4,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { deployed } from '../../../../test/framework/deploys.ts';
 import { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../../test/framework/real-host.ts';
+import { waitFor } from '../../../../test/framework/wait.ts';
 import { agentPid, cpuMs, rssBytesOf } from '../agent-process.ts';
 import { isQuick, round } from '../results.ts';
 import { seedImages } from './seed-images.ts';
@@ -18,7 +19,11 @@ export async function measureWorkerIdle() {
   try {
     const [member, worker] = [cluster.host(1), cluster.host(2)];
     const constraints = [{ label: 'host', op: '==' as const, values: ['h2'] }];
-    await deployed(member, 'own/web', { spec: { allowWorkers: true, constraints } });
+    await waitFor(
+      'the deploy',
+      () => deployed(member, 'own/web', { spec: { allowWorkers: true, constraints } }),
+      60_000,
+    );
     const small = await measure(worker);
     for (let first = 0; first < APPS; first += DEPLOYS_AT_ONCE) {
       const names = Array.from({ length: DEPLOYS_AT_ONCE }, (_, index) => `other/app${first + index}`);
