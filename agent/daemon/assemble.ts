@@ -9,6 +9,7 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import type { RecoveryService } from '../hosts/recovery-service.ts';
 import type { RegistryBackend } from '../images/registry-backend.ts';
 import type { ControllerRuntime } from '../lib/controllers/controller-runtime.ts';
+import type { HostView } from '../placement/core/filter.ts';
 import type { SshBackend } from '../ssh/server/ssh-backend.ts';
 import type { PointInTime } from '../volumes/point-in-time.ts';
 import { scopeOf } from '../workers/core/scope.ts';
@@ -88,6 +89,7 @@ export function assemble(adapters: Adapters): Services {
       recordKinds,
       commandTable,
       volumePlacement,
+      newMachines: (): readonly HostView[] => services.addableHosts(),
       upcalls,
     },
     adapters.isWorkerHost ? asWorker : undefined,

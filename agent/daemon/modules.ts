@@ -49,6 +49,7 @@ import { createMetricsModule, type MetricsAdapters, metricsModule } from '../met
 import { createNetworkModule, type NetworkAdapters, networkModule } from '../network/index.ts';
 import { createNotificationsModule, type NotificationsAdapters, notificationsModule } from '../notifications/index.ts';
 import { createOperationsModule, operationsModule } from '../operations/index.ts';
+import type { HostView } from '../placement/core/filter.ts';
 import type { PreviewsAdapters } from '../previews/deps.ts';
 import { createPreviewsModule, previewsModule } from '../previews/index.ts';
 import { createQuotasModule, quotasModule } from '../quotas/index.ts';
@@ -114,6 +115,7 @@ type Base = Adapters &
     readonly hostId: HostId;
     readonly briefPauses: BriefPauses;
     readonly upcalls: Upcalls;
+    readonly newMachines: () => readonly HostView[];
     readonly volumePlacement: () => VolumePlacement;
   };
 

@@ -10,7 +10,7 @@ import { poolCommands } from './commands.ts';
 import { machinesOf, poolsIn, refuseVariables } from './core/pools.ts';
 import { accessOf, type MachinePoolsModuleDeps, type PoolDeps, purposeOf } from './deps.ts';
 import { MachineRequests } from './machine-requests.ts';
-import { keptHosts } from './observe-hosts.ts';
+import { keptHosts, newMachines } from './observe-hosts.ts';
 import { PoolController } from './pool-controller.ts';
 import { machineRecords, poolRecords, poolStateRecords, STEWARD_KEY } from './records.ts';
 import { machinePoolRoutes } from './routes.ts';
@@ -69,7 +69,10 @@ export function createMachinePoolsModule(base: MachinePoolsModuleDeps) {
       },
     },
   };
-  return { services: { requestMachines: (need: MachineNeed) => requests.request(need) }, api };
+  return {
+    services: { requestMachines: (need: MachineNeed) => requests.request(need), addableHosts: () => newMachines(deps) },
+    api,
+  };
 }
 
 function listPools(deps: PoolDeps): MachinePool[] {

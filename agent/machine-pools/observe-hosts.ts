@@ -12,6 +12,7 @@ import { joinLabels } from '../hosts/core/join-labels.ts';
 import { isDown } from '../hosts/core/placed-container.ts';
 import { hostItem } from '../hosts/host-item.ts';
 import { clusterRecords, memberRecords } from '../hosts/records.ts';
+import type { HostView } from '../placement/core/filter.ts';
 import { requirementOf } from '../placement/core/requirement.ts';
 import { copyRecords } from '../volumes/records.ts';
 import { placeOn, type Replica, type TrialHost, templateOf, trialHostOf } from './core/fit-replicas.ts';
@@ -109,6 +110,14 @@ export function newMachineOf(deps: PoolDeps, pool: PoolRecord): TrialHost | unde
       for (const replica of [replicaOf(deps, app, deployment) ?? []].flat()) placeOn([trial], replica);
   return trial;
 }
+
+/** Returns the hosts that all pools could still add. */
+export const newMachines = (deps: PoolDeps): HostView[] =>
+  poolsIn(deps.records).flatMap((pool) => {
+    const joined = machinesOf(deps.records, pool.name).filter(({ phase }) => phase === 'joined');
+    const machine = pool.max > joined.length ? newMachineOf(deps, pool) : undefined;
+    return machine ? Array.from({ length: pool.max - joined.length }, () => machine.host) : [];
+  });
 
 /**
  * Returns a check of whether the other hosts can take a host's replicas. A pool's machine counts with at most the pool's size,

@@ -6,6 +6,7 @@ import type { IngressApi } from '../ingress/api.ts';
 import type { IngressServices } from '../ingress/index.ts';
 import type { JobsApi } from '../jobs/api.ts';
 import type { LogsApi } from '../logs/api.ts';
+import type { HostView } from '../placement/core/filter.ts';
 import type { SecretsServices } from '../secrets/index.ts';
 import type { SnapshotsApi } from '../snapshots/api.ts';
 import type { Seeds } from '../snapshots/seeds.ts';
@@ -15,6 +16,8 @@ export type StacksModuleDeps = AppsModuleDeps &
   IngressServices &
   SecretsServices & {
     readonly platform: AppsPlatform & IngressApi & JobsApi & LogsApi & SnapshotsApi;
+    /** Returns the hosts that machine pools could add. That module is created later. */
+    readonly newMachines?: () => readonly HostView[];
     readonly seeds: Pick<Seeds, 'compare'>;
     /** Checks whether a resolved image of an app comes from a build definition. The `builds` module provides it. */
     readonly isDeployedByBuild: (view: CatalogView, group: string, app: string, image: string) => boolean;

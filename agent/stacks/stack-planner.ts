@@ -208,6 +208,7 @@ export class StackPlanner {
         hosts: platform.hosts(),
         containers: view.containers(),
         volumesOf: volumePlacement().ofVersion,
+        newMachines: this.#deps.newMachines,
         nowMs: context.nowMs,
       },
       latestServices: () => deployedServices(this.#deps, group),

@@ -23,6 +23,7 @@ export const machinePools = {
   'machine-pools.driver-output': 'its output is not the expected JSON',
   'machine-pools.no-majority': 'Pools do nothing while most members are unreachable.',
   'machine-pools.waiting': 'waiting for a machine of {pools|pool|pools} {pools}',
+  'machine-pools.plan-waits': '{name} fits on no host, so it will wait for a new machine of a pool.',
   'machine-pools.would-not-fit': 'a new machine of pool {pool}: {reason}',
   'machine-pools.at-max': 'pool {pool}: these replicas need more than its maximum of {max} {max|machine|machines}',
   'machine-pools.unavailable':

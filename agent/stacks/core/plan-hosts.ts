@@ -9,7 +9,7 @@ import { ownerOf } from '../../access/core/access.ts';
 import type { ReplicaVolumes, VolumePlacement } from '../../apps/core/deploy/version-volumes.ts';
 import { previewParentOf } from '../../apps/core/groups.ts';
 import { readCluster } from '../../hosts/core/clusters.ts';
-import { type HostLimits, refuseHost } from '../../placement/core/filter.ts';
+import { type HostLimits, type HostView, refuseHost } from '../../placement/core/filter.ts';
 import { portKey } from '../../placement/core/ports.ts';
 import { outrankedAmong } from '../../placement/core/preemption.ts';
 import { requirementOf } from '../../placement/core/requirement.ts';
@@ -26,6 +26,8 @@ export interface Fleet {
   readonly hosts: readonly Host[];
   readonly containers: readonly Container[];
   readonly volumesOf: VolumePlacement['ofVersion'];
+  /** Returns the hosts that machine pools could still add. */
+  readonly newMachines?: (() => readonly HostView[]) | undefined;
   readonly nowMs: number;
 }
 
@@ -37,8 +39,8 @@ interface Replica extends ReplicaVolumes {
 }
 
 /** What is left on a host. Memory and CPU are negative once a replica has displaced others. */
-interface Free {
-  readonly host: Host;
+interface Free<H extends HostView = Host> {
+  readonly host: H;
   readonly freeBytes: number;
   readonly cpuMilli: number;
   readonly usedPorts: readonly string[];
@@ -89,7 +91,10 @@ function unitsOf(draft: Draft, services: readonly DraftedService[], { volumesOf 
 }
 
 /** Estimates the memory and CPU that a replica could take from others on a host. The auction finds out which of them can be stopped. */
-type DisplaceableOn = (host: Host, requirement: Requirement) => { readonly bytes: number; readonly cpuMilli: number };
+type DisplaceableOn = (
+  host: HostView,
+  requirement: Requirement,
+) => { readonly bytes: number; readonly cpuMilli: number };
 
 function displaceableIn(
   { view }: Draft,
@@ -110,11 +115,11 @@ function displaceableIn(
 }
 
 /** Returns what is left on a host after it has taken some replicas, or why it cannot. A job needs its share only for a while. */
-function take(
-  free: Free,
+function take<H extends HostView>(
+  free: Free<H>,
   unit: readonly Replica[],
   displaceableOn?: DisplaceableOn,
-): Free | { readonly reason: Message } {
+): Free<H> | { readonly reason: Message } {
   let left = free;
   for (const { of, requirement, selector, volumeHost, volumeRefusal } of unit) {
     const refusal =
@@ -154,7 +159,11 @@ function take(
   return left;
 }
 
-function freeOn(host: Host, containers: readonly Container[], isLeaving: (container: Container) => boolean): Free {
+function freeOn<H extends HostView>(
+  host: H,
+  containers: readonly Container[],
+  isLeaving: (container: Container) => boolean,
+): Free<H> {
   const { allocatableBytes, promisedBytes, cpuMilli, promisedCpuMilli } = host.capacity;
   const { leaving = [], staying = [] } = Object.groupBy(containers, (container) =>
     isLeaving(container) ? 'leaving' : 'staying',
@@ -165,6 +174,27 @@ function freeOn(host: Host, containers: readonly Container[], isLeaving: (contai
     cpuMilli: leaving.reduce((sum, container) => sum + container.cpuMilli, cpuMilli - promisedCpuMilli),
     usedPorts: staying.flatMap(({ ports }) => ports.map(portKey)),
     apps: [],
+  };
+}
+
+/** Returns a function that puts replicas on a machine that a pool could add. Data needs a host that exists, so it fails for those. */
+function newMachineTaker(draft: Draft, fleet: Fleet): (of: DraftedService, unit: readonly Replica[]) => boolean {
+  let machines: Free<HostView>[] | undefined;
+  const reported = new Set<DraftedService>();
+  return (of, unit) => {
+    const { app, service } = of;
+    const hasData = fromAllContainers(service.spec, ({ volumes }) => volumes).length > 0 || service.dataPaths?.length;
+    if (app.mode === 'global' || hasData) return false;
+    machines ??= (fleet.newMachines?.() ?? []).map((host) => freeOn(host, [], () => false));
+    for (const [index, machine] of machines.entries()) {
+      const left = take(machine, unit);
+      if ('reason' in left) continue;
+      machines[index] = left;
+      if (!reported.has(of)) draft.report('warning', msg('machine-pools.plan-waits', { name: app.name }), service.at);
+      reported.add(of);
+      return true;
+    }
+    return false;
   };
 }
 
@@ -199,6 +229,7 @@ export function planHosts(
   const chosen = new Map<string, Host>();
   const reported = new Set<DraftedService>();
   const displacing = new Set<DraftedService>();
+  const takeNewMachine = newMachineTaker(draft, fleet);
   for (const unit of unitsOf(draft, services, fleet).sort(
     (a, b) => isRestricted(b) - isRestricted(a) || sizeOf(b) - sizeOf(a),
   )) {
@@ -220,7 +251,7 @@ export function planHosts(
       displacing.add(changed);
       draft.report('warning', msg('priorities.plan-displaces', { name: changed.app.name }), changed.service.at);
     }
-    if (fits.length > 0 || changed === undefined) continue;
+    if (fits.length > 0 || changed === undefined || takeNewMachine(changed, unit)) continue;
     reported.add(changed);
     const names = [...new Set(unit.map(({ of }) => of.app.name))];
     const reasons = results.flatMap((result) =>

@@ -21,6 +21,7 @@ export const machinePools = {
   'machine-pools.driver-output': '其输出不是预期的 JSON',
   'machine-pools.no-majority': '多数成员不可达时，机器池不会执行任何操作。',
   'machine-pools.waiting': '正在等待机器池 {pools} 的机器',
+  'machine-pools.plan-waits': '{name} 在任何主机上都放不下，因此将等待机器池的新机器。',
   'machine-pools.would-not-fit': '机器池 {pool} 的新机器：{reason}',
   'machine-pools.at-max': '机器池 {pool}：这些副本所需的机器超过其上限 {max} 台',
   'machine-pools.unavailable': '机器池 {pool}：目前无法添加机器。网格管理员可用 `shoal host pool show {pool}` 查看原因',
