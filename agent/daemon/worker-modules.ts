@@ -2,7 +2,7 @@ import { idleControllers } from '../lib/controllers/controller.ts';
 import type { Adapt } from './module-list.ts';
 
 /** The modules that a worker runs, by folder. */
-export const workerModules: ReadonlySet<string> = new Set([
+const workerModules: ReadonlySet<string> = new Set([
   'mesh',
   'catalog',
   'events',
