@@ -46,7 +46,12 @@ export function createCopyCatalog(context: VolumesContext): CopyCatalog {
     },
     async observe(copy, change) {
       const latest = records.get(copyKey(copy));
-      if (latest !== undefined) await write([{ ...copyWrite({ ...latest, ...change }), isFollowUp: true }]);
+      if (latest === undefined) return;
+      const observed = { ...latest, ...change };
+      await write([{ ...copyWrite(observed), isFollowUp: true }]);
+      if (observed.hostId === latest.hostId) return;
+      const message = msg('volumes.event-found', { volume: `${copy.group}/${copy.volume}`, host: observed.hostName });
+      context.events.record({ kind: 'volume.found', message, group: copy.group, host: observed.hostId });
     },
     async fateOf(copy, isDiskShort) {
       if (mayBeRestored(records, copy)) return 'undecided';

@@ -117,13 +117,9 @@ export class CopyReconciler {
 
   /** Takes over a copy that this machine held under an earlier identity. Its generation stays, so a replaced copy stays replaced. */
   async #reclaim(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
-    const { hostId, name, view, events } = this.#context;
+    const { hostId, name, view } = this.#context;
     if (view.isHost(copy.hostId) || this.#dueMs.has(copy.id)) return;
-    if (await this.#copies.exists(copy, signal)) {
-      await this.#copies.observe(copy, { hostId, hostName: name });
-      const message = msg('volumes.event-found', { volume: `${copy.group}/${copy.volume}`, host: name });
-      events.record({ kind: 'volume.found', message, group: copy.group, host: hostId });
-    }
+    if (await this.#copies.exists(copy, signal)) await this.#copies.observe(copy, { hostId, hostName: name });
     this.#dueMs.set(copy.id, 0);
   }
 

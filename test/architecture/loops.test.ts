@@ -13,7 +13,8 @@ const allowed = {
     databases/phases docker/dockerode/docker-engine files/mesh-files http/event-stream images/mesh-registry images/registry/request-context
     images/upstream-images images/upstream/stall-watch logs/access/access-reader ssh/container-gate terminal/bridge-socket
     backups/stacks/read-stack backups/stacks/restore-image
-    backups/recovery/restore-task volumes/local-point-in-time volumes/rsync/local-clones volumes/rsync/transfer-server`,
+    backups/recovery/restore-task volumes/local-point-in-time volumes/rsync/local-clones volumes/rsync/transfer-server
+    volumes/workers/step-client`,
   'housekeeping in the image thread': 'blobs/blob-store/last-use-times blobs/blob-store/uploads',
   'the watchdogs of the process': 'daemon/notify-systemd daemon/watchdog images/thread/start-image-thread',
 };

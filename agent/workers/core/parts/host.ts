@@ -20,7 +20,7 @@ import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
 
 /** The events that a host records about itself and its containers. Others, such as `host.dead`, are for members to judge. */
 const OWN_EVENT_KINDS =
-  /^(container|engine|controller|events|recording|shell)\.|^host\.(cleaned|disk-low)$|^network\.(failed|recovered)$|^volume\.(fenced|copy-)/;
+  /^(container|engine|controller|events|recording|shell)\.|^host\.(cleaned|disk-low)$|^network\.(failed|recovered)$|^volume\.(fenced|created)$|^volume-plugin\.(failed|ready)$/;
 
 /** Gives a worker its own settings, and lets it report its features and events. */
 export const hostPart: ViewPart = {
