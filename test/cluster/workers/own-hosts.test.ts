@@ -101,7 +101,7 @@ describe("a team's own host", { timeout: 300_000 }, () => {
     const get = 'curl -sf --noproxy "*" --retry 20 --retry-connrefused --retry-delay 1 127.0.0.1:9999/passwd';
     expect(await run(asTeam(`shoal port-forward ml/train 9999:80 & trap "kill $!" EXIT; ${get}`))).toContain('root:');
     expect(await run(asTeam('shoal run ml/job --cluster lab --image data/app:1 -- echo output'))).toContain('output');
-    expect((await attempt(asTeam(TRAIN.replace('lab', 'default')))).err).toContain('needs the grant');
+    expect((await attempt(asTeam('shoal deploy ml/other --image data/app:1 -v /etc:/host:ro'))).err).toContain('needs the grant');
   });
 
   it('has no secret of the mesh or of another team on its disk or in its memory, even after a backup', async () => {
@@ -120,7 +120,8 @@ describe("a team's own host", { timeout: 300_000 }, () => {
     await waitFor('the worker', async () => (await attempt('shoal exec ml/train -- true')).exitCode === 0);
     const shell = attempt(asTeam('shoal exec ml/train -- sleep 600'));
     await waitFor('the shell', hasShell);
-    const [{ id }] = JSON.parse(await run('shoal access-token ls --team data --json'));
+    const tokens: { id: string; name: string }[] = JSON.parse(await run('shoal access-token ls --json'));
+    const id = tokens.find(({ name }) => name === 'lead')?.id;
     await run(`shoal access-token revoke ${id} --yes`);
     expect((await shell).exitCode).not.toBe(0);
     await waitFor('its end', async () => !(await hasShell()));
