@@ -77,9 +77,6 @@ const constantOf = (file: string, name: string) =>
 it('serves a peer more streams than all pools of streams hold together', () => {
   const files = constantOf('files/container-streams', 'STREAMS_MAX');
   const pools: Record<string, number> = {
-    // Only workers open these, and they can use none of the other pools.
-    'agent/blobs/worker-reads.ts': 0,
-    'agent/builds/workers/serve-worker-builds.ts': constantOf('builds/place-build', 'BUILDS_PER_HOST_MAX'),
     'agent/databases/container-tasks.ts': constantOf('databases/container-tasks', 'TASKS_MAX'),
     'agent/databases/uploads.ts': constantOf('databases/uploads', 'UPLOADS_MAX'),
     'agent/files/container-streams.ts': files.script + files.export + 1,
