@@ -42,9 +42,12 @@ const isPartOfHostAccess = (privilege: Privilege): boolean =>
 
 /** Checks whether one of the held privileges is the needed one, or includes it. What `own-hosts` includes holds only on those hosts. */
 export const includesPrivilege = (held: readonly Privilege[], needed: Privilege): boolean =>
-  held.includes(needed) ||
-  (held.includes('host-access') && isPartOfHostAccess(needed)) ||
+  includesOnAllHosts(held, needed) ||
   (held.includes('own-hosts') && includesPrivilege(['host-access', 'low-ports'], needed));
+
+/** Works like `includesPrivilege`, without what `own-hosts` includes. */
+export const includesOnAllHosts = (held: readonly Privilege[], needed: Privilege): boolean =>
+  held.includes(needed) || (held.includes('host-access') && isPartOfHostAccess(needed));
 
 /** The request header that chooses the team for which new names are acquired. */
 export const TEAM_HEADER = 'x-shoal-team';

@@ -16,6 +16,7 @@ import { tokenRecords } from '../records.ts';
 import { joinLabels } from './join-labels.ts';
 
 const DAY_MS = 24 * 3_600_000;
+const TEAM_TOKENS_MAX = 64;
 
 /** Converts a token record to its API form, which omits the hash of the secret. */
 export const tokenView = ({ secretHash: _hidden, ...token }: TokenRecord): Token => token;
@@ -32,6 +33,11 @@ export function createToken(command: CommandOf<'token.create'>, view: CatalogVie
     const days = limits.operationRetentionMs / DAY_MS;
     return refuse('conflict', msg('hosts.too-many-tokens', { max: limits.joinTokens, days }));
   }
+  const ofTeam = view
+    .list(tokenRecords.prefix())
+    .filter(({ key, value }) => value.team === team && !stale.some((each) => each.key === key));
+  if (team !== undefined && ofTeam.length >= TEAM_TOKENS_MAX)
+    return refuse('quota-exceeded', msg('workers.too-many-tokens', { team, max: TEAM_TOKENS_MAX }));
   const token: TokenRecord = {
     id: newId<string>('token', context.nowMs, context.rng),
     secretHash: context.tokenSecretHash,

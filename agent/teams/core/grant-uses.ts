@@ -4,7 +4,12 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import type { Grant, GrantUse } from '../../../protocol/schemas/team-requests.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
-import { includesPrivilege, keptPrivileges, type Privilege } from '../../../protocol/team-values.ts';
+import {
+  includesOnAllHosts,
+  includesPrivilege,
+  keptPrivileges,
+  type Privilege,
+} from '../../../protocol/team-values.ts';
 import { runsOf } from '../../apps/core/runs.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import { appRecords } from '../../apps/records.ts';
@@ -29,8 +34,10 @@ type ContainersOf = (app: App) => readonly Pick<Container, 'cluster' | 'version'
 export function grantUses(view: CatalogView, revoked: Grant, containersOf: ContainersOf): StoppableUse[] {
   const { team, cluster } = revoked;
   const held = privilegesOf(view, team, cluster);
+  // `own-hosts` does not replace another grant, because replicas that used that one may run on any host of the cluster.
   const isRevoked = (needed: Privilege) =>
-    includesPrivilege(revoked.privileges, needed) && !includesPrivilege(held, needed);
+    (includesPrivilege(revoked.privileges, needed) && !includesPrivilege(held, needed)) ||
+    (includesOnAllHosts(revoked.privileges, needed) && !includesOnAllHosts(held, needed));
   return ownedBy(view, team)
     .filter(({ kind }) => kind === 'group')
     .flatMap(({ name: group }) => [

@@ -1,9 +1,12 @@
 import { isGrantable, isPlainPath, withoutTrailingSlash } from '../../../protocol/host-grants.ts';
+import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/private-cluster.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Grant, GrantRecord } from '../../../protocol/schemas/team-requests.ts';
 import {
   firstPrivileges,
+  includesOnAllHosts,
   includesPrivilege,
   isNamedPrivilege,
   type Privilege,
@@ -12,7 +15,8 @@ import {
 import { ownerOf } from '../../access/core/access.ts';
 import { teamRecords } from '../../access/records.ts';
 import { type CatalogView, type Refused, refuse, type Verdict } from '../../catalog/core/verdict.ts';
-import { clusterRecords } from '../../hosts/records.ts';
+import { intentOf } from '../../hosts/core/hosts.ts';
+import { clusterRecords, memberRecords } from '../../hosts/records.ts';
 import { grantRecords } from '../records.ts';
 import { noSuchTeam } from './teams.ts';
 
@@ -65,11 +69,26 @@ export function setGrant(command: CommandOf<'grant.set'>, view: CatalogView): Ve
   };
 }
 
-/** Lists the clusters in which a team has a privilege. */
-export const grantedClusters = (view: CatalogView, team: string, privilege: Privilege): string[] =>
+/** Lists the hosts that a team has ever added. */
+export const ownHostsOf = (view: CatalogView, team: string): HostId[] =>
   view
-    .list(grantRecords.prefix(team))
-    .flatMap(({ value }) => (includesPrivilege(grantOf(value).privileges, privilege) ? value.cluster : []));
+    .list(memberRecords.prefix())
+    .flatMap(({ value }) => (value.worker?.team === team ? (value.hostId as HostId) : []));
+
+/** Checks whether a team has ever added a host to a cluster. The labels of a removed host stay in the catalog. */
+export const hasAddedHost = (view: CatalogView, team: string, cluster: string): boolean =>
+  ownHostsOf(view, team).some((hostId) => intentOf(view, hostId).labels[PRIVATE_CLUSTER_LABEL] === cluster);
+
+/**
+ * Lists the clusters in which a team has a privilege. `own-hosts` includes others only from the team's first host on, because
+ * `needsOwnHost` must still recognize the cluster after a revocation.
+ */
+export const grantedClusters = (view: CatalogView, team: string, privilege: Privilege): string[] =>
+  view.list(grantRecords.prefix(team)).flatMap(({ value }) => {
+    const { cluster, privileges } = grantOf(value);
+    if (!includesPrivilege(privileges, privilege)) return [];
+    return includesOnAllHosts(privileges, privilege) || hasAddedHost(view, team, cluster) ? cluster : [];
+  });
 
 export const mayBuildUnconfined = (view: CatalogView, team: string, cluster: string): boolean =>
   grantedClusters(view, team, 'unconfined-builds').includes(cluster);

@@ -4,25 +4,19 @@ import type { AdmitCommand } from '../../../protocol/schemas/admission.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { TokenRecord } from '../../../protocol/schemas/join-token.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
-import { includesPrivilege, type Privilege } from '../../../protocol/team-values.ts';
+import { includesOnAllHosts, includesPrivilege, type Privilege } from '../../../protocol/team-values.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { restoreRecord } from '../../apps/records.ts';
 import { type CatalogView, type Refused, refuse } from '../../catalog/core/verdict.ts';
 import { workerNameOf } from '../../hosts/core/admission.ts';
-import { evictionRecords, memberRecords, tokenRecords } from '../../hosts/records.ts';
+import { evictionRecords, tokenRecords } from '../../hosts/records.ts';
 import { excessesOf } from './ceilings.ts';
 import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
-import { privilegesOf, refuseUngranted } from './grants.ts';
+import { hasAddedHost, ownHostsOf, privilegesOf, refuseUngranted } from './grants.ts';
 
-/** Each team's share of the mesh's hosts and join tokens. Removed hosts stay in the catalog for good. */
+/** Each team's share of the mesh's hosts. Removed hosts stay in the catalog for good. */
 const HOSTS_MAX = 32;
 const HOSTS_EVER_MAX = 500;
-const TOKENS_MAX = 64;
-
-const hostsOf = (view: CatalogView, team: string) =>
-  view
-    .list(memberRecords.prefix())
-    .flatMap(({ value }) => (value.worker?.team === team ? (value.hostId as HostId) : []));
 
 /** Checks whether a token would make a worker of the mesh that this one was restored from a full member, or change its team or name. */
 function changesRole(view: CatalogView, hostId: HostId, token: TokenRecord): boolean {
@@ -46,13 +40,10 @@ export function refuseOwnHost(
   if (isJoin && stored !== undefined && changesRole(view, command.hostId, stored))
     return refuse('conflict', msg('worker-data.rejoin-as-worker', { host: command.name }));
   if (team === undefined || cluster === undefined) return undefined;
-  const ever = hostsOf(view, team);
+  const ever = ownHostsOf(view, team);
   const hosts = ever.filter((hostId) => view.get(evictionRecords.key(hostId)) === undefined);
-  const tokens = view.list(tokenRecords.prefix()).filter(({ value }) => value.team === team);
   if (hosts.length >= HOSTS_MAX || ever.length >= HOSTS_EVER_MAX)
     return refuse('quota-exceeded', msg('workers.too-many-hosts', { team, max: HOSTS_MAX, maxEver: HOSTS_EVER_MAX }));
-  if (!isJoin && tokens.length >= TOKENS_MAX)
-    return refuse('quota-exceeded', msg('workers.too-many-tokens', { team, max: TOKENS_MAX }));
   return refuseUngranted(view, { team, cluster }, 'own-hosts', ['/cluster']);
 }
 
@@ -65,14 +56,13 @@ export function needsOwnHost(
     spec,
   }: { readonly group: string; readonly cluster: string; readonly spec: VersionSpec | undefined },
 ): boolean {
-  const team = cluster === 'default' ? undefined : ownerOf(view, 'cluster', cluster);
+  const team = cluster === 'default' ? undefined : ownerOf(view, 'group', group);
   if (team === undefined || spec === undefined) return false;
   const held = privilegesOf(view, team, cluster);
-  // After the grant is revoked, such replicas must not move to the cluster's other hosts.
-  if (!held.includes('own-hosts') && hostsOf(view, team).length === 0) return false;
+  // After the grant is revoked, or the cluster made public, such replicas must not move to the cluster's other hosts.
+  if (!held.includes('own-hosts') && !hasAddedHost(view, team, cluster)) return false;
   const needs: Privilege[] = needsOfSpec(view, spec, group).map(({ privilege }) => privilege);
   if (gpuVariablesOf(spec).length > 0) needs.push('gpus');
   if (excessesOf(spec, undefined).length > 0) needs.push('kernel-tuning');
-  const others = held.filter((privilege) => privilege !== 'own-hosts');
-  return needs.some((need) => includesPrivilege(['own-hosts'], need) && !includesPrivilege(others, need));
+  return needs.some((need) => includesPrivilege(['own-hosts'], need) && !includesOnAllHosts(held, need));
 }

@@ -139,6 +139,8 @@ it('lets a team add hosts and use host options on them only with the grant, and 
   const { operationId = '' } = await mesh.run(1, privileged, red);
   expect((await mesh.finished(1, operationId)).state).toBe('succeeded');
   expect(hostsOf('root')).toEqual(['h5']);
+  const uses = mesh.host(1).platform.grantUses({ team: 'red', cluster: 'lab', privileges: ['host-access'] });
+  expect(uses.map(({ name }) => name)).toEqual(['root']);
 
   const { token } = (await mesh.run(1, { ...ownToken, name: 'gpu1' }, red)).body as { token: string };
   const { tokenId, secret } = parseJoinToken(token);
@@ -185,6 +187,24 @@ it("lets a team's admins manage only the team's own hosts, which stay in its clu
     'its assignments to end',
     () => mesh.host(2).services.view.assignmentsOn(mesh.host(OWN).id).length === 0,
   );
+});
+
+it('never lets own-hosts put host options on a member, whatever is revoked or made public', async () => {
+  const privileged = deployOf('escape', 1, { privileged: true });
+  await mesh.run(1, { kind: 'cluster.put', cluster: 'spare', selector: [] }, red);
+  const ofSpare = { kind: 'grant.set', team: 'red', cluster: 'spare', privileges: [], laterPrivileges: ['own-hosts'] };
+  await mesh.run(1, ofSpare as Command);
+  await refused(mesh.run(1, { ...privileged, cluster: 'spare' }, red), 'forbidden');
+
+  const gpu1 = mesh.host(1).platform.host('gpu1') ?? expect.fail('gpu1 has joined');
+  await mesh.run(1, { kind: 'host.remove', hostId: gpu1.id, force: true });
+  await deployed(mesh, 1, { kind: 'app.delete', group: 'team', app: 'private' });
+  await mesh.run(1, { kind: 'cluster.remove-host', cluster: 'lab', hostId: mesh.host(3).id });
+  await mesh.run(1, { kind: 'owner.delete', type: 'cluster', name: 'lab' });
+  await mesh.run(1, { kind: 'cluster.put', cluster: 'lab', selector: [] });
+  const { operationId = '' } = await mesh.run(1, { ...privileged, cluster: 'lab' }, red);
+  expect((await mesh.finished(1, operationId)).state).toBe('failed');
+  expect(hostsOf('escape')).toEqual([]);
 });
 
 it('refuses workers until every member supports them', () =>
