@@ -2,6 +2,7 @@ import { type HostId, newId } from '../../protocol/ids.ts';
 import { type Message, msg, toDetail } from '../../protocol/messages/message.ts';
 import type { Event } from '../../protocol/schemas/event.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import type { Write } from '../catalog/core/verdict.ts';
 import type { Clock } from '../lib/clock.ts';
 import { shareOf } from '../lib/core/share.ts';
 import type { Log } from '../lib/log.ts';
@@ -60,17 +61,35 @@ export class EventRecorder {
     this.#add(event);
   }
 
-  #add(event: NewEvent): void {
-    const { clock, hostId } = this.#deps;
+  /**
+   * Returns the write of a worker's event. It gets a new id and time, because readers of the timeline rely on their order.
+   *
+   * @param hasRoom decides whether an event that uses no team's share may displace those of others
+   */
+  adopt(sent: Event, hasRoom: () => boolean): Write {
+    const { kind, message, codedMessage, source, actor, host, group, app, container, operation } = sent;
+    const fields = { kind, message, codedMessage, source, actor, host, group, app, container, operation };
+    const value = { ...fields, ...this.#stamp() };
+    const holder = this.#shares?.holderOfEvent(sent);
+    const isSurplus = holder === undefined ? !hasRoom() : this.#shares?.hasSurplusEvents(holder);
+    return { key: (isSurplus ? surplusEventRecords : eventRecords).key(value.id), value };
+  }
+
+  #stamp(): Pick<Event, 'id' | 'at'> {
+    const { clock } = this.#deps;
     const nowMs = clock.nowMs();
     this.#lastIdMs = Math.max(nowMs, this.#lastIdMs + 1);
+    return { id: newId('event', this.#lastIdMs, () => clock.random()), at: new Date(nowMs).toISOString() };
+  }
+
+  #add(event: NewEvent): void {
+    const { clock, hostId } = this.#deps;
     const { detail, codedDetail } = toDetail(event.message, MESSAGE_LENGTH_MAX);
     this.#queue.push({
       ...event,
       message: detail,
       ...(codedDetail === undefined ? {} : { codedMessage: codedDetail }),
-      id: newId('event', this.#lastIdMs, () => clock.random()),
-      at: new Date(nowMs).toISOString(),
+      ...this.#stamp(),
       source: hostId,
     });
     this.#cancelFlush ??= clock.after(FLUSH_MS, () => void this.#flush());

@@ -84,6 +84,7 @@ export class JoinService {
       addresses: [...request.addresses],
     };
     const attempt = { tokenId: request.tokenId, hostId: from, name: request.name, source };
+    const isRepeat = this.#deps.view.isWorker(from);
     let member: MemberRecord;
     try {
       // There is no idempotency key, so that a repeated join is validated again.
@@ -95,10 +96,12 @@ export class JoinService {
     }
     this.attempts.emit(attempt);
     log.info({ hostId: from }, 'a host joined the mesh');
-    events.record({
-      ...commandTable.eventOf(command, () => this.#deps.view.host(from)?.name ?? request.name),
-      actor: request.tokenId,
-    });
+    // A worker can repeat its join for as long as its token is valid.
+    if (!isRepeat)
+      events.record({
+        ...commandTable.eventOf(command, () => this.#deps.view.host(from)?.name ?? request.name),
+        actor: request.tokenId,
+      });
     if (member.worker !== undefined)
       return joinReplyCodec.encode({ meshId, records: this.#workerRecords(from), meshKey: new Uint8Array() });
     return joinReplyCodec.encode({

@@ -35,6 +35,10 @@ export async function sendBytes(stream: Duplex, bytes: Bytes | readonly Uint8Arr
   await send(END, outcomeCodec.encode(outcome)).catch(ignore);
 }
 
+/** The sender may be a worker, and a client that gets `unauthenticated` discards its login. */
+const codeOf = ({ code }: { readonly code: string }) =>
+  isErrorCode(code) && code !== 'unauthenticated' ? code : 'internal';
+
 /** Reads what `sendBytes` sends. @throws ShoalError the sender's error, or host-unreachable if the stream breaks off */
 export async function* receiveBytes(stream: Duplex): AsyncGenerator<Uint8Array> {
   const splitter = new FrameSplitter();
@@ -47,7 +51,7 @@ export async function* receiveBytes(stream: Duplex): AsyncGenerator<Uint8Array> 
         }
         const { problem } = outcomeCodec.decode(frame.subarray(1)) as Type.Static<typeof Outcome>;
         if (problem === undefined) return;
-        throw new ShoalError(isErrorCode(problem.code) ? problem.code : 'internal', fromDetail(problem));
+        throw new ShoalError(codeOf(problem), fromDetail(problem));
       }
     }
   } catch (error) {

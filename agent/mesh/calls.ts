@@ -166,9 +166,11 @@ export class Calls {
   #explain(error: unknown, to: HostId, method: Method, timeoutMs: number): unknown {
     if (!(error instanceof ShoalError)) return error;
     const reason = error.codedMessage;
-    if (error.code === 'internal' || error.code === 'not-stored') {
+    // A client that got this code would discard its login.
+    const code = error.code === 'unauthenticated' && this.#deps.isWorker?.(to) ? 'internal' : error.code;
+    if (code === 'internal' || code === 'not-stored') {
       const [host, activity] = [this.#deps.hostName(to), msg(`calls.${method}`)];
-      return new ShoalError(error.code, msg('mesh.host-failed', { host, activity, reason }));
+      return new ShoalError(code, msg('mesh.host-failed', { host, activity, reason }));
     }
     const isOwn = reason.code === 'mesh.call-timed-out' && reason.params.timeoutMs === timeoutMs;
     return isOwn ? this.#timeout(to, method, timeoutMs) : error;

@@ -1,4 +1,5 @@
 import type { HostId } from '../../protocol/ids.ts';
+import { limits } from '../../protocol/limits.ts';
 import { ownerOf } from '../access/core/access.ts';
 import { ownerRecords } from '../access/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
@@ -8,6 +9,7 @@ import { isDown } from '../hosts/core/placed-container.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import type { Clock } from '../lib/clock.ts';
 import { type Controller, type Result, watch } from '../lib/controllers/controller.ts';
+import { dropOldest } from '../lib/core/drop-oldest.ts';
 import { namesByTeam } from './core/admission.ts';
 import { hostCosts } from './core/host-costs.ts';
 import { storageAndBuildSpans } from './core/resource-usage.ts';
@@ -22,6 +24,9 @@ const WRITE_MS = 5 * 60_000;
 const WRITE_AFTER_CHANGE_MS = 60_000;
 /** A running container counts back to its start, by at most this much. That covers what a lost steward had not written. */
 const BACKFILL_MS = 15 * 60_000;
+
+/** A worker can report new start times at will. */
+const SPANS_PER_HOST_MAX = 8 * limits.containersPerHost;
 
 export interface UsageRecorderDeps extends Pick<HostsServices, 'view' | 'hostChanges' | 'controllers'> {
   readonly catalog: Catalog;
@@ -118,6 +123,7 @@ export class UsageRecorder {
         toMs: Infinity,
       });
     }
+    dropOldest(spans, SPANS_PER_HOST_MAX);
     if (spans.size === 0) this.#spans.delete(hostId);
     else this.#spans.set(hostId, spans);
     if (spans.entries().every(([key, { toMs }]) => toMs === before?.get(key)?.toMs)) return;

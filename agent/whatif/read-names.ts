@@ -17,7 +17,7 @@ export async function readNames({ records, view, clock, resolveName, dnsClient, 
   const routes = served.filter(({ internal }) => internal !== true);
   const hostAt = new Map(
     view
-      .hosts()
+      .members()
       .flatMap((host) =>
         [...addressesOf(host), ...Object.values(view.publicAddressesOf(host.hostId))].map(
           (at) => [at, host.hostId] as const,

@@ -57,7 +57,7 @@ export const notShared = {
     docker/brief-pauses:RECENT_EXECS_MAX
     runtime/bidder:UNAWARDED_MAX runtime/supervisor:GONE_MAX users/attempt-limit:KEYS_MAX backups/volume-backups:CACHED_VOLUMES_MAX`,
   'applies to one group, team or user': `
-    teams/own-hosts:HOSTS_EVER_MAX teams/own-hosts:HOSTS_MAX teams/own-hosts:TOKENS_MAX
+    teams/own-hosts:HOSTS_EVER_MAX teams/own-hosts:HOSTS_MAX hosts/tokens:TEAM_TOKENS_MAX
     builds/definitions:DEFINITIONS_PER_GROUP_MAX builds/queue:queueLimits builds/trigger-controller:RUNNING_PER_GROUP_MAX
     files/mesh-files:SESSIONS_PER_ACTOR_MAX quotas/quota-guard:MAX_WAITING_PER_TEAM ssh/keys:KEYS_PER_OWNER_MAX ssh/listen-ssh:PER_ACTOR_MAX
     ssh/port-forwards:PER_ACTOR_MAX previews/http-forges:PAGES_MAX previews/http-forges:PAGE_ITEMS_MAX previews/send-statuses:REFUSALS_MAX`,
@@ -87,6 +87,7 @@ export const notShared = {
   'applies to one item, request or connection': `
     hosts/controller-health:FAILURES_MAX hosts/uplink-candidates:CANDIDATES_MAX mesh/relay:HOPS_MAX mesh/worker-gate:OPEN_MAX
     workers/uplink-calls:WRITES_MAX workers/worker-sessions:UPLINKS_MAX
+    logs/history-reader:POSITIONS_MAX quotas/usage-recorder:SPANS_PER_HOST_MAX
     backups/plan-restore:NOTICES_MAX backups/read-stack:KEPT_BYTES_MAX backups/run-drills:DRILL_HOURS_MAX
     network/respond:ADDRESSES_MAX network/respond:TCP_RECORDS_MAX
     stacks/lost-variables:LOADS_MAX backups/volume-backups:MISSES_MAX

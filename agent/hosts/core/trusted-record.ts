@@ -70,6 +70,9 @@ export function trustedRecord(record: HostRecord, { name, labels, assignments, s
   };
 }
 
+/** The schema of a timestamp accepts any text, and formatting an invalid one throws. */
+const isTime = (text: string): boolean => new Date(text).toJSON() === text;
+
 function trustedContainers(
   reported: readonly ContainerState[],
   assignments: readonly WorkerAssignment[],
@@ -80,9 +83,15 @@ function trustedContainers(
     const assignment = left.get(container.id);
     if (assignment === undefined) return [];
     left.delete(container.id);
-    const { resolvedImage: _image, ...state } = withTrustedNetwork(container, assignment, host);
+    const { resolvedImage: _image, startedAt, lastCrash, ...state } = withTrustedNetwork(container, assignment, host);
+    const valid = (time: string) => (isTime(time) ? time : assignment.awardedAt);
+    const times = {
+      createdAt: valid(container.createdAt),
+      ...(startedAt !== undefined && { startedAt: valid(startedAt) }),
+      ...(lastCrash && { lastCrash: { ...lastCrash, at: valid(lastCrash.at) } }),
+    };
     const hasEnded = container.phase === 'completed' || container.phase === 'failed';
-    return { ...state, ...assignedFields(assignment), ...(hasEnded && { memoryBytes: 0, cpuMilli: 0 }) };
+    return { ...state, ...times, ...assignedFields(assignment), ...(hasEnded && { memoryBytes: 0, cpuMilli: 0 }) };
   });
 }
 

@@ -7,6 +7,7 @@ import type { LogEntry, LogPositions } from '../../../protocol/schemas/logs.ts';
 import { hostLostError } from '../../hosts/host-loss.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { dropOldest } from '../../lib/core/drop-oldest.ts';
 import { type LogBatch, MergedLogs } from '../merged-logs.ts';
 import { type RecordStreamDeps, receiveRecords } from '../record-stream.ts';
 import { hostGap } from './history-search.ts';
@@ -15,6 +16,8 @@ import { type HistorySource, historyStream } from './history-source.ts';
 /** After a longer search, a follower also gets what the history has received since, from containers that may be gone by now. */
 const CATCH_UP_MS = 1_000;
 const ROUNDS_MAX = 4;
+/** A worker can make up container names without end. */
+const POSITIONS_MAX = 20_000;
 
 const historyRecord = Compile(HistoryRecord);
 
@@ -92,6 +95,7 @@ export class HistoryReader {
           for (const [name, reached] of Object.entries(end?.positions ?? {})) positions.set(name, reached);
           host.cursors ??= end?.cursors;
         }
+        dropOldest(positions, POSITIONS_MAX);
         yield { entries, isLive: false };
         if (host.cursors !== undefined) return;
       }

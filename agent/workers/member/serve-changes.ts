@@ -1,8 +1,10 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import type { Event } from '../../../protocol/schemas/event.ts';
 import { catalogViewOf } from '../../catalog/catalog.ts';
 import type { AnyRecordKind } from '../../catalog/core/record-kind.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
 import { createRecordValidator } from '../../catalog/record-validator.ts';
+import type { EventsServices } from '../../events/index.ts';
 import { eventRecords } from '../../events/records.ts';
 import { memberRecords } from '../../hosts/records.ts';
 import { scopeOf } from '../core/scope.ts';
@@ -10,14 +12,14 @@ import { mayRun, mayWrite } from '../core/view.ts';
 import { commandCall, writeCall } from '../uplink-calls.ts';
 import { actorOf, forWorkers, type WorkerSessions, type WorkerSessionsDeps } from './worker-sessions.ts';
 
-export type ServeChangesDeps = WorkerSessionsDeps & { readonly recordKinds: readonly AnyRecordKind[] };
+export type ServeChangesDeps = WorkerSessionsDeps & EventsServices & { readonly recordKinds: readonly AnyRecordKind[] };
 
 const COST_LENGTH = 16 * 1024;
 const costOf = (value: unknown): number => Math.ceil(JSON.stringify(value).length / COST_LENGTH);
 
 /** Serves the writes and commands of workers. This member checks them, and then makes them under its own name. */
 export function serveChanges(deps: ServeChangesDeps, sessions: WorkerSessions): void {
-  const { calls, catalog, steward, runner, commands, view } = deps;
+  const { calls, catalog, steward, runner, commands, view, events } = deps;
   const validate = createRecordValidator(deps.recordKinds);
   const scopeFor = (worker: HostId) => scopeOf({ catalog: catalogViewOf(catalog), hosts: view }, worker);
 
@@ -29,7 +31,10 @@ export function serveChanges(deps: ServeChangesDeps, sessions: WorkerSessions): 
       const isValid = ({ key, value }: Write) => value === undefined || validate(key, value) === undefined;
       refused = writes.filter((each) => !isValid(each) || !mayWrite(scope, each));
       if (refused.length > 0 && !writes.every(({ key }) => eventRecords.owns(key))) return [];
-      return writes.filter((each) => !refused.includes(each));
+      const hasRoom = () => sessions.takeEvent(scope.team ?? worker);
+      return writes
+        .filter((each) => !refused.includes(each))
+        .map((each) => (eventRecords.owns(each.key) ? events.adopt(each.value as Event, hasRoom) : each));
     });
     if (refused[0] !== undefined) throw sessions.audit(worker, 'workerWrite', refused[0].key);
   }

@@ -30,6 +30,8 @@ const rates = {
   heartbeats: { burst: 50, perS: 10 },
   writes: { burst: 2 * WRITES_MAX, perS: 2 },
   auditEntries: { burst: 100, perS: 1 / 60 },
+  /** Further events that use no team's share count as surplus. A team's own hosts have this rate together. */
+  events: { burst: 300, perS: 1 / 600 },
   relayedBytesPerS: 8 * KiB * KiB,
   recordBytesPerS: 256 * KiB,
   /** Every record costs each member a signature check, however small it is. */
@@ -50,7 +52,7 @@ export class WorkerSessions {
   readonly #mesh: MeshService;
   readonly #sessions = new Map<HostId, { readonly views: ViewSender; missedBeats: number }>();
   /** These outlast a session, or a worker could reset them. */
-  readonly #budgets = new Map<HostId, ReturnType<typeof newBudget>>();
+  readonly #budgets = new Map<string, ReturnType<typeof newBudget>>();
   readonly #views: Controller;
   readonly #expiry: Controller;
 
@@ -109,6 +111,11 @@ export class WorkerSessions {
     const result = await run();
     await views.flush().catch(() => undefined);
     return result;
+  }
+
+  /** Counts an event of a shared worker, or of a team's own hosts. Returns false if there have been too many. */
+  takeEvent(workerOrTeam: string): boolean {
+    return this.#budgetOf(workerOrTeam).events.take();
   }
 
   /** Records a refusal in the audit log, and returns its error. */
@@ -203,7 +210,7 @@ export class WorkerSessions {
     return views;
   }
 
-  #budgetOf(worker: HostId) {
+  #budgetOf(worker: string) {
     const budget = this.#budgets.get(worker) ?? newBudget(this.#deps.clock);
     this.#budgets.set(worker, budget);
     return budget;
@@ -218,6 +225,7 @@ const newBudget = (clock: Clock) => ({
   heartbeats: new Allowance(clock, rates.heartbeats),
   writes: new Allowance(clock, rates.writes),
   auditEntries: new Allowance(clock, rates.auditEntries),
+  events: new Allowance(clock, rates.events),
   relayedBytes: new TokenBucket(clock, rates.relayedBytesPerS),
   recordBytes: new TokenBucket(clock, rates.recordBytesPerS),
 });

@@ -13,6 +13,8 @@ export class HostileWorker {
   /** Changes each host record before it is signed and sent. */
   forgeRecord = (record: HostRecord): HostRecord => record;
   forgeOffer = (offer: Offer): Offer => offer;
+  /** Fails every relayed call. */
+  forgeError: Error | undefined;
   readonly received: string[] = [];
   readonly #mesh: MemoryMesh;
   readonly #number: number;
@@ -68,6 +70,7 @@ export class HostileWorker {
       handle: (method, handler) =>
         handle(method, async (from, body, signal) => {
           this.received.push(text(body));
+          if (this.forgeError && method === 'uplink.relay') throw this.forgeError;
           const response = await handler(from, body, signal);
           const bid = text(body).includes('"host.ask"') ? bidCodec.decode(response) : undefined;
           return bid?.ok ? bidCodec.encode({ ok: true, offer: this.forgeOffer(bid.offer) }) : response;

@@ -1,8 +1,16 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { appRecords } from '../../../agent/apps/records.ts';
-import { eventRecords } from '../../../agent/events/records.ts';
-import { assignmentRecords, evictionRecords, hostIntentRecords } from '../../../agent/hosts/records.ts';
+import { eventRecords, surplusEventRecords } from '../../../agent/events/records.ts';
+import {
+  assignmentRecords,
+  evictionRecords,
+  hostIntentRecords,
+  supportedFeatureRecords,
+} from '../../../agent/hosts/records.ts';
+import { defineCall, noBody } from '../../../agent/mesh/define-call.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
 import { calls } from '../../../protocol/messages/calls.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, MiB, onEngines } from '../framework/agent-scenario.ts';
@@ -44,6 +52,7 @@ beforeAll(async () => {
 beforeEach(() => {
   worker.forgeRecord = (record) => record;
   worker.forgeOffer = (offer) => offer;
+  worker.forgeError = undefined;
 });
 afterAll(() => mesh.stop());
 
@@ -103,6 +112,40 @@ it('cannot write the catalog, run commands, or declare a member dead', async () 
   expect(writes.map(({ key }) => member().catalog.record(key))).toEqual(before);
   expect(await audited('workerWrite')).toHaveLength(5);
   expect(await audited('workerCommand')).toEqual(['member.evict']);
+});
+
+it('cannot reorder, enlarge or displace the events of others', async () => {
+  const { catalog } = mesh.host(W).services;
+  const { platform } = mesh.host(2);
+  const before = platform.events();
+  const event = { at: '1970-01-01T00:00:00.000Z', kind: 'engine.flood', message: '', source: ownId(), extra: 'x' };
+  for (const batch of ['y', 'z']) {
+    const ids = Array.from({ length: 200 }, (_, index) => `${batch}${index}`);
+    const writes = ids.map((id) => ({ key: eventRecords.key(id), value: { ...event, id } }));
+    await mesh.settle(catalog.commit(catalog.draft(writes)));
+  }
+  await mesh.advance(2_000);
+  await mesh.run(1, { kind: 'group.put', group: 'later' });
+  await mesh.advance(2_000);
+  const flood = platform.events({ kind: event.kind, since: before.at(-1)?.at, host: ownId() });
+  expect([flood.length, flood.some((each) => 'extra' in each)]).toEqual([400, false]);
+  expect(platform.events().at(-1)?.group).toBe('later');
+  expect(member().catalog.list(surplusEventRecords.prefix()).length).toBeGreaterThanOrEqual(100);
+  const features = { key: supportedFeatureRecords.key(ownId()), value: { features: ['x'.repeat(20_000)] } };
+  await expect(mesh.settle(catalog.commit(catalog.draft([features])))).rejects.toMatchObject({ code: 'forbidden' });
+});
+
+it('cannot sign a user out with its error, or report times that are none', async () => {
+  worker.forgeRecord = (record) => ({
+    ...record,
+    containers: record.containers.map((each) => ({ ...each, createdAt: 'never', startedAt: '' })),
+  });
+  await worker.restart();
+  const [{ createdAt = '', startedAt = '' } = {}] = member().view.containersOf('team', 'edge');
+  expect(Date.parse(createdAt) + Date.parse(startedAt)).toBeGreaterThan(0);
+  const call = defineCall('usage.history', { request: noBody, response: noBody, timeoutMs: 1_000, toWorkers: true });
+  worker.forgeError = new ShoalError('unauthenticated', verbatim('sign in again'));
+  await expect(mesh.settle(member().calls.call(ownId(), call, undefined))).rejects.toMatchObject({ code: 'internal' });
 });
 
 it("cannot forge another host's record", async () => {

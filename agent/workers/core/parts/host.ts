@@ -22,6 +22,8 @@ import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
 const OWN_EVENT_KINDS =
   /^(container|engine|controller|events|recording|shell)\.|^host\.(cleaned|disk-low)$|^network\.(failed|recovered)$|^volume\.(fenced|created)$|^volume-plugin\.(failed|ready)$/;
 
+const FEATURES_LENGTH_MAX = 16 * 1024;
+
 /** Gives a worker its own settings, and lets it report its features and events. */
 export const hostPart: ViewPart = {
   records: ({ catalog, hosts, hostId }) => [
@@ -40,8 +42,8 @@ export const hostPart: ViewPart = {
   ],
   mayWrite(scope, { key, value }) {
     if (value === undefined) return false;
-    if (key === supportedFeatureRecords.key(scope.hostId)) return true;
-    return eventRecords.owns(key) && scope.catalog.get(key) === undefined && isOwnEvent(scope, value as Event);
+    if (key === supportedFeatureRecords.key(scope.hostId)) return JSON.stringify(value).length <= FEATURES_LENGTH_MAX;
+    return eventRecords.owns(key) && isOwnEvent(scope, value as Event);
   },
 };
 
