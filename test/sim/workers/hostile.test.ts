@@ -8,6 +8,7 @@ import {
   supportedFeatureRecords,
 } from '../../../agent/hosts/records.ts';
 import { defineCall, noBody } from '../../../agent/mesh/define-call.ts';
+import { secretVersionRecords } from '../../../agent/secrets/records.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { calls } from '../../../protocol/messages/calls.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
@@ -61,8 +62,11 @@ it('is refused every call that is not meant for workers, also under the name of 
   const body = JSON.stringify({ group: 'vault-group', known: [{ name: 'key', id: '' }] });
   const results = new Map<string, string>();
   for (const method of methods) results.set(method, await worker.relay(2, method, body));
-  // This one tells a worker only its own address.
-  expect([...results].flatMap(([method, result]) => (result === 'ok' ? method : []))).toEqual(['network.endpoint']);
+  // These tell a worker only its own address, and the member's release.
+  expect([...results].flatMap(([method, result]) => (result === 'ok' ? method : []))).toEqual([
+    'network.endpoint',
+    'releases.status',
+  ]);
   for (const method of [
     'keys.get',
     'secrets.newer',
@@ -205,4 +209,17 @@ it('has received and stored nothing of other apps', async () => {
     expect(all.includes(secret), secret).toBe(false);
   // The worker has made up the containers that it was told to remove.
   expect(all.includes('vault-group')).toBe(false);
+});
+
+it('gets no new value of a secret by staying away while the app leaves it', async () => {
+  await mesh.stopAgent(W);
+  await mesh.advance(30_000);
+  await deployed(mesh, 1, deployOf('edge', 1, { secrets: [{ name: 'own', env: 'OWN' }] }));
+  await setSecret('team', 'own', 'changed-value');
+  const { key = '' } = mesh.host(1).services.catalog.list(secretVersionRecords.prefix('team', 'own')).at(-1) ?? {};
+  expect(member().view.assignmentsOn(ownId())).not.toEqual([]);
+  worker.received.length = 0;
+  await worker.restart();
+  expect(worker.received.join()).toContain(appRecords.key('team', 'edge'));
+  expect(worker.received.join().includes(key)).toBe(false);
 });

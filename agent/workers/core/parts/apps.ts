@@ -1,9 +1,11 @@
 import type { Version } from '../../../../protocol/schemas/version.ts';
+import type { WorkerAssignment } from '../../../../protocol/schemas/worker.ts';
 import { ownerOf } from '../../../access/core/access.ts';
 import { ownerRecords, teamRecords } from '../../../access/records.ts';
 import { readChunks } from '../../../apps/core/file-chunks.ts';
 import { appRecords, groupRecords, quotaRecords, versionRecords } from '../../../apps/records.ts';
 import type { CatalogView } from '../../../catalog/core/verdict.ts';
+import { mayRunOn } from '../../../hosts/core/worker-rules.ts';
 import { secretPurposeOf, secretVersionRecords } from '../../../secrets/records.ts';
 import { grantRecords } from '../../../teams/records.ts';
 import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
@@ -24,7 +26,7 @@ export const appsPart: ViewPart = {
     ...versions.flatMap((version) => [
       { key: versionRecords.key(version.group, version.app, version.number), value: version },
       ...filesOf(catalog, version),
-      ...secretsOf(catalog, version),
+      ...secretsOf(catalog, version, secretsEndOf(catalog, assignments, version)),
     ]),
   ],
 };
@@ -36,10 +38,39 @@ const filesOf = (catalog: CatalogView, version: Version): ViewRecord[] =>
     .flatMap(({ files = [] }) => files)
     .flatMap(({ sha256 }) => readChunks({ ...version, sha256 }, (key) => catalog.get(key)) ?? []);
 
-const secretsOf = (catalog: CatalogView, version: Version): ViewRecord[] =>
+/** Checks that a replica was not told to go, and that its deployment still asks for its worker. */
+function isWanted(catalog: CatalogView, { hostId, group, app, appUid, cluster, endsAt }: WorkerAssignment): boolean {
+  const stored = catalog.get(appRecords.key(group, app));
+  const deployment = stored?.deployments.find((each) => each.cluster === cluster);
+  if (endsAt !== undefined || stored?.uid !== appUid || deployment === undefined) return false;
+  return [deployment.version, deployment.rollout?.from.version ?? deployment.version].some((number) => {
+    const allowWorkers = catalog.get(versionRecords.key(group, app, number))?.spec.allowWorkers;
+    return mayRunOn(catalog, hostId, { group, cluster, allowWorkers });
+  });
+}
+
+/**
+ * Returns the time after which a worker gets no new values of a version's secrets, if there is one. A worker can keep an assignment
+ * by staying away, and users change their secrets because an app has left it.
+ */
+function secretsEndOf(catalog: CatalogView, all: readonly WorkerAssignment[], { group, app, number }: Version) {
+  const own = all.filter((each) => each.group === group && each.app === app && each.version === number);
+  if (own.some((each) => isWanted(catalog, each))) return undefined;
+  return own
+    .map(({ awardedAt }) => awardedAt)
+    .sort()
+    .at(-1);
+}
+
+const secretsOf = (catalog: CatalogView, version: Version, endAt: string | undefined): ViewRecord[] =>
   containersOf(version)
     .flatMap(({ secrets = [] }) => secrets)
-    .flatMap(({ name }) => catalog.list(secretVersionRecords.prefix(version.group, name)).slice(-1))
+    .flatMap(
+      ({ name }) =>
+        catalog
+          .list(secretVersionRecords.prefix(version.group, name))
+          .findLast(({ value }) => endAt === undefined || value.createdAt <= endAt) ?? [],
+    )
     .map(({ key, value }) => ({
       key,
       value,
