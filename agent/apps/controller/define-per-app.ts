@@ -1,3 +1,4 @@
+import type { HostRecord } from '../../../protocol/schemas/host.ts';
 import { isAppOperation, isMoveOperation } from '../../../protocol/schemas/operation.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import { operationRecords } from '../../catalog/records.ts';
@@ -13,6 +14,8 @@ import { adoptionRecords, appRecords, restoreRecord, runRecords, stuckRecords, v
 export const RECHECK_MS = 5_000;
 const SOON_MS = 10;
 
+type RecordTest = (record: HostRecord) => boolean;
+
 /** Lets the parts of a controller say when its app needs another step. Each step must ask again for everything that it waits for. */
 export interface StepContext {
   /** Returns the signal of the current step. */
@@ -21,6 +24,8 @@ export interface StepContext {
   readonly requeueAfter: (delayMs: number | undefined) => void;
   /** Asks for a step when the status of any host changes, not only of those that run the app. */
   readonly watchAllHosts: () => void;
+  /** Asks for a step when a host record arrives that passes this test. */
+  readonly watchHostRecords: (test: RecordTest) => void;
 }
 
 interface PerAppDeps
@@ -49,6 +54,9 @@ export function definePerApp(deps: PerAppDeps, { name, includes = () => true, cr
   const steps = new Map<string, ReturnType<typeof createStep>>();
   /** The apps that have called `watchAllHosts`, or whose step is running and may yet call it. */
   const watching = new Set<string>();
+  const recordTests = new Map<string, readonly RecordTest[]>();
+  const awaiting = (record: HostRecord) =>
+    [...recordTests].flatMap(([key, tests]) => (tests.some((test) => test(record)) ? key : []));
 
   function createStep(key: string) {
     const [group = '', app = ''] = key.split('/');
@@ -62,11 +70,13 @@ export function definePerApp(deps: PerAppDeps, { name, includes = () => true, cr
       watchAllHosts() {
         run.isWatching = true;
       },
+      watchHostRecords: (test) => void recordTests.set(key, [...(recordTests.get(key) ?? []), test]),
     };
     const controller = create(group, app, context);
     return async (signal: AbortSignal) => {
       run = { signal, dueMs: Number.POSITIVE_INFINITY, isWatching: false };
       watching.add(key);
+      recordTests.delete(key);
       // The isolation of an agent that has just started ends without a notification.
       if (mesh.isIsolated()) context.requeueAfter(RECHECK_MS);
       if (!isAppPaused(key)) await controller.step();
@@ -94,7 +104,7 @@ export function definePerApp(deps: PerAppDeps, { name, includes = () => true, cr
       watchRecords(catalog, kinds, (key) => affectedBy(key).filter(includes)),
       watchRecords(catalog, [restoreRecord, adoptionRecords, outsidePauseRecord]),
       watchRecords(catalog, [clusterRecords], () => watching),
-      watch(hostChanges.record, (_record, apps) => [...apps].filter(includes)),
+      watch(hostChanges.record, (record, apps) => [...apps, ...awaiting(record)].filter(includes)),
       watch(hostChanges.status, (hostId) => [...watching, ...view.appsOn(hostId).filter(includes)]),
       watch(meshEvents.isolated, () => watching),
     ],
@@ -112,6 +122,7 @@ export function definePerApp(deps: PerAppDeps, { name, includes = () => true, cr
     },
     forget(key) {
       steps.delete(key);
+      recordTests.delete(key);
       watching.delete(key);
     },
   });

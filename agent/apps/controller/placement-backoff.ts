@@ -59,6 +59,11 @@ export class PlacementBackoff {
     this.#state.notBeforeMs = 0;
   }
 
+  /** Shortens the current wait to the minimum. It keeps the count, so a host that only claims to have room gains few auctions. */
+  retrySoon(): void {
+    this.#state.notBeforeMs = Math.min(this.#state.notBeforeMs, this.#clock.monotonicMs() + BACKOFF_MIN_MS);
+  }
+
   /** Returns true if this failure differs from the last one reported, and remembers it. */
   isNewFailure(text: string): boolean {
     const isNewFailure = this.#state.lastReported !== text;

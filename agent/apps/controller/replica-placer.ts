@@ -25,6 +25,7 @@ import { PlacementBackoff } from './placement-backoff.ts';
 import { canStopOldFirst, isAllOrNothing, stoppedBy } from './plan-step.ts';
 import { unplaceableProblem, whyUnplaced } from './problems.ts';
 import type { RolloutDriver } from './rollout-driver.ts';
+import { RoomWait } from './room-wait.ts';
 import type { RosterDriver } from './roster-driver.ts';
 import type { Stuck } from './stuck-reporter.ts';
 
@@ -47,6 +48,7 @@ export interface ReplicaPlacerDeps extends StepContext {
 export class ReplicaPlacer {
   readonly #deps: ReplicaPlacerDeps;
   readonly #pendingAwards: PendingAwards;
+  readonly #roomWait: RoomWait;
   readonly failedHosts: FailedHosts;
   readonly machineWait: MachineWait;
   /** The backoff for missing replicas. */
@@ -65,6 +67,7 @@ export class ReplicaPlacer {
   constructor(deps: ReplicaPlacerDeps) {
     this.#deps = deps;
     this.#pendingAwards = new PendingAwards(deps.clock);
+    this.#roomWait = new RoomWait(deps);
     this.failedHosts = new FailedHosts(deps.clock);
     this.machineWait = new MachineWait(deps);
     this.#missingBackoff = new PlacementBackoff(deps.clock);
@@ -133,6 +136,7 @@ export class ReplicaPlacer {
   /** Runs the plan's placements. Returns true if the step must end, for example because the outcome changed the desired state. */
   async placeAll(state: DeploymentState, plan: Plan): Promise<boolean> {
     this.#retryIfVolumesChanged(plan);
+    if (!plan.isSettled && this.#roomWait.hasEnded()) this.#missingBackoff.retrySoon();
     // Read the backoffs once, so that an action that never finds a host cannot delay the other actions of this plan.
     const waits = { missing: this.#missingBackoff.waitMs(), replacement: this.#replacementBackoff.waitMs() };
     const machinesMs = this.machineWait.delayMs(state);
@@ -181,6 +185,7 @@ export class ReplicaPlacer {
       outcome = { ...again, placed: [...outcome.placed, ...again.placed] };
     }
     if (outcome.kind === 'cancelled') return true;
+    if (!action.isReplacement) this.#roomWait.expect(version, outcome);
     if (outcome.missing.length === 0) return false;
     const reply = mayResolveItself(state, action, plan, outcome)
       ? undefined

@@ -109,7 +109,7 @@ it('does not loop when apps compete for the same room', () =>
     await mesh.advance(150_000);
     expect([starts(mesh), eventsOf(mesh).length]).toEqual([3, 2]);
     await remove(mesh, counts(mesh, 'a')[0] === 1 ? 'a' : 'b');
-    await settledAt(mesh, 'normal', 1, mesh.hosts, 90_000);
+    await settledAt(mesh, 'normal', 1, mesh.hosts, 5_000);
   }));
 
 it('displaces nothing for a rollout, and spares local data, stopped replicas and last attempts', () =>
