@@ -143,6 +143,24 @@ describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
     }),
   );
 
+  it('announces sleeping apps that only one host can wake, and leaves them asleep', () =>
+    onMesh(hosts(2), async (mesh) => {
+      const specs = { free: {}, pinned: onHost(2), wiki: { ...onHost(2), volumes: [data] } };
+      for (const [app, spec] of Object.entries(specs)) {
+        await deployed(mesh, 1, { ...deployOf(app, 1, spec), sleepAfterMs: 10_000 });
+        await mesh.run(1, { kind: 'route.put', group: 'team', app, host: `${app}.test`, targetPort: 80 });
+      }
+      await mesh.until('sleep', () => mesh.host(1).platform.containers().length === 0);
+      expect((await start(mesh)).plan.outages).toEqual([
+        { app: 'team/pinned', hostName: 'h2', cause: 'no-host' },
+        { app: 'team/wiki', hostName: 'h2', cause: 'volume' },
+      ]);
+      expect((await play(mesh)).state).toBe('succeeded');
+      expect(mesh.host(1).platform.events({ kind: 'app.waking' })).toEqual([]);
+      mesh.host(1).proxy.want('team/wiki');
+      await settledAt(mesh, 'wiki', 1);
+    }));
+
   it('waits for a job, and can be cancelled meanwhile', () =>
     onMesh(hosts(2), async (mesh) => {
       await begin(mesh, 1, runOf('sleep 9999', onHost(2)));
