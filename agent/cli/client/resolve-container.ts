@@ -1,7 +1,8 @@
 import { staleReason } from '../../../protocol/container-status.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import { CliError, usageError } from '../cli-error.ts';
-import { parseApp } from '../parse/values.ts';
+import { isAsleep } from '../../../protocol/sleep.ts';
+import { ApiError, CliError, usageError } from '../cli-error.ts';
+import { type AppName, parseApp } from '../parse/values.ts';
 import type { Api } from './api.ts';
 
 /** The help text for an `<app-or-container>` argument. */
@@ -26,6 +27,16 @@ export async function resolveContainerId(api: Api, name: string): Promise<string
   throw usageError(`${name} matches several containers: ${names}; specify one by name`, next);
 }
 
+/** Checks whether an app has no containers because it sleeps. It is only for explanations, so it ignores a refusal. */
+export async function isAppAsleep(api: Api, params: AppName): Promise<boolean> {
+  try {
+    return isAsleep(await api.call('getApp', { params }));
+  } catch (error) {
+    if (error instanceof ApiError) return false;
+    throw error;
+  }
+}
+
 /** Resolves an `<app-or-container>` argument. For an app, returns its running containers, lowest replica first. */
 export async function runningContainers(api: Api, target: string): Promise<readonly [string, ...string[]]> {
   const parts = target.split('/');
@@ -38,6 +49,10 @@ export async function runningContainers(api: Api, target: string): Promise<reado
     .sort((a, b) => a.replica - b.replica);
   const [first, ...others] = found.map(({ id }) => id);
   if (first !== undefined) return [first, ...others];
+  if (await isAppAsleep(api, { group, app }))
+    throw new CliError(exitCodes.notFound, `${group}/${app} is sleeping, so it has no container. A request wakes it`, {
+      next: `shoal app set ${group}/${app} --sleep-after off   (keeps it awake)`,
+    });
   throw new CliError(exitCodes.notFound, `${target} has no running container`, {
     next: `shoal ps --app ${group}/${app}`,
   });

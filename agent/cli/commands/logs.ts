@@ -8,7 +8,7 @@ import type { LogEntry, LogLine } from '../../../protocol/schemas/logs.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { reconnecting } from '../client/reconnect.ts';
-import { APP_OR_CONTAINER } from '../client/resolve-container.ts';
+import { APP_OR_CONTAINER, isAppAsleep } from '../client/resolve-container.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { option } from '../flags/option.ts';
 import { type AppName, parseApp, parseTime, wholeNumber } from '../parse/values.ts';
@@ -135,9 +135,11 @@ export async function printLogs(session: Session, given: LogFlags, sources: read
     held = undefined;
     for (const [, entry] of sorted) await show(entry);
   };
+  const empty = new Set(sources);
   try {
     for (const source of sources)
       for await (const entry of read(source)) {
+        empty.delete(source);
         if (held === undefined) await show(entry);
         else held.push([entry.at === undefined ? '' : timestampKey(entry.at), entry]);
         heldChars += ENTRY_CHARS + (entry.type === 'line' ? entry.text.length : 0);
@@ -148,6 +150,10 @@ export async function printLogs(session: Session, given: LogFlags, sources: read
   } finally {
     await release();
   }
+  if ((since ?? until ?? flags.history ?? previous) !== undefined) return;
+  for (const source of empty)
+    if ('app' in source && (await isAppAsleep(api, source.app)))
+      session.info(`${source.app.group}/${source.app.app} is sleeping. To read its earlier logs, add --history`);
 }
 
 /** Parses `GROUP/APP`, `GROUP/APP/REPLICA`, `GROUP/APP/CONTAINER` or a container name. */

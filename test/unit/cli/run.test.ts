@@ -350,6 +350,13 @@ describe('watching', () => {
     expect((await shoal(api.url, ['logs', '-q', 'shop/web', ...flags], options)).stdout).toBe(expected);
   });
 
+  test('logs and exec say that an app is sleeping', async () => {
+    api.on('GET /v1/groups/shop/apps/web/logs', (response) => void response.end());
+    api.json('GET /v1/groups/shop/apps/web', { sleep: { phase: 'asleep' } }).json('GET /v1/containers', { items: [] });
+    expect((await shoal(api.url, ['logs', 'shop/web'])).stderr).toContain('add --history');
+    expect((await shoal(api.url, ['exec', 'shop/web', '--', 'true'])).stderr).toContain('shop/web is sleeping');
+  });
+
   test('--json prints one operation per line', async () => {
     const states = [deployOf([step(0, 'auction')]), deployOf([step(0, 'healthy')], { state: 'succeeded' })];
     api.operation(OP, states);
