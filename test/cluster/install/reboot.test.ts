@@ -74,6 +74,22 @@ it('upgrades and reboots all hosts, including the one that started the run', { t
   expect(await on('h1', 'shoal exec shop/db -- cat /data/row')).toBe('kept');
 });
 
+it('follows the run through the only member that the CLI knows, while it reboots', { timeout: 300_000 }, async () => {
+  const before = await on('h1', BOOT_ID);
+  const [token, fingerprint] = [
+    await on('h1', 'cat /var/lib/shoal/admin.token'),
+    await on('h1', 'shoal ca fingerprint'),
+  ];
+  const out = await on(
+    'h2',
+    `export XDG_CONFIG_HOME=/tmp/operator
+echo ${token} | shoal login ${cluster.host(1).ip} --context h1 --ca-fingerprint ${fingerprint} --token-stdin
+shoal --context h1 host reboot h1 --yes 2>&1`,
+  );
+  expect(out).toContain('h1 done');
+  expect(await on('h1', BOOT_ID)).not.toBe(before);
+});
+
 it('reboots a host that needs it in the window', { timeout: 300_000 }, async () => {
   const before = await onAll(BOOT_ID);
   await on('h2', 'touch /run/reboot-required');
