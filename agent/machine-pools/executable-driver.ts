@@ -17,6 +17,8 @@ const SHIPPED = ['aws', 'hcloud', 'openstack'];
 const ROOTS = ['..', '../..'].map((up) => join(import.meta.dirname, up));
 const OUTPUT_LENGTH_MAX = 4 * 1024 ** 2;
 const REASON_LENGTH_MAX = 400;
+/** The exit code of shells, and of the shipped drivers, for a missing program. */
+const COMMAND_NOT_FOUND = 127;
 
 const Id = Type.String({ pattern: '^[A-Za-z0-9][\\x21-\\x7e]{0,255}$' });
 const Listed = Type.Object({ machines: Type.Array(Type.Object({ id: Id, name: Type.String({ maxLength: 256 }) })) });
@@ -60,7 +62,7 @@ export class ExecutableDriver implements PoolDriver {
     }
     const shipped = ROOTS.map((root) => join(root, `agent/machine-pools/drivers/${driver}.ts`)).find(existsSync);
     if (shipped !== undefined && SHIPPED.includes(driver)) return [process.execPath, shipped];
-    throw new ShoalError('not-ready', msg('machine-pools.driver-missing', { driver, directory, shipped: SHIPPED }));
+    throw new ShoalError('not-found', msg('machine-pools.driver-missing', { driver, directory, shipped: SHIPPED }));
   }
 
   async #run<S extends Type.TSchema>(access: DriverAccess, action: string, fields: Record<string, string>, schema: S) {
@@ -70,7 +72,7 @@ export class ExecutableDriver implements PoolDriver {
     const { PATH = '/usr/local/bin:/usr/bin:/bin', HTTPS_PROXY, HTTP_PROXY, NO_PROXY } = this.#options.env;
     const env = { ...credentials, PATH, HTTPS_PROXY, HTTP_PROXY, NO_PROXY, HOME: home.path };
     const input = JSON.stringify({ settings, tags, ...fields });
-    const { stdout, failure } = await execute(file, [...args, action], { env, cwd: home.path }, input);
+    const { stdout, failure, code } = await execute(file, [...args, action], { env, cwd: home.path }, input);
     const result = failure === undefined ? tryJson(stdout) : undefined;
     if (Check(schema, result)) return result;
     // Providers quote the requests that they refuse. User data has the token's secret, and may be quoted in base64.
@@ -81,7 +83,10 @@ export class ExecutableDriver implements PoolDriver {
       .replaceAll(/[A-Za-z0-9+/]{100,}/g, '***');
     const reason =
       masked.trim().replaceAll(/\s+/g, ' ').slice(-REASON_LENGTH_MAX) || msg('machine-pools.driver-output');
-    throw new ShoalError('not-ready', msg('machine-pools.driver-failed', { driver, action, reason }));
+    throw new ShoalError(
+      code === COMMAND_NOT_FOUND ? 'not-found' : 'not-ready',
+      msg('machine-pools.driver-failed', { driver, action, reason }),
+    );
   }
 }
 
@@ -90,7 +95,7 @@ function execute(file: string, args: string[], options: { env: NodeJS.ProcessEnv
   const child = spawn(file, args, { ...options, detached: true });
   const output = { stdout: '', stderr: '' };
   const deadline = deadlineAfter(DRIVER_MS);
-  return new Promise<{ stdout: string; failure?: string }>((resolve) => {
+  return new Promise<{ stdout: string; failure?: string; code?: number | null }>((resolve) => {
     const fail = (failure: string) => {
       resolve({ stdout: '', failure });
       child.stdout.destroy();
@@ -106,7 +111,7 @@ function execute(file: string, args: string[], options: { env: NodeJS.ProcessEnv
     child.on('error', ({ message }) => fail(message));
     child.on('close', (code, signal) => {
       deadline.onabort = null;
-      resolve(code === 0 ? output : { stdout: '', failure: output.stderr.trim() || `exit ${signal ?? code}` });
+      resolve(code === 0 ? output : { stdout: '', code, failure: output.stderr.trim() || `exit ${signal ?? code}` });
     });
     child.stdin.on('error', () => undefined).end(input);
   });

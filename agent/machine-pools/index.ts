@@ -10,6 +10,7 @@ import { poolCommands } from './commands.ts';
 import { machinesOf, poolsIn, refuseVariables } from './core/pools.ts';
 import { accessOf, type MachinePoolsModuleDeps, type PoolDeps, purposeOf } from './deps.ts';
 import { MachineRequests } from './machine-requests.ts';
+import { MeshPoolDriver } from './mesh-pool-driver.ts';
 import { keptHosts, newMachines } from './observe-hosts.ts';
 import { PoolController } from './pool-controller.ts';
 import { machineRecords, poolRecords, poolStateRecords, STEWARD_KEY } from './records.ts';
@@ -27,14 +28,13 @@ const checkCall = defineCall('machine-pools.check', { request: PoolRecord, respo
 
 /** Creates the services that grow and shrink machine pools. */
 export function createMachinePoolsModule(base: MachinePoolsModuleDeps) {
-  const deps: PoolDeps = { ...base, records: catalogViewOf(base.catalog) };
+  const deps: PoolDeps = { ...base, poolDriver: new MeshPoolDriver(base), records: catalogViewOf(base.catalog) };
   const { records, runner, calls, view, cipher } = deps;
   const requests = new MachineRequests(deps, new PoolController(deps));
 
   calls.serve(checkCall, async (pool) => {
     const listed = await deps.poolDriver.list(accessOf(deps, pool)).catch((error: unknown) => {
-      const params = { host: view.nameOf(deps.hostId), reason: messageOfError(error) };
-      throw new ShoalError('invalid-request', msg('machine-pools.on-host', params));
+      throw new ShoalError('invalid-request', messageOfError(error));
     });
     // In another account or region, the list is empty without an error.
     const running = machinesOf(records, pool.name).filter(

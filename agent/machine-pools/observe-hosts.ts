@@ -14,15 +14,22 @@ import { hostItem } from '../hosts/host-item.ts';
 import { clusterRecords, memberRecords } from '../hosts/records.ts';
 import type { HostView } from '../placement/core/filter.ts';
 import { requirementOf } from '../placement/core/requirement.ts';
+import { stackRecords } from '../stacks/records.ts';
 import { copyRecords } from '../volumes/records.ts';
 import { placeOn, type Replica, type TrialHost, templateOf, trialHostOf } from './core/fit-replicas.ts';
 import type { MachineHost } from './core/next-step.ts';
 import { hostSettingsOf, machinesOf, poolsIn } from './core/pools.ts';
 import type { PoolDeps } from './deps.ts';
+import { machineRecords } from './records.ts';
 
-/** Returns the volume, job or build that keeps each host from being deleted. It reads only the catalog. */
+/** Returns the volume, data directory, job or build that keeps each host from being deleted. It reads only the catalog. */
 export function keptHosts({ records }: PoolDeps): ReadonlyMap<string, Message> {
   const kept = new Map<string, Message>();
+  // Pins name their hosts. Unlike the member list, a machine's record still has that name after its host was removed.
+  const byName = new Map(records.list(machineRecords.prefix()).map(({ value }) => [value.name, value.hostId]));
+  for (const { value: stack } of records.list(stackRecords.prefix()))
+    for (const [path, hostName] of Object.entries(stack.inventory.pins))
+      kept.set(byName.get(hostName) ?? '', msg('machine-pools.kept-directory', { path, stack: stack.name }));
   for (const {
     value: { state, attempts, group },
   } of records.list(buildRecords.prefix()))
@@ -36,6 +43,7 @@ export function keptHosts({ records }: PoolDeps): ReadonlyMap<string, Message> {
     value: { hostId, group, volume },
   } of records.list(copyRecords.prefix()))
     kept.set(hostId, msg('machine-pools.kept-volume', { volume: `${group}/${volume}` }));
+  kept.delete('');
   return kept;
 }
 

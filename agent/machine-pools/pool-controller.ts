@@ -134,7 +134,7 @@ export class PoolController {
       const onRecorded = () => {
         memory.wanted = Math.max(0, memory.wanted - 1);
       };
-      await actions.create(onRecorded).catch((error: unknown) => this.#fail(pool, actions, this.#onThisHost(error)));
+      await actions.create(onRecorded).catch((error: unknown) => this.#fail(pool, actions, messageOfError(error)));
     } else {
       memory.wanted = 0;
       problems.push(...(await this.#shrink(pool, actions)));
@@ -152,7 +152,7 @@ export class PoolController {
     try {
       memory.list = { atMs, of, deletions: new Map(), machines: await poolDriver.list(accessOf(this.#deps, pool)) };
     } catch (error) {
-      memory.list = { atMs, of, deletions: new Map(), error: this.#onThisHost(error) };
+      memory.list = { atMs, of, deletions: new Map(), error: messageOfError(error) };
     }
   }
 
@@ -192,7 +192,7 @@ export class PoolController {
         if (!(await actions.perform(machine, step))) continue;
         if (step.type === 'give-up' && step.failure) await this.#fail(pool, actions, step.failure);
       } catch (error) {
-        errors.push(msg('common.labelled', { label: machine.name, text: this.#onThisHost(error) }));
+        errors.push(msg('common.labelled', { label: machine.name, text: messageOfError(error) }));
         problems.push(...errors);
       }
     }
@@ -222,7 +222,10 @@ export class PoolController {
       .slice(0, CANDIDATES)
       .filter(({ hostId }) => hasSpare(hostId));
     memory.unneeded = new Map(removable.map(({ machine: { name } }) => [name, before.get(name) ?? nowMs]));
-    if (records.list(machineRecords.prefix()).some(({ value }) => value.phase === 'draining')) return [];
+    // A drained machine moves nothing more. It may wait long for its provider, and must not hold up other pools.
+    const isMoving = ({ phase, hostId }: MachineRecord) =>
+      phase === 'draining' && !(hostId && view.host(hostId)?.drainedAt);
+    if (records.list(machineRecords.prefix()).some(({ value }) => isMoving(value))) return [];
     const isOver = joined.length > pool.max;
     const { idleMs = POOL_DEFAULTS.idleMs } = pool;
     const isDue = ({ name, since }: MachineRecord) =>
@@ -237,13 +240,6 @@ export class PoolController {
     if (memory.list?.machines?.some((other) => isSame(due.machine, other)))
       await actions.update(due.machine, { phase: 'draining' });
     return [];
-  }
-
-  #onThisHost(error: unknown): Message {
-    return msg('machine-pools.on-host', {
-      host: this.#deps.view.nameOf(this.#deps.hostId),
-      reason: messageOfError(error),
-    });
   }
 
   /** Starts or extends the pool's backoff. */

@@ -15,6 +15,22 @@ export class FakePoolDriver implements PoolDriver {
   /** Runs after a machine exists, and before the caller learns of it. */
   onCreate: (machine: FakeMachine) => Promise<void> | void = () => {};
 
+  /** The numbers of the hosts that lack the provider's program. */
+  readonly missingOn = new Set<number>();
+
+  /** Returns the driver of one host. */
+  on(host: number): PoolDriver {
+    const installed = ({ driver }: DriverAccess) => {
+      if (!this.missingOn.has(host)) return this;
+      throw new ShoalError('not-found', msg('machine-pools.driver-missing', { driver, directory: '/', shipped: [] }));
+    };
+    return {
+      list: async (access) => installed(access).list(access),
+      create: async (access, name, userData) => installed(access).create(access, name, userData),
+      delete: async (access, id) => installed(access).delete(access, id),
+    };
+  }
+
   async list({ driver, tags }: DriverAccess) {
     this.#check(driver, 'list');
     return this.machines.filter((each) => JSON.stringify(each.tags) === JSON.stringify(tags));

@@ -13,7 +13,10 @@ export interface DriverAccess {
   readonly tags: Readonly<Record<string, string>>;
 }
 
-/** Creates, lists and deletes machines. Every method throws a ShoalError if it cannot confirm its result. */
+/**
+ * Creates, lists and deletes machines. Every method throws a ShoalError if it cannot confirm its result.
+ * The code is `not-found` if this host lacks the driver or the provider's program.
+ */
 export interface PoolDriver {
   list(access: DriverAccess): Promise<readonly ProviderMachine[]>;
   /** Returns the id of the new machine. After an error, it may exist all the same. */

@@ -50,6 +50,7 @@ export const calls = {
   'calls.ingress.status': 'reporting the state of its proxy',
   'calls.ingress.traffic': 'reporting its traffic',
   'calls.machine-pools.check': "asking a pool's provider for its machines",
+  'calls.machine-pools.driver': "running a pool's driver",
   'calls.machine-pools.request': 'looking for a pool that can add a machine',
   'calls.ingress.floating': 'reporting its floating addresses',
   'calls.keys.check': 'checking the mesh key',

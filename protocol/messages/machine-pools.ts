@@ -44,6 +44,7 @@ export const machinePools = {
   'machine-pools.over-max':
     'The pool has {count} {count|machine|machines}, and its maximum is {max}. Each is cordoned, has a volume or a job, or runs replicas that fit nowhere else.',
   'machine-pools.kept-volume': 'a copy of the volume {volume}',
+  'machine-pools.kept-directory': 'the directory {path} of the stack {stack}',
   'machine-pools.kept-job': 'a run of the job {app}',
   'machine-pools.kept-build': 'a build of {group}',
   'machine-pools.price-set': 'Price of {host} changed',

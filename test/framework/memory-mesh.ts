@@ -388,7 +388,7 @@ export class MemoryMesh {
       acme: process.wrap(this.acme),
       git: process.wrap(this.git),
       dnsProvider: process.wrap(this.dnsProvider),
-      poolDriver: process.wrap(this.poolDriver),
+      poolDriver: process.wrap(this.poolDriver.on(host.number)),
       forges: process.wrap(this.forges),
       imageBuilder,
       portDialer: fakePortDialer,

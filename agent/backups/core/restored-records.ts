@@ -16,6 +16,7 @@ import {
   supportedFeatureRecords,
   tokenRecords,
 } from '../../hosts/records.ts';
+import { machineRecords } from '../../machine-pools/records.ts';
 import { newCatalog } from '../../mesh/core/records/catalog.ts';
 import { draft } from '../../mesh/core/records/draft.ts';
 import { parseHistoryKey } from '../../mesh/core/records/keys.ts';
@@ -40,6 +41,8 @@ const droppedKinds = [
   stuckRecords,
   restoreRecord,
   adoptionRecords,
+  // Machines are tagged with the id of their mesh, so the restored one could neither list nor delete them.
+  machineRecords,
 ];
 
 /** Parses the live records of one kind. */

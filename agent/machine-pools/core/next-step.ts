@@ -23,7 +23,7 @@ export interface MachineHost {
   /** A rolling reboot is working on the host, and its drain says nothing about the pool. */
   readonly isRebooting?: boolean;
   readonly drain: 'none' | 'running' | 'finished';
-  /** The volume, job or build that the catalog has on the host. What the host itself reports is not used. */
+  /** The volume, data directory, job or build that the catalog has on the host. What the host itself reports is not used. */
   readonly keptFor: Message | undefined;
 }
 
@@ -57,11 +57,13 @@ export function nextStep(machine: MachineRecord, facts: MachineFacts): Step {
   if (typeof listed === 'object' && machine.providerId === undefined)
     return { type: 'update', change: { providerId: listed.id } };
   if (machine.phase === 'deleting') {
-    if (host !== undefined && host.state !== 'removed') return enter('joined');
+    if (host !== undefined && (host.state !== 'removed' || host.keptFor !== undefined)) return enter('joined');
     if (typeof listed === 'object') return { type: 'delete', id: listed.id };
     return listed === 'absent' && ageMs >= (machine.providerId ? DELETED_MS : LATE_MS) ? { type: 'forget' } : WAIT;
   }
-  if (host?.isRebooting && host.state !== 'removed') return WAIT;
+  // A host that does not return from its reboot keeps that mark, and is then treated as any other that is down.
+  const isLost = machine.phase === 'joined' && (host?.downMs ?? 0) >= GONE_MS;
+  if (host?.isRebooting && host.state !== 'removed' && !isLost) return WAIT;
   if (host === undefined) return machine.phase === 'booting' ? whileBooting(machine, facts) : WAIT;
   if (machine.phase === 'booting')
     return host.state === 'ready' || host.state === 'removed' || ageMs >= facts.joinTimeoutMs ? enter('joined') : WAIT;

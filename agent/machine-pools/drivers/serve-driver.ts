@@ -27,8 +27,10 @@ export function run(program: string, args: readonly string[]): string {
     stdio: ['ignore', 'pipe', 'inherit'],
     maxBuffer: 2 ** 26,
   });
-  if (result.error !== undefined)
+  if (result.error !== undefined) {
+    if ('code' in result.error && result.error.code === 'ENOENT') process.exitCode = 127;
     throw new Error(`cannot run ${program}: install it on every member (${result.error.message})`);
+  }
   if (result.status !== 0) throw new Error(`(${program} exited with ${result.signal ?? result.status})`);
   return result.stdout;
 }
@@ -68,6 +70,6 @@ export function serveDriver<Required extends string>(driver: Driver<Required>): 
     process.stdout.write(JSON.stringify(actions[process.argv[2] ?? '']?.()));
   } catch (error) {
     process.stderr.write(`${error instanceof Error ? error.message : error}\n`);
-    process.exitCode = 1;
+    process.exitCode ??= 1;
   }
 }

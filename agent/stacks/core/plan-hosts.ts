@@ -177,14 +177,22 @@ function freeOn<H extends HostView>(
   };
 }
 
-/** Returns a function that puts replicas on a machine that a pool could add. Data needs a host that exists, so it fails for those. */
-function newMachineTaker(draft: Draft, fleet: Fleet): (of: DraftedService, unit: readonly Replica[]) => boolean {
+/**
+ * Returns a function that puts replicas on a machine that a pool could add. It fails for those whose host the plan must name:
+ * they have a data directory, share a volume, or have a volume that exists or is filled from files.
+ */
+function newMachineTaker(
+  draft: Draft,
+  fleet: Fleet,
+  seeded: readonly string[],
+): (of: DraftedService, unit: readonly Replica[]) => boolean {
   let machines: Free<HostView>[] | undefined;
   const reported = new Set<DraftedService>();
   return (of, unit) => {
     const { app, service } = of;
-    const hasData = fromAllContainers(service.spec, ({ volumes }) => volumes).length > 0 || service.dataPaths?.length;
-    if (app.mode === 'global' || hasData) return false;
+    const isFixed = unit.some(({ volumeHost, volumeRefusal }) => (volumeHost ?? volumeRefusal) !== undefined);
+    const isSeeded = sharedVolumesOf(draft, of).some((name) => seeded.includes(name));
+    if (app.mode === 'global' || unit.length > 1 || isFixed || isSeeded || service.dataPaths?.length) return false;
     machines ??= (fleet.newMachines?.() ?? []).map((host) => freeOn(host, [], () => false));
     for (const [index, machine] of machines.entries()) {
       const left = take(machine, unit);
@@ -203,6 +211,7 @@ function newMachineTaker(draft: Draft, fleet: Fleet): (of: DraftedService, unit:
  * host with the most free memory. Auctions make the real choice, except for services with shared data.
  *
  * @param isLeaving whether a container is replaced or removed, so that its resources count as free
+ * @param seeded the volumes that are filled before their service starts
  * @returns a host for each service, and for each replica as `SERVICE@NUMBER`. One that is not in the group of the first is `GROUP/APP`
  */
 export function planHosts(
@@ -210,6 +219,7 @@ export function planHosts(
   services: readonly DraftedService[],
   fleet: Fleet,
   isLeaving: (container: Container) => boolean,
+  seeded: readonly string[] = [],
 ): ReadonlyMap<string, Host> {
   const byHost = Map.groupBy(fleet.containers, ({ hostId }) => hostId);
   const free = new Map<HostId, Free>(
@@ -229,7 +239,7 @@ export function planHosts(
   const chosen = new Map<string, Host>();
   const reported = new Set<DraftedService>();
   const displacing = new Set<DraftedService>();
-  const takeNewMachine = newMachineTaker(draft, fleet);
+  const takeNewMachine = newMachineTaker(draft, fleet, seeded);
   for (const unit of unitsOf(draft, services, fleet).sort(
     (a, b) => isRestricted(b) - isRestricted(a) || sizeOf(b) - sizeOf(a),
   )) {

@@ -286,6 +286,7 @@ function draftServices(
     [...trial, ...(input.companions ?? [])],
     fleet,
     (container) => container.group === group && leaving.includes(container.app),
+    (document.volumes ?? []).flatMap(({ name, seed, source }) => (seed || source ? name : [])),
   );
   for (const { name, dataPaths: paths = [], mode, at } of document.services) {
     const host = hosts.get(name)?.name;

@@ -89,8 +89,15 @@ it('creates a machine for a deploy, and deletes it once the rest can hold its re
 
   await on('h1', 'systemctl restart shoal');
   await eventually('h1', `shoal host show ${name}`).toMatch(/state:? +alive.*price per hour:? +0\.1/s);
+  await on(
+    'h1',
+    'shoal deploy shop/db --image web:1 --allow-workers --memory 50m -v data:/data --constraint pool==lab',
+  );
+  await on('h1', 'shoal scale shop/db 0');
   // A replica that only the machine has room for is replaced by one that h1 can hold.
   await on('h1', `shoal host cordon h1; ${deploy} --memory 100m --replicas 2; shoal host uncordon h1`);
+  await eventually('h1', 'shoal host pool show lab').toContain('a copy of the volume shop/data');
+  await on('h1', 'shoal rm shop/db --yes; shoal volume rm shop/data --yes');
   await waitFor('the deletion', async () => (await machines()).length === 0 || undefined, 150_000);
   await cluster.script('off', 'h2');
   expect(await on('h1', 'shoal host ls')).not.toContain(name);

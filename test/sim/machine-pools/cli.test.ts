@@ -21,6 +21,13 @@ it("counts a pool's machines in the plan of a stack", async () => {
     composeOf(`mem_reservation: 40g, deploy: { replicas: ${replicas} }, x-shoal: { allowWorkers: true }`);
   expect(await cli('stack deploy shop --dry-run', { files: files(1) })).toContain('will wait for a new machine');
   await fails('stack deploy shop --dry-run', { files: files(2) });
+  const withVolume = (replicas: number) =>
+    composeOf(
+      `mem_reservation: 20g, volumes: ['data:/data'], deploy: { replicas: ${replicas} }, x-shoal: { allowWorkers: true }`,
+      { top: 'volumes: { data: {} }' },
+    );
+  expect(await cli('stack deploy shop --dry-run', { files: withVolume(1) })).toContain('will wait for a new machine');
+  await fails('stack deploy shop --dry-run', { files: withVolume(2) });
   await cli('host pool rm big --wait');
   await fails('stack deploy shop --dry-run', { files: files(1) });
 });

@@ -47,5 +47,6 @@ it('runs only shipped drivers and those that only root can change, and names a m
   const bare = new ExecutableDriver({ directory, env: { PATH: directory } });
   const hcloud = { ...access, driver: 'hcloud', settings: { image: 'a', type: 'b' } };
   await expect(bare.list(hcloud)).rejects.toThrow('cannot run hcloud: install it');
+  await expect(bare.list(hcloud)).rejects.toMatchObject({ code: 'not-found' });
   await expect(bare.list({ ...hcloud, settings: { imgae: 'a' } })).rejects.toThrow('unknown setting imgae');
 });

@@ -1,8 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { restoredRecords } from '../../../agent/backups/core/restored-records.ts';
 import { type MachineFacts, nextStep } from '../../../agent/machine-pools/core/next-step.ts';
 import { type Demand, planGrowth } from '../../../agent/machine-pools/core/plan-growth.ts';
 import { refuseVariables } from '../../../agent/machine-pools/core/pools.ts';
+import { newCatalog } from '../../../agent/mesh/core/records/catalog.ts';
+import { draft } from '../../../agent/mesh/core/records/draft.ts';
 import { hostCosts } from '../../../agent/quotas/core/host-costs.ts';
 import { reportRows } from '../../../agent/quotas/core/report.ts';
 import type { HostId } from '../../../protocol/ids.ts';
@@ -45,12 +48,25 @@ it('never gives up a host with data or without a finished drain, and concludes n
     const isFree = host?.drain === 'finished' && host.keptFor === undefined;
     if (step.type === 'remove-host') return isFree && host.state === 'ready';
     if (step.type === 'update' && step.change.phase === 'deleting') return isFree && host.state === 'removed';
-    if (step.type === 'delete') return machine.phase === 'deleting' && (host === undefined || host.state === 'removed');
+    if (step.type === 'delete')
+      return machine.phase === 'deleting' && (host === undefined || (host.state === 'removed' && !host.keptFor));
     if (step.type === 'give-up') return host === undefined;
     if (step.type === 'remove-lost-host') return listed === 'absent' && host?.keptFor === undefined;
     return step.type !== 'forget' || listed === 'absent';
   };
   fc.assert(fc.property(machines, facts, isSafe), { numRuns: 5_000 });
+});
+
+it('restores pools without their machines, which have the tags of another mesh', () => {
+  const hostId = '12D3KooWDpJ7As7BWAwRMfu1VU2WCqNjvq387JEYKDBj4kx6nXTN' as HostId;
+  const writes = ['machinepools/a', 'machines/a/a-1'].map((key) => ({ key, value: '{}' }));
+  const drafted = draft(newCatalog(), writes, hostId, 1);
+  const joinedAt = '2027-01-01T00:00:00.000Z';
+  const backup = { records: drafted.ok ? drafted.records : [], backedUpAt: joinedAt };
+  const keys = restoredRecords(backup, { hostId, name: 'h1', joinedAt, addresses: [], joinedWith: 't' }).map(
+    ({ key }) => key,
+  );
+  expect(keys.filter((key) => key.startsWith('machine'))).toEqual(['machinepools/a']);
 });
 
 const offer = (name: string, freeBytes: number, slots = 100) => ({ name, freeBytes, freeCpuMilli: 2_000, slots });

@@ -51,6 +51,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.ingress.status': '报告反向代理状态',
   'calls.ingress.traffic': '报告流量',
   'calls.machine-pools.check': '向机器池的云服务商查询机器',
+  'calls.machine-pools.driver': '运行机器池的驱动',
   'calls.machine-pools.request': '寻找可以添加机器的机器池',
   'calls.ingress.floating': '报告浮动地址',
   'calls.keys.check': '检查网格密钥',

@@ -39,6 +39,7 @@ export const machinePools = {
   'machine-pools.over-max':
     '机器池有 {count} 台机器，上限为 {max} 台。每台机器或已被封锁，或有卷或任务，或运行着无处可去的副本。',
   'machine-pools.kept-volume': '卷 {volume} 的副本',
+  'machine-pools.kept-directory': '堆栈 {stack} 的目录 {path}',
   'machine-pools.kept-job': '任务 {app} 的一次运行',
   'machine-pools.kept-build': '{group} 的一次构建',
   'machine-pools.price-set': '{host} 的价格已更改',
