@@ -2,6 +2,7 @@ import type { HostId } from '../../protocol/ids.ts';
 import type { HostRecord } from '../../protocol/schemas/host.ts';
 import type { Reachability } from '../../protocol/schemas/reachability.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import { AdmissionView } from './admission-view.ts';
 import { agentAt, directAddresses, hostsIn, type PublicAddresses, publicAddresses } from './core/host-addresses.ts';
 import { memberRecords, reachabilityRecords } from './records.ts';
 
@@ -13,20 +14,20 @@ export interface AddressViewDeps {
 }
 
 /** The part of `MeshView` that says at which addresses members and visitors reach a host. */
-export abstract class AddressView {
+export abstract class AddressView extends AdmissionView {
   /** Returns a host's own address in the container network, once it has one. */
   readonly tunnelAddressOf: (hostId: HostId) => string | undefined;
   readonly #self: HostId | undefined;
   readonly #catalog: Catalog;
 
   constructor(deps: AddressViewDeps) {
+    super(deps.catalog);
     this.#self = deps.hostId;
     this.tunnelAddressOf = deps.tunnelAddressOf ?? (() => undefined);
     this.#catalog = deps.catalog;
   }
 
   abstract recordOf(hostId: HostId): HostRecord | undefined;
-  abstract isWorker(hostId: string): boolean;
 
   /** Returns a member's multiaddrs, without the peer id. Those in its host record come before those that it joined with. */
   addressesOf(hostId: HostId): readonly string[] {

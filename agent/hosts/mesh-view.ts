@@ -1,9 +1,9 @@
 import type { ContainerId, HostId, OperationId } from '../../protocol/ids.ts';
 import { isReservedForOther } from '../../protocol/private-cluster.ts';
-import type { Container, ContainerState, HostIntent, HostRecord, Liveness } from '../../protocol/schemas/host.ts';
+import type { Container, ContainerState, HostRecord, Liveness } from '../../protocol/schemas/host.ts';
 import { type HostPath, shortIdOf } from '../../protocol/schemas/nat-paths.ts';
 import { BEHIND_NAT_LABEL, WAS_REACHABLE_LABEL } from '../../protocol/schemas/reachability.ts';
-import type { WorkerAssignment, WorkerRole } from '../../protocol/schemas/worker.ts';
+import type { WorkerRole } from '../../protocol/schemas/worker.ts';
 import { WORKER_LABEL } from '../../protocol/worker-labels.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -12,7 +12,7 @@ import type { LivenessView } from '../mesh/mesh-service.ts';
 import { AddressView, type AddressViewDeps } from './address-view.ts';
 import { pathBetween } from './core/path-between.ts';
 import { type MeshConditions, mayBeRunning, type PlacedContainer } from './core/placed-container.ts';
-import { type AppFilter, appsRunBy, mayRunOn } from './core/worker-rules.ts';
+import { mayRunOn } from './core/worker-rules.ts';
 import { EffectiveStatuses, isUp } from './effective-statuses.ts';
 import {
   assignmentRecords,
@@ -133,11 +133,6 @@ export class MeshView extends AddressView {
     this.#invalidate(hostId);
   }
 
-  /** Returns the labels, cordon and drain that operators have set for a host. */
-  intentOf(hostId: HostId): HostIntent | undefined {
-    return this.#catalog.get(hostIntentRecords.key(hostId))?.value;
-  }
-
   /** Returns the labels that a host has in addition to those in its record. */
   addedLabelsOf(hostId: HostId): Readonly<Record<string, string>> {
     const { isBehindNat, wasReachable } = this.reachabilityOf(hostId);
@@ -156,24 +151,6 @@ export class MeshView extends AddressView {
 
   recordOf(hostId: HostId): HostRecord | undefined {
     return this.#records.get(hostId);
-  }
-
-  isEvicted(hostId: string): boolean {
-    return this.#catalog.get(evictionRecords.key(hostId as HostId)) !== undefined;
-  }
-
-  /** Checks whether a host is a full member or a worker. */
-  isHost(hostId: string): boolean {
-    return this.#catalog.get(memberRecords.key(hostId as HostId)) !== undefined && !this.isEvicted(hostId);
-  }
-
-  /** Checks whether a host joined as a worker. It stays true after an eviction. */
-  isWorker(hostId: string): boolean {
-    return this.#catalog.get(memberRecords.key(hostId as HostId))?.value.worker !== undefined;
-  }
-
-  isMember(hostId: string): boolean {
-    return this.isHost(hostId) && !this.isWorker(hostId);
   }
 
   /** Returns the members and workers that were admitted and not evicted, sorted by id. */
@@ -195,16 +172,6 @@ export class MeshView extends AddressView {
   memberIds(): readonly HostId[] {
     this.#members ??= this.hostIds().filter((hostId) => !this.isWorker(hostId));
     return this.#members;
-  }
-
-  /** Checks whether a host may know and report anything about an app: it is a full member, or a worker that has run the app. */
-  hasRun(hostId: HostId, app: AppFilter): boolean {
-    return !this.isWorker(hostId) || appsRunBy(this.#catalog, hostId, app).length > 0;
-  }
-
-  /** Returns the replicas that stewards have awarded to a worker. */
-  assignmentsOn(hostId: HostId): readonly WorkerAssignment[] {
-    return this.#catalog.list(assignmentRecords.prefix(hostId)).map(({ value }) => value);
   }
 
   /** Returns the members that are alive or only suspect, sorted by id. */

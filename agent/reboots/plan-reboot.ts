@@ -32,7 +32,7 @@ export async function planReboot(deps: RebootsDeps, request: RebootRequest): Pro
   );
   // Workers come last, so that they cannot hold up members. This host is the last member, because the user may be logged in to it.
   const rank = ({ hostId, worker }: HostView) =>
-    (missed.has(hostId) ? 0 : 3) + (worker ? 2 : Number(hostId === deps.hostId));
+    (worker ? 4 : Number(hostId === deps.hostId)) + (missed.has(hostId) ? 0 : 2);
   const steps = hosts
     .sort((a, b) => rank(a) - rank(b))
     .map(({ hostId, name: hostName }): RebootStep => {

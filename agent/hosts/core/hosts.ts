@@ -16,7 +16,10 @@ export const DETECTED_LABELS: ReadonlySet<string> = new Set(
 );
 
 /** Updates the labels that operators have set for a host (`null` removes one), cordons or uncordons it, and sets its price. */
-export function setHost(command: CommandOf<'host.set'>, view: CatalogView): Verdict {
+export function setHost(command: CommandOf<'host.set'>, view: CatalogView, { actor }: DecideContext): Verdict {
+  // A team's admin may change its own hosts, but not what they cost the team.
+  if (command.pricePerHour !== undefined && actor.role !== 'admin')
+    return refuse('forbidden', msg('access.mesh-admin-required', { action: 'host.set' }));
   const found = activeMember(view, command.hostId);
   if (!found.ok) return found;
   const key = hostIntentRecords.key(command.hostId);

@@ -171,6 +171,7 @@ it("lets a team's admins manage only the team's own hosts, which stay in its clu
   for (const number of [3, SHARED]) await refused(mesh.run(1, cordon(number), red), 'forbidden');
   await refused(mesh.run(1, cordon(OWN), blue), 'forbidden');
   await deployed(mesh, 1, { kind: 'app.delete', group: 'team', app: 'root' });
+  await refused(mesh.run(1, { kind: 'host.set', hostId: mesh.host(OWN).id, pricePerHour: 0 }, red), 'forbidden');
   await mesh.run(1, cordon(OWN), red);
   await refused(
     mesh.run(1, { kind: 'owner.set', type: 'cluster', name: 'lab', team: 'blue', from: 'red' }),
