@@ -45,13 +45,7 @@ describe('apps that sleep', { tags: 'long', timeout: 180_000 }, () => {
     [h1, h2] = [cluster.host(1), cluster.host(2)];
     await cluster.pushImages('nginx');
     await h1.exec(...'shoal deploy shop/web --image test/nginx:1 --route web.test:80 --sleep-after 10s'.split(' '));
-    await h1.exec(
-      'sh',
-      '-c',
-      'echo "$1" > /tmp/compose.yaml && shoal stack deploy site -f /tmp/compose.yaml',
-      '-',
-      STACK,
-    );
+    await h1.exec('sh', '-c', 'cd "$(mktemp -d)" && echo "$1" > compose.yaml && shoal stack deploy site', '-', STACK);
   }, 600_000);
   afterAll(() => cluster?.down());
 

@@ -47,6 +47,7 @@ const BODIES: { readonly [N in RouteName]?: readonly object[] } = {
   addSshKey: [
     { name: 'laptop', publicKey: 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEx2xjtmGdYpUiglBpJwVyNQIeSAE1xjAXdq0GYwI+J3' },
   ],
+  putCluster: [{ selector: [] }, { ...exampleBodies.putCluster }],
   putAutoscaler: [{ max: 2, cpuPercent: 80 }],
   preheatImage: [{ image: `127.0.0.1:5000/${VICTIM}/app:${VICTIM}` }],
 };

@@ -158,6 +158,9 @@ describe('secrets', () => {
       await mesh.run(3, remove);
       mesh.heal();
       await mesh.until('the same secret everywhere', () => listed(mesh).every(([db]) => db?.version === 3));
+      // A steward that got the app before its host's record has started a second container.
+      const counts = () => [seen(mesh), ...mesh.running.map(({ platform }) => platform.containers())];
+      await mesh.until('one container everywhere', () => counts().every(({ length }) => length === 1));
       await deployed(mesh, 4, { kind: 'app.restart', ...web });
       expect(seen(mesh)).toEqual(['right/right']);
       await mesh.run(4, { kind: 'secret.set', group: 'team', secret: 'db', fromVersion: 2 });
