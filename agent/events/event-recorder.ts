@@ -1,5 +1,6 @@
+import { ShoalError } from '../../protocol/errors.ts';
 import { type HostId, newId } from '../../protocol/ids.ts';
-import { type Message, msg, toDetail } from '../../protocol/messages/message.ts';
+import { fromDetail, type Message, msg, toDetail } from '../../protocol/messages/message.ts';
 import type { Event } from '../../protocol/schemas/event.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Write } from '../catalog/core/verdict.ts';
@@ -9,6 +10,10 @@ import type { Log } from '../lib/log.ts';
 import { eventRecords, surplusEventRecords } from './records.ts';
 
 const FLUSH_MS = 500;
+const RETRY_MS = 5_000;
+/** How many events a worker keeps in memory until an uplink accepts them. */
+const HELD_MAX = 100;
+const UPLINK_ERRORS: ReadonlySet<string> = new Set(['host-unreachable', 'timeout', 'not-ready', 'rate-limited']);
 /** Rate limits, so that one host cannot flood the timeline and one app cannot use up its host's share. */
 const MAX_PER_MINUTE = 300;
 const MAX_PER_APP_AND_MINUTE = 60;
@@ -40,6 +45,8 @@ export class EventRecorder {
   readonly #deps: EventRecorderDeps;
   /** Events that are not written yet. The rate limits and the flush interval keep this short. */
   #queue: Event[] = [];
+  /** The latest events that no uplink has accepted yet, and the number of older ones that are lost. */
+  #held: { readonly events: readonly Event[]; readonly lost: number } = { events: [], lost: 0 };
   #cancelFlush: (() => void) | undefined;
   #isStopped = false;
   /** User actions have their own rate limit, so events from containers cannot crowd them out. */
@@ -83,16 +90,29 @@ export class EventRecorder {
   }
 
   #add(event: NewEvent): void {
-    const { clock, hostId } = this.#deps;
+    this.#queue.push(this.#create(event));
+    this.#flushAfter(FLUSH_MS);
+  }
+
+  #create(event: NewEvent): Event {
     const { detail, codedDetail } = toDetail(event.message, MESSAGE_LENGTH_MAX);
-    this.#queue.push({
+    return {
       ...event,
       message: detail,
       ...(codedDetail === undefined ? {} : { codedMessage: codedDetail }),
       ...this.#stamp(),
-      source: hostId,
-    });
-    this.#cancelFlush ??= clock.after(FLUSH_MS, () => void this.#flush());
+      source: this.#deps.hostId,
+    };
+  }
+
+  #flushAfter(delayMs: number): void {
+    if (!this.#isStopped) this.#cancelFlush ??= this.#deps.clock.after(delayMs, () => void this.#flush());
+  }
+
+  /** The uplink gives an event the time of its arrival, so the message says when it happened. */
+  #delayed({ codedMessage, ...event }: Event): Event {
+    const original = fromDetail({ detail: event.message, codedDetail: codedMessage });
+    return this.#create({ ...event, message: msg('events.delayed', { event: original, at: event.at }) });
   }
 
   /** Flushes the queue. Later events are ignored. */
@@ -105,8 +125,11 @@ export class EventRecorder {
   async #flush(): Promise<void> {
     const { catalog, log } = this.#deps;
     this.#cancelFlush = undefined;
-    const batch = this.#queue;
+    const [queue, { events: held, lost }] = [this.#queue, this.#held];
     this.#queue = [];
+    this.#held = { events: [], lost: 0 };
+    const notice = { kind: 'events.dropped', host: this.#deps.hostId, message: msg('events.lost', { count: lost }) };
+    const batch = [...(lost > 0 ? [this.#create(notice)] : []), ...held.map((each) => this.#delayed(each)), ...queue];
     if (batch.length === 0) return;
     try {
       const writes = [...Map.groupBy(batch, (event) => this.#shares?.holderOfEvent(event))].flatMap(
@@ -118,7 +141,12 @@ export class EventRecorder {
       );
       await catalog.commit(catalog.draft(writes));
     } catch (error) {
-      log.warn({ error, count: batch.length }, 'cannot store events');
+      if (this.#isStopped || !(error instanceof ShoalError && UPLINK_ERRORS.has(error.code)))
+        return log.warn({ error, count: batch.length }, 'cannot store events');
+      const all = [...held, ...this.#held.events, ...queue];
+      const events = all.slice(-HELD_MAX);
+      this.#held = { events, lost: this.#held.lost + lost + all.length - events.length };
+      this.#flushAfter(RETRY_MS);
     }
   }
 

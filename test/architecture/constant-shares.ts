@@ -46,7 +46,7 @@ export const undivided = {
 export const notShared = {
   'a cache or a list of recent items, which forgets the oldest': `
     terminal/revocation-checks:REMEMBERED_MAX mesh/merged-view:FLOORS_MAX
-    machine-pools/machine-requests:DEMANDS_MAX
+    machine-pools/machine-requests:DEMANDS_MAX events/event-recorder:HELD_MAX
     apps/tick-votes:GRANTS_MAX catalog/retry-slots:FREE_MAX hosts/mesh-view:STEWARD_CACHE_MAX http/auth:ADDRESSES_MAX
     http/list-changes:CHANGES_MAX http/list-changes:REMOVED_MAX images/audited-gate:RECENT_LOGINS_MAX images/auth-cache:CACHE_MAX
     blobs/blob-manager:MISMATCHES_MAX images/image-catalog:SIZES_MAX blobs/blob-peers:CACHED_MAX images/mesh-registry:SERVED_MAX

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EventRecorder } from '../../../agent/events/event-recorder.ts';
 import { eventRecords } from '../../../agent/events/records.ts';
+import { cutOff } from '../../../agent/mesh/worker/worker-mesh.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
 import { CatalogMember } from '../../framework/catalog-member.ts';
@@ -9,7 +10,7 @@ function world() {
   const member = new CatalogMember();
   const { catalog, clock, hostId } = member;
   const commits: number[] = [];
-  const state = { isBroken: false };
+  const state = { isBroken: false, isCutOff: false };
   const recorder = new EventRecorder({
     clock,
     hostId,
@@ -18,6 +19,7 @@ function world() {
       draft: (writes) => catalog.draft(writes),
       commit: async (records) => {
         if (state.isBroken) throw new Error('no space left');
+        if (state.isCutOff) throw cutOff();
         commits.push(records.length);
         await catalog.commit(records);
       },
@@ -90,6 +92,22 @@ describe('EventRecorder', () => {
     await member.clock.advance(1_000);
     expect(events().map(({ message }) => message)).toEqual(['kept']);
     expect(member.logged).toEqual(['cannot store events']);
+  });
+
+  it('reports the latest events of a worker that was cut off, and how many it lost', async () => {
+    const { member, record, events, state } = world();
+    state.isCutOff = true;
+    for (let count = 0; count < 103; count++) record(`${count}`);
+    await member.clock.advance(600_000);
+    state.isCutOff = false;
+    await member.clock.advance(5_000);
+    const messages = events().map(({ message }) => message);
+    expect(messages).toHaveLength(101);
+    expect(messages.slice(0, 2)).toEqual([
+      '3 events were lost while this worker was cut off',
+      '3 (happened at 2030-01-01T00:00:00.000Z, reported late)',
+    ]);
+    expect(member.clock.pending).toBe(0);
   });
 
   it('flushes when it stops, and records nothing afterwards', async () => {

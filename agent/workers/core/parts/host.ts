@@ -20,7 +20,7 @@ import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
 
 /** The events that a host records about itself and its containers. Others, such as `host.dead`, are for members to judge. */
 const OWN_EVENT_KINDS =
-  /^(container|engine|controller|events|recording|shell)\.|^host\.(cleaned|disk-low)$|^network\.(failed|recovered)$|^volume\.(fenced|created)$|^volume-plugin\.(failed|ready)$/;
+  /^(container|engine|controller|events|log-source|metrics|recording|shell)\.|^host\.(cleaned|disk-low)$|^network\.(failed|recovered)$|^volume\.(fenced|created|standby-kept)$|^volume-plugin\.(failed|ready)$/;
 
 const FEATURES_LENGTH_MAX = 16 * 1024;
 
