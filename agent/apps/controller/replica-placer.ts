@@ -31,10 +31,11 @@ import type { Stuck } from './stuck-reporter.ts';
 
 /** Events are cut to this length, so a difference beyond it is not worth a new event. */
 const EVENT_LENGTH_MAX = 2_048;
+const RETURN_CHECK_MS = 1_000;
 
 export interface ReplicaPlacerDeps extends StepContext {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'host'>;
+  readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'host' | 'isWorker'>;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
   readonly operations: OperationWriter;
   readonly rollout: RolloutDriver;
@@ -146,12 +147,23 @@ export class ReplicaPlacer {
         ? backoffMs
         : this.#missingBackoff.contentionDelayMs(state.deployment);
       if (waitMs > 0 || machinesMs > 0) this.#deps.requeueAfter(Math.max(waitMs, machinesMs));
+      else if (this.#isReturning(state, action)) this.#deps.requeueAfter(RETURN_CHECK_MS);
       else if (await this.#place(state, action, plan)) return true;
     }
     if (plan.isSettled) this.#missingBackoff.reset();
     if (plan.isSettled) this.machineWait.reset();
     if (plan.starts + plan.afterStops.length === 0) this.#replacementBackoff.reset();
     return false;
+  }
+
+  /** A worker is alive a moment before its containers count again, and would win the auction for replicas that it still runs. */
+  #isReturning({ containers }: DeploymentState, { replicas }: PlaceAction): boolean {
+    const { view } = this.#deps;
+    const returning = containers.filter(({ hostId, hostStatus }) => {
+      const host = hostStatus === 'dead' && view.isWorker(hostId) ? view.host(hostId) : undefined;
+      return host?.status === 'alive' && host.record?.engine.state === 'ready';
+    });
+    return returning.length > 0 && replicas.every((replica) => returning.some((each) => each.replica === replica));
   }
 
   /** Ends the backoff when a volume that replicas are waiting for has been restored or has moved. */
