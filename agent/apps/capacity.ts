@@ -32,7 +32,7 @@ const ALL_HOSTS = 'default';
  */
 export function capacityOf(deps: CapacityDeps, request: CapacityRequest, version?: number): CapacityResponse {
   const { catalog, view, hostId } = deps;
-  const cluster = request.cluster ?? ALL_HOSTS;
+  const cluster = request.cluster ?? clusterOf(catalog, request.app);
   const selector = cluster === ALL_HOSTS ? [] : catalog.get(clusterRecords.key(cluster))?.value.selector;
   if (selector === undefined) throw notFound(msg('apps.cluster-not-found', { cluster }), '/cluster');
   const requirement = requirementFor(deps, request, cluster, selector, version);
@@ -60,6 +60,13 @@ export function capacityOf(deps: CapacityDeps, request: CapacityRequest, version
     total: capacities.reduce((sum, { replicas }) => sum + replicas, 0),
     hosts: [...capacities],
   };
+}
+
+/** Returns the cluster of an app that is deployed to only one. */
+function clusterOf(catalog: CapacityDeps['catalog'], app = ''): string {
+  const [group, name] = app.split('/');
+  const [only, ...others] = (group && name && catalog.get(appRecords.key(group, name))?.value.deployments) || [];
+  return only !== undefined && others.length === 0 ? only.cluster : ALL_HOSTS;
 }
 
 function requirementFor(

@@ -41,7 +41,7 @@ export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['c
       ...hostItem(host, hostId),
       ...(api !== undefined && { api }),
       ...(view.isBehindNat(host.hostId) && { isBehindNat: true }),
-      publicAddresses: [ipv4, ipv6].flat(),
+      publicAddresses: view.isWorker(host.hostId) ? [] : [ipv4, ipv6].flat(),
     };
   };
   return {

@@ -19,7 +19,7 @@ export interface NetworkDiagnosticsDeps {
   readonly hostId: HostId;
   readonly dataplane: Pick<Dataplane, 'status' | 'probe'>;
   readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing'>;
-  readonly view: Pick<MeshView, 'hostIds' | 'nameOf' | 'recordOf' | 'pathsOf'>;
+  readonly view: Pick<MeshView, 'hostIds' | 'nameOf' | 'recordOf' | 'pathsOf' | 'isWorker'>;
   /** False if the container network is turned off on this host. */
   readonly isOn: boolean;
 }
@@ -83,11 +83,16 @@ export class NetworkDiagnostics {
       for (const id of waiting) checks.push(...(await this.#checkHost(id, state, signal)));
     };
     await Promise.all(Array.from({ length: CONCURRENT_PROBES }, work));
+    const workers = new Set(view.hostIds().flatMap((id) => (view.isWorker(id) ? view.nameOf(id) : [])));
     // Each pair is listed once. This host's own paths have been probed.
     for (const id of state.nat?.hostIds ?? []) {
       const [host, self] = [view.nameOf(id), view.nameOf(hostId)];
       const paths = view.pathsOf(id).filter(({ hostName }) => hostName > host && hostName !== self);
-      checks.push(...pathChecks(host, state.port, paths));
+      // Workers that share no network have no tunnel, which looks like a relayed path.
+      const used = paths.filter(
+        ({ hostName, kind }) => kind !== 'relayed' || !workers.has(host) || !workers.has(hostName),
+      );
+      checks.push(...pathChecks(host, state.port, used));
     }
     return checks.sort((a, b) => compareText(a.hostName, b.hostName));
   }

@@ -619,6 +619,7 @@ export const en = {
   'host.alive': 'alive',
   'host.publicAddresses': 'Public addresses',
   'host.worker': 'Worker',
+  'host.behind': 'outdated',
   'host.behindNat': 'behind NAT',
   'host.api': 'API',
   'host.cordon': 'Cordon',

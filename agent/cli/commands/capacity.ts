@@ -24,7 +24,7 @@ function addCapacity(program: Command, handle: Handle): void {
       .addOption(option('-m, --memory <size>', 'Memory per replica, such as 256m', parseMemory))
       .addOption(option('--cpu <cores>', 'CPU per replica, such as 0.5', parseCpu))
       .option('--app <group/app>', "Use the size and placement rules of an app's latest version")
-      .option('--cluster <name>', "Cluster to check (default: 'default', all hosts)"),
+      .option('--cluster <name>', "Cluster to check (default: the app's, or all hosts)"),
     showCapacity,
   );
 }

@@ -14,6 +14,8 @@ const TEMPORARY_PREFIX = 'shoal__';
 /** What a host knows about the things on its disks. */
 export interface HostFacts {
   readonly hostName: string;
+  /** `shoal image gc` refuses a worker, which cleans up by itself. */
+  readonly isWorker?: boolean;
   readonly records: CatalogView;
   readonly copies: readonly VolumeCopy[];
   /** The label that marks a managed container. */
@@ -62,7 +64,7 @@ function folderItem(folder: Measured, facts: HostFacts): DiskItem {
   const item = { ...folder, kind: 'folder', automaticBytes: 0 } as const;
   if (!folder.name.endsWith('/images')) return item;
   const command = `shoal image rm IMAGE && ${collectCommand(facts)}`;
-  return { ...item, automaticBytes: facts.blobGarbageBytes, command };
+  return { ...item, automaticBytes: facts.blobGarbageBytes, ...(!facts.isWorker && { command }) };
 }
 
 function copyItem({ disk, sizeBytes }: Measured, copy: VolumeCopy, records: CatalogView): DiskItem {
@@ -84,7 +86,7 @@ function copyItem({ disk, sizeBytes }: Measured, copy: VolumeCopy, records: Cata
 
 function layerItems({ disk, images, layersBytes, buildCacheBytes }: Engine, facts: HostFacts): DiskItem[] {
   const { pulled, needed } = facts.images;
-  const collect = { command: collectCommand(facts), generalCommand: collectCommand(facts) };
+  const collect = facts.isWorker ? {} : { command: collectCommand(facts), generalCommand: collectCommand(facts) };
   const items = images.map((image): DiskItem => {
     const { id, references, uniqueBytes: sizeBytes, hasContainers } = image;
     if (references.includes(PAUSE_IMAGE)) return { disk, kind: 'images', sizeBytes, automaticBytes: 0 };

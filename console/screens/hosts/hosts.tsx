@@ -1,3 +1,4 @@
+import { isBehind } from '../../../protocol/host-problems.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { formatBytes, formatCores } from '../../../protocol/units.ts';
 import { formatCpu } from '../../format/cpu.ts';
@@ -100,7 +101,7 @@ function HostList({ search }: { readonly search: string }) {
             ) : (
               <Table
                 caption={t('nav.hosts')}
-                columns={columns(recentUsage, hasClasses)}
+                columns={columns(recentUsage, hasClasses, hosts)}
                 items={found}
                 keyOf={({ id }) => id}
               />
@@ -112,7 +113,11 @@ function HostList({ search }: { readonly search: string }) {
   );
 }
 
-const columns = (recentUsage: ReadonlyMap<string, RecentUsage>, hasClasses: boolean): readonly Column<Host>[] => [
+const columns = (
+  recentUsage: ReadonlyMap<string, RecentUsage>,
+  hasClasses: boolean,
+  hosts: readonly Host[],
+): readonly Column<Host>[] => [
   {
     label: t('host.one'),
     cell: ({ id, name, isSelf, isBehindNat, worker }) => (
@@ -153,7 +158,15 @@ const columns = (recentUsage: ReadonlyMap<string, RecentUsage>, hasClasses: bool
     label: t('metrics.memoryUsed'),
     cell: ({ id, capacity }) => <MemoryUsed samples={recentUsage.get(id)} max={capacity.memoryBytes} />,
   },
-  { label: t('host.agent'), cell: ({ agentVersion }) => <span class="muted">{agentVersion}</span> },
+  {
+    label: t('host.agent'),
+    cell: (host) => (
+      <span class="row">
+        <span class="muted">{host.agentVersion}</span>
+        {isBehind(host, hosts) && <Badge tone="warn">{t('host.behind')}</Badge>}
+      </span>
+    ),
+  },
 ];
 
 export function MemoryMeter({ host: { capacity } }: { readonly host: Host }) {

@@ -607,6 +607,7 @@ export const zh: Messages = {
   'host.alive': '在线',
   'host.publicAddresses': '公网地址',
   'host.worker': '工作主机',
+  'host.behind': '版本落后',
   'host.behindNat': '位于 NAT 之后',
   'host.api': 'API',
   'host.cordon': '封锁',

@@ -64,6 +64,8 @@ describe('a worker', () => {
     }
     expect(peerOn(2, 1)).toMatchObject({ endpoint: '203.0.113.1:7423' });
     await mesh.until('a direct path', () => wire.path(2, 3) === 'direct', 120_000);
+    const checks = await mesh.settle(mesh.host(1).platform.checkNetwork());
+    expect(checks.map(({ detail }) => detail).join()).not.toMatch(/from h[23] to h4/);
   });
 
   it('reaches a member behind NAT only through a relay', async () => {

@@ -5,6 +5,7 @@ import { hostIntentRecords, supportedFeatureRecords } from '../../../agent/hosts
 import { FakeIdentity } from '../../../agent/mesh/identity-fake.ts';
 import { FEATURES, WORKER_HOSTS } from '../../../protocol/features.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/private-cluster.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
@@ -76,6 +77,11 @@ it('places apps, global apps and jobs on a worker only if they ask for it', asyn
   await mesh.until('the run to succeed', () => mesh.host(2).platform.runs({ app: 'job' })[0]?.state === 'succeeded');
 });
 
+it("estimates an app's capacity in its own cluster", () => {
+  const { cluster, hosts } = mesh.host(1).platform.capacity({ app: 'team/private' });
+  expect([cluster, hosts.filter(({ replicas }) => replicas > 0).length]).toEqual(['lab', 2]);
+});
+
 it('takes the replicas and secrets of an app that stops asking for workers off them', async () => {
   await deployed(mesh, 1, deployOf('open', 3));
   expect(hostsOf('open')).toEqual(['h1', 'h2']);
@@ -122,6 +128,32 @@ it('keeps the replicas of a cut-off worker under their host loss policy, even if
   await mesh.advance(15_000);
   expect(onEngines(mesh, 'kept')).toEqual(before);
 });
+
+it('accepts the warnings of a worker about its logs, metrics and standbys', async () => {
+  const kinds = ['log-source.skipped', 'metrics.damaged', 'volume.standby-kept'];
+  for (const kind of kinds) mesh.host(SHARED).services.events.record({ kind, message: verbatim(kind) });
+  await mesh.advance(2_000);
+  expect(
+    mesh
+      .host(1)
+      .platform.events()
+      .map(({ kind }) => kind),
+  ).toEqual(expect.arrayContaining(kinds));
+});
+
+it('starts no second replica on a worker that returns with the first', () =>
+  onMesh({ hosts: 3, workers: [3], latencyMs: 20 }, async (small) => {
+    const constraints: VersionSpec['constraints'] = [{ label: 'host', op: '==', values: ['h3'] }];
+    await deployed(small, 1, deployOf('edge', 1, { allowWorkers: true, constraints }));
+    small.partition([1, 2], [3]);
+    await small.advance(30_000);
+    small.heal();
+    await small.advance(15_000);
+    const events = small.host(1).platform.events({ app: 'edge' });
+    expect(events.map(({ kind }) => kind)).toContain('app.unplaced');
+    expect(events.map(({ kind }) => kind)).not.toContain('container.removed');
+    expect(onEngines(small, 'edge')).toHaveLength(1);
+  }));
 
 it('lets a team add hosts and use host options on them only with the grant, and only there', async () => {
   const privileged = { ...deployOf('root', 2, { privileged: true }), cluster: 'lab' };

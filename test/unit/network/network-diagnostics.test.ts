@@ -33,7 +33,13 @@ async function diagnose(peers: readonly Peer[], probePeer: () => Promise<ProbeRe
       problem: msg('network.starting'),
       isFailing: false,
     },
-    view: { hostIds: () => members, nameOf: (hostId) => hostId, recordOf: () => undefined, pathsOf: () => [] },
+    view: {
+      hostIds: () => members,
+      nameOf: (hostId) => hostId,
+      recordOf: () => undefined,
+      pathsOf: () => [],
+      isWorker: () => false,
+    },
   });
   return { diagnostics, dataplane };
 }
