@@ -21,7 +21,10 @@ import { type Stuck, StuckReporter, type StuckReporterDeps } from './stuck-repor
 
 export interface AppControllerDeps extends StepContext, StuckReporterDeps, WithVolumePlacement {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'liveHostIds' | 'memberIds' | 'nameOf' | 'host'> &
+  readonly view: Pick<
+    MeshView,
+    'containersOf' | 'conditions' | 'liveHostIds' | 'memberIds' | 'nameOf' | 'isWorker' | 'host'
+  > &
     RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
   readonly hosts: Pick<HostCalls, 'power'>;

@@ -46,7 +46,8 @@ const RESTARTED_MS = 30_000;
 
 export interface DeploymentDriverDeps extends StepContext, WithVolumePlacement {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'memberIds' | 'nameOf' | 'host'> & RosterView;
+  readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'memberIds' | 'nameOf' | 'isWorker' | 'host'> &
+    RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly removals: Removals;
