@@ -101,7 +101,9 @@ describe("a team's own host", { timeout: 300_000 }, () => {
     const get = 'curl -sf --noproxy "*" --retry 20 --retry-connrefused --retry-delay 1 127.0.0.1:9999/passwd';
     expect(await run(asTeam(`shoal port-forward ml/train 9999:80 & trap "kill $!" EXIT; ${get}`))).toContain('root:');
     expect(await run(asTeam('shoal run ml/job --cluster lab --image data/app:1 -- echo output'))).toContain('output');
-    expect((await attempt(asTeam('shoal deploy ml/other --image data/app:1 -v /etc:/host:ro'))).err).toContain('needs the grant');
+    expect((await attempt(asTeam('shoal deploy ml/other --image data/app:1 -v /etc:/host:ro'))).err).toContain(
+      'needs the grant',
+    );
   });
 
   it('has no secret of the mesh or of another team on its disk or in its memory, even after a backup', async () => {
