@@ -104,7 +104,7 @@ up_join() { # HOST
   local token=$STATE/join.token
   if agent_is_worker "$1"; then
     token=$STATE/$1/join.token
-    (umask 077 && wait_until 10 agent_token 1 --name "$1" >"$token")
+    (umask 077 && wait_until 10 agent_token 1 --type join --worker "$1" >"$token")
   fi
   agent_enrol "$1" join --token-file "$token"
   agent_start "$1"

@@ -58,7 +58,7 @@ beforeAll(async () => {
   ]);
 }, 600_000);
 
-afterAll(() => cluster.down());
+afterAll(() => cluster?.down());
 
 describe('containers on workers', { timeout: 180_000 }, () => {
   it('reach those on members and on other workers by name', async () => {
