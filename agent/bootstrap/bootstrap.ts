@@ -119,7 +119,7 @@ export class Bootstrap {
     // Every member serves the same script, so a host behind NAT can name one that the new machine reaches.
     const reachable = view.isBehindNat(hostId) ? view.aliveIds().filter((id) => !view.isBehindNat(id)) : [];
     const [url] = [...reachable, hostId].flatMap((id) => this.#urlOf(id) ?? []);
-    if (url === undefined) throw new ShoalError('conflict', msg('bootstrap.https-off'));
+    if (url === undefined) throw new ShoalError('conflict', msg('bootstrap.https-off', { host: view.nameOf(hostId) }));
     const archives = await releases.archives();
     if (archives.length === 0) throw new ShoalError('conflict', msg('bootstrap.no-release'));
     return { url, meshId, archives, caPem: (await meshCa.authority(signal)).certPem };

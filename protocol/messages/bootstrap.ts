@@ -1,7 +1,7 @@
 /** English templates for the messages about adding a host with a join command. */
 export const bootstrap = {
   'bootstrap.https-off':
-    'This member does not serve HTTPS to other machines, so a new host cannot download from it. Use another member, or set SHOAL_HTTPS_LISTEN.',
+    'Host {host} does not serve HTTPS to other machines, so a new host cannot download from it. Use another member, or set SHOAL_HTTPS_LISTEN on {host}.',
   'bootstrap.no-release':
     'This member has no release archive for a new host to download. Build one with "scripts/package", and upload it with "shoal mesh release add".',
   'bootstrap.archive-not-found': 'This member no longer serves that release archive.',

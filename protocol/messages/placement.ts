@@ -37,7 +37,7 @@ export const placement = {
   'placement.port-used-outside': 'port {port} is taken by a process that Shoal does not manage',
   'placement.port-held': 'port {port} is reserved by another auction',
   'placement.port-duplicate': 'port {port} is published twice by the same container',
-  'placement.memory-free': '{free} free of {total}',
+  'placement.memory-free': '{free} free of {total} of memory',
   'placement.cpu-free': '{count} {count|core|cores} free',
   'placement.outscored': '{here}; {winner}: {there}',
   'placement.score-failures': '{count} recent {count|failure|failures} of the app',

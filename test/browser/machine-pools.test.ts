@@ -34,7 +34,7 @@ it("creates, edits and deletes a pool, shows its problem, and sets a host's pric
   await dialog.getByLabel('Minimum').fill('1');
   await save();
   // This mesh serves no HTTPS, so no machine could join it.
-  await page.getByRole('alert').getByText('On h1').waitFor();
+  await page.getByRole('alert').getByText('Host h1 does not serve HTTPS').waitFor();
   expect(platform.machinePools.list()).toMatchObject([
     { min: 1, max: 3, cpuMilli: 2_000, settings: { region: 'eu-west-1' } },
   ]);

@@ -156,7 +156,9 @@ export class SyntheticMesh extends FakePlatform {
       const replicas = isAlive ? Math.floor((allocatableBytes - promisedBytes - heldBytes) / memoryBytes) : 0;
       const rule = isAlive ? ('insufficient-memory' as const) : ('not-alive' as const);
       const free = formatBytesRoundedDown(allocatableBytes - promisedBytes - heldBytes);
-      const detail = isAlive ? `${free} free of ${formatBytesRoundedDown(allocatableBytes)}` : `the host is ${status}`;
+      const detail = isAlive
+        ? `${free} free of ${formatBytesRoundedDown(allocatableBytes)} of memory`
+        : `the host is ${status}`;
       return { hostId: id, hostName: name, zone, replicas, rule, detail, allocatableBytes, promisedBytes, heldBytes };
     });
     return { memoryBytes, cpuMilli: 0, cluster, total: hosts.reduce((sum, { replicas }) => sum + replicas, 0), hosts };

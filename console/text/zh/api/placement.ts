@@ -37,7 +37,7 @@ export const placement: Record<keyof typeof english, string> = {
   'placement.port-used-outside': '端口 {port} 已被非 Shoal 管理的进程占用',
   'placement.port-held': '端口 {port} 已被其他竞价预留',
   'placement.port-duplicate': '同一容器重复发布了端口 {port}',
-  'placement.memory-free': '共 {total}，剩余 {free}',
+  'placement.memory-free': '内存共 {total}，剩余 {free}',
   'placement.cpu-free': '剩余 {count} 核',
   'placement.outscored': '{here}；{winner}：{there}',
   'placement.score-failures': '该应用最近失败 {count} 次',
