@@ -103,8 +103,12 @@ async function tracesOf(host: RealHost) {
     (await host.exec('sh', '-c', `cd "$0"; ${script}`, cluster.diskOf(host))).trim().split('\n');
   return {
     docker: await sh('docker ps -aq; docker volume ls -q; docker images -aq | sort; docker network ls -q'),
-    layers: await sh('ls docker/overlay2 docker/containers docker/tmp 2>&1; true'),
-    files: await sh('find agent/images agent/files agent/build-logs agent/git agent/helpers -type f 2>&- | sort'),
+    // Parallel builds now and then leak a layer with an ID of BuildKit (moby/moby#46136). The limit on disk use covers those.
+    layers: await sh('ls docker/overlay2 docker/containers docker/tmp 2>&1 | grep -vxE "[a-z0-9]{25}"'),
+    // Docker sometimes starts an upload and never uses it. That expires after ten minutes.
+    files: await sh(
+      'find agent/images agent/files agent/build-logs agent/git agent/helpers -type f ! \\( -path "*/uploads/*" -empty \\) 2>&- | sort',
+    ),
     addresses: await sh('ip -br -4 address; ip -4 route; ip rule; ip -br link | wc -l; wc -l </proc/mounts'),
     // A table that is loaded again moves to the end of the list.
     rules: (await sh('nft --stateless list ruleset'))

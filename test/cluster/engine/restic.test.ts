@@ -1,7 +1,7 @@
 /** @module-tag long */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { closeSync, ftruncateSync, mkdtempSync, openSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -115,16 +115,26 @@ describe.each(versions)('the $version restic', { timeout: 300_000 }, ({ version,
     await restic.init(repository, signal);
     const dockerName = `${version}-live`;
     const hostPath = await emptyVolume(dockerName);
-    // restic lists the folder, and then reads only a few files at a time.
-    const fill = () => sh(hostPath, 'truncate -s 200M a b c d e f; touch $(seq -f z%g 200)');
-    const onProgress = (bytes: number) => void (bytes > 0 && sh(hostPath, 'rm -f z*'));
-    fill();
+    // restic lists the folder, and then reads only a few files at a time. It cannot finish these before they are cut.
+    const large = [...'abcdef'].map((name) => openSync(join(hostPath, name), 'w'));
+    using _ = { [Symbol.dispose]: () => large.forEach(closeSync) };
+    const resize = (bytes: number) => large.forEach((file) => void ftruncateSync(file, bytes));
+    resize(100_000 * MiB);
+    sh(hostPath, 'touch $(seq -f z%g 200)');
+    const onProgress = (bytes: number) => {
+      if (bytes === 0) return;
+      sh(hostPath, 'rm -f z*');
+      resize(0);
+    };
     await restic.backUp(repository, { source: { hostPath }, path: '/hosts/h1/srv', tags: [], onProgress }, signal);
-    const removed = new AbortController();
-    const request = { source: { dockerName }, path: '/volumes/a/b', tags: [], onProgress: () => removed.abort() };
+
+    resize(100_000 * MiB);
+    const reading = Promise.withResolvers<number>();
+    const request = { source: { dockerName }, path: '/volumes/a/b', tags: [], onProgress: reading.resolve };
     const result = errorOf(restic.backUp(repository, request, signal));
-    await waitFor('the upload', () => removed.signal.aborted);
+    expect(await Promise.race([reading.promise, result])).toBeTypeOf('number');
     await engine.removeVolume(dockerName, signal);
+    resize(0);
     expect(await result).toMatch(/volume-files.not-found|restic.failed/);
   });
 
