@@ -1,8 +1,7 @@
 // Records the CLI's commands and flags, which later releases must keep accepting. Run it when you make a release.
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Command } from 'commander';
 import { buildProgram } from '../agent/cli/program.ts';
+import { releasedCommands } from '../test/framework/release-records.ts';
 
 const silent = { write() {}, isTty: false, columns: () => 100, rows: () => 24 };
 const runnable: Command[] = [];
@@ -22,4 +21,4 @@ const lines = runnable.flatMap((command) => {
   );
   return spellingsOf(command).map((path, index) => [path, ...operands, ...(index === 0 ? flags : [])].join(' '));
 });
-writeFileSync(join(import.meta.dirname, '../test/unit/cli/released-commands.txt'), `${lines.sort().join('\n')}\n`);
+releasedCommands.write(lines.sort().join('\n'));

@@ -4,9 +4,6 @@ import { recordKinds } from '../../agent/daemon/modules.ts';
 import { featureOf, HARDENING } from '../../protocol/features.ts';
 import { Command } from '../../protocol/schemas/commands.ts';
 
-/** The formats of the last release, written by scripts/record-formats.ts. */
-export const RELEASED_FORMATS = new URL('../unit/protocol/released-formats.json', import.meta.url);
-
 /** What a release can read: its features, and a fingerprint for each command and record kind. */
 export interface Formats {
   readonly features: readonly string[];

@@ -8,7 +8,7 @@ import { CACHE } from '../framework/real-cluster.ts';
 const run = promisify(execFile);
 const ROOT = resolve(import.meta.dirname, '../..');
 
-/** The last release. Update it after each new one. */
+/** The release that users upgrade from. See "Make a release" in CONTRIBUTING.md. */
 export const RELEASED = { version: '0.2.0', commit: 'e5fc15f23e75dbf306ad4f80bd25ff07beb3b393' };
 /** The version that the working tree is built as. It must differ from the release's, which package.json may still have. */
 export const CURRENT_VERSION = '999.0.0';

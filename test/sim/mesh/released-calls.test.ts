@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { calls } from '../../../protocol/messages/calls.ts';
-import { RELEASED_FORMATS } from '../../framework/formats.ts';
+import { releasedFormats } from '../../framework/release-records.ts';
 import { fingerprintsOf, servedBodies } from '../../framework/served-bodies.ts';
 
-const read = (url: URL) => JSON.parse(readFileSync(url, 'utf8'));
 /** One request and response of every call, recorded on the network of a simulated mesh of 0.2.0. Never edit them. */
-const recorded: Record<string, string> = read(new URL('released-calls.json', import.meta.url));
+const recorded: Record<string, string> = JSON.parse(
+  readFileSync(new URL('released-calls.json', import.meta.url), 'utf8'),
+);
 const bodies = await servedBodies();
 
 it.each(Object.entries(recorded))('reads the %s of 0.2.0, and writes the same bytes', (name, text) => {
@@ -15,8 +16,8 @@ it.each(Object.entries(recorded))('reads the %s of 0.2.0, and writes the same by
   expect(codec && Buffer.from(codec.encode(codec.decode(bytes)))).toEqual(bytes);
 });
 
-it('has the schemas that the last release validates with, apart from optional fields', () => {
-  const released = read(RELEASED_FORMATS);
+it.each(releasedFormats.readAll())('has the schemas that %s validates with, apart from optional fields', (_, text) => {
+  const released = JSON.parse(text);
   expect(fingerprintsOf(bodies, released.features)).toMatchObject(released.calls);
 });
 

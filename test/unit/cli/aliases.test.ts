@@ -1,9 +1,9 @@
-import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { expandAliases, OLD_NAMES } from '../../../agent/cli/aliases.ts';
 import { TASKS, visibleCommands } from '../../../agent/cli/help.ts';
 import { buildProgram } from '../../../agent/cli/program.ts';
+import { releasedCommands } from '../../framework/release-records.ts';
 import { FakeApi } from './api-fake.ts';
 import { fakeIo, shoal } from './io-fake.ts';
 
@@ -28,10 +28,8 @@ test('help lists every top-level command, and there are at most 45', () => {
   expect(names.length).toBeLessThanOrEqual(45);
 });
 
-test('every command, argument and flag of the last release still parses', () => {
-  const lines = readFileSync(new URL('released-commands.txt', import.meta.url), 'utf8')
-    .trim()
-    .split('\n');
+test.each(releasedCommands.readAll())('every command, argument and flag of %s still parses', (_version, text) => {
+  const lines = text.trim().split('\n');
   expect(lines.length).toBeGreaterThan(300);
   const faults = lines.flatMap((line) => {
     const words = line.split(' ').slice(1);

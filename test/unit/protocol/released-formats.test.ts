@@ -1,11 +1,12 @@
-import { readFileSync } from 'node:fs';
 import Type from 'typebox';
 import { expect, it } from 'vitest';
 import { FEATURES, requiresFeature } from '../../../protocol/features.ts';
-import { type Formats, fingerprint, formatsWith, RELEASED_FORMATS } from '../../framework/formats.ts';
+import { type Formats, fingerprint, formatsWith } from '../../framework/formats.ts';
+import { releasedFormats } from '../../framework/release-records.ts';
 
-it('marks every change to a released format with a feature (see "Change a format" in CONTRIBUTING.md)', () => {
-  const released: Formats = JSON.parse(readFileSync(RELEASED_FORMATS, 'utf8'));
+// See "Change a format" in CONTRIBUTING.md.
+it.each(releasedFormats.readAll())('marks every change to a format of %s with a feature', (_version, text) => {
+  const released: Formats = JSON.parse(text);
   const current = formatsWith(released.features);
   expect(FEATURES).toEqual(expect.arrayContaining([...released.features]));
   expect(current.commands).toEqual(released.commands);

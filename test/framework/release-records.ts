@@ -1,0 +1,20 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, parse } from 'node:path';
+import manifest from '../../package.json' with { type: 'json' };
+
+/** A folder with one file per release. A new release adds its file, so compatibility with the earlier ones stays tested. */
+function releaseRecords(folder: string, extension: string) {
+  const path = join(import.meta.dirname, '..', folder);
+  return {
+    /** Returns the version and the text of each release. */
+    readAll: () => readdirSync(path).map((file) => [parse(file).name, readFileSync(join(path, file), 'utf8')] as const),
+    /** Writes the file of the version in package.json. */
+    write: (text: string) => writeFileSync(join(path, `${manifest.version}${extension}`), `${text}\n`),
+  };
+}
+
+/** The formats of each release, written by scripts/record-formats.ts. */
+export const releasedFormats = releaseRecords('unit/protocol/released-formats', '.json');
+
+/** The CLI's commands and flags in each release, written by scripts/record-commands.ts. */
+export const releasedCommands = releaseRecords('unit/cli/released-commands', '.txt');
