@@ -45,7 +45,7 @@ describe('alerts without a channel', () => {
     const status = await shoal('status');
     expect(status).toMatch(/alert +App team\/worker keeps crashing on h\d.*code 3/);
     expect(status).toMatch(/alert +The disk of \S+ on h2 is 95% full/);
-    expect(await shoal('notify alerts')).toMatch(/route.errors +team\/web +Route \S*shop.test\S* fails \d+% of/);
+    expect(await shoal('notify alerts')).toMatch(/route.errors +team\/web +- +Route \S*shop.test\S* fails \d+% of/);
   });
 
   it('survive a restart of the agent, and follow the thresholds', async () => {

@@ -101,14 +101,19 @@ describe.runIf(minioProgram)('off-site backups', { timeout: 900_000 }, () => {
       await waitFor('the upload of h2', async () => (await isUploading()) && (await locks()).length > 0, 120_000);
       return id;
     }
+    const writeLargeFile = () =>
+      run('shoal exec shop/db -- sh -c "head -c 100000000 /dev/urandom >/var/lib/postgresql/data/large"');
+    await writeLargeFile();
     const first = await startUntilUploading();
+    // restic does not remove a lock that it is still taking. Only the volume on h2 fills a pack.
+    await waitFor('a full pack', async () => (await run('find sftp/data -size +10M')) !== '');
     await h2.kill('agent');
     await h2.start('agent');
     await run(`shoal op watch ${first}`);
     expect([(await latest()).volumes.length, await locks()]).toEqual([2, []]);
     expect((await h2.containers()).filter(({ name }) => name.includes('helper'))).toEqual([]);
 
-    await run('shoal exec shop/db -- sh -c "head -c 30000000 /dev/urandom >/var/lib/postgresql/data/large"');
+    await writeLargeFile();
     const second = await startUntilUploading();
     await cluster.script('off', 'h2');
     expect(await attempt(`shoal op watch ${second}`)).toMatchObject({

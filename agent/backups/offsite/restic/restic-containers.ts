@@ -67,12 +67,14 @@ export class ResticContainers {
 
   /** Removes the containers and keys that a killed process has left behind. Later runs wait for it. */
   removeLeftovers(): void {
-    const { directory } = this.#options;
+    const { engine, directory } = this.#options;
+    const remove = async (name: string) => {
+      // restic may still be removing its lock.
+      await engine.wait(name, deadlineAfter(STOP_MS)).catch(() => undefined);
+      await this.#remove(join(directory, name));
+    };
     this.#cleaning = readdir(directory).then(
-      (names) =>
-        Promise.all(
-          names.filter((name) => name.startsWith(HELPER_PREFIX)).map((name) => this.#remove(join(directory, name))),
-        ),
+      (names) => Promise.all(names.filter((name) => name.startsWith(HELPER_PREFIX)).map(remove)),
       () => undefined,
     );
   }
