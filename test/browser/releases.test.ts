@@ -198,8 +198,8 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
   await page.getByLabel('Content', { exact: true }).fill('size = 1\n');
   await page.getByText('Container options').click();
   await page.getByLabel('Size of /dev/shm').fill('8m');
-  await page.getByLabel('Dropped capabilities').fill('MKNOD\nCHOWN');
-  await page.getByLabel('Keep stdin open').selectOption('On');
+  await fillRows(page, 'Dropped capabilities', ...['MKNOD', 'CHOWN'].map((name) => ({ 'Dropped capabilities': name })));
+  await page.getByLabel('Keep stdin open').check();
   const image = await page.locator('input[name=image]').inputValue();
   await page.getByText('Replica roles').click();
   await page.getByRole('button', { name: 'Add role' }).click();
