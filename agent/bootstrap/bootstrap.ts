@@ -21,7 +21,7 @@ export interface BootstrapDeps {
   readonly hostId: HostId;
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly catalog: Pick<Catalog, 'list'>;
-  readonly view: Pick<MeshView, 'aliveIds' | 'isBehindNat' | 'apiAddressOf'>;
+  readonly view: Pick<MeshView, 'aliveIds' | 'isBehindNat' | 'apiAddressOf' | 'nameOf'>;
   readonly joinTokens: Pick<TokenIssuer, 'encode'>;
   readonly meshCa: { authority(signal: AbortSignal): Promise<{ readonly certPem: string }> };
   readonly releases: {

@@ -92,7 +92,12 @@ async function setUp({ isImpostor = false } = {}) {
     hostId,
     clock: { nowMs: () => 0 },
     catalog: { list: () => [{ value: record }] } as unknown as BootstrapDeps['catalog'],
-    view: { aliveIds: () => [], isBehindNat: () => false, apiAddressOf: () => `${ADDRESS}:${https.port}` },
+    view: {
+      aliveIds: () => [],
+      isBehindNat: () => false,
+      nameOf: () => 'h1',
+      apiAddressOf: () => `${ADDRESS}:${https.port}`,
+    },
     joinTokens: { encode: () => token },
     meshCa: { authority: async () => ca },
     releases: {
