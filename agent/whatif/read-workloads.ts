@@ -34,7 +34,13 @@ function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLe
     isRemote(readVolume(records, group, name)) ? 'remote' : 'local',
   );
   const isGlobal = app.mode === 'global';
-  const isIdle = isJob(app) || isAsleep(app) || deployment.replicas === 0;
+  const running = view
+    .containersOf(group, app.name)
+    .filter(
+      (c) => c.appUid === app.uid && c.cluster === cluster && isReachable(c) && !isGone(c) && c.phase !== 'completed',
+    );
+  // A global app keeps its replica on a cordoned host, but does not count it.
+  const isIdle = isJob(app) || isAsleep(app) || (deployment.replicas === 0 && !(isGlobal && running.length > 0));
   const replicaOf = (number: number, state: Pick<Replica, 'hostId' | 'isReady' | 'isPending'>): Replica => ({
     ...state,
     volumeHost: located.of(number).volumeHost,
@@ -43,9 +49,7 @@ function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLe
       isWritten: mount.readOnly !== true,
     })),
   });
-  const containers = (isIdle ? [] : view.containersOf(group, app.name)).filter(
-    (c) => c.appUid === app.uid && c.cluster === cluster && isReachable(c) && !isGone(c) && c.phase !== 'completed',
-  );
+  const containers = isIdle ? [] : running;
   const replicas = containers.map((c) =>
     replicaOf(c.replica, { hostId: c.hostId, isReady: c.ready, isPending: !isGlobal && mustLeave(c) }),
   );

@@ -129,4 +129,6 @@ it('does not say that a global app stays down if it follows another app', { tags
   compare(fillRandomly)(7),
 );
 
+it('says that a global app stops if its only replica is on a cordoned host', () => compare(fillRandomly)(16));
+
 it.each(seeds(50))('never wrongly says that competing replicas fit (seed %i)', compare(fillTightly));
