@@ -99,6 +99,7 @@ export class FakeEngine implements Engine {
   readonly calls = new Map<string, number>();
 
   readonly #rotated = new WeakMap<Entry, number>();
+  readonly #readerDrops = new Set<() => void>();
 
   constructor(options: FakeEngineOptions) {
     this.#clock = options.clock;
@@ -562,13 +563,23 @@ export class FakeEngine implements Engine {
     if (entry.messages.length > keptCount) this.#rotated.set(entry, entry.messages.length - keptCount);
   }
 
+  /** Forgets the readers of a killed client. Node.js never frees one that still listens to a signal from `AbortSignal.any`. */
+  dropLogReaders(): void {
+    for (const drop of this.#readerDrops) drop();
+  }
+
   #nextMessage({ logReaders }: Entry, signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
-      const wake = () => {
+      const drop = () => {
+        this.#readerDrops.delete(drop);
         logReaders.delete(wake);
         signal.removeEventListener('abort', wake);
+      };
+      const wake = () => {
+        drop();
         resolve();
       };
+      this.#readerDrops.add(drop);
       logReaders.add(wake);
       signal.addEventListener('abort', wake, { once: true });
     });

@@ -313,6 +313,7 @@ export class MemoryMesh {
     host.agent?.process.kill();
     host.volumeFiles.kill();
     host.restic.kill();
+    host.engine.dropLogReaders();
     void host.agent?.transport.stop();
     host.agent?.blobs.stop();
     host.agent = undefined;
