@@ -87,8 +87,11 @@ async function expectDemoPage(output: string): Promise<void> {
   await Promise.all(GUESTS.map(expectFirewall));
 }
 
+/** No public CA issues a certificate for shop.test, so that warning is right. */
+const PROBLEM = /^(FAIL|WARN(?! shop\.test: The certificate is from the mesh's CA))/im;
+
 const expectCleanDoctor = () =>
-  Promise.all(GUESTS.map((guest) => expect.poll(() => on(guest, 'shoal doctor')).not.toMatch(/^(FAIL|WARN)/im)));
+  Promise.all(GUESTS.map((guest) => expect.poll(() => on(guest, 'shoal doctor')).not.toMatch(PROBLEM)));
 
 it('boots Debian 13 with cgroup v2, an active ufw, and confined wg and curl', async () => {
   const check = async (guest: Guest) => {
