@@ -119,4 +119,5 @@ export const memberRecords = defineRecordKind({
   path: (hostId: HostId) => hostId,
   idOf: (member) => [member.hostId as HostId] as const,
   topics: ['members'],
+  isDroppedByRestore: true,
 });

@@ -85,6 +85,7 @@ export const stuckRecords = defineRecordKind({
   path: (containerId: ContainerId) => containerId,
   idOf: (stuck) => [stuck.containerId] as const,
   topics: ['operations'],
+  isDroppedByRestore: true,
 });
 
 /** The quotas of teams. New versions take their default limits from here; the `quotas` module sets and enforces them. */
@@ -97,7 +98,12 @@ export const quotaRecords = defineRecordKind({
 });
 
 /** The state of a restore. Controllers obey this record and the next kind; the `backups` module writes them. */
-export const restoreRecord = defineRecordKind({ name: 'settings/restore', schema: RestoreRecord, topics: ['members'] });
+export const restoreRecord = defineRecordKind({
+  name: 'settings/restore',
+  schema: RestoreRecord,
+  topics: ['members'],
+  isDroppedByRestore: true,
+});
 
 export const adoptionRecords = defineRecordKind({
   name: 'adoptions',
@@ -106,4 +112,5 @@ export const adoptionRecords = defineRecordKind({
   idOf: ({ hostId }) => [hostId] as const,
   topics: ['members'],
   retention: { isEssential: true },
+  isDroppedByRestore: true,
 });

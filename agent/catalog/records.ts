@@ -41,6 +41,7 @@ export const idempotencyRecords = defineRecordKind({
     return `${hashHex(text)}${hashHex(text, 1)}`;
   },
   retention: { maxAgeMs: limits.idempotencyMs },
+  isDroppedByRestore: true,
 });
 
 /** Responses to requests without an `Idempotency-Key`, which only the forwarding member can retry. See `retry-slots.ts`. */

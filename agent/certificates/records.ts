@@ -51,6 +51,7 @@ export const orderRecords = defineRecordKind({
   path: segmentOf,
   idOf: (order) => [order.name] as const,
   topics: ['apps'],
+  isDroppedByRestore: true,
 });
 
 export const consoleRecord = defineRecordKind({

@@ -72,7 +72,9 @@ export const restoreOffsite = (config: AgentConfig, restore: OffsiteRestore) =>
       throw new ShoalError('conflict', msg('recovery.host-not-fresh', { dataDir }));
     const store = await openImages(dataDir);
     const member = firstMember(config, hostId);
-    const records = await recoverMesh(offsite, backup, member, store, restore.onImages).finally(() => store.close());
+    const records = await recoverMesh(offsite, backup, member, store, recordKinds, restore.onImages).finally(() =>
+      store.close(),
+    );
     await writeKeys(dataDir, backup);
     const meshId = randomBytes(10).toString('hex') as MeshId;
     await rm(dataFiles.store(dataDir), { recursive: true, force: true });

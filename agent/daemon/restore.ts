@@ -29,6 +29,7 @@ import type { AgentConfig } from './config.ts';
 import { dataFiles, readMeshFile, readMeshKey, writeMeshFile, writeMeshKey } from './data-dir.ts';
 import { checkHostRoutes, enrol, firstMember, peersIn, requestAdmission } from './enrol.ts';
 import { writeKnownPeers } from './known-peers.ts';
+import { recordKinds } from './modules.ts';
 import { catalogPages } from './open-store.ts';
 
 /** Reads a whole backup file and changes nothing. */
@@ -50,7 +51,7 @@ export async function restoreMesh(config: AgentConfig, path: string, passphrase:
   }
   await writeKeys(dataDir, backup);
   const { hostId } = await loadIdentity(dataFiles.identity(dataDir));
-  const records = restoredRecords(backup, firstMember(config, hostId));
+  const records = restoredRecords(backup, firstMember(config, hostId), recordKinds);
   const meshId = randomBytes(10).toString('hex') as MeshId;
   await rm(dataFiles.store(dataDir), { recursive: true, force: true });
   await enrol(config, meshId, records);

@@ -3,8 +3,9 @@ import { appRecords, groupRecords } from '../apps/records.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import type { Resource } from '../catalog/core/permission.ts';
 import { operationRecords } from '../catalog/records.ts';
+import { stewardKeyOf } from '../secrets/records.ts';
+import { databaseRecords } from '../volumes/records.ts';
 import { cancelOperation, createDatabase, deleteDatabase, replaceData } from './core/databases.ts';
-import { databaseRecords, stewardKeyOf } from './records.ts';
 
 interface OnDatabase {
   readonly group: string;

@@ -16,8 +16,9 @@ import { decideLocally } from '../apps/local-decisions.ts';
 import { resolveSpec } from '../apps/routes/resolve-image.ts';
 import type { CommandContext, CommandResult } from '../catalog/api.ts';
 import { readVolume } from '../volumes/core/copies.ts';
+import { readDatabase } from '../volumes/core/database-owners.ts';
 import { refuseStandby } from '../volumes/core/standby-copies.ts';
-import { passwordSecretOf, readDatabase, volumesOf } from './core/databases.ts';
+import { passwordSecretOf, volumesOf } from './core/databases.ts';
 import { withData } from './core/specs.ts';
 import type { DatabasesDeps } from './deps.ts';
 

@@ -7,12 +7,13 @@ import { readApp } from '../apps/core/apps.ts';
 import { runningOperation } from '../apps/core/operations.ts';
 import { decideLocally } from '../apps/local-decisions.ts';
 import { resolveSpec } from '../apps/routes/resolve-image.ts';
+import { databaseOperationOf, readDatabase } from '../volumes/core/database-owners.ts';
+import { databaseRecords } from '../volumes/records.ts';
 import type { DatabasesApi } from './api.ts';
 import { peek } from './byte-streams.ts';
-import { deployedVersionOf, keptVolumesOf, readDatabase, runningOperationOf } from './core/databases.ts';
+import { deployedVersionOf, keptVolumesOf } from './core/databases.ts';
 import { createDatabase, requestedImage } from './create-database.ts';
 import type { DatabasesDeps } from './deps.ts';
-import { databaseRecords } from './records.ts';
 import { shellCommandOf } from './scripts.ts';
 import { readyContainerOf, serverOf } from './server-of.ts';
 import type { Uploads } from './uploads.ts';
@@ -56,7 +57,7 @@ export function createDatabasesApi(deps: DatabasesDeps, uploads: Uploads): Datab
         throw new ShoalError('invalid-request', msg('databases.variant-needs-image', { image: current }));
       const command = { kind: 'database.upgrade', group, database: name, image } as const;
       // During an operation this may be a retry, which the steward recognizes.
-      if (runningOperationOf(records, record) === undefined) decideLocally(deps, command, actor);
+      if (databaseOperationOf(records, record) === undefined) decideLocally(deps, command, actor);
       return { ...command, ...(await resolveSpec(deps.platform, command, { actor, group, signal })) };
     },
     async dump(group, name, { actor, signal }) {
@@ -79,7 +80,7 @@ export function createDatabasesApi(deps: DatabasesDeps, uploads: Uploads): Datab
       })();
     },
     async upload(group, name, id, file, signal) {
-      const operation = runningOperationOf(records, find(group, name));
+      const operation = databaseOperationOf(records, find(group, name));
       if (operation?.id !== id) throw new ShoalError('conflict', msg('databases.not-waiting', { id }));
       await uploads.send(operation, file, signal);
     },
@@ -91,7 +92,7 @@ function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
   const { records } = deps;
   const { operationId: _latest, ...stored } = record;
   const { group, name, engine } = record;
-  const operationId = runningOperationOf(records, record)?.id;
+  const operationId = databaseOperationOf(records, record)?.id;
   const deployed = deployedVersionOf(records, record);
   const containerId = readyContainerOf(deps, record)?.id;
   const statusOf = (): Database['status'] => {

@@ -9,9 +9,9 @@ import type { Write } from '../catalog/core/verdict.ts';
 import { pause } from '../lib/pause.ts';
 import { changeOperation } from '../operations/change-operation.ts';
 import { operationWrite, readOperation } from '../operations/core/lifecycle.ts';
-import { readDatabase, runningOperationOf } from './core/databases.ts';
+import { stewardKeyOf } from '../secrets/records.ts';
+import { databaseOperationOf, readDatabase } from '../volumes/core/database-owners.ts';
 import type { DatabasesDeps } from './deps.ts';
-import { stewardKeyOf } from './records.ts';
 
 /** Errors that say nothing about a command, only about the mesh at this moment. */
 const transient: ReadonlySet<ErrorCode> = new Set([
@@ -46,7 +46,7 @@ export class Execution {
   /** The current record. @throws Interrupted if the operation has ended or is in another phase */
   get operation(): DatabaseOperationRecord {
     const { records } = this.deps;
-    const running = runningOperationOf(records, readDatabase(records, this.database.group, this.database.name));
+    const running = databaseOperationOf(records, readDatabase(records, this.database.group, this.database.name));
     if (this.signal.aborted || running?.id !== this.#started.id || running.phase !== this.#started.phase)
       throw new Interrupted();
     return running;

@@ -2,21 +2,21 @@ import { limits } from '../../protocol/limits.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import { type DatabaseOperationRecord, isDatabaseOperation } from '../../protocol/schemas/operation.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
+import { stewardKeyOf } from '../secrets/records.ts';
+import { databaseOperationOf, readDatabase } from '../volumes/core/database-owners.ts';
 import { databaseCommands } from './commands.ts';
 import { ContainerTasks } from './container-tasks.ts';
 import { appCommands, checkApp, checkSecret, checkVersion, checkVolume } from './core/check-app.ts';
-import { readDatabase, runningOperationOf } from './core/databases.ts';
 import { createDatabasesApi } from './databases-api.ts';
 import type { DatabasesDeps, DatabasesModuleDeps } from './deps.ts';
 import { Execution, Interrupted } from './execution.ts';
 import { performPhase } from './phases.ts';
-import { databaseRecords, stewardKeyOf } from './records.ts';
 import { databaseRoutes } from './routes.ts';
 import { Uploads } from './uploads.ts';
 
 const RETRY_MS = 1_000;
 
-export const databasesModule = { records: [databaseRecords], commands: databaseCommands, routes: [databaseRoutes] };
+export const databasesModule = { commands: databaseCommands, routes: [databaseRoutes] };
 
 /** Creates the services that make databases from templates, and dump, import and upgrade them. */
 export function createDatabasesModule(base: DatabasesModuleDeps) {
@@ -63,7 +63,7 @@ function defineController(deps: DatabasesDeps, uploads: Uploads, work: 'removals
     async reconcile(key, signal) {
       const [group = '', name = ''] = key.split('/');
       const database = readDatabase(records, group, name);
-      const operation = runningOperationOf(records, database);
+      const operation = databaseOperationOf(records, database);
       if (database === undefined || operation === undefined || !isOwn(operation)) return;
       try {
         await performPhase(new Execution(deps, database, operation, signal), uploads);

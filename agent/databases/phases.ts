@@ -17,11 +17,11 @@ import { deleteSecret } from '../secrets/core/secrets.ts';
 import { scheduleRecords } from '../snapshots/records.ts';
 import { currentCopy, readVolume } from '../volumes/core/copies.ts';
 import { canFailOverAutomatically } from '../volumes/core/standby-copies.ts';
+import { databaseRecords } from '../volumes/records.ts';
 import type { Server } from './container-tasks.ts';
 import { databaseWrite, dataOf, deployedVersionOf, fullNameOf, keptVolumesOf } from './core/databases.ts';
 import { helpersOf, isolated, withData } from './core/specs.ts';
 import { Execution, Interrupted } from './execution.ts';
-import { databaseRecords } from './records.ts';
 import { serverOf } from './server-of.ts';
 import type { Uploads } from './uploads.ts';
 

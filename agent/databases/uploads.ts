@@ -7,9 +7,9 @@ import { tenantOfGroup } from '../access/core/tenants.ts';
 import { SharedPool } from '../lib/shared-pool.ts';
 import { type Bytes, exchangeBytes, ignore, receiveBytes, sendBytes } from '../mesh/byte-streams.ts';
 import { defineStream } from '../mesh/define-call.ts';
+import { stewardKeyOf } from '../secrets/records.ts';
 import { drain } from './byte-streams.ts';
 import type { DatabasesDeps } from './deps.ts';
-import { stewardKeyOf } from './records.ts';
 
 /** Concurrent uploads through one member. */
 const UPLOADS_MAX = 16;

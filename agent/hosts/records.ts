@@ -29,6 +29,7 @@ export const tokenRecords = defineRecordKind({
   idOf: (token) => [token.id] as const,
   retention: { isEssential: true },
   topics: ['members'],
+  isDroppedByRestore: true,
 });
 
 /** What operators have set for a host: labels, cordon and drain. What a host reports about itself is its host record. */
@@ -62,6 +63,7 @@ export const rebalanceRecord = defineRecordKind({
   name: 'moves/rebalance',
   schema: RebalanceRecord,
   topics: ['operations'],
+  isDroppedByRestore: true,
 });
 
 /** The address range of the container network. A host needs it before it joins. It is written when the mesh is created and never changes. */
@@ -74,6 +76,7 @@ export const supportedFeatureRecords = defineRecordKind({
   path: (hostId: HostId) => hostId,
   retention: { isEssential: true },
   topics: ['hosts'],
+  isDroppedByRestore: true,
 });
 
 /** How each member is reached. Only that member writes its record. Unlike a host record, it is known right after a restart. */
@@ -83,6 +86,7 @@ export const reachabilityRecords = defineRecordKind({
   path: (hostId: HostId) => hostId,
   retention: { isEssential: true },
   topics: ['hosts'],
+  isDroppedByRestore: true,
 });
 
 /** The features that the catalog has used, and that every agent therefore needs. */

@@ -4,8 +4,8 @@ import { ownerRecords } from '../access/records.ts';
 import { appRecords, groupRecords } from '../apps/records.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import type { Resource } from '../catalog/core/permission.ts';
-import { databaseRecords } from '../databases/records.ts';
 import { linkRecords } from '../network/records.ts';
+import { databaseRecords } from '../volumes/records.ts';
 import { link, namesOf, unlink } from './core/links.ts';
 
 type OnLink = Omit<CommandOf<'database.unlink'>, 'kind'>;

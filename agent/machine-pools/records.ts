@@ -19,6 +19,8 @@ export const machineRecords = defineRecordKind({
   path: (pool: string, name: string) => `${pool}/${name}`,
   idOf: ({ pool, name }) => [pool, name] as const,
   topics: ['hosts'],
+  // Machines are tagged with the id of their mesh, so a restored one could neither list nor delete them.
+  isDroppedByRestore: true,
 });
 
 export const poolStateRecords = defineRecordKind({

@@ -10,12 +10,14 @@ export const archiveRecords = defineRecordKind({
   path: (sha256: string) => sha256,
   idOf: ({ sha256 }) => [sha256] as const,
   topics: ['members'],
+  isDroppedByRestore: true,
 });
 
 /** Names the latest upgrade. If both sides of a partition start one, only this one continues. */
 export const latestUpgradeRecord = defineRecordKind({
   name: 'upgrades/latest',
   schema: Type.Object({ operationId: OperationIdSchema }),
+  isDroppedByRestore: true,
 });
 
 /** The pinned key. Without this record, any release is accepted. */
@@ -29,4 +31,5 @@ export const releaseKeyRecord = defineRecordKind({
 export const workerReleaseRecord = defineRecordKind({
   name: 'upgrades/workers',
   schema: Type.Object({ operationId: OperationIdSchema, release: ReleaseId, unverified }),
+  isDroppedByRestore: true,
 });

@@ -5,14 +5,22 @@ import { RecordIndex } from '../catalog/record-index.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import { evictionRecords, memberRecords } from '../hosts/records.ts';
 import type { Watch } from '../lib/controllers/controller.ts';
-import type { NetworkAdapters } from '../network/index.ts';
 import { copyKey } from '../volumes/core/copies.ts';
 import type { VolumesServices } from '../volumes/index.ts';
 import { copyRecords, volumeRecords } from '../volumes/records.ts';
 import { followUp } from './core/copy-writes.ts';
 import { keyOf, type StandbySet, standbySetsOf } from './core/sets.ts';
 
-export type StandbysModuleDeps = NetworkAdapters & VolumesServices;
+/** What a witness needs of the container network, to tell a dead host from a dead agent. */
+interface TunnelProbe {
+  readonly dataplane: {
+    probe(subnet: string, depth: 'quick', signal: AbortSignal): Promise<{ readonly isReachable: boolean }>;
+  };
+  /** Undefined if this host has no tunnel. */
+  readonly tunnelPort: number | undefined;
+}
+
+export type StandbysModuleDeps = TunnelProbe & VolumesServices;
 
 /** The sets of a group follow from its records of these kinds. */
 const groupKinds = [volumeRecords, copyRecords, appRecords, versionRecords, runRecords];

@@ -43,6 +43,7 @@ export const invitationRecords = defineRecordKind({
   path: (id: string) => id,
   idOf: (invitation) => [invitation.id] as const,
   topics: ['members'],
+  isDroppedByRestore: true,
 });
 
 export const oidcRecord = defineRecordKind({ name: 'settings/oidc', schema: OidcRecord, topics: ['members'] });

@@ -39,7 +39,7 @@ import { encryptPlugin } from './plugin-options.ts';
 import { pluginRoutes } from './plugin-routes.ts';
 import { PluginVolumes } from './plugin-volumes.ts';
 import type { PointInTime } from './point-in-time.ts';
-import { copyRecords, deletionRecords, pluginSettingsRecord, volumeRecords } from './records.ts';
+import { copyRecords, databaseRecords, deletionRecords, pluginSettingsRecord, volumeRecords } from './records.ts';
 import { volumeRoutes } from './routes.ts';
 import { StartGuard } from './start-guard.ts';
 import { TaskRunner } from './task-runner.ts';
@@ -52,7 +52,7 @@ import { workerDataHost } from './workers/worker-data-host.ts';
 export type { VolumesAdapters, VolumesModuleDeps } from './context.ts';
 
 export const volumesModule = {
-  records: [volumeRecords, copyRecords, deletionRecords, pluginSettingsRecord],
+  records: [volumeRecords, copyRecords, deletionRecords, pluginSettingsRecord, databaseRecords],
   commands: volumeCommands,
   routes: [volumeRoutes, pluginRoutes],
 };

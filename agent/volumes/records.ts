@@ -1,4 +1,5 @@
 import { limits } from '../../protocol/limits.ts';
+import { DatabaseRecord } from '../../protocol/schemas/database.ts';
 import { VolumeCopy, VolumeDeletion, VolumeRecord } from '../../protocol/schemas/volume.ts';
 import { VolumePluginSettings } from '../../protocol/schemas/volume-plugin.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
@@ -37,3 +38,12 @@ export const pluginSettingsRecord = defineRecordKind({
 
 /** The volumes of a group share one steward, because volumes that a replica mounts together are placed and moved together. */
 export const stewardKeyOf = (group: string): string => volumeRecords.prefix(group);
+
+/** The databases that own volumes. Deploys and snapshots respect these records; the `databases` module writes them. */
+export const databaseRecords = defineRecordKind({
+  name: 'databases',
+  schema: DatabaseRecord,
+  path: (group: string, name: string) => `${group}/${name}`,
+  idOf: ({ group, name }) => [group, name] as const,
+  topics: ['apps'],
+});

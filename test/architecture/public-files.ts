@@ -70,7 +70,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     deploy-service last-output stored-revisions core/plan-stack core/route-changes snapshots/core/start-operations`,
   standbys: 'core/sets',
   teams: 'core/acquire-name core/check-fork core/names',
-  volumes: `plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
+  volumes: `core/database-owners plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
     choose-host volume-calls core/cleanup-writes core/left-behind core/standby-copies core/start-operation
     core/expired-copies rsync/host-programs data-host core/plugins core/worker-volumes
     workers/relayed-transfers workers/serve-steps workers/step-client workers/step-server workers/steps`,

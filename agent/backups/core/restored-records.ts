@@ -3,47 +3,15 @@ import { isActive } from '../../../protocol/run-state.ts';
 import type { RestoreRecord } from '../../../protocol/schemas/backup.ts';
 import type { MemberRecord } from '../../../protocol/schemas/member.ts';
 import { accessTokenRecords, credentialRecords } from '../../access/records.ts';
-import { adoptionRecords, restoreRecord, runRecords, stuckRecords } from '../../apps/records.ts';
-import type { RecordKey } from '../../catalog/core/record-kind.ts';
-import { idempotencyRecords, operationRecords } from '../../catalog/records.ts';
-import { orderRecords } from '../../certificates/records.ts';
-import {
-  evictionRecords,
-  hostIntentRecords,
-  memberRecords,
-  reachabilityRecords,
-  rebalanceRecord,
-  supportedFeatureRecords,
-  tokenRecords,
-} from '../../hosts/records.ts';
-import { machineRecords } from '../../machine-pools/records.ts';
+import { restoreRecord, runRecords } from '../../apps/records.ts';
+import type { AnyRecordKind, RecordKey } from '../../catalog/core/record-kind.ts';
+import { operationRecords } from '../../catalog/records.ts';
+import { evictionRecords, hostIntentRecords, memberRecords } from '../../hosts/records.ts';
 import { newCatalog } from '../../mesh/core/records/catalog.ts';
 import { draft } from '../../mesh/core/records/draft.ts';
 import { parseHistoryKey } from '../../mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../mesh/core/records/record.ts';
-import { archiveRecords, latestUpgradeRecord, workerReleaseRecord } from '../../releases/records.ts';
 import { stackRecords } from '../../stacks/records.ts';
-import { invitationRecords } from '../../users/records.ts';
-
-/** Membership, one-time secrets, uploaded releases and work in progress belong to the mesh that was backed up. */
-const droppedKinds = [
-  memberRecords,
-  reachabilityRecords,
-  supportedFeatureRecords,
-  tokenRecords,
-  invitationRecords,
-  idempotencyRecords,
-  orderRecords,
-  archiveRecords,
-  latestUpgradeRecord,
-  workerReleaseRecord,
-  rebalanceRecord,
-  stuckRecords,
-  restoreRecord,
-  adoptionRecords,
-  // Machines are tagged with the id of their mesh, so the restored one could neither list nor delete them.
-  machineRecords,
-];
 
 /** Parses the live records of one kind. */
 export const valuesOf = <T>(records: readonly CatalogRecord[], kind: { owns(key: string): key is RecordKey<T> }): T[] =>
@@ -53,6 +21,7 @@ export const valuesOf = <T>(records: readonly CatalogRecord[], kind: { owns(key:
 export function restoredRecords(
   { records, backedUpAt }: { readonly records: readonly CatalogRecord[]; readonly backedUpAt: string },
   member: MemberRecord,
+  kinds: readonly AnyRecordKind[],
 ): CatalogRecord[] {
   const [self, restoredAt] = [member.hostId as HostId, member.joinedAt];
   const keys = new Set(records.map(({ key }) => key));
@@ -69,12 +38,13 @@ export function restoredRecords(
   ];
   const drafted = draft(newCatalog(), writes, self, Date.parse(restoredAt));
   if (!drafted.ok) throw new Error(`the initial catalog records are invalid: ${drafted.reason}`);
-  return [...records.flatMap((record) => restored(record, restoredAt) ?? []), ...drafted.records];
+  const dropped = kinds.filter(({ isDroppedByRestore }) => isDroppedByRestore);
+  return [...records.flatMap((record) => restored(record, restoredAt, dropped) ?? []), ...drafted.records];
 }
 
-function restored(record: CatalogRecord, at: string): CatalogRecord | undefined {
+function restored(record: CatalogRecord, at: string, dropped: readonly AnyRecordKind[]): CatalogRecord | undefined {
   const key = parseHistoryKey(record.key)?.of ?? record.key;
-  if (droppedKinds.some((kind) => kind.owns(key))) return undefined;
+  if (dropped.some((kind) => kind.owns(key))) return undefined;
   if (record.deleted) return record;
   const value = JSON.parse(record.value);
   const changed = (fields: object) => ({ ...record, value: JSON.stringify({ ...value, ...fields }) });

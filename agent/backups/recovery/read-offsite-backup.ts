@@ -5,6 +5,7 @@ import type { BackupManifest } from '../../../protocol/schemas/backup-manifest.t
 import type { BackupTargetRecord, Repository } from '../../../protocol/schemas/backup-target.ts';
 import type { MemberRecord } from '../../../protocol/schemas/member.ts';
 import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
+import type { AnyRecordKind } from '../../catalog/core/record-kind.ts';
 import { SecretCipher } from '../../catalog/secret-cipher.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { valuesOf } from '../core/restored-records.ts';
@@ -80,13 +81,14 @@ export async function recoverMesh(
   backup: OffsiteBackup,
   member: MemberRecord,
   store: BlobStore,
+  kinds: readonly AnyRecordKind[],
   onProgress: (bytes: number, totalBytes: number) => void = () => {},
 ) {
   const { blobs, notes } = await storeImages(offsite, backup.manifests, store, onProgress);
   const { target, isChanged } = targetOf(offsite.repository, backup, member.joinedAt);
   if (isChanged) notes.push(msg('recovery.note-target', { target: target.name }));
   const hash = (text: string) => createHash('sha256').update(text).digest('hex');
-  return recoveredRecords({ ...backup, target, blobs, notes, member, hash });
+  return recoveredRecords({ ...backup, target, blobs, notes, member, hash }, kinds);
 }
 
 /** Damaged images do not stop the restore: every later backup may refer to the same snapshot, and images can be pushed again. */

@@ -1,9 +1,9 @@
 import type { StackRestoreRequest } from '../../../protocol/schemas/stack-snapshot.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { readDatabase } from '../../databases/core/databases.ts';
 import { currentSecret } from '../../stacks/core/plan-objects.ts';
 import { stackRecords } from '../../stacks/records.ts';
 import { planRestore } from '../../stacks/snapshots/core/plan-restore.ts';
+import { readDatabase } from '../../volumes/core/database-owners.ts';
 import { dataOf, type SavedStack } from './core/saved-stack.ts';
 import type { StackBackupsDeps } from './deps.ts';
 

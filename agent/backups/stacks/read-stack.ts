@@ -10,7 +10,6 @@ import { appRecords, fileRecords, groupRecords, versionRecords } from '../../app
 import { overlay } from '../../catalog/core/overlay.ts';
 import type { AnyRecordKind } from '../../catalog/core/record-kind.ts';
 import type { CatalogView, Write } from '../../catalog/core/verdict.ts';
-import { databaseRecords } from '../../databases/records.ts';
 import { manifestRecords, tagRecords } from '../../images/records.ts';
 import { routeRecords } from '../../ingress/records.ts';
 import { ByteReader } from '../../lib/byte-reader.ts';
@@ -20,7 +19,7 @@ import { linkRecords } from '../../network/records.ts';
 import { secretRecords, secretVersionRecords } from '../../secrets/records.ts';
 import { gitStackRecords } from '../../stacks/git-records.ts';
 import { chunkRecords, stackRecords } from '../../stacks/records.ts';
-import { copyRecords, volumeRecords } from '../../volumes/records.ts';
+import { copyRecords, databaseRecords, volumeRecords } from '../../volumes/records.ts';
 import { damaged, entryReader, FORMAT_VERSION } from '../archive.ts';
 import { drillScheduleRecords } from '../drills/records.ts';
 import type { IndexedBackup } from '../offsite/core/backup-index.ts';

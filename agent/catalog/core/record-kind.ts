@@ -20,6 +20,8 @@ export interface AnyRecordKind {
   /** Topics that are announced when a record of this kind changes. */
   readonly topics: readonly Topic[];
   readonly retention?: Retention;
+  /** True if a restore of the mesh leaves these records out: membership, one-time secrets and work in progress. */
+  readonly isDroppedByRestore?: boolean;
   owns(key: string): boolean;
   /** Checks that a value, which matches the schema, is stored under its own key. */
   belongsAt(key: string, value: unknown, sha256OfBase64: (base64: string) => string): boolean;
@@ -42,19 +44,21 @@ interface RecordKindOptions<S extends TSchema, Id extends readonly unknown[]> {
   readonly idOf?: (value: Static<S>, sha256OfBase64: (base64: string) => string) => Readonly<NoInfer<Id>>;
   readonly topics?: readonly Topic[];
   readonly retention?: Retention;
+  readonly isDroppedByRestore?: boolean;
 }
 
 /** Declares a kind of catalog record. List the result in the `records` of its module. */
 export function defineRecordKind<S extends TSchema, Id extends readonly unknown[] = []>(
   options: RecordKindOptions<S, Id>,
 ): RecordKind<Static<S>, Id> {
-  const { name, schema, path, idOf, topics = [], retention } = options;
+  const { name, schema, path, idOf, topics = [], retention, isDroppedByRestore = false } = options;
   const key = (...id: Id) => (path === undefined ? name : `${name}/${path(...id)}`) as RecordKey<Static<S>>;
   const start = `${name}/`;
   return {
     name,
     schema,
     topics,
+    isDroppedByRestore,
     ...(retention === undefined ? {} : { retention }),
     key,
     prefix: (...segments) => `${[name, ...segments].join('/')}/` as KeyPrefix<Static<S>>,

@@ -7,8 +7,9 @@ import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { readApp } from '../../apps/core/apps.ts';
 import { specOfCommand } from '../../apps/core/command-spec.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { databaseRecords } from '../records.ts';
-import { fullNameOf, readDatabase, runningOperationOf } from './databases.ts';
+import { databaseOperationOf, readDatabase } from '../../volumes/core/database-owners.ts';
+import { databaseRecords } from '../../volumes/records.ts';
+import { fullNameOf } from './databases.ts';
 
 /** The commands that start a database's app, or delete what an operation would return to. */
 export const appCommands = [
@@ -33,7 +34,7 @@ export function checkApp(view: CatalogView, command: AppCommand): void {
 }
 
 function checkNotBusy(view: CatalogView, record: DatabaseRecord): void {
-  const id = runningOperationOf(view, record)?.id;
+  const id = databaseOperationOf(view, record)?.id;
   if (id !== undefined)
     throw new ShoalError('in-progress', msg('databases.busy', { database: fullNameOf(record), id }));
 }
@@ -80,7 +81,7 @@ export function checkVersion(view: CatalogView, { group, app }: CommandOf<'versi
 /** Keeps a database's volumes for one writer, and out of other commands' reach during an operation. @throws ShoalError */
 export function checkVolume(view: CatalogView, command: CommandOf<'volume.update' | 'volume.delete' | 'volume.reset'>) {
   for (const { value: record } of view.list(databaseRecords.prefix(command.group))) {
-    if (![record.volume, runningOperationOf(view, record)?.to?.volume].includes(command.volume)) continue;
+    if (![record.volume, databaseOperationOf(view, record)?.to?.volume].includes(command.volume)) continue;
     checkNotBusy(view, record);
     if (command.kind === 'volume.update' && command.multiWriter === true)
       throw new ShoalError('conflict', msg('databases.one-replica', { database: fullNameOf(record) }));

@@ -1,5 +1,4 @@
 import { compareMajorVersions, databaseEngines, majorVersionOf } from '../../../protocol/database-engines.ts';
-import type { OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import {
@@ -27,15 +26,13 @@ import { beginOperation, operationWrite, readOperation, requestCancel } from '..
 import { setSecret } from '../../secrets/core/secrets.ts';
 import { liveSecret } from '../../secrets/core/usage.ts';
 import { copiesOf, readVolume } from '../../volumes/core/copies.ts';
-import { databaseRecords } from '../records.ts';
+import { databaseOperationOf, readDatabase } from '../../volumes/core/database-owners.ts';
+import { databaseRecords } from '../../volumes/records.ts';
 
 export interface DatabaseId {
   readonly group: string;
   readonly name: string;
 }
-
-export const readDatabase = (view: CatalogView, group: string, name: string): DatabaseRecord | undefined =>
-  view.get(databaseRecords.key(group, name));
 
 export const databaseWrite = (value: DatabaseRecord): Write => ({
   key: databaseRecords.key(value.group, value.name),
@@ -47,14 +44,6 @@ export const fullNameOf = ({ group, name }: DatabaseId): string => `${group}/${n
 export const passwordSecretOf = (name: string): string => `${name}.database-password`;
 
 export const dataOf = ({ volume, version, image }: DatabaseData): DatabaseData => ({ volume, version, image });
-
-export function runningOperationOf(
-  view: CatalogView,
-  database: { readonly operationId?: OperationId } | undefined,
-): DatabaseOperationRecord | undefined {
-  const operation = database?.operationId && readOperation(view, database.operationId);
-  return operation && isDatabaseOperation(operation) && operation.state === 'running' ? operation : undefined;
-}
 
 /** Returns the deployment of a database's app, with its version. */
 export function deployedVersionOf(view: CatalogView, { group, name }: DatabaseId) {
@@ -88,7 +77,7 @@ const refuseUnknown = ({ group, database }: { readonly group: string; readonly d
   refuse('not-found', msg('databases.not-found', { database: `${group}/${database}` }));
 
 function refuseBusy(view: CatalogView, database: DatabaseRecord): Refused | undefined {
-  const id = runningOperationOf(view, database)?.id;
+  const id = databaseOperationOf(view, database)?.id;
   return id && refuse('in-progress', msg('databases.busy', { database: fullNameOf(database), id }));
 }
 

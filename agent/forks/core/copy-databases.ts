@@ -4,11 +4,12 @@ import type { DatabaseRecord } from '../../../protocol/schemas/database.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { deployedVersionOf, fullNameOf, passwordSecretOf, readDatabase } from '../../databases/core/databases.ts';
+import { deployedVersionOf, fullNameOf, passwordSecretOf } from '../../databases/core/databases.ts';
 import { isolated, withData } from '../../databases/core/specs.ts';
 import type { Draft } from '../../stacks/core/draft.ts';
 import { withoutHostAccess } from '../../stacks/core/fork-document.ts';
 import { type DraftedService, draftService } from '../../stacks/core/plan-services.ts';
+import { readDatabase } from '../../volumes/core/database-owners.ts';
 import type { CopiedLink } from './links.ts';
 
 /** The catalog that has the source, and what must be decrypted or assembled from it. */

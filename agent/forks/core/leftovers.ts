@@ -6,14 +6,13 @@ import { appRecords } from '../../apps/records.ts';
 import { buildRecords, definitionRecords } from '../../builds/records.ts';
 import type { KeyPrefix } from '../../catalog/core/record-kind.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { readDatabase, runningOperationOf } from '../../databases/core/databases.ts';
-import { databaseRecords } from '../../databases/records.ts';
 import { manifestRecords, repositoryRecords } from '../../images/records.ts';
 import { storedLinksOf } from '../../network/core/database-links.ts';
 import { liveSecret } from '../../secrets/core/usage.ts';
 import { secretRecords } from '../../secrets/records.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../snapshots/records.ts';
-import { volumeRecords } from '../../volumes/records.ts';
+import { databaseOperationOf, readDatabase } from '../../volumes/core/database-owners.ts';
+import { databaseRecords, volumeRecords } from '../../volumes/records.ts';
 
 const valuesOf = <T>(view: CatalogView, prefix: KeyPrefix<T>): T[] => view.list(prefix).map(({ value }) => value);
 
@@ -33,7 +32,7 @@ export function workloadDeletions(view: CatalogView, group: string, services: re
       ({ app, env, database }): Command => ({ kind: 'database.unlink', group, ...(app && { app }), env, database }),
     ),
     ...valuesOf(view, databaseRecords.prefix(group))
-      .filter((database) => runningOperationOf(view, database) === undefined)
+      .filter((database) => databaseOperationOf(view, database) === undefined)
       .map(({ name: database }): Command => ({ kind: 'database.delete', group, database, volumes: true })),
     ...valuesOf(view, appRecords.prefix(group))
       .filter(({ name, state }) => state === 'active' && !services.includes(name) && !readDatabase(view, group, name))

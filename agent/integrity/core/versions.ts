@@ -5,9 +5,9 @@ import { dropVersions, versionsInUse } from '../../apps/core/delete-versions.ts'
 import { knownVersions, versionIdOf } from '../../apps/core/versions.ts';
 import { appRecords, versionRecords } from '../../apps/records.ts';
 import type { CatalogView, Write } from '../../catalog/core/verdict.ts';
-import { runningOperationOf as databaseOperationOf, readDatabase } from '../../databases/core/databases.ts';
 import { runningOperationOf } from '../../stacks/core/stacks.ts';
 import { stackRecords } from '../../stacks/records.ts';
+import { databaseOperationOf, readDatabase } from '../../volumes/core/database-owners.ts';
 import { NO_REPAIR, type Repair } from './repair.ts';
 
 /** Limits the size of one change. The next round continues. */

@@ -3,12 +3,12 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { readApp } from '../../apps/core/apps.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { readDatabase } from '../../databases/core/databases.ts';
 import { covers, linksOf, storedLinksOf, targetOf } from '../../network/core/database-links.ts';
 import { NAMES_LISTED_MAX } from '../../secrets/core/usage.ts';
 import { ownValuesOf } from '../../stacks/core/linked-variables.ts';
 import { runningOperationOf } from '../../stacks/core/stacks.ts';
 import { stackRecords } from '../../stacks/records.ts';
+import { readDatabase } from '../../volumes/core/database-owners.ts';
 import { deployedSpecsOf } from './clients.ts';
 import { linksTo, namesOf } from './links.ts';
 

@@ -7,8 +7,8 @@ import type { DatabaseLinkRecord } from '../../../protocol/schemas/database-link
 import type { StackNotice } from '../../../protocol/schemas/stack-document.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { readDatabase } from '../../databases/core/databases.ts';
 import { appsOf } from '../../network/core/database-links.ts';
+import { readDatabase } from '../../volumes/core/database-owners.ts';
 
 /** Lists the apps that can use a link. Those without a network include the temporary servers of an import, which must not restart. */
 export const clientsOf = (view: CatalogView, link: DatabaseLinkRecord): App[] =>

@@ -13,12 +13,12 @@ import {
   timestamp,
   type Verdict,
 } from '../../catalog/core/verdict.ts';
-import { readDatabase } from '../../databases/core/databases.ts';
 import { brokenRuleOf, databaseKeyOf, storedLinksOf, targetOf } from '../../network/core/database-links.ts';
 import { linkRecords } from '../../network/records.ts';
 import { NAMES_LISTED_MAX } from '../../secrets/core/usage.ts';
 import { ownValuesOf } from '../../stacks/core/linked-variables.ts';
 import { releaseJobOf } from '../../stacks/core/release-jobs.ts';
+import { readDatabase } from '../../volumes/core/database-owners.ts';
 import { clientsOf, deployedSpecsOf } from './clients.ts';
 
 export const presentLink = ({ releaseJob: _, ...link }: DatabaseLinkRecord): DatabaseLink => link;

@@ -3,8 +3,8 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { StackInventory } from '../../../protocol/schemas/stack.ts';
 import type { StackNotice } from '../../../protocol/schemas/stack-document.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { runningOperationOf } from '../../databases/core/databases.ts';
-import { databaseRecords } from '../../databases/records.ts';
+import { databaseOperationOf } from '../../volumes/core/database-owners.ts';
+import { databaseRecords } from '../../volumes/records.ts';
 import type { PinnedDocument } from './change-set.ts';
 import { notice } from './draft.ts';
 import { releaseJobOf } from './release-jobs.ts';
@@ -15,7 +15,7 @@ type Part = 'app' | 'volume' | 'secret';
 function databaseOf(view: CatalogView, group: string, part: Part, name: string): string | undefined {
   const found = view.list(databaseRecords.prefix(group)).find(({ value: database }) => {
     if (part !== 'volume') return name === (part === 'app' ? database.name : database.passwordSecret);
-    return [database, ...database.keptVolumes, runningOperationOf(view, database)?.to].some(
+    return [database, ...database.keptVolumes, databaseOperationOf(view, database)?.to].some(
       (data) => data?.volume === name,
     );
   });

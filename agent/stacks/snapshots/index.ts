@@ -8,10 +8,10 @@ import {
 } from '../../../protocol/schemas/operation.ts';
 import type { RestoreSource, RestoreTarget, StackRestoreRequest } from '../../../protocol/schemas/stack-snapshot.ts';
 import { catalogViewOf } from '../../catalog/catalog.ts';
-import { readDatabase } from '../../databases/core/databases.ts';
 import { counted } from '../../lib/archive-file.ts';
 import { stackSnapshotRecords } from '../../snapshots/records.ts';
 import { readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
+import { readDatabase } from '../../volumes/core/database-owners.ts';
 import { problemOfCopy } from '../../volumes/core/locations.ts';
 import type { StackSnapshotsApi } from './api.ts';
 import { stackSnapshotCommands } from './commands.ts';

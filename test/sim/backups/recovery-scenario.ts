@@ -59,7 +59,10 @@ export async function onRestored(
     const backup = await mesh.settle(readOffsiteBackup(offsite, backupId));
     const member = memberOf(mesh, fresh);
     if (address !== undefined) member.addresses.push(`/ip4/${address}/tcp/7421`);
-    await replaceRecords(fresh.disk, await mesh.settle(recoverMesh(offsite, backup, member, fresh.layers)));
+    await replaceRecords(
+      fresh.disk,
+      await mesh.settle(recoverMesh(offsite, backup, member, fresh.layers, recordKinds)),
+    );
     for (const key of backup.keys) await fresh.folder('keys').put(key.record.id, encodeJson(key));
     await mesh.restart(1, restoredAgent);
     await play(mesh);

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { rejoinedRecords } from '../../../agent/backups/core/rejoined-records.ts';
 import { restoredRecords } from '../../../agent/backups/core/restored-records.ts';
 import { readBackup } from '../../../agent/backups/read-backup.ts';
+import { recordKinds } from '../../../agent/daemon/modules.ts';
 import { memberRecords } from '../../../agent/hosts/records.ts';
 import { encodeJson } from '../../../agent/mesh/codec/json.ts';
 import { replaceRecords, storedRecords } from '../../../agent/mesh/mesh-disk.ts';
@@ -48,7 +49,7 @@ async function backUp(mesh: MemoryMesh, options: BackupOptions = {}) {
   return async () => {
     await mesh.advance(2_000);
     mesh.stop();
-    await replaceRecords(fresh.disk, restoredRecords(backup, memberOf(mesh, fresh)));
+    await replaceRecords(fresh.disk, restoredRecords(backup, memberOf(mesh, fresh), recordKinds));
     for (const key of backup.keys) await fresh.folder('keys').put(key.record.id, encodeJson(key));
     await mesh.restart(FRESH);
     await mesh.advance(20_000);

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect } from 'vitest';
-import { stewardKeyOf } from '../../../agent/databases/records.ts';
 import type { Exec } from '../../../agent/docker/engine.ts';
 import { labelKeys } from '../../../agent/runtime/labels.ts';
+import { stewardKeyOf } from '../../../agent/secrets/records.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
 import type { DatabaseRequest } from '../../../protocol/schemas/database.ts';
 import type { DatabaseOperation } from '../../../protocol/schemas/operation.ts';

@@ -4,6 +4,7 @@ import { restoredRecords, valuesOf } from '../../../agent/backups/core/restored-
 import { listBackups, readManifest } from '../../../agent/backups/offsite/manifests.ts';
 import { catalogViewOf } from '../../../agent/catalog/catalog.ts';
 import { overlay } from '../../../agent/catalog/core/overlay.ts';
+import { recordKinds } from '../../../agent/daemon/modules.ts';
 import { memberRecords, tokenRecords } from '../../../agent/hosts/records.ts';
 import { refuseOwnHost } from '../../../agent/teams/core/own-hosts.ts';
 import { copiesOf, copyWrite, currentCopy } from '../../../agent/volumes/core/copies.ts';
@@ -101,7 +102,10 @@ describe('volumes on workers', () => {
     const [{ id: hostId, name }, { services }] = [mesh.host(4), mesh.host(1)];
     const first = recordsOn(mesh.host(1)).get(memberRecords.key(mesh.host(1).id)) ?? expect.unreachable();
     const records = services.catalog.keys(memberRecords.prefix()).flatMap((key) => services.catalog.record(key) ?? []);
-    const [restore] = valuesOf(restoredRecords({ records, backedUpAt: first.joinedAt }, first), restoreRecord);
+    const [restore] = valuesOf(
+      restoredRecords({ records, backedUpAt: first.joinedAt }, first, recordKinds),
+      restoreRecord,
+    );
     const isRefused = (token: object) => {
       const view = overlay(recordsOn(mesh.host(1)), [
         { key: restoreRecord.key(), value: restore },

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { restoredRecords } from '../../../agent/backups/core/restored-records.ts';
+import { recordKinds } from '../../../agent/daemon/modules.ts';
 import { type MachineFacts, nextStep } from '../../../agent/machine-pools/core/next-step.ts';
 import { type Demand, planGrowth } from '../../../agent/machine-pools/core/plan-growth.ts';
 import { refuseVariables } from '../../../agent/machine-pools/core/pools.ts';
@@ -63,9 +64,11 @@ it('restores pools without their machines, which have the tags of another mesh',
   const drafted = draft(newCatalog(), writes, hostId, 1);
   const joinedAt = '2027-01-01T00:00:00.000Z';
   const backup = { records: drafted.ok ? drafted.records : [], backedUpAt: joinedAt };
-  const keys = restoredRecords(backup, { hostId, name: 'h1', joinedAt, addresses: [], joinedWith: 't' }).map(
-    ({ key }) => key,
-  );
+  const keys = restoredRecords(
+    backup,
+    { hostId, name: 'h1', joinedAt, addresses: [], joinedWith: 't' },
+    recordKinds,
+  ).map(({ key }) => key);
   expect(keys.filter((key) => key.startsWith('machine'))).toEqual(['machinepools/a']);
 });
 

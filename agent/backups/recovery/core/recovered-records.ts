@@ -8,6 +8,7 @@ import type { VolumeCopy } from '../../../../protocol/schemas/volume.ts';
 import { isRemote } from '../../../../protocol/volume-mounts.ts';
 import { specHashOf } from '../../../apps/core/versions.ts';
 import { appRecords, restoreRecord, versionRecords } from '../../../apps/records.ts';
+import type { AnyRecordKind } from '../../../catalog/core/record-kind.ts';
 import { dnsZoneRecords } from '../../../dns/records.ts';
 import {
   assignmentRecords,
@@ -56,13 +57,13 @@ const droppedKinds = [
 const PLACEHOLDER_NAME = 'not-restored';
 
 /** Returns the first catalog of a mesh that is restored from an off-site backup. It is paused, and names no old host. */
-export function recoveredRecords(recovery: Recovery): CatalogRecord[] {
+export function recoveredRecords(recovery: Recovery, kinds: readonly AnyRecordKind[]): CatalogRecord[] {
   const { records, manifests, member, target } = recovery;
   const [{ id: backupId, startedAt: backedUpAt, meshId }] = manifests;
   const [hostId, restoredAt] = [member.hostId as HostId, member.joinedAt];
   const unpinned = new Set<string>();
   const globals = new Set(valuesOf(records, appRecords).flatMap(({ mode, uid }) => (mode === 'global' ? uid : [])));
-  const kept = restoredRecords({ records, backedUpAt }, member).flatMap((record) => {
+  const kept = restoredRecords({ records, backedUpAt }, member, kinds).flatMap((record) => {
     const key = parseHistoryKey(record.key)?.of ?? record.key;
     if (targetRecords.key(target.name) === key || droppedKinds.some((kind) => kind.owns(key))) return [];
     const changes = record.deleted ? undefined : changesOf(key, record.value, { ...recovery, globals, unpinned });

@@ -7,9 +7,9 @@ import type {
   StackSnapshotRecord,
 } from '../../../../protocol/schemas/stack-snapshot.ts';
 import type { CatalogView } from '../../../catalog/core/verdict.ts';
-import { readDatabase } from '../../../databases/core/databases.ts';
 import { brokenRuleOf, databaseKeyOf, targetOf } from '../../../network/core/database-links.ts';
 import { linkRecords } from '../../../network/records.ts';
+import { readDatabase } from '../../../volumes/core/database-owners.ts';
 import { usesOfAll } from '../../../volumes/core/mounts.ts';
 import { inventoryOf } from '../../core/inventory.ts';
 import { releaseJobOf } from '../../core/release-jobs.ts';

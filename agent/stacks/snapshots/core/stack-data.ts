@@ -5,9 +5,9 @@ import type { VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/volu
 import { readApp } from '../../../apps/core/apps.ts';
 import { readVersion } from '../../../apps/core/versions.ts';
 import type { CatalogView } from '../../../catalog/core/verdict.ts';
-import { readDatabase } from '../../../databases/core/databases.ts';
 import { databaseKeyOf, linksOf } from '../../../network/core/database-links.ts';
 import { currentCopy, readVolume } from '../../../volumes/core/copies.ts';
+import { readDatabase } from '../../../volumes/core/database-owners.ts';
 import { baseName, workloadsOf } from '../../../volumes/core/mounts.ts';
 import { volumeRecords } from '../../../volumes/records.ts';
 import { inventoryOf, volumesOf } from '../../core/inventory.ts';

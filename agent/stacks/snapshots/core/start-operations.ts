@@ -20,15 +20,14 @@ import {
   type Verdict,
   type Write,
 } from '../../../catalog/core/verdict.ts';
-import { runningOperationOf as databaseOperationOf } from '../../../databases/core/databases.ts';
-import { databaseRecords } from '../../../databases/records.ts';
 import { mayUseHost } from '../../../hosts/core/hosts.ts';
 import { beginOperation, operationWrite, readOperation, requestCancel } from '../../../operations/core/lifecycle.ts';
 import { stackSnapshotIdOf } from '../../../snapshots/core/members.ts';
 import { snapshotRecords } from '../../../snapshots/records.ts';
 import { readVolume } from '../../../volumes/core/copies.ts';
+import { databaseOperationOf } from '../../../volumes/core/database-owners.ts';
 import { startOperation } from '../../../volumes/core/start-operation.ts';
-import { volumeRecords } from '../../../volumes/records.ts';
+import { databaseRecords, volumeRecords } from '../../../volumes/records.ts';
 import { stackRecords } from '../../records.ts';
 import { describeLeftOut, fullNameOf, stackDataOf } from './stack-data.ts';
 import { isSameTeam, stackSnapshotsOf } from './stack-snapshots.ts';
