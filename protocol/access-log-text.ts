@@ -1,4 +1,4 @@
-import type { AccessLogLine } from './schemas/access-log.ts';
+import type { AccessLogLine } from './schemas/inspection/access-log.ts';
 import { formatBytesShort } from './units.ts';
 
 /** How much of a container's log is shown before and after a request. */

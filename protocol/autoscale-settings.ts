@@ -1,4 +1,4 @@
-import type { AutoscaleMetric, AutoscalePolicy, AutoscaleSchedule } from './schemas/autoscale.ts';
+import type { AutoscaleMetric, AutoscalePolicy, AutoscaleSchedule } from './schemas/stacks/autoscale.ts';
 import {
   formatBytes,
   formatCores,

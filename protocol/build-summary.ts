@@ -1,5 +1,5 @@
-import type { Build, BuildDeploy } from './schemas/build.ts';
-import type { BuildDefinition, BuildDefinitionSpec } from './schemas/build-definition.ts';
+import type { Build, BuildDeploy } from './schemas/stacks/build.ts';
+import type { BuildDefinition, BuildDefinitionSpec } from './schemas/stacks/build-definition.ts';
 
 /** How often a git stack looks for a new commit by default. */
 export const STACK_POLL_MS = 60_000;

@@ -1,4 +1,4 @@
-import type { ContainerOptions } from './schemas/container-options.ts';
+import type { ContainerOptions } from './schemas/workloads/container-options.ts';
 import { PLACEHOLDER } from './swarm-templates.ts';
 
 export type OptionName = keyof ContainerOptions;

@@ -1,4 +1,4 @@
-import type { Container } from './schemas/host.ts';
+import type { Container } from './schemas/foundation/host.ts';
 
 /** Returns why a container's reported state may be stale, or undefined if its host and its Docker engine are reachable. */
 export function staleReason({

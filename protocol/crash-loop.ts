@@ -1,4 +1,4 @@
-import type { ContainerState } from './schemas/host.ts';
+import type { ContainerState } from './schemas/foundation/host.ts';
 
 const CRASH_LOOP_MS = 5 * 60_000;
 

@@ -1,5 +1,5 @@
 import { parseImageReference } from './image-reference.ts';
-import type { DatabaseEngine, DatabaseRecord } from './schemas/database.ts';
+import type { DatabaseEngine, DatabaseRecord } from './schemas/data/database.ts';
 import { serviceNamesOf } from './service-names.ts';
 
 interface EngineFacts {

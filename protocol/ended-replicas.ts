@@ -1,4 +1,4 @@
-import type { App, Deployment } from './schemas/app.ts';
+import type { App, Deployment } from './schemas/workloads/app.ts';
 
 /** Returns the numbers of a version's replicas that are not started again. */
 export const endedOf = (deployment: Deployment, version = deployment.version) =>

@@ -1,4 +1,4 @@
-import type { StackExport } from './schemas/stack-source.ts';
+import type { StackExport } from './schemas/stacks/stack-source.ts';
 
 export interface ExportedFile {
   /** A relative path without `..`. */

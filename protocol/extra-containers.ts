@@ -1,5 +1,5 @@
-import type { ContainerState } from './schemas/host.ts';
-import type { Version } from './schemas/version.ts';
+import type { ContainerState } from './schemas/foundation/host.ts';
+import type { Version } from './schemas/workloads/version.ts';
 
 /** The name that selects a replica's main container in logs, shells and metrics. */
 export const MAIN = 'main';

@@ -6,7 +6,7 @@ import { extract, type Header, pack } from 'tar-stream';
 import { ShoalError } from './errors.ts';
 import { type FileInfo, type FileTree, kindOf } from './file-tree.ts';
 import { msg } from './messages/message.ts';
-import type { CopyResult } from './schemas/container-files.ts';
+import type { CopyResult } from './schemas/inspection/container-files.ts';
 
 /** Leaves out setuid, setgid and sticky bits. */
 const PERMISSIONS = 0o777;

@@ -1,4 +1,4 @@
-import type { Constraint } from './schemas/common.ts';
+import type { Constraint } from './schemas/foundation/common.ts';
 
 /**
  * Checks whether a host's labels match a constraint. `==` and `in` require the label to have one of the values. `!=` also

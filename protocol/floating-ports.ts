@@ -1,5 +1,5 @@
 import { parseRoute } from './route-syntax.ts';
-import type { FloatingPort } from './schemas/floating.ts';
+import type { FloatingPort } from './schemas/traffic/floating.ts';
 
 /** Parses a port of a floating address: `5432`, `80:8080`, `tcp/80:8080` or `udp/53`. */
 export function parseFloatingPort(text: string): FloatingPort | undefined {

@@ -1,5 +1,5 @@
-import type { Stack } from './schemas/stack.ts';
-import type { StackSettings } from './schemas/stack-source.ts';
+import type { Stack } from './schemas/stacks/stack.ts';
+import type { StackSettings } from './schemas/stacks/stack-source.ts';
 
 /** Checks whether a change of variables should deploy a stack's latest commit: none runs yet, or it has failed for lack of them. */
 export function headAwaitsVariables({ git, hasSource }: Stack, { set = {}, setFromText = '' }: StackSettings): boolean {

@@ -1,5 +1,5 @@
-import type { Container, ContainerState } from './schemas/host.ts';
-import type { HeldRole } from './schemas/role.ts';
+import type { Container, ContainerState } from './schemas/foundation/host.ts';
+import type { HeldRole } from './schemas/workloads/role.ts';
 
 /** Checks whether a container has a role that only one replica should have. */
 export const isPrimary = ({ roles }: Pick<ContainerState, 'roles'>): boolean =>

@@ -1,4 +1,4 @@
-import type { VersionSpec } from './schemas/version.ts';
+import type { VersionSpec } from './schemas/workloads/version.ts';
 import { type NamedPrivilege, type Privilege, pathOfPrivilege } from './team-values.ts';
 
 /** A granted path must not be, contain or lie in one of these. Each host adds its real data directories. */

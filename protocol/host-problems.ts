@@ -1,5 +1,5 @@
 import { isOlderVersion } from './is-older-version.ts';
-import type { Host } from './schemas/host.ts';
+import type { Host } from './schemas/foundation/host.ts';
 
 /** Returns why a host is unhealthy although its agent is alive, as English sentences that name it. */
 export function hostProblems({ name, networkProblem, isCutOff, proxyProblem }: Host): string[] {

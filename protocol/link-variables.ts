@@ -1,4 +1,4 @@
-import type { DatabaseEngine } from './schemas/database.ts';
+import type { DatabaseEngine } from './schemas/data/database.ts';
 
 /** The variable that a link sets unless the user names another. */
 export const linkVariables: Readonly<Record<DatabaseEngine, string>> = {

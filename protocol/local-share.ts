@@ -1,4 +1,4 @@
-import type { ServiceEndpoint } from './schemas/network.ts';
+import type { ServiceEndpoint } from './schemas/traffic/network.ts';
 
 /** Formats an endpoint's share of the responding host's traffic, such as `37.5%`. It is undefined unless that host prefers its zone. */
 export function localShareOf(

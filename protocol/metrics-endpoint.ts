@@ -1,4 +1,4 @@
-import type { MetricsEndpoint } from './schemas/metrics-endpoint.ts';
+import type { MetricsEndpoint } from './schemas/inspection/metrics-endpoint.ts';
 
 /** Parses `PORT[/PATH]`. The default path is `/metrics`. Returns undefined for invalid text. */
 export function parseMetricsEndpoint(text: string): MetricsEndpoint | undefined {

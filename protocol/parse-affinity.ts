@@ -1,4 +1,4 @@
-import type { Affinity } from './schemas/version.ts';
+import type { Affinity } from './schemas/workloads/version.ts';
 
 /** Parses an affinity rule: `with=db`, `apart=shop/batch` or `near=db`. A trailing `!` makes one of the first two required. */
 export function parseAffinity(text: string): Affinity | undefined {

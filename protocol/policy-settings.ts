@@ -4,7 +4,7 @@ import { type Message, msg } from './messages/message.ts';
 import { HEADER_NAME, isAppName, isName } from './names.ts';
 import { BCRYPT_COST_MAX, isUsableHash, ruleNamesOf } from './route-policies.ts';
 import { isPathPrefix } from './route-syntax.ts';
-import type { BasicAuthUser, ForwardAuth, RoutePolicy } from './schemas/route-policy.ts';
+import type { BasicAuthUser, ForwardAuth, RoutePolicy } from './schemas/traffic/route-policy.ts';
 import { integer, isMapping, like, type Reader, textOf, withoutUndefined } from './setting-reader.ts';
 import { parseDuration, writeDuration } from './units.ts';
 

@@ -1,5 +1,5 @@
 import { limits } from './limits.ts';
-import type { PortSpec } from './schemas/version.ts';
+import type { PortSpec } from './schemas/workloads/version.ts';
 
 const MAPPING = /^(?:(?:(\d+\.\d+\.\d+\.\d+):)?(\d+(?:-\d+)?)?:)?(\d+(?:-\d+)?)(?:\/(tcp|udp))?$/;
 

@@ -1,5 +1,5 @@
 import { fitsConstraint } from './fits-constraint.ts';
-import type { Cluster } from './schemas/cluster.ts';
+import type { Cluster } from './schemas/foundation/cluster.ts';
 
 /** The host label that names the private cluster to which a mesh admin has added the host. */
 export const PRIVATE_CLUSTER_LABEL = 'private-cluster';

@@ -1,6 +1,6 @@
 import { type ErrorCode, errors, type FieldError, isErrorCode, ShoalError } from './errors.ts';
 import { type Message, msg, toDetail } from './messages/message.ts';
-import type { Problem } from './schemas/common.ts';
+import type { Problem } from './schemas/foundation/common.ts';
 
 /** Builds an RFC 9457 problem document. `instance` is the id of the request or operation that failed. */
 export function problemOf(

@@ -1,5 +1,5 @@
 import { DOCKER_HUB, isRepository, upstreamOf } from './image-reference.ts';
-import type { ReplicationRequest } from './schemas/registry-storage.ts';
+import type { ReplicationRequest } from './schemas/images/registry-storage.ts';
 
 type Target = Pick<ReplicationRequest, 'url' | 'targetRepository'>;
 

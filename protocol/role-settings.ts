@@ -1,7 +1,7 @@
 /** Role checks, as typed in the CLI's flags, in spec files and in Compose files. */
 import { type Message, msg } from './messages/message.ts';
 import { isRoleName } from './names.ts';
-import type { RoleSpec } from './schemas/version.ts';
+import type { RoleSpec } from './schemas/workloads/version.ts';
 import { duration, integer, isMapping, like, type Reader, textOf, withoutUndefined } from './setting-reader.ts';
 
 export const roleCheckKinds = ['http', 'tcp', 'command'] as const;

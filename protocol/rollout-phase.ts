@@ -1,4 +1,4 @@
-import type { Rollout, RolloutPhase } from './schemas/rollout.ts';
+import type { Rollout, RolloutPhase } from './schemas/workloads/rollout.ts';
 
 /** Checks whether a rollout waits for `continue` before it updates more replicas. Updated replicas may still be starting. */
 export const isHeld = ({ holdAt, open }: Rollout): boolean => holdAt !== undefined && open >= holdAt;

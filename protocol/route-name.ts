@@ -1,4 +1,4 @@
-import type { Route } from './schemas/route.ts';
+import type { Route } from './schemas/traffic/route.ts';
 
 /** Returns the DNS name of a route, including a generated one. A route that is served only on a port has none. */
 export const routeNameOf = ({

@@ -1,4 +1,4 @@
-import { defaultRouteOptions, type RouteOptions } from './schemas/route.ts';
+import { defaultRouteOptions, type RouteOptions } from './schemas/traffic/route.ts';
 
 /** The default body limit of 0.2.0, which stored it in every route. */
 export const LEGACY_MAX_BODY_BYTES = 100 * 1024 ** 2;

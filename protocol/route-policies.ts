@@ -1,6 +1,6 @@
 /** Facts about route policies that the agent and its clients share. */
 import { type Message, msg } from './messages/message.ts';
-import type { RoutePolicy } from './schemas/route-policy.ts';
+import type { RoutePolicy } from './schemas/traffic/route-policy.ts';
 
 /** A bcrypt hash of this cost takes about 0.1 s to verify, during which a proxy worker serves nothing else. */
 export const BCRYPT_COST_MAX = 11;

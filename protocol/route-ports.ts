@@ -1,5 +1,5 @@
-import type { AppOperationRecord } from './schemas/operation.ts';
-import type { RouteRecord } from './schemas/route.ts';
+import type { AppOperationRecord } from './schemas/foundation/operation.ts';
+import type { RouteRecord } from './schemas/traffic/route.ts';
 
 type PortFacts = Pick<RouteRecord, 'protocol' | 'host' | 'default' | 'path' | 'options' | 'targetPort'> & {
   readonly role?: string | null;

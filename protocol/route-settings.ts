@@ -4,8 +4,8 @@ import { type Message, msg } from './messages/message.ts';
 import { isAppName, isRoleName } from './names.ts';
 import { isEmptyPolicy, readPolicy } from './policy-settings.ts';
 import { parseRoute } from './route-syntax.ts';
-import type { RouteRequest } from './schemas/route.ts';
-import type { RoutePolicy } from './schemas/route-policy.ts';
+import type { RouteRequest } from './schemas/traffic/route.ts';
+import type { RoutePolicy } from './schemas/traffic/route-policy.ts';
 import { duration, integer, like, orNone, type Reader, textOf, withoutUndefined } from './setting-reader.ts';
 import { parseBytes } from './units.ts';
 

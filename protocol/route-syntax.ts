@@ -1,6 +1,6 @@
 /** The short form of a route, as typed in the CLI, in spec files and in the console. */
 import { type Message, msg } from './messages/message.ts';
-import type { RouteRequest } from './schemas/route.ts';
+import type { RouteRequest } from './schemas/traffic/route.ts';
 
 /** The fields of a route that its short form expresses. */
 export type RouteAddress = Pick<RouteRequest, 'protocol' | 'host' | 'path' | 'port' | 'targetPort'>;

@@ -1,5 +1,5 @@
-import type { App } from './schemas/app.ts';
-import type { Run } from './schemas/run.ts';
+import type { App } from './schemas/workloads/app.ts';
+import type { Run } from './schemas/workloads/run.ts';
 
 /** Checks whether an app's containers are started by runs, as opposed to being kept running. */
 export const isJob = ({ mode }: Pick<App, 'mode'>): boolean => mode === 'job' || mode === 'cron';

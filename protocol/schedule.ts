@@ -1,7 +1,7 @@
 import { Cron } from 'croner';
 import { type Message, msg } from './messages/message.ts';
-import type { CronPolicy } from './schemas/cron.ts';
-import type { Schedule } from './schemas/schedule.ts';
+import type { CronPolicy } from './schemas/workloads/cron.ts';
+import type { Schedule } from './schemas/workloads/schedule.ts';
 
 /*
  * Evaluates cron schedules. A tick is a time that matches a schedule, in milliseconds since the epoch. All functions are pure.

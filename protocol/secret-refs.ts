@@ -1,5 +1,5 @@
 import { isSecretName } from './names.ts';
-import type { SecretRef } from './schemas/secret-ref.ts';
+import type { SecretRef } from './schemas/workloads/secret-ref.ts';
 
 export const SECRET_REF_SYNTAX = 'NAME, NAME,env=VAR or NAME[,target=PATH][,uid=UID][,gid=GID][,mode=0400]';
 

@@ -6,7 +6,7 @@ import type { Header } from 'tar-stream';
 import { ShoalError } from './errors.ts';
 import { limits } from './limits.ts';
 import { msg } from './messages/message.ts';
-import type { SeedEntry, SeedListing } from './schemas/seed.ts';
+import type { SeedEntry, SeedListing } from './schemas/storage/seed.ts';
 
 type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 

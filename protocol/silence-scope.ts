@@ -1,4 +1,4 @@
-import type { Silence } from './schemas/silence.ts';
+import type { Silence } from './schemas/health/silence.ts';
 
 /** Lists what a silence is limited to, such as `app=shop/web kind=app.down`. It is empty for a silence of all alerts. */
 export const scopeOf = ({ team, group, app, host, alertKind }: Silence): string =>

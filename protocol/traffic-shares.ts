@@ -1,5 +1,5 @@
 import { newVersionPercent } from './rollout-phase.ts';
-import type { Deployment } from './schemas/app.ts';
+import type { Deployment } from './schemas/workloads/app.ts';
 
 type Replica = { readonly version: number };
 

@@ -1,4 +1,4 @@
-import type { Capacity } from './schemas/host.ts';
+import type { Capacity } from './schemas/foundation/host.ts';
 
 /** Stands in for the capacity of a host that has not reported one, or that a worker must not learn. */
 export const unknownCapacity: Capacity = {

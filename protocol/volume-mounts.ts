@@ -1,4 +1,4 @@
-import type { VolumeSpec } from './schemas/version.ts';
+import type { VolumeSpec } from './schemas/workloads/version.ts';
 
 const OPTIONS: ReadonlyMap<string, Partial<VolumeSpec>> = new Map<string, Partial<VolumeSpec>>([
   ['rw', {}],

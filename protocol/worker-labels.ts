@@ -1,5 +1,5 @@
 import { PRIVATE_CLUSTER_LABEL } from './private-cluster.ts';
-import type { Constraint } from './schemas/common.ts';
+import type { Constraint } from './schemas/foundation/common.ts';
 
 /** The label that the mesh gives every worker. */
 export const WORKER_LABEL = 'worker-host';

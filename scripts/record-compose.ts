@@ -1,5 +1,5 @@
 // usage: sudo node scripts/record-compose.ts PATH-OF-DOCKER-COMPOSE VERSION
-// Records what the probes in test/cluster/differential observe under Docker Compose.
+// Records what the probes in test/cluster/stacks/differential observe under Docker Compose.
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -11,7 +11,7 @@ import {
   RECORDING,
   type Recording,
   stackNames,
-} from '../test/cluster/differential/probe-suite.ts';
+} from '../test/cluster/stacks/differential/probe-suite.ts';
 import { RealCluster } from '../test/framework/real-cluster.ts';
 
 /** Longer than the timeout of any probe. */

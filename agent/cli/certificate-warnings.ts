@@ -1,5 +1,5 @@
-import type { CertificateWarning } from '../../protocol/schemas/certificate.ts';
-import type { Route } from '../../protocol/schemas/route.ts';
+import type { CertificateWarning } from '../../protocol/schemas/traffic/certificate.ts';
+import type { Route } from '../../protocol/schemas/traffic/route.ts';
 import type { Session } from './session.ts';
 import { printableLine } from './view/format.ts';
 

@@ -1,5 +1,5 @@
 import { type ErrorCode, errors, exitCodes, isErrorCode } from '../../protocol/errors.ts';
-import type { Problem } from '../../protocol/schemas/common.ts';
+import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 
 interface CliErrorOptions extends Partial<Pick<CliError, 'lines' | 'next' | 'problem'>> {
   readonly cause?: unknown;

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { exitCodes } from '../../protocol/errors.ts';
 import { isAwaitedRoute, keepsContainers } from '../../protocol/route-ports.ts';
 import { formatRoute } from '../../protocol/route-syntax.ts';
-import type { Route, RouteRequest } from '../../protocol/schemas/route.ts';
+import type { Route, RouteRequest } from '../../protocol/schemas/traffic/route.ts';
 import { CliError } from './cli-error.ts';
 import type { Api, ApiResult } from './client/api.ts';
 import type { AppName } from './parse/values.ts';

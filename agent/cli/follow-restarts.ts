@@ -1,4 +1,4 @@
-import type { SecretRestart } from '../../protocol/schemas/secret.ts';
+import type { SecretRestart } from '../../protocol/schemas/workloads/secret.ts';
 import { CliError } from './cli-error.ts';
 import type { DetachFlag } from './flags/detach.ts';
 import type { Session } from './session.ts';

@@ -6,8 +6,8 @@ import { selectContext } from '../../protocol/build-context/pack-context.ts';
 import { detectRecipe, usesDefaultDockerfile } from '../../protocol/detect/detect-recipe.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
-import type { BuildRecipe } from '../../protocol/schemas/build-definition.ts';
-import type { Detection } from '../../protocol/schemas/build-detection.ts';
+import type { BuildRecipe } from '../../protocol/schemas/stacks/build-definition.ts';
+import type { Detection } from '../../protocol/schemas/stacks/build-detection.ts';
 import { usageError } from './cli-error.ts';
 import { readLocal, systemReason } from './local-file.ts';
 

@@ -1,5 +1,5 @@
 import { exitCodes } from '../../protocol/errors.ts';
-import { runAgentCommand } from './commands/agent.ts';
+import { runAgentCommand } from './commands/foundation/agent.ts';
 import { type Io, outputStream } from './io.ts';
 import { run } from './run.ts';
 

@@ -1,6 +1,6 @@
 import { exitCodes } from '../../protocol/errors.ts';
 import { checkSignature, parsePublicKey } from '../../protocol/minisign.ts';
-import type { ReleaseSignature } from '../../protocol/schemas/release.ts';
+import type { ReleaseSignature } from '../../protocol/schemas/fleet/release.ts';
 import { CliError, hasCode, usageError } from './cli-error.ts';
 import { readLocal } from './local-file.ts';
 import type { Session } from './session.ts';

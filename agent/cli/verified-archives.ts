@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { exitCodes } from '../../protocol/errors.ts';
-import { releaseLimits } from '../../protocol/schemas/release.ts';
+import { releaseLimits } from '../../protocol/schemas/fleet/release.ts';
 import { CliError, usageError } from './cli-error.ts';
 import { readLocal } from './local-file.ts';
 

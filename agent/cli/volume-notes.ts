@@ -1,4 +1,4 @@
-import type { Volume } from '../../protocol/schemas/volume.ts';
+import type { Volume } from '../../protocol/schemas/storage/volume.ts';
 import { CliError } from './cli-error.ts';
 import type { AppName } from './parse/values.ts';
 import type { Session } from './session.ts';

@@ -4,9 +4,9 @@ import {
   isAppOperation,
   type MeshUpgrade,
   type Operation,
-} from '../../protocol/schemas/operation.ts';
-import { rebootDefaults } from '../../protocol/schemas/reboot.ts';
-import { releaseLimits } from '../../protocol/schemas/release.ts';
+} from '../../protocol/schemas/foundation/operation.ts';
+import { rebootDefaults } from '../../protocol/schemas/fleet/reboot.ts';
+import { releaseLimits } from '../../protocol/schemas/fleet/release.ts';
 import { CliError, exitCodeOf, formatProblem, nextStep } from './cli-error.ts';
 import type { Api } from './client/api.ts';
 import { reconnecting } from './client/reconnect.ts';

@@ -1,7 +1,7 @@
-import { hideConfig } from '../access/core/hide-config.ts';
-import { type Actor, appResource, type Resource } from '../catalog/core/permission.ts';
-import type { AccessPolicy } from '../http/permission.ts';
-import { resourceOfOperation } from '../operations/resource-of-operation.ts';
+import { hideConfig } from '../foundation/access/core/hide-config.ts';
+import { type Actor, appResource, type Resource } from '../foundation/catalog/core/permission.ts';
+import type { AccessPolicy } from '../foundation/http/permission.ts';
+import { resourceOfOperation } from '../foundation/operations/resource-of-operation.ts';
 import type { Platform } from './modules.ts';
 
 /** Connects the access rules to the HTTP API. A container or an operation has the permissions of what it belongs to. */

@@ -1,5 +1,5 @@
-import { createServer, type ServerOptions } from '../http/server.ts';
-import type { Api } from '../http/typed.ts';
+import { createServer, type ServerOptions } from '../foundation/http/server.ts';
+import type { Api } from '../foundation/http/typed.ts';
 import { accessPolicyOf } from './access-policy.ts';
 import { allRoutes, type Platform } from './modules.ts';
 

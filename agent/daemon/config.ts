@@ -5,14 +5,14 @@ import { Check } from 'typebox/value';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
-import { Labels } from '../../protocol/schemas/common.ts';
-import { DEFAULT_NETWORK_RANGE } from '../../protocol/schemas/network.ts';
-import { IpAddress } from '../../protocol/schemas/reachability.ts';
+import { Labels } from '../../protocol/schemas/foundation/common.ts';
+import { DEFAULT_NETWORK_RANGE } from '../../protocol/schemas/traffic/network.ts';
+import { IpAddress } from '../../protocol/schemas/foundation/reachability.ts';
 import { parseBytes, parseDuration } from '../../protocol/units.ts';
-import type { HostsAdapters } from '../hosts/index.ts';
-import { type Interfaces, isIpv6Only } from '../mesh/libp2p/addresses.ts';
-import { isUsableRange } from '../network/core/address-range.ts';
-import { DEFAULT_NETWORK_DIR } from '../network/service/control-protocol.ts';
+import type { HostsAdapters } from '../foundation/hosts/index.ts';
+import { type Interfaces, isIpv6Only } from '../foundation/mesh/libp2p/addresses.ts';
+import { isUsableRange } from '../traffic/network/core/address-range.ts';
+import { DEFAULT_NETWORK_DIR } from '../traffic/network/service/control-protocol.ts';
 
 /** An IP address or host name, and a TCP port. */
 interface ListenAddress {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
-import type { ConsoleFiles } from '../http/console-routes.ts';
+import type { ConsoleFiles } from '../foundation/http/console-routes.ts';
 
 /** The repository root is two folders above both a bundle chunk and this source file. */
 const LEVELS_MAX = 3;

@@ -2,8 +2,8 @@ import { join, resolve } from 'node:path';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { newApiToken } from '../access/api-token.ts';
-import { readIfPresent, writePrivateFile } from '../lib/local-files.ts';
+import { newApiToken } from '../foundation/access/api-token.ts';
+import { readIfPresent, writePrivateFile } from '../foundation/lib/local-files.ts';
 
 /** The paths of the files and folders in an agent's data directory. */
 export const dataFiles = {

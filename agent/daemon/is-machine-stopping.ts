@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import type { Log } from '../lib/log.ts';
+import type { Log } from '../foundation/lib/log.ts';
 
 const TIMEOUT_MS = 15_000;
 

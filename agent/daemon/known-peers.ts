@@ -1,14 +1,14 @@
 import Type from 'typebox';
 import { Check } from 'typebox/value';
-import { HostIdSchema } from '../../protocol/schemas/common.ts';
-import type { RecoveryService } from '../hosts/recovery-service.ts';
-import { Addresses } from '../hosts/recovery-service.ts';
-import { tryJson } from '../lib/core/try-json.ts';
-import { readIfPresent, writePrivateFile } from '../lib/local-files.ts';
-import type { Log } from '../lib/log.ts';
-import { systemClock } from '../lib/system-clock.ts';
-import { identifyHost } from '../mesh/libp2p/identify-host.ts';
-import type { PeerAddresses } from '../mesh/transport.ts';
+import { HostIdSchema } from '../../protocol/schemas/foundation/common.ts';
+import type { RecoveryService } from '../foundation/hosts/recovery-service.ts';
+import { Addresses } from '../foundation/hosts/recovery-service.ts';
+import { tryJson } from '../foundation/lib/core/try-json.ts';
+import { readIfPresent, writePrivateFile } from '../foundation/lib/local-files.ts';
+import type { Log } from '../foundation/lib/log.ts';
+import { systemClock } from '../foundation/lib/system-clock.ts';
+import { identifyHost } from '../foundation/mesh/libp2p/identify-host.ts';
+import type { PeerAddresses } from '../foundation/mesh/transport.ts';
 import type { AgentConfig } from './config.ts';
 import { dataFiles } from './data-dir.ts';
 

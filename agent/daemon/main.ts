@@ -1,7 +1,7 @@
 /** The entry points of `shoal agent init`, `join` and `run`. Each one loads only the modules that it needs. */
 import { exitCodes, ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import type { ClientBundle } from '../diagnostics/client-bundle.ts';
+import type { ClientBundle } from '../health/diagnostics/client-bundle.ts';
 import type { AgentConfig } from './config.ts';
 import { dataFiles, isInitialised } from './data-dir.ts';
 import type { OffsiteRestore } from './restore-offsite.ts';
@@ -54,7 +54,7 @@ export const rejoinAgent = async (config: AgentConfig, token: string, newName: s
 
 /** Packs a support bundle. It is here because it reads this host's logs if no agent responds. */
 export const packSupportBundle = async (bundle: ClientBundle) =>
-  (await import('../diagnostics/client-bundle.ts')).clientBundle(bundle);
+  (await import('../health/diagnostics/client-bundle.ts')).clientBundle(bundle);
 
 /** Runs the agent until SIGTERM or SIGINT. A second signal ends the process immediately. */
 export async function runAgent(config: AgentConfig): Promise<void> {

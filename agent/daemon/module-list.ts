@@ -1,4 +1,4 @@
-import type { ModuleInstance } from '../lib/module.ts';
+import type { ModuleInstance } from '../foundation/lib/module.ts';
 
 /** Creates one module from its dependencies. It may replace them, or parts of the result. */
 export type Adapt = <Deps extends object, Instance extends ModuleInstance>(

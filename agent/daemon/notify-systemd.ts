@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import type { Log } from '../lib/log.ts';
+import type { Log } from '../foundation/lib/log.ts';
 
 const MAX_PERIOD_MS = 10_000;
 /** READY is repeated, so that any message can replace one that was lost. */

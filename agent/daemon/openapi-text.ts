@@ -1,4 +1,4 @@
-import { silentLog } from '../lib/log.ts';
+import { silentLog } from '../foundation/lib/log.ts';
 import { createApi } from './api.ts';
 import type { Platform } from './modules.ts';
 

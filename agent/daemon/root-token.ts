@@ -1,8 +1,8 @@
 import type { HostId } from '../../protocol/ids.ts';
-import { replaceRootToken } from '../access/core/root-tokens.ts';
-import { catalogViewOf } from '../catalog/catalog.ts';
-import { readIfPresent } from '../lib/local-files.ts';
-import { systemClock } from '../lib/system-clock.ts';
+import { replaceRootToken } from '../foundation/access/core/root-tokens.ts';
+import { catalogViewOf } from '../foundation/catalog/catalog.ts';
+import { readIfPresent } from '../foundation/lib/local-files.ts';
+import { systemClock } from '../foundation/lib/system-clock.ts';
 import type { Services } from './assemble.ts';
 import { dataFiles, writeAdminToken } from './data-dir.ts';
 

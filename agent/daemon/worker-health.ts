@@ -4,7 +4,7 @@ import type { ListenOptions } from 'node:net';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { problemOfError } from '../../protocol/problem.ts';
-import type { ReadinessStatus } from '../hosts/api.ts';
+import type { ReadinessStatus } from '../foundation/hosts/api.ts';
 
 const CONNECTIONS_MAX = 64;
 

@@ -1,4 +1,4 @@
-import { idleControllers } from '../lib/controllers/controller.ts';
+import { idleControllers } from '../foundation/lib/controllers/controller.ts';
 import type { Adapt } from './module-list.ts';
 
 /** The modules that a worker runs, by folder. */

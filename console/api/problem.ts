@@ -1,4 +1,4 @@
-import type { Problem } from '../../protocol/schemas/common.ts';
+import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 import { t } from '../text/text.ts';
 
 /** A failed request. It carries the API's problem document, or one that the console created because there was no response. */

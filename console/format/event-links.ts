@@ -1,4 +1,4 @@
-import type { Event } from '../../protocol/schemas/event.ts';
+import type { Event } from '../../protocol/schemas/foundation/event.ts';
 
 interface EventLink {
   readonly name: string;

@@ -1,4 +1,4 @@
-import type { Problem } from '../../protocol/schemas/common.ts';
+import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 import type { MessageKey } from '../text/messages.ts';
 
 const steps: Readonly<Record<string, MessageKey>> = {

@@ -1,8 +1,8 @@
 import { parsePortMapping, portRuns } from '../../protocol/port-mapping.ts';
-import type { Constraint } from '../../protocol/schemas/common.ts';
-import type { PublishedPort } from '../../protocol/schemas/host.ts';
-import type { NetworkAttachment } from '../../protocol/schemas/network.ts';
-import type { Affinity, Spread, VersionSpec } from '../../protocol/schemas/version.ts';
+import type { Constraint } from '../../protocol/schemas/foundation/common.ts';
+import type { PublishedPort } from '../../protocol/schemas/foundation/host.ts';
+import type { NetworkAttachment } from '../../protocol/schemas/traffic/network.ts';
+import type { Affinity, Spread, VersionSpec } from '../../protocol/schemas/workloads/version.ts';
 import { spread } from './row-formats.ts';
 
 /** Parsers and formatters for spec fields, in the syntax of the CLI. Each parser returns undefined for invalid input. */

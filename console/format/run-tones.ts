@@ -1,4 +1,4 @@
-import type { Run } from '../../protocol/schemas/run.ts';
+import type { Run } from '../../protocol/schemas/workloads/run.ts';
 import type { Tone } from './tone.ts';
 
 export const runTones = {

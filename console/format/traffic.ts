@@ -1,4 +1,4 @@
-import type { CanaryTraffic } from '../../protocol/schemas/rollout.ts';
+import type { CanaryTraffic } from '../../protocol/schemas/workloads/rollout.ts';
 
 type Match = NonNullable<CanaryTraffic['header']>;
 

@@ -1,4 +1,4 @@
-import type { Host } from '../../protocol/schemas/host.ts';
+import type { Host } from '../../protocol/schemas/foundation/host.ts';
 
 /** Another member that serves the console, and how to reach it. */
 export type OtherMember =

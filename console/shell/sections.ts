@@ -1,5 +1,5 @@
 import type { AccessAction } from '../../protocol/actions.ts';
-import type { Me } from '../../protocol/schemas/credential.ts';
+import type { Me } from '../../protocol/schemas/foundation/credential.ts';
 import { linkTo, type Route } from '../store/link.ts';
 import type { MessageKey } from '../text/messages.ts';
 

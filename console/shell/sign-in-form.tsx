@@ -1,13 +1,13 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Problem } from '../../protocol/schemas/common.ts';
+import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 import { problemOf } from '../api/problem.ts';
 import { t } from '../text/text.ts';
 import { lazy } from '../ui/lazy.tsx';
 import { ProblemBox } from '../ui/problem-box.tsx';
 import { LanguageChoice, ThemeChoice } from './preferences.tsx';
 
-const CodeField = lazy(async () => (await import('../screens/users/code-field.tsx')).CodeField);
+const CodeField = lazy(async () => (await import('../screens/foundation/users/code-field.tsx')).CodeField);
 
 /** Tracks a sign-in attempt and its error. `code` is defined once the API has asked for a second factor. */
 export function useAttempt() {

@@ -1,6 +1,6 @@
 import type { EventSourceMessage } from 'eventsource-parser';
 import { type ApiEvent, decodeEvent, type UntypedRequest } from '../../protocol/api-client.ts';
-import type { Problem } from '../../protocol/schemas/common.ts';
+import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 import { send } from '../api/client.ts';
 import { eventStreamParser } from '../api/event-stream.ts';
 import { problemOf, unreachable } from '../api/problem.ts';

@@ -1,4 +1,4 @@
-import type { LogEntry } from '../../protocol/schemas/logs.ts';
+import type { LogEntry } from '../../protocol/schemas/inspection/logs.ts';
 
 /** A row of the log view. `seq` is a sequence number that identifies the row. */
 export type LogRow =

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { LogPosition } from '../../protocol/log-position.ts';
-import type { Problem } from '../../protocol/schemas/common.ts';
-import type { LogMissing } from '../../protocol/schemas/logs.ts';
+import type { Problem } from '../../protocol/schemas/foundation/common.ts';
+import type { LogMissing } from '../../protocol/schemas/inspection/logs.ts';
 import { eventStreamParser } from '../api/event-stream.ts';
 import { type LogQuery, type LogSource, lineSplitter, openLog, parseLogEntry } from '../api/logs.ts';
 import { ApiProblem } from '../api/problem.ts';

@@ -1,8 +1,8 @@
 import { computed, signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import type { AccessAction } from '../../protocol/actions.ts';
-import type { Me } from '../../protocol/schemas/credential.ts';
-import type { Host } from '../../protocol/schemas/host.ts';
+import type { Me } from '../../protocol/schemas/foundation/credential.ts';
+import type { Host } from '../../protocol/schemas/foundation/host.ts';
 import { useItem } from './resource.ts';
 
 /** The signed-in user, or undefined until it is loaded. */

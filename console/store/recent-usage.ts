@@ -1,4 +1,4 @@
-import type { Usage, UsageHistory } from '../../protocol/schemas/usage.ts';
+import type { Usage, UsageHistory } from '../../protocol/schemas/inspection/usage.ts';
 
 /** Recent usage samples of one host or container, oldest first. A missing sample is undefined. */
 export interface RecentUsage {

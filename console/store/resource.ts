@@ -10,7 +10,7 @@ import {
   type RouteName,
   type UntypedRequest,
 } from '../../protocol/api-client.ts';
-import type { Problem } from '../../protocol/schemas/common.ts';
+import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 import { call } from '../api/client.ts';
 import { type DeltaRoute, type ListSnapshot, listAll, syncList } from '../api/pages.ts';
 import { problemOf } from '../api/problem.ts';

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { PendingInput } from '../../protocol/pending-input.ts';
-import type { Problem } from '../../protocol/schemas/common.ts';
-import type { ShellTicket } from '../../protocol/schemas/shell.ts';
+import type { Problem } from '../../protocol/schemas/foundation/common.ts';
+import type { ShellTicket } from '../../protocol/schemas/inspection/shell.ts';
 import { ShellLink } from '../../protocol/shell-link.ts';
 
 import { call, newKey } from '../api/client.ts';

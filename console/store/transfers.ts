@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import type { Transfer } from '../../protocol/schemas/image.ts';
+import type { Transfer } from '../../protocol/schemas/images/image.ts';
 import { followStream } from './follow-stream.ts';
 import type { ResourceState } from './resource.ts';
 import { whileActive } from './while-active.ts';

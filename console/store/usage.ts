@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
-import type { Usage } from '../../protocol/schemas/usage.ts';
+import type { Usage } from '../../protocol/schemas/inspection/usage.ts';
 import { call } from '../api/client.ts';
 import { appendSample, backfill, RECENT_SAMPLES, type RecentUsage } from './recent-usage.ts';
 import { useItem } from './resource.ts';

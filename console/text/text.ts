@@ -1,6 +1,6 @@
 import { effect, signal } from '@preact/signals';
 import type { Message } from '../../protocol/messages/template.ts';
-import type { Problem } from '../../protocol/schemas/common.ts';
+import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 import { en } from './en.ts';
 import { fill, type MessageKey, type Messages } from './messages.ts';
 

@@ -1,4 +1,4 @@
-import type { StackNotice } from '../../protocol/schemas/stack-document.ts';
+import type { StackNotice } from '../../protocol/schemas/stacks/stack-document.ts';
 import { detailText } from '../text/text.ts';
 import type { CodeEditorProps, LineMark } from './code-mirror.tsx';
 import { lazy } from './lazy.tsx';

@@ -5,7 +5,7 @@ import { Compartment, EditorState, type Extension, type Text } from '@codemirror
 import { EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { parseAllDocuments } from 'yaml';
-import type { StackNotice } from '../../protocol/schemas/stack-document.ts';
+import type { StackNotice } from '../../protocol/schemas/stacks/stack-document.ts';
 import { editText } from '../text/edit-text.ts';
 import { codeTheme } from './code-theme.ts';
 import { Status } from './status.tsx';

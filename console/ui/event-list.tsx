@@ -1,4 +1,4 @@
-import type { Event } from '../../protocol/schemas/event.ts';
+import type { Event } from '../../protocol/schemas/foundation/event.ts';
 import { eventLinks } from '../format/event-links.ts';
 import { linkTo } from '../store/link.ts';
 import { useContainers, useHosts } from '../store/lists.ts';

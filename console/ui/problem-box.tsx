@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { Problem } from '../../protocol/schemas/common.ts';
+import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 import { nextStep } from '../format/next-step.ts';
 import { detailText, t, titleOf } from '../text/text.ts';
 import { Icon } from './icon.tsx';

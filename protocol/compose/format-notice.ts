@@ -1,4 +1,4 @@
-import type { StackNotice } from '../schemas/stack-document.ts';
+import type { StackNotice } from '../schemas/stacks/stack-document.ts';
 
 /** Formats a notice as `file:line: key: text`, without the parts that are unknown. */
 export function formatNotice({ at, detail }: StackNotice): string {

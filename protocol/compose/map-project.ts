@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 import { isLogFilePath } from '../log-sources.ts';
 import { msg } from '../messages/message.ts';
 import { priorities } from '../priority.ts';
-import type { StackDocument, StackNotice, StackService } from '../schemas/stack-document.ts';
+import type { StackDocument, StackNotice, StackService } from '../schemas/stacks/stack-document.ts';
 import { groupApps, isDisabled, mapDependencies, mapRestartRules, mapRetries } from './mapping/apps.ts';
 import { checkDifferences } from './mapping/check-differences.ts';
 import { checkKeys } from './mapping/check-keys.ts';

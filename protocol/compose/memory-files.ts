@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { ShoalError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { msg } from '../messages/message.ts';
-import type { SourceEntry } from '../schemas/stack-source.ts';
+import type { SourceEntry } from '../schemas/stacks/stack-source.ts';
 import type { ProjectFiles } from './project.ts';
 
 /** Where a project is, unless its client says otherwise. */

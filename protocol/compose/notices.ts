@@ -1,5 +1,5 @@
 import { type Message, toDetail } from '../messages/message.ts';
-import type { SourceLocation, StackNotice } from '../schemas/stack-document.ts';
+import type { SourceLocation, StackNotice } from '../schemas/stacks/stack-document.ts';
 
 export const notice = (level: StackNotice['level'], message: Message, at?: SourceLocation): StackNotice => ({
   level,

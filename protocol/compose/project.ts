@@ -1,4 +1,4 @@
-import type { SourceLocation, StackNotice } from '../schemas/stack-document.ts';
+import type { SourceLocation, StackNotice } from '../schemas/stacks/stack-document.ts';
 
 /** The files that a Compose project may read: the client's disk, or the files of an API request. Paths are absolute POSIX paths. */
 export interface ProjectFiles {

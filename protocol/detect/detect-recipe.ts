@@ -1,5 +1,5 @@
-import type { BuildRecipe } from '../schemas/build-definition.ts';
-import type { Detection } from '../schemas/build-detection.ts';
+import type { BuildRecipe } from '../schemas/stacks/build-definition.ts';
+import type { Detection } from '../schemas/stacks/build-detection.ts';
 import type { SourceEntries } from './source-files.ts';
 
 /** A recipe that the builder can run. */

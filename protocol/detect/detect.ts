@@ -1,6 +1,6 @@
 import { ShoalError } from '../errors.ts';
 import { msg } from '../messages/message.ts';
-import type { Detection, Language } from '../schemas/build-detection.ts';
+import type { Detection, Language } from '../schemas/stacks/build-detection.ts';
 import { type DetectOptions, execForm, type LanguagePlan } from './instructions.ts';
 import { planGo } from './languages/go.ts';
 import { planJava } from './languages/java.ts';

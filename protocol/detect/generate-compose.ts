@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { type FileTree, resolvePath } from '../build-context/file-tree.ts';
 import { selectContext } from '../build-context/pack-context.ts';
-import type { Detection } from '../schemas/build-detection.ts';
+import type { Detection } from '../schemas/stacks/build-detection.ts';
 import { detect, HEADER } from './detect.ts';
 import { exposedPort } from './exposed-port.ts';
 import { HEROKU_PHP, parseProcfile, portIn, processArguments } from './procfile.ts';

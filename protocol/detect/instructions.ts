@@ -1,4 +1,4 @@
-import type { Language } from '../schemas/build-detection.ts';
+import type { Language } from '../schemas/stacks/build-detection.ts';
 import { shellQuote } from '../shell-quote.ts';
 
 /** The settings of a build that affect its generated Dockerfile. The recipe's schema has validated them. */

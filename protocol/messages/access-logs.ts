@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/logs/access`. */
+/** English templates for the messages of `agent/inspection/logs/access`. */
 export const accessLogs = {
   // Timeline events
   'access-logs.write-failed':

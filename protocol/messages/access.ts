@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/access`. */
+/** English templates for the messages of `agent/foundation/access`. */
 export const access = {
   'access.credential-created': 'API token "{credential}" was created with the role {role}',
   'access.credential-revoked': 'API token "{credential}" was revoked',

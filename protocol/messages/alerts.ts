@@ -1,4 +1,4 @@
-/** English templates for the built-in alerts of `agent/notifications`. */
+/** English templates for the built-in alerts of `agent/health/notifications`. */
 export const alerts = {
   'alerts.disk-full':
     'The disk of {path} on {host} is {percent}% full, with {free} left. Free some space or enlarge the disk. Check it with: shoal host df {host}',

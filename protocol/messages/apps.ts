@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/apps`. */
+/** English templates for the messages of `agent/workloads/apps`. */
 export const apps = {
   // Groups, apps and versions
   'apps.group-not-found': 'Group "{group}" does not exist.',

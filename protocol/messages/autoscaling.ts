@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/autoscaling`, and for the rules of a policy in `agent/apps`. */
+/** English templates for the messages of `agent/stacks/autoscaling`, and for the rules of a policy in `agent/workloads/apps`. */
 export const autoscaling = {
   'autoscaling.not-found': '{app} has no autoscaling policy in cluster {cluster}.',
   'autoscaling.wrong-mode':

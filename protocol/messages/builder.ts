@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/builds/builder`. */
+/** English templates for the messages of `agent/stacks/builds/builder`. */
 export const builder = {
   'builder.unreadable':
     'Cannot read line {line} of the Dockerfile: {text}. Check its syntax. Flags and the first line of a heredoc must not contain escapes.',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/catalog`. */
+/** English templates for the messages of `agent/foundation/catalog`. */
 export const catalog = {
   'catalog.command-refused': 'Refused the command {command}: {reason}',
   'catalog.evicted': 'Send the request to a current member of the mesh.',

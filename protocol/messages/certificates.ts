@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/certificates`. */
+/** English templates for the messages of `agent/traffic/certificates`. */
 export const certificates = {
   // Timeline events
   'certificates.weak-signature': 'one of its certificates is signed with {algorithm}',

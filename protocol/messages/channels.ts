@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/notifications/channels`. */
+/** English templates for the messages of `agent/health/notifications/channels`. */
 export const channels = {
   'channels.too-many-in-team': 'a team can have at most {max} notification channels; delete one first',
   'channels.field-required': 'the format {format} needs {field}',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/databases`. */
+/** English templates for the messages of `agent/data/databases`. */
 export const databases = {
   'databases.not-found': 'Database {database} does not exist. List the databases with `shoal db ls`.',
   'databases.exists': 'Database {database} already exists.',

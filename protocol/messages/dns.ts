@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/dns`. */
+/** English templates for the messages of `agent/traffic/dns`. */
 export const dns = {
   'dns.route-without-name':
     'The route {route} does not exist, is not served, or has no name. List the routes with: shoal route ls',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/docker`. */
+/** English templates for the messages of `agent/foundation/docker`. */
 export const docker = {
   'docker.call-cancelled': 'The call to Docker was cancelled.',
   'docker.timeout': 'Docker did not respond within {seconds} s.',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/events`. */
+/** English templates for the messages of `agent/foundation/events`. */
 export const events = {
   'events.dropped': '{count} {count|event was|events were} dropped in one minute because of the rate limit',
   'events.delayed': '{event} (happened at {at}, reported late)',

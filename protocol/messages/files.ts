@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/files`. */
+/** English templates for the messages of `agent/inspection/files`. */
 export const files = {
   'files.not-found': '{path}: no such file or directory.',
   'files.denied': '{path}: permission denied. Use another user of the container, such as root.',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/hosts`. */
+/** English templates for the messages of `agent/foundation/hosts`. */
 export const hosts = {
   'hosts.not-found': 'Host "{host}" does not exist.',
   'hosts.dead': 'Host {host} is dead.',

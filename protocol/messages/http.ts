@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/http`. */
+/** English templates for the messages of `agent/foundation/http`. */
 export const http = {
   'http.field-ill-formed':
     'contains half of a UTF-16 surrogate pair, which is not valid Unicode. Remove it, or send the whole character',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/images`. Those of the worker thread are in `registry.ts`. */
+/** English templates for the messages of `agent/images/registry`. Those of the worker thread are in `registry.ts`. */
 export const images = {
   // Events
   'images.pushed': 'Pushed {repository}:{tag}',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/ingress`. */
+/** English templates for the messages of `agent/traffic/ingress`. */
 export const ingress = {
   'ingress.syntax-invalid':
     '"{text}" is not a route. Write PORT, NAME:PORT, NAME/PATH:PORT, tls/NAME:PORT, tcp/HOST_PORT:PORT or udp/HOST_PORT:PORT, where PORT is the port of the container.',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/logs`. */
+/** English templates for the messages of `agent/inspection/logs`. */
 export const logs = {
   // Timeline events
   'logs.forward-set': 'Log forward {name} was saved',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/mesh`. */
+/** English templates for the messages of `agent/foundation/mesh`. */
 export const mesh = {
   'mesh.body-invalid': 'The message body has missing or invalid fields.',
   'mesh.body-malformed': 'Cannot decode the message body.',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/metrics`. */
+/** English templates for the messages of `agent/inspection/metrics`. */
 export const metrics = {
   'metrics.host-not-found': 'Host "{host}" does not exist.',
   'metrics.file-damaged':

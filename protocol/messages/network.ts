@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/network`. */
+/** English templates for the messages of `agent/traffic/network`. */
 export const network = {
   'network.starting': 'The container network is starting.',
   'network.lan-on-worker':

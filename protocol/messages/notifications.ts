@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/notifications`. */
+/** English templates for the messages of `agent/health/notifications`. */
 export const notifications = {
   'notifications.set': 'notification channel {name} saved',
   'notifications.deleted': 'notification channel {name} deleted',

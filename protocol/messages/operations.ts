@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/operations`. */
+/** English templates for the messages of `agent/foundation/operations`. */
 export const operations = {
   'operations.not-found': 'Operation {id} does not exist.',
 } as const;

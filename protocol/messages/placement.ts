@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/placement`. */
+/** English templates for the messages of `agent/workloads/placement`. */
 export const placement = {
   'placement.host-dead': 'the host is dead',
   'placement.host-left': 'the host has shut down',

@@ -1,4 +1,4 @@
-/** English templates for the messages about route policies, in `agent/ingress`. */
+/** English templates for the messages about route policies, in `agent/traffic/ingress`. */
 export const policies = {
   'policies.path-outside':
     'The route serves only {prefix}, so no request has the path {path}. Give the whole path as it is in the URL.',

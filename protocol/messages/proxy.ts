@@ -1,4 +1,4 @@
-/** English templates for the messages of the nginx adapter in `agent/ingress`. */
+/** English templates for the messages of the nginx adapter in `agent/traffic/ingress`. */
 export const proxy = {
   'proxy.unavailable':
     'The ingress proxy on this host is not available: {reason}. Check it with `systemctl status shoal-ingress`.',

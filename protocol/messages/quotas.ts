@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/quotas`. */
+/** English templates for the messages of `agent/tenancy/quotas`. */
 export const quotas = {
   'quotas.team-not-found': 'Team "{team}" does not exist.',
   'quotas.memory-exceeded':

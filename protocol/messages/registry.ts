@@ -1,4 +1,4 @@
-/** English templates for the messages of the registry, the blob store and blob transfer in `agent/images`. */
+/** English templates for the messages of the registry, the blob store and blob transfer in `agent/images/registry`. */
 export const registry = {
   'registry.blob-not-found': 'Blob not found on this host.',
   'registry.blob-removed': 'The blob was removed while it was in use.',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/runtime`. */
+/** English templates for the messages of `agent/workloads/runtime`. */
 export const runtime = {
   // Timeline events
   'runtime.started': '{name} started',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/quotas/shares`. */
+/** English templates for the messages of `agent/tenancy/quotas/shares`. */
 export const shares = {
   'shares.exceeded':
     '{holder} needs {amount} more of the shared pool "{pool}", but already uses {used} of its share of {share}. Others use {others} of {capacity}. {advice} To see who uses the pool, run `shoal team quota pools`.',

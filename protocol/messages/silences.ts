@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/notifications/silences`. */
+/** English templates for the messages of `agent/health/notifications/silences`. */
 export const silences = {
   'silences.created': 'alerts silenced for {duration}: {reason}',
   'silences.deleted': 'silence {id} removed',

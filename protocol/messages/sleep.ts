@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/sleep`. */
+/** English templates for the messages of `agent/stacks/sleep`. */
 export const sleep = {
   'sleep.wrong-mode': '{app} has the mode {mode}, and only replicated apps can sleep',
   'sleep.event-slept': '{app} is sleeping after {duration} without requests',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/ssh`. */
+/** English templates for the messages of `agent/inspection/ssh`. */
 export const ssh = {
   'ssh.key-added': 'SSH key {id} was added ({fingerprint})',
   'ssh.key-revoked': 'SSH key {id} was revoked',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/terminal`. */
+/** English templates for the messages of `agent/inspection/terminal`. */
 export const terminal = {
   // Timeline events
   'terminal.shell-opened': 'Opened a shell in {container}: {command}',

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/users`. */
+/** English templates for the messages of `agent/foundation/users`. */
 export const users = {
   'users.signed-in': '{user} signed in',
   'users.updated': 'User {user} now has the role {role}',

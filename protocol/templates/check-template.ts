@@ -1,6 +1,6 @@
 import { loadSource } from '../compose/source/load-source.ts';
 import { EMPTY_SOURCE } from '../compose/source/stack-source.ts';
-import type { StackSettings } from '../schemas/stack-source.ts';
+import type { StackSettings } from '../schemas/stacks/stack-source.ts';
 import { convertTemplate } from './convert-template.ts';
 import { addressValueOf, generateValue } from './magic-variables.ts';
 import { mainSitesOf } from './main-sites.ts';

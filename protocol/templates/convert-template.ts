@@ -19,9 +19,9 @@ import { DEFAULT_ROOT, entriesOfTexts, memoryFiles } from '../compose/memory-fil
 import { notice } from '../compose/notices.ts';
 import { limits } from '../limits.ts';
 import { msg } from '../messages/message.ts';
-import type { StackNotice } from '../schemas/stack-document.ts';
-import type { SourceEntry } from '../schemas/stack-source.ts';
-import type { Template } from '../schemas/template.ts';
+import type { StackNotice } from '../schemas/stacks/stack-document.ts';
+import type { SourceEntry } from '../schemas/stacks/stack-source.ts';
+import type { Template } from '../schemas/stacks/template.ts';
 import { readHeader } from './header.ts';
 import { type InlineFile, withoutContent, withVolumes } from './mounts.ts';
 import { findSites, withoutPaths } from './sites.ts';

@@ -1,5 +1,5 @@
 import { databaseEngines, dataPathOf } from '../database-engines.ts';
-import type { DatabaseEngine } from '../schemas/database.ts';
+import type { DatabaseEngine } from '../schemas/data/database.ts';
 
 /** The variable that holds the generated password. */
 export const DATABASE_PASSWORD_VARIABLE = 'SERVICE_PASSWORD_DB';

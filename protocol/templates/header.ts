@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { TemplateSummary } from '../schemas/template.ts';
+import type { TemplateSummary } from '../schemas/stacks/template.ts';
 
 const HEADER_LENGTH_MAX = 8_192;
 const TEXT_LENGTH_MAX = 512;

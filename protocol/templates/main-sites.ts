@@ -1,4 +1,4 @@
-import type { TemplateSite } from '../schemas/template.ts';
+import type { TemplateSite } from '../schemas/stacks/template.ts';
 
 /** Returns, for each name, the site whose route gives it its URL. The other sites of that name are paths under it. */
 export const mainSitesOf = (sites: readonly TemplateSite[]): TemplateSite[] =>

@@ -1,4 +1,4 @@
-import type { TemplateSummary } from '../schemas/template.ts';
+import type { TemplateSummary } from '../schemas/stacks/template.ts';
 
 /** Checks whether a template's name, description, category or tags have every word of a search. */
 export function matchesSearch({ id, description, category, tags }: TemplateSummary, search: string): boolean {

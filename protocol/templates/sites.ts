@@ -4,7 +4,7 @@ import { child, itemsOf, mapChildren, type Node, textOf, update } from '../compo
 import { limits } from '../limits.ts';
 import { msg } from '../messages/message.ts';
 import { isPathPrefix } from '../route-syntax.ts';
-import type { TemplateSite } from '../schemas/template.ts';
+import type { TemplateSite } from '../schemas/stacks/template.ts';
 import { parseAddressVariable } from './magic-variables.ts';
 import { environmentOf, type Reference } from './variables.ts';
 

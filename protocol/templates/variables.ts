@@ -1,8 +1,8 @@
 import type { LoadContext } from '../compose/loader/load-context.ts';
 import { checkDepth } from '../compose/loader/load-error.ts';
 import { entriesOf, itemsOf, mapChildren, type Node } from '../compose/loader/tree.ts';
-import type { SourceLocation } from '../schemas/stack-document.ts';
-import type { TemplateSite, TemplateVariable } from '../schemas/template.ts';
+import type { SourceLocation } from '../schemas/stacks/stack-document.ts';
+import type { TemplateSite, TemplateVariable } from '../schemas/stacks/template.ts';
 import { plainText } from './header.ts';
 import { isRandomVariable, isTokenVariable, parseAddressVariable, SIGNING_KEY } from './magic-variables.ts';
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Event } from '../../protocol/schemas/event.ts';
+import type { Event } from '../../protocol/schemas/foundation/event.ts';
 import { itemsOf } from '../../test/framework/deploys.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import type { ApiOptions } from '../../test/framework/real-host.ts';

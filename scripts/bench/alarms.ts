@@ -1,7 +1,7 @@
 import { cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Event } from '../../protocol/schemas/event.ts';
-import type { AppOperation } from '../../protocol/schemas/operation.ts';
+import type { Event } from '../../protocol/schemas/foundation/event.ts';
+import type { AppOperation } from '../../protocol/schemas/foundation/operation.ts';
 import { accepted, deployed, ended, itemsOf, requestDeploy, succeeded } from '../../test/framework/deploys.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import { waitFor } from '../../test/framework/wait.ts';

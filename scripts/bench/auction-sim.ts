@@ -1,10 +1,10 @@
-import { chooseCandidates, type HostView } from '../../agent/placement/core/filter.ts';
-import { createLedger, free } from '../../agent/placement/core/ledger.ts';
+import { chooseCandidates, type HostView } from '../../agent/workloads/placement/core/filter.ts';
+import { createLedger, free } from '../../agent/workloads/placement/core/ledger.ts';
 import { type ContainerId, type HostId, newId } from '../../protocol/ids.ts';
 import { sample } from '../../test/sim/framework/rng.ts';
 import { World } from '../../test/sim/framework/world.ts';
-import { HostProcess, type Message } from '../../test/sim/placement/host-process.ts';
-import { factsOf, type HostPlan, viewOf } from '../../test/sim/placement/marketplace.ts';
+import { HostProcess, type Message } from '../../test/sim/workloads/placement/host-process.ts';
+import { factsOf, type HostPlan, viewOf } from '../../test/sim/workloads/placement/marketplace.ts';
 import { percentile, round, writeResults } from './lib/results.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { AppOperation } from '../../protocol/schemas/operation.ts';
+import type { AppOperation } from '../../protocol/schemas/foundation/operation.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../test/framework/real-host.ts';
 import { waitFor } from '../../test/framework/wait.ts';

@@ -1,8 +1,8 @@
 import { retentionRules } from '../../agent/daemon/modules.ts';
-import { newCatalog } from '../../agent/mesh/core/records/catalog.ts';
-import { encodeRecord, loadRecord } from '../../agent/mesh/core/records/codec.ts';
-import { expire } from '../../agent/mesh/core/records/expire.ts';
-import type { CatalogRecord } from '../../agent/mesh/core/records/record.ts';
+import { newCatalog } from '../../agent/foundation/mesh/core/records/catalog.ts';
+import { encodeRecord, loadRecord } from '../../agent/foundation/mesh/core/records/codec.ts';
+import { expire } from '../../agent/foundation/mesh/core/records/expire.ts';
+import type { CatalogRecord } from '../../agent/foundation/mesh/core/records/record.ts';
 import { pastEvents, pastTombstones } from './lib/past-records.ts';
 import { round, table, writeResults } from './lib/results.ts';
 

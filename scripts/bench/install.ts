@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, globSync, mkdtempDisposableSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Machine } from '../../test/cluster/install/machine.ts';
+import { Machine } from '../../test/cluster/fleet/install/machine.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import { waitFor } from '../../test/framework/wait.ts';
 import { isQuick, median, round, runs, table, waitForIdle, writeResults } from './lib/results.ts';

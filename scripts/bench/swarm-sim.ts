@@ -1,6 +1,6 @@
-import { pieceBytesOf, pieceCountOf } from '../../agent/blobs/core/pieces.ts';
-import { boundMs, fluidBoundMs } from '../../test/sim/images/bound.ts';
-import { type HostPlan, SwarmWorld } from '../../test/sim/images/swarm-world.ts';
+import { pieceBytesOf, pieceCountOf } from '../../agent/images/blobs/core/pieces.ts';
+import { boundMs, fluidBoundMs } from '../../test/sim/images/registry/bound.ts';
+import { type HostPlan, SwarmWorld } from '../../test/sim/images/registry/swarm-world.ts';
 import { isQuick, median, round, runs, writeResults } from './lib/results.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { AppOperation } from '../../protocol/schemas/operation.ts';
+import type { AppOperation } from '../../protocol/schemas/foundation/operation.ts';
 import { accepted, deployed, ended, succeeded } from '../../test/framework/deploys.ts';
 import { RealCluster, runInCluster } from '../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../test/framework/real-host.ts';

@@ -1,6 +1,6 @@
 import { createApi } from '../../agent/daemon/api.ts';
 import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
-import { silentLog } from '../../agent/lib/log.ts';
+import { silentLog } from '../../agent/foundation/lib/log.ts';
 import manifest from '../../package.json' with { type: 'json' };
 import {
   type ApiRequest,
@@ -10,7 +10,7 @@ import {
   type UntypedRequest,
 } from '../../protocol/api-client.ts';
 import { MemoryMesh } from '../../test/framework/memory-mesh.ts';
-import { pullBuiltImages } from '../../test/sim/stacks/git-scenario.ts';
+import { pullBuiltImages } from '../../test/sim/stacks/deploys/git-scenario.ts';
 import { type Demo, images, setUpCompany } from './company.ts';
 import { simulateLoad, writeHistory } from './load.ts';
 

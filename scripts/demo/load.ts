@@ -1,13 +1,13 @@
 import { hash } from 'node:crypto';
-import { appRecords } from '../../agent/apps/records.ts';
-import { LATENCY_BUCKETS_MS } from '../../agent/ingress/core/proxy-state.ts';
-import { measuredFormat, type Numbers, requestsFormat, usageFormat } from '../../agent/metrics/core/formats.ts';
-import type { UsageSample } from '../../agent/metrics/core/history.ts';
-import { resolutions } from '../../agent/metrics/core/range.ts';
-import type { RingFormat } from '../../agent/metrics/core/ring.ts';
-import { usageValueOf } from '../../agent/metrics/core/usage-history.ts';
-import { RingFile } from '../../agent/metrics/ring-file.ts';
-import type { UsageCounters } from '../../agent/metrics/usage-meter.ts';
+import { appRecords } from '../../agent/workloads/apps/records.ts';
+import { LATENCY_BUCKETS_MS } from '../../agent/traffic/ingress/core/proxy-state.ts';
+import { measuredFormat, type Numbers, requestsFormat, usageFormat } from '../../agent/inspection/metrics/core/formats.ts';
+import type { UsageSample } from '../../agent/inspection/metrics/core/history.ts';
+import { resolutions } from '../../agent/inspection/metrics/core/range.ts';
+import type { RingFormat } from '../../agent/inspection/metrics/core/ring.ts';
+import { usageValueOf } from '../../agent/inspection/metrics/core/usage-history.ts';
+import { RingFile } from '../../agent/inspection/metrics/ring-file.ts';
+import type { UsageCounters } from '../../agent/inspection/metrics/usage-meter.ts';
 import type { MemoryHost } from '../../test/framework/memory-host.ts';
 import type { MemoryMesh } from '../../test/framework/memory-mesh.ts';
 

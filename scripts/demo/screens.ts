@@ -1,4 +1,4 @@
-import type { GitStack } from '../../protocol/schemas/git-stack.ts';
+import type { GitStack } from '../../protocol/schemas/stacks/git-stack.ts';
 
 /** The screens in docs/images, by file name. */
 export const DOCS_PICTURES = {

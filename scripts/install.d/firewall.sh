@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
 # Part of install.sh: opens Shoal's ports in ufw or firewalld. A rule is "ufw PORT" or "firewalld KIND=VALUE ZONE".
-# The ports of routes come and go, so shoal-network opens those: see agent/network/core/open-ports.ts.
+# The ports of routes come and go, so shoal-network opens those: see agent/traffic/network/core/open-ports.ts.
 
 # Lists the rules that install.sh added. It never removes any other rule.
 readonly ADDED_RULES="$ETC/firewall"

@@ -118,9 +118,9 @@ program_hash() { # NAME
   } | grep -v '^ *#' | sha256sum
 }
 
-nginx_files_hash() { cat "$TARGET"/agent/ingress/nginx/* "$TARGET/bin/shoal-ingress" | sha256sum; }
+nginx_files_hash() { cat "$TARGET"/agent/traffic/ingress/nginx/* "$TARGET/bin/shoal-ingress" | sha256sum; }
 
-# Removes what agent/network has configured in the kernel. The services must be stopped, or they would restore it.
+# Removes what agent/traffic/network has configured in the kernel. The services must be stopped, or they would restore it.
 purge_network() {
   commands=$(network_removals 2>/dev/null || :)
   if [ -n "$commands" ] && change "remove the container network's interface, routes and firewall rules"; then

@@ -14,8 +14,8 @@ export async function bundleAgent(outdir: string, overrides: BuildOptions = {}):
   const { metafile } = await build({
     entryPoints: {
       shoal: join(ROOT, 'agent/cli/main.ts'),
-      'shoal-network': join(ROOT, 'agent/network/service/main.ts'),
-      'image-thread': join(ROOT, 'agent/images/thread/image-thread.ts'),
+      'shoal-network': join(ROOT, 'agent/traffic/network/service/main.ts'),
+      'image-thread': join(ROOT, 'agent/images/registry/thread/image-thread.ts'),
     },
     outdir,
     // Paths become part of the bundle, so they must not depend on where the checkout or its node_modules is.

@@ -29,9 +29,9 @@ export interface Base {
 
 const AGENT_FILES = [
   'bin',
-  'agent/ingress/nginx',
-  'agent/machine-pools/drivers',
-  'agent/volumes/rsync/helper.sh',
+  'agent/traffic/ingress/nginx',
+  'agent/fleet/machine-pools/drivers',
+  'agent/storage/volumes/rsync/helper.sh',
   'install.sh',
   'scripts/install.d',
   'LICENSE',

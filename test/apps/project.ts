@@ -4,7 +4,7 @@ import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { labelKeys } from '../../agent/runtime/labels.ts';
+import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
 import { type CommandOutput, type RealCluster, runInCluster } from '../framework/real-cluster.ts';
 import type { RealHost } from '../framework/real-host.ts';
 import { waitFor } from '../framework/wait.ts';

@@ -8,7 +8,7 @@ const RAW_USE =
 it('modules call other hosts only through defineCall and Calls', () => {
   const files = sourcesIn('agent').filter((file) => !/^agent\/(cli\/|mesh\/(libp2p\/|transport))/.test(file));
   expect(files.filter((file) => RAW_USE.test(codeOf(file)))).toEqual([
-    'agent/mesh/calls.ts',
-    'agent/mesh/worker/relay.ts',
+    'agent/foundation/mesh/calls.ts',
+    'agent/foundation/mesh/worker/relay.ts',
   ]);
 });

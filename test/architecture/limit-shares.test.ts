@@ -2,13 +2,13 @@ import { globSync, readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
-import { CHAIN_BYTES_MAX } from '../../agent/audit/core/segments.ts';
+import { CHAIN_BYTES_MAX } from '../../agent/foundation/audit/core/segments.ts';
 import { recordKinds } from '../../agent/daemon/modules.ts';
-import { shareOf } from '../../agent/lib/core/share.ts';
-import { kindOf } from '../../agent/mesh/core/records/key-index.ts';
-import { accountRules } from '../../agent/quotas/shares/core/accounts.ts';
+import { shareOf } from '../../agent/foundation/lib/core/share.ts';
+import { kindOf } from '../../agent/foundation/mesh/core/records/key-index.ts';
+import { accountRules } from '../../agent/tenancy/quotas/shares/core/accounts.ts';
 import { limits } from '../../protocol/limits.ts';
-import { routeLimits } from '../../protocol/schemas/route.ts';
+import { routeLimits } from '../../protocol/schemas/traffic/route.ts';
 import * as constants from './constant-shares.ts';
 import { bounded, catalogPools, hostPools, notShared } from './limit-shares.ts';
 
@@ -52,7 +52,7 @@ it('has a share for every limit in agent/, or a reason in constant-shares.ts why
 
 it('takes the size of each pool from its limit', () => {
   for (const [name] of Object.values(catalogPools).map(namesIn))
-    if (name !== undefined) expect(read('agent/quotas/shares/core/pools.ts')).toContain(inCode(name));
+    if (name !== undefined) expect(read('agent/tenancy/quotas/shares/core/pools.ts')).toContain(inCode(name));
   for (const [path, list] of Object.entries(hostPools))
     for (const name of namesIn(list)) expect(read(path), path).toContain(name.split('.').at(-1));
 });
@@ -77,15 +77,15 @@ const constantOf = (file: string, name: string) =>
 it('serves a peer more streams than all pools of streams hold together', () => {
   const files = constantOf('files/container-streams', 'STREAMS_MAX');
   const pools: Record<string, number> = {
-    'agent/databases/container-tasks.ts': constantOf('databases/container-tasks', 'TASKS_MAX'),
-    'agent/databases/uploads.ts': constantOf('databases/uploads', 'UPLOADS_MAX'),
-    'agent/files/container-streams.ts': files.script + files.export + 1,
-    'agent/logs/access/access-source.ts': limits.logStreams,
-    'agent/logs/history/history-source.ts': limits.logSearches,
-    'agent/logs/log-source.ts': limits.logStreams,
-    'agent/ssh/ports/port-forwards.ts': constantOf('ssh/ports/port-forwards', 'CONNECTIONS_MAX'),
-    'agent/terminal/recordings/mesh-recordings.ts': limits.apiStreams,
-    'agent/terminal/shell-calls.ts': constantOf('terminal/mesh-shells', 'CONNECTIONS_MAX'),
+    'agent/data/databases/container-tasks.ts': constantOf('databases/container-tasks', 'TASKS_MAX'),
+    'agent/data/databases/uploads.ts': constantOf('databases/uploads', 'UPLOADS_MAX'),
+    'agent/inspection/files/container-streams.ts': files.script + files.export + 1,
+    'agent/inspection/logs/access/access-source.ts': limits.logStreams,
+    'agent/inspection/logs/history/history-source.ts': limits.logSearches,
+    'agent/inspection/logs/log-source.ts': limits.logStreams,
+    'agent/inspection/ssh/ports/port-forwards.ts': constantOf('ssh/ports/port-forwards', 'CONNECTIONS_MAX'),
+    'agent/inspection/terminal/recordings/mesh-recordings.ts': limits.apiStreams,
+    'agent/inspection/terminal/shell-calls.ts': constantOf('terminal/mesh-shells', 'CONNECTIONS_MAX'),
   };
   const servers = globSync('agent/**/*.ts').filter((path) => read(path).includes('calls.serveStream('));
   // The other streams lead from or to a worker, and `limits.workerStreams` applies to them.

@@ -1,4 +1,4 @@
-import type { PoolName } from '../../protocol/schemas/pool.ts';
+import type { PoolName } from '../../protocol/schemas/tenancy/pool.ts';
 
 // Says for every limit in protocol/ why one team or user cannot use it up for the others. Names are separated by white space.
 // `routeLimits.routes` is written as `route.routes`, and `limits.groups` as `groups`.
@@ -29,20 +29,20 @@ export const catalogPools: Readonly<Record<PoolName, string>> = {
 
 /** Limits of one host, by the file that divides them. */
 export const hostPools: Readonly<Record<string, string>> = {
-  'agent/http/event-stream.ts': 'apiStreams',
-  'agent/http/limit-connections.ts': 'apiConnections',
-  'agent/ingress/proxy-health.ts': 'health.failingRoutes health.skippedItems',
-  'agent/logs/forwarding/log-forwarding.ts': 'logForward.spoolBytes',
+  'agent/foundation/http/event-stream.ts': 'apiStreams',
+  'agent/foundation/http/limit-connections.ts': 'apiConnections',
+  'agent/traffic/ingress/proxy-health.ts': 'health.failingRoutes health.skippedItems',
+  'agent/inspection/logs/forwarding/log-forwarding.ts': 'logForward.spoolBytes',
   'agent/daemon/config.ts': 'logHistoryBytes',
-  'agent/logs/history/history-source.ts': 'logSearches',
-  'agent/logs/reader-pool.ts': 'logStreams',
-  'agent/mesh/call-slots.ts': 'callsPerPeer',
-  'agent/notifications/alerts/host-monitor.ts': 'alert.perHost alert.routesPerHost',
-  'agent/metrics/history-store.ts': 'metricsFiles',
-  'agent/notifications/find-incidents.ts': 'notification.incidents',
-  'agent/placement/core/share-limits.ts': 'containersPerHost portsPerHost hostRecordBytes',
-  'agent/terminal/recordings/recordings.ts': 'recordings recordingsBytes',
-  'agent/terminal/shells.ts': 'shells',
+  'agent/inspection/logs/history/history-source.ts': 'logSearches',
+  'agent/inspection/logs/reader-pool.ts': 'logStreams',
+  'agent/foundation/mesh/call-slots.ts': 'callsPerPeer',
+  'agent/health/notifications/alerts/host-monitor.ts': 'alert.perHost alert.routesPerHost',
+  'agent/inspection/metrics/history-store.ts': 'metricsFiles',
+  'agent/health/notifications/find-incidents.ts': 'notification.incidents',
+  'agent/workloads/placement/core/share-limits.ts': 'containersPerHost portsPerHost hostRecordBytes',
+  'agent/inspection/terminal/recordings/recordings.ts': 'recordings recordingsBytes',
+  'agent/inspection/terminal/shells.ts': 'shells',
 };
 
 /** Limits that other pools keep out of reach. limit-shares.test.ts has the arithmetic. */

@@ -3,7 +3,7 @@ import { codeOf, sourcesIn } from './import-graph.ts';
 
 const PERIODIC = /clock\.every\(|setInterval\(|\b(while|for) \(.*await pause/;
 
-/** The files that may have a periodic timer, by the reason. Other background work is a controller: see agent/lib/controllers. */
+/** The files that may have a periodic timer, by the reason. Other background work is a controller: see agent/foundation/lib/controllers. */
 const allowed = {
   'the runtime and its clock': 'lib/controllers/controller-runtime lib/system-clock',
   "membership, gossip, auctions, a container's lifecycle and piece transfer": `mesh/libp2p/transport mesh/mesh-service

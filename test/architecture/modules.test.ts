@@ -9,17 +9,17 @@ const moduleOrder = [...modules.folders.filter((folder) => !folder.includes('/')
 
 /** Packages that only these folders may import. */
 const packageOwners: readonly { readonly name: RegExp; readonly folders: readonly string[] }[] = [
-  { name: /^(@libp2p\/|libp2p$|@multiformats\/)/, folders: ['agent/mesh/libp2p'] },
-  { name: /^dockerode$/, folders: ['agent/docker/dockerode'] },
-  { name: /^level$/, folders: ['agent/mesh/level'] },
-  { name: /^@fastify\//, folders: ['agent/http', 'agent/terminal'] },
-  { name: /^prom-client$/, folders: ['agent/metrics'] },
+  { name: /^(@libp2p\/|libp2p$|@multiformats\/)/, folders: ['agent/foundation/mesh/libp2p'] },
+  { name: /^dockerode$/, folders: ['agent/foundation/docker/dockerode'] },
+  { name: /^level$/, folders: ['agent/foundation/mesh/level'] },
+  { name: /^@fastify\//, folders: ['agent/foundation/http', 'agent/inspection/terminal'] },
+  { name: /^prom-client$/, folders: ['agent/inspection/metrics'] },
   { name: /^(commander|diff)$/, folders: ['agent/cli'] },
-  { name: /^pino$/, folders: ['agent/lib'] },
+  { name: /^pino$/, folders: ['agent/foundation/lib'] },
   { name: /^(preact|@preact\/signals)/, folders: ['console'] },
-  { name: /^@xterm\//, folders: ['console/screens/terminal'] },
+  { name: /^@xterm\//, folders: ['console/screens/inspection/terminal'] },
   { name: /^@(codemirror|lezer)\//, folders: ['console/ui'] },
-  { name: /^uplot/, folders: ['console/screens/metrics'] },
+  { name: /^uplot/, folders: ['console/screens/inspection/metrics'] },
 ];
 
 const files = ['protocol', 'agent', 'console'].flatMap(sourcesIn);

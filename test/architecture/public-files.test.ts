@@ -17,7 +17,7 @@ const isAmong = (paths: readonly string[], { target }: Import) => paths.some((pa
 const imports = sourcesIn('agent')
   .flatMap(importsOf)
   .filter(({ file, target }) => target.startsWith('agent/') && moduleOf(file) !== moduleOf(target))
-  .filter((each) => !isAmong(['agent/lib/', ...standardPaths], each));
+  .filter((each) => !isAmong(['agent/foundation/lib/', ...standardPaths], each));
 const { daemon = [], others = [] } = Object.groupBy(imports, ({ file }) =>
   moduleOf(file) === 'daemon' ? 'daemon' : 'others',
 );

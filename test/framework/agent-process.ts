@@ -1,7 +1,7 @@
-import type { Clock } from '../../agent/lib/clock.ts';
-import type { FakeClock } from '../../agent/lib/clock-fake.ts';
-import type { GossipMessage } from '../../agent/mesh/core/messages.ts';
-import type { Transport } from '../../agent/mesh/transport.ts';
+import type { Clock } from '../../agent/foundation/lib/clock.ts';
+import type { FakeClock } from '../../agent/foundation/lib/clock-fake.ts';
+import type { GossipMessage } from '../../agent/foundation/mesh/core/messages.ts';
+import type { Transport } from '../../agent/foundation/mesh/transport.ts';
 import type { HostId } from '../../protocol/ids.ts';
 
 /** Counts of the messages and calls that an agent has sent, keyed by message type or `call METHOD`. */

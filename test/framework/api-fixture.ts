@@ -1,7 +1,7 @@
 import type { InjectOptions } from 'fastify';
 import { afterEach } from 'vitest';
 import { createApi } from '../../agent/daemon/api.ts';
-import { silentLog } from '../../agent/lib/log.ts';
+import { silentLog } from '../../agent/foundation/lib/log.ts';
 import { ADMIN_TOKEN, FakePlatform } from './platform-fake.ts';
 
 const opened: { close(): Promise<unknown> }[] = [];

@@ -1,10 +1,10 @@
-import type { AuditApi } from '../../agent/audit/api.ts';
-import { sanitize } from '../../agent/audit/core/attempt.ts';
-import { FIRST_HASH } from '../../agent/audit/core/compare-copies.ts';
-import { matches, newest } from '../../agent/audit/core/search.ts';
-import { toLine } from '../../agent/audit/lines.ts';
+import type { AuditApi } from '../../agent/foundation/audit/api.ts';
+import { sanitize } from '../../agent/foundation/audit/core/attempt.ts';
+import { FIRST_HASH } from '../../agent/foundation/audit/core/compare-copies.ts';
+import { matches, newest } from '../../agent/foundation/audit/core/search.ts';
+import { toLine } from '../../agent/foundation/audit/lines.ts';
 import type { HostId } from '../../protocol/ids.ts';
-import type { AuditEntry } from '../../protocol/schemas/audit.ts';
+import type { AuditEntry } from '../../protocol/schemas/foundation/audit.ts';
 
 /** Creates the audit log of a fake platform, in memory. Only mesh admins find entries in it. */
 export function fakeAudit(hostId: HostId, hostName: string): AuditApi['audit'] {

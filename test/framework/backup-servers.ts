@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import type { Repository } from '../../protocol/schemas/backup-target.ts';
+import type { Repository } from '../../protocol/schemas/data/backup-target.ts';
 import { waitFor } from './wait.ts';
 
 const run = promisify(execFile);

@@ -1,5 +1,5 @@
-import { FakeClock } from '../../agent/lib/clock-fake.ts';
-import { Calls, type CallsDeps } from '../../agent/mesh/calls.ts';
+import { FakeClock } from '../../agent/foundation/lib/clock-fake.ts';
+import { Calls, type CallsDeps } from '../../agent/foundation/mesh/calls.ts';
 import type { HostId } from '../../protocol/ids.ts';
 
 const unexpected = () => Promise.reject(new Error('the test expects no call to another host'));

@@ -1,12 +1,12 @@
-import { LocalCatalog } from '../../agent/catalog/local-catalog.ts';
+import { LocalCatalog } from '../../agent/foundation/catalog/local-catalog.ts';
 import { recordKinds, retentionRules } from '../../agent/daemon/modules.ts';
-import { FakeClock } from '../../agent/lib/clock-fake.ts';
-import { type Log, silentLog } from '../../agent/lib/log.ts';
-import { newCatalog } from '../../agent/mesh/core/records/catalog.ts';
-import { HostRecordStore } from '../../agent/mesh/core/records/host-records.ts';
-import { merge } from '../../agent/mesh/core/records/merge.ts';
-import type { CatalogRecord } from '../../agent/mesh/core/records/record.ts';
-import { createMesh } from '../../agent/mesh/core/state.ts';
+import { FakeClock } from '../../agent/foundation/lib/clock-fake.ts';
+import { type Log, silentLog } from '../../agent/foundation/lib/log.ts';
+import { newCatalog } from '../../agent/foundation/mesh/core/records/catalog.ts';
+import { HostRecordStore } from '../../agent/foundation/mesh/core/records/host-records.ts';
+import { merge } from '../../agent/foundation/mesh/core/records/merge.ts';
+import type { CatalogRecord } from '../../agent/foundation/mesh/core/records/record.ts';
+import { createMesh } from '../../agent/foundation/mesh/core/state.ts';
 import type { HostId } from '../../protocol/ids.ts';
 
 /** Returns a host id that resembles the name. `0` and `l` are replaced because base 58 lacks them. */

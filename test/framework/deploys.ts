@@ -1,7 +1,7 @@
-import type { Container } from '../../protocol/schemas/host.ts';
-import type { AppOperation } from '../../protocol/schemas/operation.ts';
-import type { RolloutPolicy } from '../../protocol/schemas/rollout.ts';
-import type { VersionSpec } from '../../protocol/schemas/version.ts';
+import type { Container } from '../../protocol/schemas/foundation/host.ts';
+import type { AppOperation } from '../../protocol/schemas/foundation/operation.ts';
+import type { RolloutPolicy } from '../../protocol/schemas/workloads/rollout.ts';
+import type { VersionSpec } from '../../protocol/schemas/workloads/version.ts';
 import type { RealCluster } from './real-cluster.ts';
 import type { ApiResponse, RealHost } from './real-host.ts';
 import { waitFor } from './wait.ts';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { StoreOp } from '../../agent/mesh/store.ts';
-import { FakeStore } from '../../agent/mesh/store-fake.ts';
+import type { StoreOp } from '../../agent/foundation/mesh/store.ts';
+import { FakeStore } from '../../agent/foundation/mesh/store-fake.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { verbatim } from '../../protocol/messages/message.ts';
 

@@ -1,9 +1,9 @@
-import type { ImageUser, ResolvedImage } from '../../agent/apps/api.ts';
-import type { BucketPlatform, ImagePlatform, ReplicationPlatform } from '../../agent/images/api.ts';
-import { replicationView } from '../../agent/images/core/replications.ts';
-import { manifestsOf, tagsOf } from '../../agent/images/core/repository-contents.ts';
-import { blobsOf, uniqueSizeBytes } from '../../agent/images/core/sizes.ts';
-import { upstreamView } from '../../agent/images/core/upstreams.ts';
+import type { ImageUser, ResolvedImage } from '../../agent/workloads/apps/api.ts';
+import type { BucketPlatform, ImagePlatform, ReplicationPlatform } from '../../agent/images/registry/api.ts';
+import { replicationView } from '../../agent/images/registry/core/replications.ts';
+import { manifestsOf, tagsOf } from '../../agent/images/registry/core/repository-contents.ts';
+import { blobsOf, uniqueSizeBytes } from '../../agent/images/registry/core/sizes.ts';
+import { upstreamView } from '../../agent/images/registry/core/upstreams.ts';
 import {
   imageSettingsRecord,
   manifestRecords,
@@ -11,7 +11,7 @@ import {
   replicationRecords,
   repositoryRecords,
   upstreamRecords,
-} from '../../agent/images/records.ts';
+} from '../../agent/images/registry/records.ts';
 import { type Digest, isDigest } from '../../protocol/digest.ts';
 import type { ShoalError } from '../../protocol/errors.ts';
 import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
@@ -29,8 +29,8 @@ import type {
   Transfer,
   Upstream,
   UpstreamRecord,
-} from '../../protocol/schemas/image.ts';
-import type { ReplicationRecord } from '../../protocol/schemas/registry-storage.ts';
+} from '../../protocol/schemas/images/image.ts';
+import type { ReplicationRecord } from '../../protocol/schemas/images/registry-storage.ts';
 import type { World } from './model-world.ts';
 import { hostA } from './model-world.ts';
 

@@ -1,4 +1,4 @@
-import { labelKeys } from '../../agent/runtime/labels.ts';
+import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
 import type { MemoryHost } from './memory-host.ts';
 
 /** Checks that a host's engine never has more memory reserved than the host offers, or a port published twice. Returns the violations. */

@@ -1,8 +1,8 @@
-import { NameResolver } from '../../agent/network/core/name-resolver.ts';
-import { labelKeys } from '../../agent/runtime/labels.ts';
+import { NameResolver } from '../../agent/traffic/network/core/name-resolver.ts';
+import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
 import type { MemoryMesh } from './memory-mesh.ts';
 // It is loaded on demand, which would take real time while the virtual clock runs.
-import '../../agent/stacks/source/load-request.ts';
+import '../../agent/stacks/deploys/source/load-request.ts';
 
 export const databaseImages = ['postgres:17', 'postgres:18', 'redis:8'];
 

@@ -1,15 +1,15 @@
 import { duplexPair } from 'node:stream';
-import { AccessControl } from '../../agent/access/access-control.ts';
-import { FakeExec } from '../../agent/docker/exec-fake.ts';
-import type { NewEvent } from '../../agent/events/event-recorder.ts';
-import { FakeClock } from '../../agent/lib/clock-fake.ts';
-import { ControllerRuntime } from '../../agent/lib/controllers/controller-runtime.ts';
-import { silentLog } from '../../agent/lib/log.ts';
-import { MeshShells } from '../../agent/terminal/mesh-shells.ts';
-import { ShellCalls } from '../../agent/terminal/shell-calls.ts';
-import { Shells } from '../../agent/terminal/shells.ts';
+import { AccessControl } from '../../agent/foundation/access/access-control.ts';
+import { FakeExec } from '../../agent/foundation/docker/exec-fake.ts';
+import type { NewEvent } from '../../agent/foundation/events/event-recorder.ts';
+import { FakeClock } from '../../agent/foundation/lib/clock-fake.ts';
+import { ControllerRuntime } from '../../agent/foundation/lib/controllers/controller-runtime.ts';
+import { silentLog } from '../../agent/foundation/lib/log.ts';
+import { MeshShells } from '../../agent/inspection/terminal/mesh-shells.ts';
+import { ShellCalls } from '../../agent/inspection/terminal/shell-calls.ts';
+import { Shells } from '../../agent/inspection/terminal/shells.ts';
 import type { HostId } from '../../protocol/ids.ts';
-import type { Container, ContainerState } from '../../protocol/schemas/host.ts';
+import type { Container, ContainerState } from '../../protocol/schemas/foundation/host.ts';
 import { callsOver } from './calls-over.ts';
 
 const hostId = '12D3KooWBhV9dp6FDvi3vSQ7Y2JH7nVd9yLuVdNtGv4CkKXy3h7m' as HostId;

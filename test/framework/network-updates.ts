@@ -1,7 +1,7 @@
 import fc from 'fast-check';
-import { byId } from '../../agent/network/core/network-model.ts';
-import type { NetworkUpdate } from '../../agent/network/core/network-state.ts';
-import { splitTraffic } from '../../agent/network/core/traffic-split.ts';
+import { byId } from '../../agent/traffic/network/core/network-model.ts';
+import type { NetworkUpdate } from '../../agent/traffic/network/core/network-state.ts';
+import { splitTraffic } from '../../agent/traffic/network/core/traffic-split.ts';
 import type { ContainerId, HostId } from '../../protocol/ids.ts';
 
 // Few values, so that services often share networks, aliases, ports and even addresses. The local subnet is 10.208.1.0/24.

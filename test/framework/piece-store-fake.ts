@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { BlobStore, PutPiece, StoredBlob } from '../../agent/blobs/blob-store/blob-store.ts';
-import { pieceCountOf, pieceRange } from '../../agent/blobs/core/pieces.ts';
+import type { BlobStore, PutPiece, StoredBlob } from '../../agent/images/blobs/blob-store/blob-store.ts';
+import { pieceCountOf, pieceRange } from '../../agent/images/blobs/core/pieces.ts';
 import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { verbatim } from '../../protocol/messages/message.ts';

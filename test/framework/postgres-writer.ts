@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import { labelKeys } from '../../agent/runtime/labels.ts';
+import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
 import type { RealHost } from './real-host.ts';
 import { waitFor } from './wait.ts';
 

@@ -1,8 +1,8 @@
 import { createHmac, randomUUID } from 'node:crypto';
 import { text } from 'node:stream/consumers';
-import type { Build, BuildLog } from '../../protocol/schemas/build.ts';
-import type { BuildDefinitionSpec } from '../../protocol/schemas/build-definition.ts';
-import type { BuildWebhook } from '../../protocol/schemas/build-trigger.ts';
+import type { Build, BuildLog } from '../../protocol/schemas/stacks/build.ts';
+import type { BuildDefinitionSpec } from '../../protocol/schemas/stacks/build-definition.ts';
+import type { BuildWebhook } from '../../protocol/schemas/stacks/build-trigger.ts';
 import { itemsOf, shownByAll } from './deploys.ts';
 import type { RealCluster } from './real-cluster.ts';
 import type { RealHost } from './real-host.ts';

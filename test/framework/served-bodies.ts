@@ -1,6 +1,6 @@
 import { mock } from 'node:test';
-import { Calls } from '../../agent/mesh/calls.ts';
-import type { BodyCodec } from '../../agent/mesh/codec/body.ts';
+import { Calls } from '../../agent/foundation/mesh/calls.ts';
+import type { BodyCodec } from '../../agent/foundation/mesh/codec/body.ts';
 import { bodyFingerprint } from './formats.ts';
 import { MemoryMesh } from './memory-mesh.ts';
 

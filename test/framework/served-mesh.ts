@@ -1,6 +1,6 @@
 import { createApi } from '../../agent/daemon/api.ts';
-import { silentLog } from '../../agent/lib/log.ts';
-import { pullBuiltImages } from '../sim/stacks/git-scenario.ts';
+import { silentLog } from '../../agent/foundation/lib/log.ts';
+import { pullBuiltImages } from '../sim/stacks/deploys/git-scenario.ts';
 import { MemoryMesh, type MemoryMeshOptions } from './memory-mesh.ts';
 
 const TICK_MS = 20;

@@ -1,11 +1,11 @@
 import { hash } from 'node:crypto';
-import type { GossipMessage } from '../../agent/mesh/core/messages.ts';
+import type { GossipMessage } from '../../agent/foundation/mesh/core/messages.ts';
 import {
   compareVersions,
   type DecodeHostRecord,
   type HostRecordStore,
-} from '../../agent/mesh/core/records/host-records.ts';
-import { decodeHostRecord } from '../../agent/mesh/mesh-disk.ts';
+} from '../../agent/foundation/mesh/core/records/host-records.ts';
+import { decodeHostRecord } from '../../agent/foundation/mesh/mesh-disk.ts';
 
 /** Returns a decoder that decodes each of the last `capacity` records once. Otherwise 300 hosts would decode and store it 300 times. */
 export function sharedDecoder(capacity: number): DecodeHostRecord {

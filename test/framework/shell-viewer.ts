@@ -1,4 +1,4 @@
-import type { ShellTicket } from '../../protocol/schemas/shell.ts';
+import type { ShellTicket } from '../../protocol/schemas/inspection/shell.ts';
 import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../protocol/shell-frames.ts';
 
 /** A client attached to a shell. */

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { SmtpSettings } from '../../protocol/schemas/notification-settings.ts';
+import type { SmtpSettings } from '../../protocol/schemas/health/notification-settings.ts';
 
 const LOGIN = { username: 'shoal', password: 'correct "horse" $täple' };
 

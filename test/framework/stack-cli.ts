@@ -2,19 +2,19 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, vi } from 'vitest';
-import type { Actor } from '../../agent/catalog/core/permission.ts';
+import type { Actor } from '../../agent/foundation/catalog/core/permission.ts';
 import { createApi } from '../../agent/daemon/api.ts';
-import { silentLog } from '../../agent/lib/log.ts';
+import { silentLog } from '../../agent/foundation/lib/log.ts';
 import { hashedName } from '../../protocol/compose/mapping/names.ts';
-import type { StackRequest } from '../../protocol/schemas/stack.ts';
-import { asAdmin, push, testImage } from '../sim/images/image-scenario.ts';
+import type { StackRequest } from '../../protocol/schemas/stacks/stack.ts';
+import { asAdmin, push, testImage } from '../sim/images/registry/image-scenario.ts';
 import { shoal } from '../unit/cli/io-fake.ts';
 import { MemoryMesh } from './memory-mesh.ts';
 // These are loaded on demand, which would take real time while the virtual clock runs.
 import '../../agent/cli/stack/deploy-stack.ts';
-import '../../agent/stacks/source/load-request.ts';
-import '../../agent/templates/fetch-catalog.ts';
-import '../../agent/templates/find-templates.ts';
+import '../../agent/stacks/deploys/source/load-request.ts';
+import '../../agent/stacks/templates/fetch-catalog.ts';
+import '../../agent/stacks/templates/find-templates.ts';
 import 'tar-stream';
 
 const actors: Readonly<Record<string, Actor>> = {

@@ -1,4 +1,4 @@
-import type { AccessLogEntry, AccessLogLine } from '../../protocol/schemas/access-log.ts';
+import type { AccessLogEntry, AccessLogLine } from '../../protocol/schemas/inspection/access-log.ts';
 
 /** Builds a line of an access log. */
 export const accessLine = (change: Partial<AccessLogLine> = {}): AccessLogLine => ({

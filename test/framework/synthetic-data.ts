@@ -1,7 +1,7 @@
 import { ulid } from '../../protocol/ids.ts';
-import type { Descriptor } from '../../protocol/schemas/image.ts';
-import type { LogForward } from '../../protocol/schemas/log-forward.ts';
-import { digestOf, factsOf } from '../unit/images/fixtures.ts';
+import type { Descriptor } from '../../protocol/schemas/images/image.ts';
+import type { LogForward } from '../../protocol/schemas/inspection/log-forward.ts';
+import { digestOf, factsOf } from '../unit/images/registry/fixtures.ts';
 import type { SyntheticMesh } from './synthetic-mesh.ts';
 import { addSampleNetwork } from './synthetic-network.ts';
 import { addSampleStack } from './synthetic-stacks.ts';

@@ -1,4 +1,4 @@
-import type { Volume } from '../../protocol/schemas/volume.ts';
+import type { Volume } from '../../protocol/schemas/storage/volume.ts';
 import type { SyntheticMesh } from './synthetic-mesh.ts';
 
 const GiB = 1024 ** 3;

@@ -1,5 +1,5 @@
-import type { TemplatesApi } from '../../agent/templates/api.ts';
-import { getTemplate, listTemplates } from '../../agent/templates/find-templates.ts';
+import type { TemplatesApi } from '../../agent/stacks/templates/api.ts';
+import { getTemplate, listTemplates } from '../../agent/stacks/templates/find-templates.ts';
 
 /** Serves the built-in templates. A catalog can be added, but has no templates. */
 export function fakeTemplates(): TemplatesApi['templates'] {

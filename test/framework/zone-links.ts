@@ -1,6 +1,6 @@
-import type { FakeClock } from '../../agent/lib/clock-fake.ts';
-import { STREAM_IDLE_MS } from '../../agent/mesh/libp2p/stream-pool.ts';
-import type { CallOptions, Transport } from '../../agent/mesh/transport.ts';
+import type { FakeClock } from '../../agent/foundation/lib/clock-fake.ts';
+import { STREAM_IDLE_MS } from '../../agent/foundation/mesh/libp2p/stream-pool.ts';
+import type { CallOptions, Transport } from '../../agent/foundation/mesh/transport.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';

@@ -36,7 +36,7 @@ export async function loadReleasedAgent(cleanup: AsyncDisposableStack): Promise<
   const load = (file: string) => import(join(path, file));
   const { assemble } = await load('agent/daemon/assemble.ts');
   const { retentionRules } = await load('agent/daemon/modules.ts');
-  const { loadMesh } = await load('agent/mesh/mesh-disk.ts');
+  const { loadMesh } = await load('agent/foundation/mesh/mesh-disk.ts');
   // Both builds load these on first use. That takes real time, during which the virtual clock would run on.
   for (const root of [path, '../..'])
     for (const name of ['load-project', 'map-project', 'memory-files'])

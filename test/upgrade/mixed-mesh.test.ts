@@ -1,9 +1,9 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { hostIntentRecords } from '../../agent/hosts/records.ts';
-import { type Log, silentLog } from '../../agent/lib/log.ts';
-import { labelKeys } from '../../agent/runtime/labels.ts';
-import { stackRecords } from '../../agent/stacks/records.ts';
-import { stewardKeyOf } from '../../agent/volumes/records.ts';
+import { hostIntentRecords } from '../../agent/foundation/hosts/records.ts';
+import { type Log, silentLog } from '../../agent/foundation/lib/log.ts';
+import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
+import { stackRecords } from '../../agent/stacks/deploys/records.ts';
+import { stewardKeyOf } from '../../agent/storage/volumes/records.ts';
 import type { MemoryMesh } from '../framework/memory-mesh.ts';
 import {
   begin,
@@ -16,8 +16,8 @@ import {
   settledAt,
 } from '../sim/framework/agent-scenario.ts';
 import { watching } from '../sim/framework/watch-app.ts';
-import { onHost, powerOff, reached, runOf, starts } from '../sim/jobs/job-scenario.ts';
-import { data, insertRows, onData, onlyReplica } from '../sim/volumes/scenario.ts';
+import { onHost, powerOff, reached, runOf, starts } from '../sim/inspection/jobs/job-scenario.ts';
+import { data, insertRows, onData, onlyReplica } from '../sim/storage/volumes/scenario.ts';
 import { loadReleasedAgent } from './load-released-agent.ts';
 import { RELEASED } from './releases.ts';
 

@@ -1,10 +1,10 @@
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import type { Host } from '../../protocol/schemas/host.ts';
-import type { MeshUpgradeRecord } from '../../protocol/schemas/operation.ts';
-import type { Route } from '../../protocol/schemas/route.ts';
-import type { Run } from '../../protocol/schemas/run.ts';
+import type { Host } from '../../protocol/schemas/foundation/host.ts';
+import type { MeshUpgradeRecord } from '../../protocol/schemas/foundation/operation.ts';
+import type { Route } from '../../protocol/schemas/traffic/route.ts';
+import type { Run } from '../../protocol/schemas/workloads/run.ts';
 import { Forge } from '../framework/forge.ts';
 import { exposeOnHost, type PortForward } from '../framework/port-forward.ts';
 import { RealCluster, runInCluster, TEST_IMAGES } from '../framework/real-cluster.ts';

@@ -2,7 +2,7 @@ import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import type { Container, Host } from '../../protocol/schemas/host.ts';
+import type { Container, Host } from '../../protocol/schemas/foundation/host.ts';
 import {
   ADDRESS,
   GUESTS,

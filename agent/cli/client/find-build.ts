@@ -1,5 +1,5 @@
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { Build } from '../../../protocol/schemas/build.ts';
+import type { Build } from '../../../protocol/schemas/stacks/build.ts';
 import { CliError } from '../cli-error.ts';
 import { parseGroupOrDefinition } from '../parse/build-name.ts';
 import type { Api } from './api.ts';

@@ -1,4 +1,4 @@
-import type { Problem } from '../../../protocol/schemas/common.ts';
+import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import type { Listing } from '../listing.ts';
 
 /** The error codes for which a listing helps, with the advice that follows the command. */

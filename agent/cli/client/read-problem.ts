@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { isMessage } from '../../../protocol/messages/template.ts';
-import type { Problem } from '../../../protocol/schemas/common.ts';
+import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import { readBody } from './send-request.ts';
 
 /** Reads the problem document of an error response. Invalid fields are dropped, since a proxy may have sent it. */

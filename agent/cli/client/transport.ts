@@ -5,7 +5,7 @@ import type { ClientOptions, WebSocket } from 'ws';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
-import type { Problem } from '../../../protocol/schemas/common.ts';
+import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import { ApiError, CliError } from '../cli-error.ts';
 import type { Listing } from '../listing.ts';
 import { listHint } from './list-hint.ts';

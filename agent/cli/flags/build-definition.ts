@@ -7,7 +7,7 @@ import {
   unreadableSettings,
 } from '../../../protocol/build-settings.ts';
 import { limits } from '../../../protocol/limits.ts';
-import type { BuildDefinitionSpec } from '../../../protocol/schemas/build-definition.ts';
+import type { BuildDefinitionSpec } from '../../../protocol/schemas/stacks/build-definition.ts';
 import { usageError } from '../cli-error.ts';
 import { readLocal } from '../local-file.ts';
 import { applyLoginFlags, withGitLoginFlags } from './git-login.ts';

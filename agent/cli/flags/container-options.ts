@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { type OptionName, optionFormats, optionNames } from '../../../protocol/container-options.ts';
-import { ContainerOptions } from '../../../protocol/schemas/container-options.ts';
+import { ContainerOptions } from '../../../protocol/schemas/workloads/container-options.ts';
 import { parseMemory, wholeNumber } from '../parse/values.ts';
 import { option, repeatable } from './option.ts';
 

@@ -1,7 +1,7 @@
 import { Command, CommanderError, type Option } from 'commander';
 import { optionNames } from '../../../protocol/container-options.ts';
 import { extraFields, extrasOf } from '../../../protocol/extra-containers.ts';
-import { ExtraSpec } from '../../../protocol/schemas/version.ts';
+import { ExtraSpec } from '../../../protocol/schemas/workloads/version.ts';
 import { splitCommand } from '../../../protocol/split-command.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { flagNameOf } from '../parse/container-options.ts';

@@ -4,7 +4,7 @@ import { closestName } from '../../../protocol/closest-name.ts';
 import { optionNames } from '../../../protocol/container-options.ts';
 import { pointerKeys } from '../../../protocol/json-pointer.ts';
 import { formatMessage, fromDetail } from '../../../protocol/messages/message.ts';
-import type { Problem } from '../../../protocol/schemas/common.ts';
+import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import { formatDuration, writeBytes, writeCores, writeDuration } from '../../../protocol/units.ts';
 import { CliError } from '../cli-error.ts';
 import { flagNameOf } from '../parse/container-options.ts';

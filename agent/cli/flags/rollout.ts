@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import type { RolloutPolicy } from '../../../protocol/schemas/rollout.ts';
+import type { RolloutPolicy } from '../../../protocol/schemas/workloads/rollout.ts';
 import { parseDuration, parseReplicas } from '../parse/values.ts';
 import { option } from './option.ts';
 

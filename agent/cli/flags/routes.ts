@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import type { RoutePlan, RouteRequest } from '../../../protocol/schemas/route.ts';
-import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { RoutePlan, RouteRequest } from '../../../protocol/schemas/traffic/route.ts';
+import type { VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
 import { noteCertificates } from '../certificate-warnings.ts';
 import { CliError, forFlag } from '../cli-error.ts';
 import type { ApiResult } from '../client/api.ts';

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { limits } from '../../../protocol/limits.ts';
-import type { StackSettings } from '../../../protocol/schemas/stack-source.ts';
+import type { StackSettings } from '../../../protocol/schemas/stacks/stack-source.ts';
 import { usageError } from '../cli-error.ts';
 import type { Io } from '../io.ts';
 import { readText } from '../local-file.ts';

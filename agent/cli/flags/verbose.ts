@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { namedFirst, urlToOpen } from '../../../protocol/main-url.ts';
-import type { Route } from '../../../protocol/schemas/route.ts';
+import type { Route } from '../../../protocol/schemas/traffic/route.ts';
 
 export interface VerboseFlag {
   readonly verbose?: boolean;

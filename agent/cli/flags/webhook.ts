@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { refName } from '../../../protocol/build-summary.ts';
-import type { BuildWebhook } from '../../../protocol/schemas/build-trigger.ts';
+import type { BuildWebhook } from '../../../protocol/schemas/stacks/build-trigger.ts';
 import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';

@@ -1,5 +1,5 @@
 import { alertSettings, alertValuesOf, readAlertSetting } from '../../../protocol/alert-settings.ts';
-import type { AlertThresholds } from '../../../protocol/schemas/alert.ts';
+import type { AlertThresholds } from '../../../protocol/schemas/health/alert.ts';
 import { usageError } from '../cli-error.ts';
 
 /** Applies one `NAME=VALUE` of `--alert`. The value `default` removes the setting. */

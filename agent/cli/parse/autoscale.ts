@@ -1,5 +1,5 @@
 import { type AutoscaleSetting, autoscaleExamples, readAutoscale } from '../../../protocol/autoscale-settings.ts';
-import type { AutoscalePolicy } from '../../../protocol/schemas/autoscale.ts';
+import type { AutoscalePolicy } from '../../../protocol/schemas/stacks/autoscale.ts';
 import { usageError } from '../cli-error.ts';
 
 /**

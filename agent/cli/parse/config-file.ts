@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import type { FileSpec } from '../../../protocol/schemas/file.ts';
+import type { FileSpec } from '../../../protocol/schemas/workloads/file.ts';
 import { usageError } from '../cli-error.ts';
 
 /** A file below a local directory. */

@@ -1,5 +1,5 @@
 import { type OptionName, optionFormats, optionNames } from '../../../protocol/container-options.ts';
-import type { ContainerOptions } from '../../../protocol/schemas/container-options.ts';
+import type { ContainerOptions } from '../../../protocol/schemas/workloads/container-options.ts';
 
 /** Returns the name under which the parsed flags hold an option: `addHost` for `--add-host`. */
 export const flagNameOf = (name: OptionName): string =>

@@ -1,5 +1,5 @@
 import { limits } from '../../../protocol/limits.ts';
-import type { CronChange, Overlap } from '../../../protocol/schemas/cron.ts';
+import type { CronChange, Overlap } from '../../../protocol/schemas/workloads/cron.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { wholeNumber } from './values.ts';
 

@@ -1,4 +1,4 @@
-import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { parseName } from './values.ts';
 

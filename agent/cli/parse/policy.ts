@@ -1,7 +1,7 @@
 import { formatMessage } from '../../../protocol/messages/message.ts';
 import { isEmptyPolicy, policyRules, readPolicy, writePolicy } from '../../../protocol/policy-settings.ts';
 import { policyPathOf } from '../../../protocol/route-policies.ts';
-import type { BasicAuthUser, RoutePolicy } from '../../../protocol/schemas/route-policy.ts';
+import type { BasicAuthUser, RoutePolicy } from '../../../protocol/schemas/traffic/route-policy.ts';
 import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import { usageError } from '../cli-error.ts';
 import { flagName } from './route.ts';

@@ -1,6 +1,6 @@
 import { formatMessage } from '../../../protocol/messages/message.ts';
 import { type ReadRoute, type RouteSettings, readRoute, readRouteEntry } from '../../../protocol/route-settings.ts';
-import type { RouteRequest } from '../../../protocol/schemas/route.ts';
+import type { RouteRequest } from '../../../protocol/schemas/traffic/route.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 
 export const flagName = (setting: string): string =>

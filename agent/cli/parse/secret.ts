@@ -1,4 +1,4 @@
-import type { SecretRef } from '../../../protocol/schemas/secret-ref.ts';
+import type { SecretRef } from '../../../protocol/schemas/workloads/secret-ref.ts';
 import { parseSecretRef, SECRET_REF_SYNTAX } from '../../../protocol/secret-refs.ts';
 import { usageError } from '../cli-error.ts';
 

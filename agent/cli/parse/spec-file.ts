@@ -1,9 +1,9 @@
 import { closestName } from '../../../protocol/closest-name.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { extraFields } from '../../../protocol/extra-containers.ts';
-import type { AppMode } from '../../../protocol/schemas/app.ts';
-import type { AutoscalePolicy } from '../../../protocol/schemas/autoscale.ts';
-import type { RouteRequest } from '../../../protocol/schemas/route.ts';
+import type { AppMode } from '../../../protocol/schemas/workloads/app.ts';
+import type { AutoscalePolicy } from '../../../protocol/schemas/stacks/autoscale.ts';
+import type { RouteRequest } from '../../../protocol/schemas/traffic/route.ts';
 import { isMapping } from '../../../protocol/setting-reader.ts';
 import { expandShorthands, shorthands } from '../../../protocol/spec-shorthands.ts';
 import { CliError, usageError } from '../cli-error.ts';
@@ -86,7 +86,7 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
 
 /** Creates one error for all invalid values. It adds the unknown keys, because the server will not get to report them. */
 async function invalidFile(name: string, errors: readonly string[], keys: readonly string[]): Promise<CliError> {
-  const { VersionSpec } = await import('../../../protocol/schemas/version.ts');
+  const { VersionSpec } = await import('../../../protocol/schemas/workloads/version.ts');
   const known = Object.keys({ ...VersionSpec.properties, ...shorthands });
   const unknown = keys
     .filter((key) => !known.includes(key))

@@ -1,7 +1,7 @@
 import { formatMessage } from '../../../protocol/messages/message.ts';
 import type { Priority } from '../../../protocol/priority.ts';
 import { readRoleFlag } from '../../../protocol/role-settings.ts';
-import type { RoleSpec, VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { RoleSpec, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { mergeFiles, parseConfigFile, type ReadFile } from './config-file.ts';
 import {

@@ -1,5 +1,5 @@
 import { isVolumeName } from '../../../protocol/names.ts';
-import type { NfsShare } from '../../../protocol/schemas/volume.ts';
+import type { NfsShare } from '../../../protocol/schemas/storage/volume.ts';
 import { parseNfsShare } from '../../../protocol/volume-mounts.ts';
 import { usageError } from '../cli-error.ts';
 import { parseName } from './values.ts';

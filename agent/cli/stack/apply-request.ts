@@ -1,5 +1,5 @@
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { StackPlan, StackRequest } from '../../../protocol/schemas/stack.ts';
+import type { StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import { noteCertificates } from '../certificate-warnings.ts';
 import type { ApiResult } from '../client/api.ts';
 import { listWithPorts, waitForIngress, warnOfClosedPorts } from '../deploy-routes.ts';

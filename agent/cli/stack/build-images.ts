@@ -8,8 +8,8 @@ import { settingsHashOf } from '../../../protocol/compose/source/built-images.ts
 import type { LoadedSource } from '../../../protocol/compose/source/load-source.ts';
 import { SUMMARY_PATH } from '../../../protocol/exported-files.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { Build as MeshBuild } from '../../../protocol/schemas/build.ts';
-import type { BuiltImage } from '../../../protocol/schemas/stack-source.ts';
+import type { Build as MeshBuild } from '../../../protocol/schemas/stacks/build.ts';
+import type { BuiltImage } from '../../../protocol/schemas/stacks/stack-source.ts';
 import type { StackDeployFlags } from '../flags/stack.ts';
 import { followBuild } from '../follow-build.ts';
 import type { Session } from '../session.ts';

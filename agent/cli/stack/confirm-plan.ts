@@ -1,4 +1,4 @@
-import type { StackPlan } from '../../../protocol/schemas/stack.ts';
+import type { StackPlan } from '../../../protocol/schemas/stacks/stack.ts';
 import { type ConfirmFlags, confirm } from '../flags/confirm.ts';
 import type { Session } from '../session.ts';
 import { printableLine } from '../view/format.ts';

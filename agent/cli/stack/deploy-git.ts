@@ -1,7 +1,7 @@
 import type { ApiRequest } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { GitStack } from '../../../protocol/schemas/git-stack.ts';
-import type { GitStackPlan, GitStackRequest } from '../../../protocol/schemas/git-stack-requests.ts';
+import type { GitStack } from '../../../protocol/schemas/stacks/git-stack.ts';
+import type { GitStackPlan, GitStackRequest } from '../../../protocol/schemas/stacks/git-stack-requests.ts';
 import { ApiError, CliError, usageError } from '../cli-error.ts';
 import { isAgreed } from '../flags/confirm.ts';
 import { readVariables } from '../flags/stack.ts';

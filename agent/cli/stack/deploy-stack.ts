@@ -1,7 +1,7 @@
 import { withBuiltImages } from '../../../protocol/compose/source/built-images.ts';
 import { hasFiles } from '../../../protocol/compose/source/stack-source.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { StackDocument, StackNotice } from '../../../protocol/schemas/stack-document.ts';
+import type { StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import { readVariables, type StackDeployFlags, settingsOf } from '../flags/stack.ts';
 import type { Session } from '../session.ts';
 import { applyPlan, applyRequest, type Content, requestPlan } from './apply-request.ts';

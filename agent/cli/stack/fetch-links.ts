@@ -1,4 +1,4 @@
-import type { DatabaseLink } from '../../../protocol/schemas/database-link.ts';
+import type { DatabaseLink } from '../../../protocol/schemas/data/database-link.ts';
 import { ApiError } from '../cli-error.ts';
 import type { Session } from '../session.ts';
 

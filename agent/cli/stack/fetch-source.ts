@@ -1,6 +1,6 @@
 import { exitCodes } from '../../../protocol/errors.ts';
 import { formatMessage, msg } from '../../../protocol/messages/message.ts';
-import type { StackExport } from '../../../protocol/schemas/stack-source.ts';
+import type { StackExport } from '../../../protocol/schemas/stacks/stack-source.ts';
 import { ApiError, CliError } from '../cli-error.ts';
 import type { ValuesFlag } from '../flags/stack.ts';
 import type { Session } from '../session.ts';

@@ -7,7 +7,7 @@ import {
   type Template,
   type TemplateChoice,
   templateLimits,
-} from '../../../protocol/schemas/template.ts';
+} from '../../../protocol/schemas/stacks/template.ts';
 import { ApiError, CliError, usageError } from '../cli-error.ts';
 import { readText } from '../local-file.ts';
 import type { Session } from '../session.ts';

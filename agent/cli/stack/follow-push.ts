@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { Push } from '../../../protocol/schemas/git-stack.ts';
-import type { GitStackPlan } from '../../../protocol/schemas/git-stack-requests.ts';
+import type { Push } from '../../../protocol/schemas/stacks/git-stack.ts';
+import type { GitStackPlan } from '../../../protocol/schemas/stacks/git-stack-requests.ts';
 import { CliError } from '../cli-error.ts';
 import { reconnecting } from '../client/reconnect.ts';
 import { confirm } from '../flags/confirm.ts';

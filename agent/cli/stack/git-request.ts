@@ -1,7 +1,7 @@
 import { authOf, gitSettings } from '../../../protocol/build-settings.ts';
 import { limits } from '../../../protocol/limits.ts';
-import type { GitSettings } from '../../../protocol/schemas/git-stack.ts';
-import type { GitStackRequest } from '../../../protocol/schemas/git-stack-requests.ts';
+import type { GitSettings } from '../../../protocol/schemas/stacks/git-stack.ts';
+import type { GitStackRequest } from '../../../protocol/schemas/stacks/git-stack-requests.ts';
 import { usageError } from '../cli-error.ts';
 import { applyLoginFlags } from '../flags/git-login.ts';
 import { settingsOf } from '../flags/stack.ts';

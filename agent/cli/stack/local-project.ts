@@ -6,7 +6,7 @@ import { type LoadedSource, loadSource } from '../../../protocol/compose/source/
 import { EMPTY_SOURCE, type StackSource } from '../../../protocol/compose/source/stack-source.ts';
 import { fileValuesOf } from '../../../protocol/compose/source/variables.ts';
 import { SUMMARY_PATH } from '../../../protocol/exported-files.ts';
-import type { ComposeSource, StackExport, StackSettings } from '../../../protocol/schemas/stack-source.ts';
+import type { ComposeSource, StackExport, StackSettings } from '../../../protocol/schemas/stacks/stack-source.ts';
 import { usageError } from '../cli-error.ts';
 import { diskFiles } from '../disk-files.ts';
 import type { ComposeFlags } from '../flags/stack.ts';

@@ -1,8 +1,8 @@
 import { COMPOSE_PARITY, CPU_RESERVATIONS } from '../../../protocol/features.ts';
 import { withoutFeature } from '../../../protocol/features-used.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
-import type { StackPlan } from '../../../protocol/schemas/stack.ts';
-import { StackDocument } from '../../../protocol/schemas/stack-document.ts';
+import type { StackPlan } from '../../../protocol/schemas/stacks/stack.ts';
+import { StackDocument } from '../../../protocol/schemas/stacks/stack-document.ts';
 import { hasCode } from '../cli-error.ts';
 import type { Session } from '../session.ts';
 

@@ -1,5 +1,5 @@
 import { formatNotice } from '../../../protocol/compose/format-notice.ts';
-import type { StackNotice } from '../../../protocol/schemas/stack-document.ts';
+import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { Session } from '../session.ts';
 import { printable } from '../view/format.ts';
 

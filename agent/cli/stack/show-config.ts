@@ -1,6 +1,6 @@
 import { checkSettings } from '../../../protocol/compose/source/settings.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { StackDocument } from '../../../protocol/schemas/stack-document.ts';
+import type { StackDocument } from '../../../protocol/schemas/stacks/stack-document.ts';
 import { isMapping } from '../../../protocol/setting-reader.ts';
 import { checkTemplate } from '../../../protocol/templates/check-template.ts';
 import { type ConfigFlags, readVariables, settingsOf } from '../flags/stack.ts';

@@ -1,6 +1,6 @@
 import { formatVariable } from '../../../protocol/exported-files.ts';
 import { headAwaitsVariables } from '../../../protocol/head-awaits-variables.ts';
-import type { StackSettings, StackVariable } from '../../../protocol/schemas/stack-source.ts';
+import type { StackSettings, StackVariable } from '../../../protocol/schemas/stacks/stack-source.ts';
 import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import { ask, canAsk } from '../ask.ts';
 import { usageError } from '../cli-error.ts';

@@ -7,7 +7,7 @@ import { createGzip } from 'node:zlib';
 import { notice } from '../../../protocol/compose/notices.ts';
 import { messageOfError } from '../../../protocol/errors.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
-import type { StackDocument, StackNotice } from '../../../protocol/schemas/stack-document.ts';
+import type { StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import { hashSeed, listingOf, packSeed, type SeedItem } from '../../../protocol/seed-archive.ts';
 import { ApiError, usageError } from '../cli-error.ts';
 import type { Session } from '../session.ts';

@@ -1,5 +1,5 @@
-import type { LeftOut } from '../../../protocol/schemas/backup-manifest.ts';
-import type { BackupOperation } from '../../../protocol/schemas/operation.ts';
+import type { LeftOut } from '../../../protocol/schemas/data/backup-manifest.ts';
+import type { BackupOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import { formatBytes, printableLine } from './format.ts';
 
 const verbs = { 'backup-run': 'back up to', 'backup-prune': 'prune', 'backup-check': 'check' } as const;

@@ -9,8 +9,8 @@ import {
   refName,
   reusedBuildOf,
 } from '../../../protocol/build-summary.ts';
-import type { Build } from '../../../protocol/schemas/build.ts';
-import type { BuildDefinition } from '../../../protocol/schemas/build-definition.ts';
+import type { Build } from '../../../protocol/schemas/stacks/build.ts';
+import type { BuildDefinition } from '../../../protocol/schemas/stacks/build-definition.ts';
 import { formatAge, formatDuration } from './format.ts';
 import type { Paint } from './paint.ts';
 import { type Column, fieldLines } from './table.ts';

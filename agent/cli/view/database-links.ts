@@ -1,4 +1,4 @@
-import type { DatabaseLink } from '../../../protocol/schemas/database-link.ts';
+import type { DatabaseLink } from '../../../protocol/schemas/data/database-link.ts';
 
 const databaseOf = ({ database }: DatabaseLink): string => `${database.group}/${database.name}`;
 const targetOf = ({ group, app }: DatabaseLink): string => (app ? `${group}/${app}` : group);

@@ -1,4 +1,4 @@
-import type { DatabaseOperation } from '../../../protocol/schemas/operation.ts';
+import type { DatabaseOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import { formatBytes } from './format.ts';
 
 /** Without a terminal, a load prints a line for each step of this size. */

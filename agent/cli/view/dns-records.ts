@@ -1,4 +1,4 @@
-import type { DnsRecord } from '../../../protocol/schemas/dns-zone.ts';
+import type { DnsRecord } from '../../../protocol/schemas/traffic/dns-zone.ts';
 import type { Column } from './table.ts';
 
 /** Shows DNS records as in a zone file. */

@@ -1,4 +1,4 @@
-import type { DomainCheck } from '../../../protocol/schemas/domain-check.ts';
+import type { DomainCheck } from '../../../protocol/schemas/traffic/domain-check.ts';
 import { printableLine } from './format.ts';
 
 /** Formats the state of a route's name. Unless it works, the records follow in the notation of a zone file. */

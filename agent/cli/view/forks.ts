@@ -1,4 +1,4 @@
-import type { ForkOrigin } from '../../../protocol/schemas/fork-origin.ts';
+import type { ForkOrigin } from '../../../protocol/schemas/data/fork-origin.ts';
 
 const LIMITS = {
   cron: 'cron (jobs are suspended)',

@@ -1,6 +1,6 @@
 import { partsOf } from '../../../protocol/escapes.ts';
 import type { Memory } from '../../../protocol/memory.ts';
-import type { Constraint } from '../../../protocol/schemas/common.ts';
+import type { Constraint } from '../../../protocol/schemas/foundation/common.ts';
 import { formatBytesShort as formatBytes, formatDuration } from '../../../protocol/units.ts';
 
 export { formatBytesShort as formatBytes, formatDuration, writeCores as formatCpu } from '../../../protocol/units.ts';

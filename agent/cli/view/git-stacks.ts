@@ -1,8 +1,8 @@
 import { refName, STACK_POLL_MS } from '../../../protocol/build-summary.ts';
 import { formatNotice } from '../../../protocol/compose/format-notice.ts';
-import type { BuildWebhook } from '../../../protocol/schemas/build-trigger.ts';
-import type { GitSettings, GitStack, Push } from '../../../protocol/schemas/git-stack.ts';
-import type { Stack } from '../../../protocol/schemas/stack.ts';
+import type { BuildWebhook } from '../../../protocol/schemas/stacks/build-trigger.ts';
+import type { GitSettings, GitStack, Push } from '../../../protocol/schemas/stacks/git-stack.ts';
+import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
 import { writeDuration } from '../../../protocol/units.ts';
 import { formatAge, printable } from './format.ts';
 import type { Paint } from './paint.ts';

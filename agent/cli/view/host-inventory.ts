@@ -1,4 +1,4 @@
-import type { HostInventory } from '../../../protocol/schemas/host-inventory.ts';
+import type { HostInventory } from '../../../protocol/schemas/foundation/host-inventory.ts';
 import { count, formatBytes, printableLine } from './format.ts';
 import type { Paint } from './paint.ts';
 import { fieldLines } from './table.ts';

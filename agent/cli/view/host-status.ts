@@ -1,4 +1,4 @@
-import type { Member } from '../../../protocol/schemas/host.ts';
+import type { Member } from '../../../protocol/schemas/foundation/host.ts';
 
 /** Describes the status of a host or member. The API's `left` would suggest that it is no longer a member. */
 export function hostStatusText({

@@ -1,4 +1,4 @@
-import type { ImageOperation, ImageOperationStep } from '../../../protocol/schemas/operation.ts';
+import type { ImageOperation, ImageOperationStep } from '../../../protocol/schemas/foundation/operation.ts';
 import { count, formatBytes, printableLine } from './format.ts';
 import { type Paint, toneOf } from './paint.ts';
 import { amount, bar, quarter, sources } from './progress.ts';

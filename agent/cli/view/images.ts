@@ -6,8 +6,8 @@ import type {
   RelatedImage,
   Repository,
   Transfer,
-} from '../../../protocol/schemas/image.ts';
-import type { Replication } from '../../../protocol/schemas/registry-storage.ts';
+} from '../../../protocol/schemas/images/image.ts';
+import type { Replication } from '../../../protocol/schemas/images/registry-storage.ts';
 import { formatAge, formatBytes, shortHex } from './format.ts';
 import type { Paint } from './paint.ts';
 import { amount } from './progress.ts';

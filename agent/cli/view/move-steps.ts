@@ -1,4 +1,4 @@
-import type { MoveOperation, MoveStep } from '../../../protocol/schemas/operation.ts';
+import type { MoveOperation, MoveStep } from '../../../protocol/schemas/foundation/operation.ts';
 import { count, formatBytes, printableLine } from './format.ts';
 import { type Paint, toneOf } from './paint.ts';
 

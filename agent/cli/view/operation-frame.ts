@@ -16,7 +16,7 @@ import {
   type StackDataOperation,
   type StackOperation,
   type VolumeOperation,
-} from '../../../protocol/schemas/operation.ts';
+} from '../../../protocol/schemas/foundation/operation.ts';
 import { backupOperationTitle, backupStepText } from './backups.ts';
 import { databaseOperationTitle, databaseStepText } from './database-operation.ts';
 import { count, formatAge, formatBytes, printableLine } from './format.ts';

@@ -9,7 +9,7 @@ import {
   isVolumeOperation,
   type Operation,
   type OperationStep,
-} from '../../../protocol/schemas/operation.ts';
+} from '../../../protocol/schemas/foundation/operation.ts';
 import { backupStepKey, backupStepText } from './backups.ts';
 import { databaseStepKey, databaseStepText } from './database-operation.ts';
 import { printableLine } from './format.ts';

@@ -1,4 +1,4 @@
-import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../../protocol/schemas/plan.ts';
+import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../../protocol/schemas/workloads/plan.ts';
 import { offerLines, refusalLines } from './decision.ts';
 import { count, printableLine } from './format.ts';
 import type { Paint } from './paint.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RecoveryReport, UnfinishedItem } from '../../../protocol/schemas/recovery.ts';
+import type { RecoveryReport, UnfinishedItem } from '../../../protocol/schemas/data/recovery.ts';
 import type { Api } from '../client/api.ts';
 import type { Session } from '../session.ts';
 import { recordColumns } from './dns-records.ts';

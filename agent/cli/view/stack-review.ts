@@ -1,4 +1,4 @@
-import type { FieldChange, StackReview } from '../../../protocol/schemas/stack-review.ts';
+import type { FieldChange, StackReview } from '../../../protocol/schemas/stacks/stack-review.ts';
 import { printableLine } from './format.ts';
 import type { Paint } from './paint.ts';
 import { tableLines } from './table.ts';

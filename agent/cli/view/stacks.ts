@@ -1,5 +1,5 @@
-import type { StackOperation } from '../../../protocol/schemas/operation.ts';
-import type { Stack, StackPlan } from '../../../protocol/schemas/stack.ts';
+import type { StackOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Stack, StackPlan } from '../../../protocol/schemas/stacks/stack.ts';
 import { printableLine } from './format.ts';
 import { type Paint, toneOf } from './paint.ts';
 import { fieldLines, tableLines } from './table.ts';

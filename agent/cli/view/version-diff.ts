@@ -1,5 +1,5 @@
 import { pointerKeys } from '../../../protocol/json-pointer.ts';
-import type { VersionChange, VersionDiff } from '../../../protocol/schemas/version-diff.ts';
+import type { VersionChange, VersionDiff } from '../../../protocol/schemas/workloads/version-diff.ts';
 import { printable, printableLine, shortHex } from './format.ts';
 import type { Paint } from './paint.ts';
 

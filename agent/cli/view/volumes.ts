@@ -1,5 +1,5 @@
-import type { VolumeOperation } from '../../../protocol/schemas/operation.ts';
-import type { Volume } from '../../../protocol/schemas/volume.ts';
+import type { VolumeOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Volume } from '../../../protocol/schemas/storage/volume.ts';
 import { formatNfsShare } from '../../../protocol/volume-mounts.ts';
 import { formatAge, printableLine } from './format.ts';
 import { type Paint, toneOf } from './paint.ts';

@@ -1,5 +1,5 @@
 import { limits } from '../../../protocol/limits.ts';
-import { useVolumes } from '../../screens/volumes/use-volumes.ts';
+import { useVolumes } from '../../screens/storage/volumes/use-volumes.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApps, useContainers, useHosts, useRoutes, useStacks } from '../../store/lists.ts';
 import { canCreate, canReadMesh, me } from '../../store/permissions.ts';

@@ -1,5 +1,5 @@
 import { type Message, msg } from '../../messages/message.ts';
-import type { SourceLocation } from '../../schemas/stack-document.ts';
+import type { SourceLocation } from '../../schemas/stacks/stack-document.ts';
 import { checkDepth, LoadError } from './load-error.ts';
 import { mapChildren, type Node } from './tree.ts';
 

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { limits } from '../../limits.ts';
 import { linkPlaceholderOf } from '../../link-variables.ts';
 import { type Message, msg, toDetail } from '../../messages/message.ts';
-import type { SourceLocation, StackNotice } from '../../schemas/stack-document.ts';
+import type { SourceLocation, StackNotice } from '../../schemas/stacks/stack-document.ts';
 import type { LoadOptions, ProjectFiles, Usage } from '../project.ts';
 import { LoadError } from './load-error.ts';
 

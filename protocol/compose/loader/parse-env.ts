@@ -1,5 +1,5 @@
 import { msg } from '../../messages/message.ts';
-import type { SourceLocation } from '../../schemas/stack-document.ts';
+import type { SourceLocation } from '../../schemas/stacks/stack-document.ts';
 import { interpolate, type VariableScope } from './interpolate.ts';
 import { LoadError } from './load-error.ts';
 import type { Node } from './tree.ts';

@@ -12,7 +12,7 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { msg } from '../../messages/message.ts';
-import type { SourceLocation } from '../../schemas/stack-document.ts';
+import type { SourceLocation } from '../../schemas/stacks/stack-document.ts';
 import { type LoadContext, NAME_LENGTH_MAX } from './load-context.ts';
 import { checkDepth, LoadError } from './load-error.ts';
 import { plainScalar } from './plain-scalar.ts';

@@ -1,4 +1,4 @@
-import type { SourceLocation } from '../../schemas/stack-document.ts';
+import type { SourceLocation } from '../../schemas/stacks/stack-document.ts';
 import type { Scope } from './load-context.ts';
 import { ASSIGNMENT, parseEnv, statementsOf } from './parse-env.ts';
 import { type Node, textOf } from './tree.ts';

@@ -1,4 +1,4 @@
-import type { SourceLocation } from '../../schemas/stack-document.ts';
+import type { SourceLocation } from '../../schemas/stacks/stack-document.ts';
 
 export type Scalar = string | number | boolean | null;
 

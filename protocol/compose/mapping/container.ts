@@ -1,7 +1,7 @@
 import { DEFAULT_PIDS_LIMIT, type OptionName, optionFormats } from '../../container-options.ts';
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
-import { type HealthSpec, KEY_PATTERN } from '../../schemas/version.ts';
+import { type HealthSpec, KEY_PATTERN } from '../../schemas/workloads/version.ts';
 import { hasUnknownTemplate, PLACEHOLDERS } from '../../swarm-templates.ts';
 import { compact } from './compact.ts';
 import type { Field } from './field.ts';

@@ -1,4 +1,4 @@
-import type { AppMode } from '../../schemas/app.ts';
+import type { AppMode } from '../../schemas/workloads/app.ts';
 import type { Project, ProjectFiles } from '../project.ts';
 import type { Field } from './field.ts';
 

@@ -1,5 +1,5 @@
 import { type Message, msg, toDetail } from '../../messages/message.ts';
-import type { SourceLocation, StackNotice } from '../../schemas/stack-document.ts';
+import type { SourceLocation, StackNotice } from '../../schemas/stacks/stack-document.ts';
 import { parseBytes, parseDuration } from '../../units.ts';
 import type { Json, Project } from '../project.ts';
 

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { type Message, msg } from '../../messages/message.ts';
-import type { LocalMount, StackDocument } from '../../schemas/stack-document.ts';
+import type { LocalMount, StackDocument } from '../../schemas/stacks/stack-document.ts';
 import { parseDuration } from '../../units.ts';
 import { isRemote, parseNfsShare } from '../../volume-mounts.ts';
 import { compact } from './compact.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { MAIN, PAUSE } from '../../extra-containers.ts';
 import { isAppName, isName, isSecretName } from '../../names.ts';
-import { DEFAULT_NETWORK } from '../../schemas/network.ts';
+import { DEFAULT_NETWORK } from '../../schemas/traffic/network.ts';
 
 /* Deployed stacks find their data by these names, so the rules must not change. */
 

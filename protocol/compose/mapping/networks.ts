@@ -1,7 +1,7 @@
 import { msg } from '../../messages/message.ts';
-import { DEFAULT_NETWORK, type Macvlan } from '../../schemas/network.ts';
-import type { StackDocument } from '../../schemas/stack-document.ts';
-import type { VersionSpec } from '../../schemas/version.ts';
+import { DEFAULT_NETWORK, type Macvlan } from '../../schemas/traffic/network.ts';
+import type { StackDocument } from '../../schemas/stacks/stack-document.ts';
+import type { VersionSpec } from '../../schemas/workloads/version.ts';
 import { compact, uniqueBy } from './compact.ts';
 import { type App, type Context, customNameOf } from './context.ts';
 import type { Field } from './field.ts';

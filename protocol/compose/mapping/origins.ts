@@ -1,6 +1,6 @@
 import { Check, Errors } from 'typebox/value';
 import { msg } from '../../messages/message.ts';
-import { type SourceLocation, StackDocument } from '../../schemas/stack-document.ts';
+import { type SourceLocation, StackDocument } from '../../schemas/stacks/stack-document.ts';
 import { optionKeys } from './container.ts';
 import type { App } from './context.ts';
 import type { Field, Notices } from './field.ts';

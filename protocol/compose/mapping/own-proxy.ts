@@ -1,7 +1,7 @@
 /** A stack's own proxy, such as Caddy, shares ports 80 and 443 with the ingress: it gets the connections for the names of its TLS routes. */
 import { msg } from '../../messages/message.ts';
 import { formatRoute, isDnsName } from '../../route-syntax.ts';
-import { NO_TIMEOUT_MS } from '../../schemas/route.ts';
+import { NO_TIMEOUT_MS } from '../../schemas/traffic/route.ts';
 import { compact } from './compact.ts';
 import { configurationTextsOf } from './configuration-texts.ts';
 import type { Context } from './context.ts';

@@ -1,7 +1,7 @@
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
-import { type RouteRequest, routeLimits } from '../../schemas/route.ts';
-import type { PortSpec, VersionSpec } from '../../schemas/version.ts';
+import { type RouteRequest, routeLimits } from '../../schemas/traffic/route.ts';
+import type { PortSpec, VersionSpec } from '../../schemas/workloads/version.ts';
 import { compact, uniqueBy } from './compact.ts';
 import type { App } from './context.ts';
 import type { Field } from './field.ts';

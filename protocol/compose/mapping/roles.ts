@@ -1,7 +1,7 @@
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
 import { readRole } from '../../role-settings.ts';
-import type { RoleSpec } from '../../schemas/version.ts';
+import type { RoleSpec } from '../../schemas/workloads/version.ts';
 import { type App, isJob } from './context.ts';
 
 /** Maps `x-shoal.roles`. */

@@ -2,7 +2,7 @@ import { msg } from '../../messages/message.ts';
 import { describeRemovedRules } from '../../route-policies.ts';
 import { readRoute, readRouteEntry } from '../../route-settings.ts';
 import { formatRoute } from '../../route-syntax.ts';
-import { routeLimits } from '../../schemas/route.ts';
+import { routeLimits } from '../../schemas/traffic/route.ts';
 import { uniqueBy } from './compact.ts';
 import type { Context } from './context.ts';
 import type { Field, Notices } from './field.ts';

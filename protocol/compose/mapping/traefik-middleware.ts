@@ -2,7 +2,7 @@ import { Check } from 'typebox/value';
 import { isAddressRange } from '../../address-range.ts';
 import { readUser } from '../../policy-settings.ts';
 import { FRAMING_HEADER } from '../../route-policies.ts';
-import { RoutePolicy } from '../../schemas/route-policy.ts';
+import { RoutePolicy } from '../../schemas/traffic/route-policy.ts';
 import { parseDurationOrSeconds } from '../../units.ts';
 import { compact } from './compact.ts';
 

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { msg } from '../../messages/message.ts';
-import type { StackDocument, StackNotice } from '../../schemas/stack-document.ts';
-import type { ComposeSource, SourceEntry } from '../../schemas/stack-source.ts';
+import type { StackDocument, StackNotice } from '../../schemas/stacks/stack-document.ts';
+import type { ComposeSource, SourceEntry } from '../../schemas/stacks/stack-source.ts';
 import { loadProject } from '../load-project.ts';
 import { hasDefaultName } from '../loader/discover-project.ts';
 import { type Build, mapProject } from '../map-project.ts';

@@ -2,7 +2,7 @@ import { ShoalError } from '../../errors.ts';
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
 import { parseRoute, type RouteAddress } from '../../route-syntax.ts';
-import type { StackSettings } from '../../schemas/stack-source.ts';
+import type { StackSettings } from '../../schemas/stacks/stack-source.ts';
 import { LoadContext } from '../loader/load-context.ts';
 import { LoadError } from '../loader/load-error.ts';
 import { readEnvFiles, withoutEntries } from '../loader/read-env-files.ts';

@@ -1,4 +1,4 @@
-import type { BuiltImage, SourceFile, StackVariable } from '../../schemas/stack-source.ts';
+import type { BuiltImage, SourceFile, StackVariable } from '../../schemas/stacks/stack-source.ts';
 
 interface Sealable {
   /** Whether it has been used only as a secret. It then serves nothing else, so that no plan or export can show it. */

@@ -1,6 +1,6 @@
 import { msg } from '../../messages/message.ts';
 import { isPreviewVariable } from '../../names.ts';
-import type { StackNotice } from '../../schemas/stack-document.ts';
+import type { StackNotice } from '../../schemas/stacks/stack-document.ts';
 import { noticeOf } from '../notices.ts';
 import type { LoadOptions, Usage } from '../project.ts';
 import type { StoredVariable } from './stack-source.ts';

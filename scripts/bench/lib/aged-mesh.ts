@@ -1,7 +1,7 @@
 import { dataFiles } from '../../../agent/daemon/data-dir.ts';
-import type { CatalogRecord } from '../../../agent/mesh/core/records/record.ts';
-import { LevelStore } from '../../../agent/mesh/level/level-store.ts';
-import { storeRecords } from '../../../agent/mesh/mesh-disk.ts';
+import type { CatalogRecord } from '../../../agent/foundation/mesh/core/records/record.ts';
+import { LevelStore } from '../../../agent/foundation/mesh/level/level-store.ts';
+import { storeRecords } from '../../../agent/foundation/mesh/mesh-disk.ts';
 import type { RealCluster } from '../../../test/framework/real-cluster.ts';
 import { waitFor } from '../../../test/framework/wait.ts';
 import { pastEvents, pastTombstones } from './past-records.ts';

@@ -7,7 +7,7 @@ import { formatNotice } from '../../../protocol/compose/format-notice.ts';
 import { loadProject } from '../../../protocol/compose/load-project.ts';
 import { mapProject } from '../../../protocol/compose/map-project.ts';
 import type { Json } from '../../../protocol/compose/project.ts';
-import type { StackNotice } from '../../../protocol/schemas/stack-document.ts';
+import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import { round, table } from './results.ts';
 
 type Services = Readonly<Record<string, Readonly<Record<string, Json>>>>;

@@ -1,4 +1,4 @@
-import type { Host } from '../../../protocol/schemas/host.ts';
+import type { Host } from '../../../protocol/schemas/foundation/host.ts';
 import type { RealCluster } from '../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../test/framework/real-host.ts';
 import { agentPid, waitUntilAllAlive } from './agent-process.ts';

@@ -1,4 +1,4 @@
-import type { Volume } from '../../../protocol/schemas/volume.ts';
+import type { Volume } from '../../../protocol/schemas/storage/volume.ts';
 import { deployed } from '../../../test/framework/deploys.ts';
 import { RealCluster } from '../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../test/framework/real-host.ts';

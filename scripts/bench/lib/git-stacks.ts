@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { BuildWebhook } from '../../../protocol/schemas/build-trigger.ts';
-import type { GitStack } from '../../../protocol/schemas/git-stack.ts';
+import type { BuildWebhook } from '../../../protocol/schemas/stacks/build-trigger.ts';
+import type { GitStack } from '../../../protocol/schemas/stacks/git-stack.ts';
 import { deployed, itemsOf } from '../../../test/framework/deploys.ts';
 import { Forge } from '../../../test/framework/forge.ts';
 import { startGitea } from '../../../test/framework/gitea.ts';

@@ -1,4 +1,4 @@
-import type { Operation } from '../../../protocol/schemas/operation.ts';
+import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { RealCluster } from '../../../test/framework/real-cluster.ts';
 import { waitFor } from '../../../test/framework/wait.ts';
 import { agentPid, cpuMs, waitUntilAllAlive } from './agent-process.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Host } from '../../../protocol/schemas/host.ts';
+import type { Host } from '../../../protocol/schemas/foundation/host.ts';
 import type { RealCluster } from '../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../test/framework/real-host.ts';
 import { COMMAND, IMAGE } from './contender.ts';

@@ -1,4 +1,4 @@
-import type { Snapshot } from '../../../protocol/schemas/snapshot.ts';
+import type { Snapshot } from '../../../protocol/schemas/storage/snapshot.ts';
 import { RealCluster } from '../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../test/framework/real-host.ts';
 import { waitFor } from '../../../test/framework/wait.ts';

@@ -12,7 +12,7 @@ import type { RealCluster } from '../../framework/real-cluster.ts';
 import { RealHost } from '../../framework/real-host.ts';
 import { SmtpServer } from '../../framework/smtp-server.ts';
 
-const PEBBLE = join(import.meta.dirname, '../../cluster/network/serve-pebble.ts');
+const PEBBLE = join(import.meta.dirname, '../../cluster/traffic/serve-pebble.ts');
 const IMAGES = ['python:3.13-slim', 'redis:7', 'nginx:alpine', 'postgres:18=postgres-18'];
 
 /**

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Answers } from '../../cluster/install/machine.ts';
+import type { Answers } from '../../cluster/fleet/install/machine.ts';
 import { readGuide } from '../../framework/guide.ts';
 import type { Site } from './site.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync, statSync } from 'node:fs';
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Answers, Machine } from '../../cluster/install/machine.ts';
+import { type Answers, Machine } from '../../cluster/fleet/install/machine.ts';
 import { readGuide } from '../../framework/guide.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import { waitFor } from '../../framework/wait.ts';

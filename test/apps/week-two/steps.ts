@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Container } from '../../../protocol/schemas/host.ts';
+import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import type { Reader } from './reader.ts';
 import { FRESH, joinLineOf, SHOP, type Site, sourceOf, WORKER } from './site.ts';
 import { ADMIN_PASSWORD, assertAdminIsProtected, eventually, keepOrdering, order, page, signIn } from './visitor.ts';

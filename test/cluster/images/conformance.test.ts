@@ -1,5 +1,5 @@
 /** @module-tag long */
-import { registryConformance } from '../../conformance/registry/registry.suite.ts';
+import { registryConformance } from '../../conformance/images/registry/registry.suite.ts';
 import { forwardIntoHost } from '../../framework/port-forward.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { repositoryRecords } from '../../../agent/images/records.ts';
-import { stewardOf } from '../../../agent/mesh/core/rendezvous.ts';
-import type { Host } from '../../../protocol/schemas/host.ts';
-import type { AppOperation } from '../../../protocol/schemas/operation.ts';
-import type { Version } from '../../../protocol/schemas/version.ts';
+import { repositoryRecords } from '../../../agent/images/registry/records.ts';
+import { stewardOf } from '../../../agent/foundation/mesh/core/rendezvous.ts';
+import type { Host } from '../../../protocol/schemas/foundation/host.ts';
+import type { AppOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import {
   accepted,
   deployed,
@@ -19,7 +19,7 @@ import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { runnableImage, Upstream } from '../../framework/upstream.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { makeGroup, replicasOn, request, waitForReplicas } from '../faults/fleet.ts';
+import { makeGroup, replicasOn, request, waitForReplicas } from '../foundation/fleet.ts';
 import { MB, MESH_REGISTRY, reachable } from './engines.ts';
 
 let cluster: RealCluster;

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
-import type { Upstream as Registry } from '../../../protocol/schemas/image.ts';
+import type { Upstream as Registry } from '../../../protocol/schemas/images/image.ts';
 import { itemsOf } from '../../framework/deploys.ts';
 import { type Image, randomLayer } from '../../framework/random-image.ts';
 import { type CommandOutput, hasNewEngine, type RealCluster, runInCluster } from '../../framework/real-cluster.ts';

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Digest } from '../../../protocol/digest.ts';
-import { ScriptedRegistry } from '../../conformance/upstream/scripted-registry.ts';
+import { ScriptedRegistry } from '../../conformance/images/upstream/scripted-registry.ts';
 import { exposeOnHost, type PortForward } from '../../framework/port-forward.ts';
 import { type Blob, IMAGE_TYPE, type Image } from '../../framework/random-image.ts';
 import type { RealCluster } from '../../framework/real-cluster.ts';

@@ -2,13 +2,13 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ImageDetail, Repository } from '../../../protocol/schemas/image.ts';
-import type { Operation } from '../../../protocol/schemas/operation.ts';
+import type { ImageDetail, Repository } from '../../../protocol/schemas/images/image.ts';
+import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { itemsOf } from '../../framework/deploys.ts';
 import { RealCluster, runInCluster, TEST_IMAGES } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { request } from '../faults/fleet.ts';
+import { request } from '../foundation/fleet.ts';
 import { docker, dockerOutput, imageId, MB, MESH_REGISTRY, makeImage, pulled, pulledOnAll, pushed } from './engines.ts';
 
 let cluster: RealCluster;

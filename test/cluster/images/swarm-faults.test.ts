@@ -1,16 +1,16 @@
 /** @module-tag long */
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Host } from '../../../protocol/schemas/host.ts';
-import type { Transfer } from '../../../protocol/schemas/image.ts';
-import type { Operation } from '../../../protocol/schemas/operation.ts';
+import type { Host } from '../../../protocol/schemas/foundation/host.ts';
+import type { Transfer } from '../../../protocol/schemas/images/image.ts';
+import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { itemsOf } from '../../framework/deploys.ts';
 import { type Image, imageOf, randomLayer } from '../../framework/random-image.ts';
 import { hasNewEngine, RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { Upstream } from '../../framework/upstream.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { allSee, metric, request } from '../faults/fleet.ts';
+import { allSee, metric, request } from '../foundation/fleet.ts';
 import { docker, idOf, MB, MESH_REGISTRY, pulled, reachable } from './engines.ts';
 
 const LAYER_BYTES = 48 * MB;

@@ -4,7 +4,7 @@ import { type Image, imageBytes, imageOf, randomLayer } from '../../framework/ra
 import { hasNewEngine, RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { blobTraffic, Upstream } from '../../framework/upstream.ts';
-import { request } from '../faults/fleet.ts';
+import { request } from '../foundation/fleet.ts';
 import { docker, idOf, MB, MESH_REGISTRY, pulled, pulledOnAll, reachable } from './engines.ts';
 import { isBlob, MisbehavingRegistry, trickle } from './misbehaving-registry.ts';
 

@@ -5,11 +5,11 @@ import { get, type RequestOptions } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { x509Signer } from '../../../agent/certificates/x509-signer.ts';
+import { x509Signer } from '../../../agent/traffic/certificates/x509-signer.ts';
 import { readConfig } from '../../../agent/daemon/config.ts';
 import { initMesh } from '../../../agent/daemon/enrol.ts';
 import { type Agent, startAgent } from '../../../agent/daemon/start.ts';
-import type { MeshAuthority } from '../../../protocol/schemas/certificate.ts';
+import type { MeshAuthority } from '../../../protocol/schemas/traffic/certificate.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { shoal } from '../../unit/cli/io-fake.ts';
 

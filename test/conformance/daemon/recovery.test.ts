@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readConfig } from '../../../agent/daemon/config.ts';
 import { initMesh, joinMesh } from '../../../agent/daemon/enrol.ts';
 import { type Agent, startAgent } from '../../../agent/daemon/start.ts';
-import { newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
-import { dialJoin } from '../../../agent/mesh/libp2p/join.ts';
+import { newIdentity } from '../../../agent/foundation/mesh/libp2p/identity.ts';
+import { dialJoin } from '../../../agent/foundation/mesh/libp2p/join.ts';
 import type { MeshId } from '../../../protocol/ids.ts';
 import { waitFor } from '../../framework/wait.ts';
 

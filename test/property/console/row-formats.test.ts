@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import * as formats from '../../../console/format/row-formats.ts';
 import { lines } from '../../../console/format/rules.ts';
 import { expressionOf, presetOf } from '../../../console/format/schedule-preset.ts';
-import { formOf, type Request, requestOf } from '../../../console/screens/deploy/draft.ts';
-import { cellsOfVolume, volumeOfCells } from '../../../console/screens/deploy/volume-draft.ts';
+import { formOf, type Request, requestOf } from '../../../console/screens/workloads/deploy/draft.ts';
+import { cellsOfVolume, volumeOfCells } from '../../../console/screens/workloads/deploy/volume-draft.ts';
 import { nextTick } from '../../../protocol/schedule.ts';
 
 const name = fc.stringMatching(/^[a-z][a-z0-9]{0,5}$/);

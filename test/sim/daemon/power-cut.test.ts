@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Admission } from '../../../agent/mesh/transport.ts';
+import type { Admission } from '../../../agent/foundation/mesh/transport.ts';
 import { onMesh } from '../framework/agent-scenario.ts';
 
 it('a host that starts alone after a power cut dials the other members at their last known addresses', async () => {

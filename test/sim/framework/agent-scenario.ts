@@ -1,9 +1,9 @@
-import { labelKeys } from '../../../agent/runtime/labels.ts';
+import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { Move } from '../../../protocol/schemas/operation.ts';
-import type { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
-import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { Move } from '../../../protocol/schemas/foundation/operation.ts';
+import type { DeploymentPlan } from '../../../protocol/schemas/workloads/plan.ts';
+import type { VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
 import { MemoryMesh, type MemoryMeshOptions } from '../../framework/memory-mesh.ts';
 import { seedCount } from './seeds.ts';
 

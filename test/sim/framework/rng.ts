@@ -1,4 +1,4 @@
-import { pickSome } from '../../../agent/lib/core/order.ts';
+import { pickSome } from '../../../agent/foundation/lib/core/order.ts';
 
 /** Returns a uniform number in [0, 1). This is the only source of randomness in a simulation. */
 export type Rng = () => number;

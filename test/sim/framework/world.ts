@@ -1,5 +1,5 @@
-import type { Context } from '../../../agent/lib/core/context.ts';
-import { DueQueue } from '../../../agent/lib/due-queue.ts';
+import type { Context } from '../../../agent/foundation/lib/core/context.ts';
+import { DueQueue } from '../../../agent/foundation/lib/due-queue.ts';
 import { Network, type NetworkOptions } from './network.ts';
 import { forkRng, makeRng, type Rng } from './rng.ts';
 import { Trace } from './trace.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { BuildDefinitionSpec } from '../../../protocol/schemas/build-definition.ts';
+import type { BuildDefinitionSpec } from '../../../protocol/schemas/stacks/build-definition.ts';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { digestOf } from '../images/fixtures.ts';
+import { digestOf } from '../images/registry/fixtures.ts';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';
 import { HOST, hostStep, OP, preheatOf } from './operations.ts';

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { localAgent } from '../../../agent/cli/client/local-agent.ts';
 import { createApi } from '../../../agent/daemon/api.ts';
-import { listenSocket } from '../../../agent/http/socket-listener.ts';
-import { silentLog } from '../../../agent/lib/log.ts';
+import { listenSocket } from '../../../agent/foundation/http/socket-listener.ts';
+import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import { ADMIN_TOKEN, FakePlatform, GUEST_TOKEN } from '../../framework/platform-fake.ts';
 import { shoal } from './io-fake.ts';
 

@@ -5,7 +5,7 @@ import type {
   ImageOperation,
   ImageOperationStep,
   OperationStep,
-} from '../../../protocol/schemas/operation.ts';
+} from '../../../protocol/schemas/foundation/operation.ts';
 
 export const OP = 'op_01JAAAAAAAAAAAAAAAAAAAAAAA' as OperationId;
 export const HOST = '12D3KooWA' as HostId;

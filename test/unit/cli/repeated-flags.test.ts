@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { expect, test } from 'vitest';
-import { runAgentCommand } from '../../../agent/cli/commands/agent.ts';
+import { runAgentCommand } from '../../../agent/cli/commands/foundation/agent.ts';
 import { withExtras } from '../../../agent/cli/flags/extra-containers.ts';
 import { buildProgram } from '../../../agent/cli/program.ts';
 import { fakeIo, shoal } from './io-fake.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseSpecFile } from '../../../agent/cli/parse/spec-file.ts';
-import { defaultRouteOptions, NO_TIMEOUT_MS } from '../../../protocol/schemas/route.ts';
+import { defaultRouteOptions, NO_TIMEOUT_MS } from '../../../protocol/schemas/traffic/route.ts';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';
 import { deployOf, OP } from './operations.ts';

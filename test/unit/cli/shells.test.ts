@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { run } from '../../../agent/cli/run.ts';
-import type { Host } from '../../../protocol/schemas/host.ts';
+import type { Host } from '../../../protocol/schemas/foundation/host.ts';
 import { openApi } from '../../framework/api-fixture.ts';
 import { shellsOfHost } from '../../framework/memory-shells.ts';
 import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';

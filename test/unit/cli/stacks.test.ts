@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import Value from 'typebox/value';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { StackDocument } from '../../../protocol/schemas/stack-document.ts';
+import { StackDocument } from '../../../protocol/schemas/stacks/stack-document.ts';
 import { readTar } from '../../framework/read-tar.ts';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';

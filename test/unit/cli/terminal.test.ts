@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Api } from '../../../agent/cli/client/api.ts';
 import { Session } from '../../../agent/cli/session.ts';
 import { Terminal } from '../../../agent/cli/terminal.ts';
-import type { ShellTicket } from '../../../protocol/schemas/shell.ts';
+import type { ShellTicket } from '../../../protocol/schemas/inspection/shell.ts';
 import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../protocol/shell-frames.ts';
 import { fakeIo } from './io-fake.ts';
 

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { Check } from 'typebox/value';
 import { expect, it } from 'vitest';
-import { exampleBodies } from '../../../agent/http/example-bodies.ts';
-import { apiOperations, fieldsOf, typeOf } from '../../../console/screens/settings/api-operations.ts';
+import { exampleBodies } from '../../../agent/foundation/http/example-bodies.ts';
+import { apiOperations, fieldsOf, typeOf } from '../../../console/screens/foundation/settings/api-operations.ts';
 
 const document = JSON.parse(readFileSync(new URL('../../../protocol/openapi.json', import.meta.url), 'utf8'));
 const operations = apiOperations(document, 'http://h1');

@@ -5,9 +5,9 @@ import {
   type ForwardDraft,
   forwardState,
   validate,
-} from '../../../console/screens/settings/forward-draft.ts';
+} from '../../../console/screens/foundation/settings/forward-draft.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import type { LogForward } from '../../../protocol/schemas/log-forward.ts';
+import type { LogForward } from '../../../protocol/schemas/inspection/log-forward.ts';
 
 const stored: LogForward = {
   name: 'shop',

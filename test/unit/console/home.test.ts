@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { roleAllows } from '../../../agent/access/core/roles.ts';
+import { roleAllows } from '../../../agent/foundation/access/core/roles.ts';
 import { appState } from '../../../console/format/state.ts';
-import { warningsOf } from '../../../console/screens/overview/warnings.ts';
-import { matches, workloadsOf } from '../../../console/screens/overview/workloads.ts';
+import { warningsOf } from '../../../console/screens/health/overview/warnings.ts';
+import { matches, workloadsOf } from '../../../console/screens/health/overview/workloads.ts';
 import { linkToPage, placeOf, sectionsFor } from '../../../console/shell/sections.ts';
 import { parseRoute } from '../../../console/store/link.ts';
 import { accessActions } from '../../../protocol/actions.ts';
-import type { App } from '../../../protocol/schemas/app.ts';
-import type { Me } from '../../../protocol/schemas/credential.ts';
-import type { Database } from '../../../protocol/schemas/database.ts';
-import type { Operation } from '../../../protocol/schemas/operation.ts';
-import type { Stack } from '../../../protocol/schemas/stack.ts';
-import type { TeamRole } from '../../../protocol/schemas/team.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import type { Me } from '../../../protocol/schemas/foundation/credential.ts';
+import type { Database } from '../../../protocol/schemas/data/database.ts';
+import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
+import type { TeamRole } from '../../../protocol/schemas/tenancy/team.ts';
 
 describe('navigation', () => {
   const actionsOf = (role: TeamRole) => accessActions.filter((action) => roleAllows(role, action));

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { plain, segmentsOf } from '../../../console/screens/logs/ansi.ts';
-import { filtersOf, logQueryOf } from '../../../console/screens/logs/log-filters.ts';
-import { asJson, fileLine, rowPart } from '../../../console/screens/logs/row-text.ts';
-import { windowOf } from '../../../console/screens/logs/window-of.ts';
+import { plain, segmentsOf } from '../../../console/screens/inspection/logs/ansi.ts';
+import { filtersOf, logQueryOf } from '../../../console/screens/inspection/logs/log-filters.ts';
+import { asJson, fileLine, rowPart } from '../../../console/screens/inspection/logs/row-text.ts';
+import { windowOf } from '../../../console/screens/inspection/logs/window-of.ts';
 import { LOG_ROWS_MAX, LogBuffer, LogQueue } from '../../../console/store/log-buffer.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
-import type { LogLine } from '../../../protocol/schemas/logs.ts';
+import type { LogLine } from '../../../protocol/schemas/inspection/logs.ts';
 
 const ESC = '\u001b';
 const line = (text: string): LogLine => ({

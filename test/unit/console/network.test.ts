@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { canOpen, expiryTone } from '../../../console/screens/network/display.ts';
-import { changeOf, draftOf, type RouteDraft } from '../../../console/screens/network/route-draft.ts';
+import { canOpen, expiryTone } from '../../../console/screens/traffic/network/display.ts';
+import { changeOf, draftOf, type RouteDraft } from '../../../console/screens/traffic/network/route-draft.ts';
 import { effectiveOptions } from '../../../protocol/route-options.ts';
-import { defaultRouteOptions, NO_TIMEOUT_MS } from '../../../protocol/schemas/route.ts';
+import { defaultRouteOptions, NO_TIMEOUT_MS } from '../../../protocol/schemas/traffic/route.ts';
 
 describe('the route dialog', () => {
   const address = { host: 'shop.example.com', targetPort: 80 };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { nameInCompose, nameInImage, nameInUrl, uniqueName } from '../../../console/screens/new/suggest-name.ts';
-import { stagesOf } from '../../../console/screens/operations/stages.ts';
-import type { Push } from '../../../protocol/schemas/git-stack.ts';
+import { nameInCompose, nameInImage, nameInUrl, uniqueName } from '../../../console/screens/stacks/new/suggest-name.ts';
+import { stagesOf } from '../../../console/screens/foundation/operations/stages.ts';
+import type { Push } from '../../../protocol/schemas/stacks/git-stack.ts';
 
 it.each([
   [nameInUrl('https://git.test/team/My_Site.git/'), 'my-site'],

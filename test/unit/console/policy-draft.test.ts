@@ -6,8 +6,8 @@ import {
   policyOf,
   replacePolicy,
   rules,
-} from '../../../console/screens/network/policy-draft.ts';
-import { RoutePolicy } from '../../../protocol/schemas/route-policy.ts';
+} from '../../../console/screens/traffic/network/policy-draft.ts';
+import { RoutePolicy } from '../../../protocol/schemas/traffic/route-policy.ts';
 
 const full: Required<RoutePolicy> = {
   path: '/admin',

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { readEnv } from '../../../console/screens/changes/read-env.ts';
-import { changesOf, NO_EDITS, withValues } from '../../../console/screens/stacks/source/variable-edits.ts';
+import { readEnv } from '../../../console/screens/stacks/changes/read-env.ts';
+import { changesOf, NO_EDITS, withValues } from '../../../console/screens/stacks/deploys/source/variable-edits.ts';
 import { parseVariables } from '../../../protocol/compose/source/settings.ts';
 
 it.each([

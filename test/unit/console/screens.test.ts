@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { appState, containerState, hostState } from '../../../console/format/state.ts';
-import { failingContainers } from '../../../console/screens/apps/app-facts.ts';
-import { formOf, type Request, requestOf } from '../../../console/screens/deploy/draft.ts';
-import { isRequest, validate, withApiErrors } from '../../../console/screens/deploy/validate.ts';
-import { parseYaml, writeYaml } from '../../../console/screens/deploy/yaml.ts';
-import { labelChanges } from '../../../console/screens/hosts/label-changes.ts';
-import { warningsOf } from '../../../console/screens/overview/warnings.ts';
-import { lanesOf } from '../../../console/screens/topology/lanes-of.ts';
-import { treeOf } from '../../../console/screens/topology/tree-of.ts';
+import { failingContainers } from '../../../console/screens/workloads/apps/app-facts.ts';
+import { formOf, type Request, requestOf } from '../../../console/screens/workloads/deploy/draft.ts';
+import { isRequest, validate, withApiErrors } from '../../../console/screens/workloads/deploy/validate.ts';
+import { parseYaml, writeYaml } from '../../../console/screens/workloads/deploy/yaml.ts';
+import { labelChanges } from '../../../console/screens/foundation/hosts/label-changes.ts';
+import { warningsOf } from '../../../console/screens/health/overview/warnings.ts';
+import { lanesOf } from '../../../console/screens/workloads/topology/lanes-of.ts';
+import { treeOf } from '../../../console/screens/workloads/topology/tree-of.ts';
 import { otherMembers } from '../../../console/shell/other-members.ts';
-import type { Problem } from '../../../protocol/schemas/common.ts';
-import type { Container, Host } from '../../../protocol/schemas/host.ts';
-import type { Rollout } from '../../../protocol/schemas/rollout.ts';
+import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
+import type { Container, Host } from '../../../protocol/schemas/foundation/host.ts';
+import type { Rollout } from '../../../protocol/schemas/workloads/rollout.ts';
 import { SyntheticMesh } from '../../framework/synthetic-mesh.ts';
 
 const mesh = new SyntheticMesh({ hosts: 6, containersPerHost: 4, apps: 3 });

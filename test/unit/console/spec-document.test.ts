@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { parseSpecFile } from '../../../agent/cli/parse/spec-file.ts';
-import { specDocument } from '../../../console/screens/apps/spec-document.ts';
-import { writeYaml } from '../../../console/screens/deploy/yaml.ts';
-import type { StoredSpec } from '../../../protocol/schemas/version.ts';
+import { specDocument } from '../../../console/screens/workloads/apps/spec-document.ts';
+import { writeYaml } from '../../../console/screens/workloads/deploy/yaml.ts';
+import type { StoredSpec } from '../../../protocol/schemas/workloads/version.ts';
 
 const spec: StoredSpec = {
   image: 'nginx:1',

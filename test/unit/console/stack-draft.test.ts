@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { gitDraftOf, settingsOfDraft, withUrl } from '../../../console/screens/stacks/git/git-draft.ts';
-import { newDraft, requestOf } from '../../../console/screens/stacks/stack-draft.ts';
-import type { GitSettings } from '../../../protocol/schemas/git-stack.ts';
+import { gitDraftOf, settingsOfDraft, withUrl } from '../../../console/screens/stacks/deploys/git/git-draft.ts';
+import { newDraft, requestOf } from '../../../console/screens/stacks/deploys/stack-draft.ts';
+import type { GitSettings } from '../../../protocol/schemas/stacks/git-stack.ts';
 
 const file = (path: string, content?: string) =>
   ({ path, kind: 'file', mode: 0o644, ...(content && { contentBase64: btoa(content) }) }) as const;

@@ -6,8 +6,8 @@ import {
   overwrittenFiles,
   requestOf,
   withFile,
-} from '../../../console/screens/stacks/source/stack-edits.ts';
-import type { StackExport } from '../../../protocol/schemas/stack-source.ts';
+} from '../../../console/screens/stacks/deploys/source/stack-edits.ts';
+import type { StackExport } from '../../../protocol/schemas/stacks/stack-source.ts';
 
 const sourceOf = (files: Record<string, string | undefined>): StackExport => ({
   files: Object.entries(files).map(([path, text]) => ({

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { graphOf } from '../../../console/screens/topology/graph-of.ts';
-import { arrange, type Box, pack } from '../../../console/screens/topology/layout.ts';
-import { treeOf } from '../../../console/screens/topology/tree-of.ts';
-import type { Rollout } from '../../../protocol/schemas/rollout.ts';
+import { graphOf } from '../../../console/screens/workloads/topology/graph-of.ts';
+import { arrange, type Box, pack } from '../../../console/screens/workloads/topology/layout.ts';
+import { treeOf } from '../../../console/screens/workloads/topology/tree-of.ts';
+import type { Rollout } from '../../../protocol/schemas/workloads/rollout.ts';
 import { SyntheticMesh } from '../../framework/synthetic-mesh.ts';
 import { addSampleStack } from '../../framework/synthetic-stacks.ts';
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { sparkPath } from '../../../console/format/spark-path.ts';
-import { alignHistories, sumHistories } from '../../../console/screens/metrics/align-histories.ts';
-import { seriesOf, summaryOf } from '../../../console/screens/metrics/series-of.ts';
-import { eventsBetween, parseCast, parseSize } from '../../../console/screens/terminal/cast.ts';
+import { alignHistories, sumHistories } from '../../../console/screens/inspection/metrics/align-histories.ts';
+import { seriesOf, summaryOf } from '../../../console/screens/inspection/metrics/series-of.ts';
+import { eventsBetween, parseCast, parseSize } from '../../../console/screens/inspection/terminal/cast.ts';
 import { appendSample, backfill, RECENT_SAMPLES } from '../../../console/store/recent-usage.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import type { Usage, UsageHistory } from '../../../protocol/schemas/usage.ts';
+import type { Usage, UsageHistory } from '../../../protocol/schemas/inspection/usage.ts';
 import { splitCommand } from '../../../protocol/split-command.ts';
 
 describe('sparkline', () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { commandTable } from '../../../agent/daemon/modules.ts';
-import { matchesEvent } from '../../../agent/events/event-filter.ts';
+import { matchesEvent } from '../../../agent/foundation/events/event-filter.ts';
 import { formatMessage } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
-import type { Event } from '../../../protocol/schemas/event.ts';
+import type { Event } from '../../../protocol/schemas/foundation/event.ts';
 
 const nameOf = () => 'h1';
 const inApp = { group: 'shop', app: 'web', cluster: 'default' } as const;

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { resolvedSpec } from '../../../agent/placement/core/resolved-spec.ts';
+import { resolvedSpec } from '../../../agent/workloads/placement/core/resolved-spec.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { App } from '../../../protocol/schemas/app.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
-import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { Version, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
 import { hostA, hostB, hostC, newWorld, World } from '../../framework/model-world.ts';
-import { digestOf } from '../images/fixtures.ts';
+import { digestOf } from '../images/registry/fixtures.ts';
 
 const spec: VersionSpec = { image: 'nginx:1' };
 const deployed = { kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default', replicas: 2, spec } as const;

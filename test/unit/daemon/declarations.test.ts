@@ -7,10 +7,10 @@ import {
   type Platform,
   recordKinds,
 } from '../../../agent/daemon/modules.ts';
-import type { RoutePermission } from '../../../agent/http/permission.ts';
-import type { Routes } from '../../../agent/http/route-context.ts';
-import { createServer } from '../../../agent/http/server.ts';
-import { silentLog } from '../../../agent/lib/log.ts';
+import type { RoutePermission } from '../../../agent/foundation/http/permission.ts';
+import type { Routes } from '../../../agent/foundation/http/route-context.ts';
+import { createServer } from '../../../agent/foundation/http/server.ts';
+import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import { accessActions } from '../../../protocol/actions.ts';
 import { commandKinds } from '../../../protocol/schemas/commands.ts';
 import { FakePlatform } from '../../framework/platform-fake.ts';

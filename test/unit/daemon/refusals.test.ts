@@ -4,7 +4,7 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { runAgentCommand } from '../../../agent/cli/commands/agent.ts';
+import { runAgentCommand } from '../../../agent/cli/commands/foundation/agent.ts';
 import { fakeIo } from '../cli/io-fake.ts';
 
 let directory: string;

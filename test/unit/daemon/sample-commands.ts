@@ -1,4 +1,4 @@
-import type { AnyCommand } from '../../../agent/catalog/core/command.ts';
+import type { AnyCommand } from '../../../agent/foundation/catalog/core/command.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { LogPosition, timestampKey } from '../../../protocol/log-position.ts';
-import type { LogLine } from '../../../protocol/schemas/logs.ts';
+import type { LogLine } from '../../../protocol/schemas/inspection/logs.ts';
 
 const lineOf = (hostName: string, time: string, change: Partial<LogLine> = {}): LogLine => ({
   type: 'line',

@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { EventRecorder } from '../../../agent/events/event-recorder.ts';
-import { eventRecords } from '../../../agent/events/records.ts';
-import { pack, unpack } from '../../../agent/images/thread/messages.ts';
-import { decodeReply, encodeReply } from '../../../agent/mesh/libp2p/envelope.ts';
-import { bidCodec } from '../../../agent/placement/auction-codec.ts';
-import type { Bid } from '../../../agent/placement/core/types.ts';
+import { EventRecorder } from '../../../agent/foundation/events/event-recorder.ts';
+import { eventRecords } from '../../../agent/foundation/events/records.ts';
+import { pack, unpack } from '../../../agent/images/registry/thread/messages.ts';
+import { decodeReply, encodeReply } from '../../../agent/foundation/mesh/libp2p/envelope.ts';
+import { bidCodec } from '../../../agent/workloads/placement/auction-codec.ts';
+import type { Bid } from '../../../agent/workloads/placement/core/types.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { shoal } from '../../../protocol/generated/wire.js';
 import { type HostId, newId, type ReservationId } from '../../../protocol/ids.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
-import type { AppOperationRecord, Refusal } from '../../../protocol/schemas/operation.ts';
+import type { AppOperationRecord, Refusal } from '../../../protocol/schemas/foundation/operation.ts';
 import { deploy, openApi } from '../../framework/api-fixture.ts';
 import { CatalogMember } from '../../framework/catalog-member.ts';
-import { offer } from '../placement/fixtures.ts';
+import { offer } from '../workloads/placement/fixtures.ts';
 
 const message = msg('common.lines', { lines: [msg('placement.cores', { count: 2 }), 'text', 7] });
 const error = new ShoalError('conflict', message, { fieldErrors: [{ pointer: '/name', detail: message }] });

@@ -14,7 +14,7 @@ import {
 } from '../../../protocol/messages/message.ts';
 import { render } from '../../../protocol/messages/template.ts';
 import { problemOfError } from '../../../protocol/problem.ts';
-import { Problem } from '../../../protocol/schemas/common.ts';
+import { Problem } from '../../../protocol/schemas/foundation/common.ts';
 
 const labelled = (text: Message | string): Message => msg('common.labelled', { label: 'h1', text });
 const nested = (depth: number): Message => (depth === 1 ? labelled('x') : labelled(nested(depth - 1)));

@@ -1,6 +1,6 @@
 import { createApi } from '../../../../agent/daemon/api.ts';
 import { readConsoleFiles } from '../../../../agent/daemon/console-files.ts';
-import { silentLog } from '../../../../agent/lib/log.ts';
+import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { SyntheticMesh } from '../../../../test/framework/synthetic-mesh.ts';
 
 // Serves the API of a synthetic mesh in its own process, so that its memory and CPU can be measured separately.

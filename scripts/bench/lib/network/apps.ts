@@ -1,6 +1,6 @@
 import { Agent, get, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
-import type { Operation } from '../../../../protocol/schemas/operation.ts';
+import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../../test/framework/real-host.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';

@@ -1,4 +1,4 @@
-import type { Host } from '../../../../protocol/schemas/host.ts';
+import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
 import { waitUntilAllAlive } from '../agent-process.ts';

@@ -1,5 +1,5 @@
-import type { Container, Host } from '../../../../protocol/schemas/host.ts';
-import type { Operation } from '../../../../protocol/schemas/operation.ts';
+import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
+import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
 import { agentPid, waitUntilAllAlive } from '../agent-process.ts';

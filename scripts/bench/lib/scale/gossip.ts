@@ -1,15 +1,15 @@
 import assert from 'node:assert';
-import { canonicalJson } from '../../../../agent/lib/core/canonical-json.ts';
-import { messageBytes } from '../../../../agent/mesh/codec/gossip.ts';
-import { applyPatch, createPatch } from '../../../../agent/mesh/codec/host-patch.ts';
-import { deltaId } from '../../../../agent/mesh/core/gossip/delta-id.ts';
-import type { Delta, GossipMessage } from '../../../../agent/mesh/core/messages.ts';
-import type { SignedHostRecord } from '../../../../agent/mesh/core/records/host-record.ts';
+import { canonicalJson } from '../../../../agent/foundation/lib/core/canonical-json.ts';
+import { messageBytes } from '../../../../agent/foundation/mesh/codec/gossip.ts';
+import { applyPatch, createPatch } from '../../../../agent/foundation/mesh/codec/host-patch.ts';
+import { deltaId } from '../../../../agent/foundation/mesh/core/gossip/delta-id.ts';
+import type { Delta, GossipMessage } from '../../../../agent/foundation/mesh/core/messages.ts';
+import type { SignedHostRecord } from '../../../../agent/foundation/mesh/core/records/host-record.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import type { ContainerState } from '../../../../protocol/schemas/host.ts';
+import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import { calmNetwork } from '../../../../test/sim/framework/network.ts';
 import { intBetween } from '../../../../test/sim/framework/rng.ts';
-import { type Member, MeshWorld } from '../../../../test/sim/mesh/mesh-world.ts';
+import { type Member, MeshWorld } from '../../../../test/sim/foundation/mesh/mesh-world.ts';
 import { median, round, spread } from '../results.ts';
 import { hostRecordOf, randomContainer } from './host-records.ts';
 

@@ -1,5 +1,5 @@
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
-import type { ContainerState, HostRecord } from '../../../../protocol/schemas/host.ts';
+import type { ContainerState, HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
 import { intBetween, type Rng } from '../../../../test/sim/framework/rng.ts';
 
 const MiB = 1024 ** 2;

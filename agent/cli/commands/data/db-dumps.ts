@@ -1,0 +1,156 @@
+import { open } from 'node:fs/promises';
+import { PassThrough, pipeline, Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import type { Command } from 'commander';
+import { exitCodes } from '../../../../protocol/errors.ts';
+import { isDatabaseOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { ApiError, CliError, usageError } from '../../cli-error.ts';
+import type { Api } from '../../client/api.ts';
+import { type Handle, positionals } from '../../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import { systemReason } from '../../local-file.ts';
+import { parseDatabase } from '../../parse/values.ts';
+import type { Session } from '../../session.ts';
+import { formatBytes } from '../../view/format.ts';
+import { LiveArea } from '../../view/live-area.ts';
+import { watchOperation } from '../../watch.ts';
+import { saveFile } from '../storage/volume-snapshots.ts';
+
+const PROGRESS_MS = 500;
+const CHUNK_BYTES = 64 * 1_024;
+const ignore = () => {};
+
+export function addDumpCommands(db: Command, handle: Handle): void {
+  const dump = db
+    .command('dump')
+    .description("Save all data of a database, in the engine's own format and compressed with gzip")
+    .argument('<group/database>')
+    .option('-o, --output <file>', "File to write, or '-' for standard output", '-');
+  handle(dump, dumpDatabase);
+  const load = db
+    .command('import')
+    .description('Replace all data of a database with a dump, and keep the old volume')
+    .argument('<group/database>')
+    .argument('<file>', "A dump, with or without gzip, or '-' for standard input");
+  handle(withConfirmFlags(load), importDump);
+}
+
+async function dumpDatabase(
+  session: Session,
+  { output }: { readonly output: string },
+  args: readonly string[],
+): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseDatabase(text);
+  const { out, err } = session.io;
+  if (output === '-' && out.isTty) throw usageError('cannot write a dump to a terminal', 'use --output FILE');
+  const response = await (await session.api()).download('dumpDatabase', { params });
+  let sizeBytes = 0;
+  const area = err.isTty && !session.options.quiet && !session.options.json ? new LiveArea(err) : undefined;
+  const progress = setInterval(() => area?.draw([`dumping ${text}: ${formatBytes(sizeBytes)}`]), PROGRESS_MS);
+  try {
+    const dump = verified(response, (count) => {
+      sizeBytes += count;
+    });
+    if (output !== '-') await saveFile(dump, output);
+    else {
+      for await (const chunk of dump) {
+        out.write(chunk);
+        await out.whenWritable?.();
+      }
+    }
+  } catch (cause) {
+    if (session.signal.aborted || cause instanceof CliError) throw cause;
+    throw new CliError(exitCodes.failed, `cannot write ${output}: ${systemReason(cause)}`, { cause });
+  } finally {
+    clearInterval(progress);
+    area?.release();
+  }
+  if (output !== '-')
+    session.done(`${text} dumped to ${output} (${formatBytes(sizeBytes)})`, { file: output, sizeBytes });
+}
+
+/** Passes a gzip stream on, and fails unless it ends with its trailer. A proxy may hide that a response broke off. */
+async function* verified(bytes: AsyncIterable<Buffer>, onBytes: (count: number) => void): AsyncGenerator<Buffer> {
+  const gunzip = process.getBuiltinModule('node:zlib').createGunzip({ chunkSize: CHUNK_BYTES }).resume();
+  const checked = finished(gunzip);
+  checked.catch(ignore);
+  try {
+    for await (const chunk of bytes) {
+      await new Promise((resolve) =>
+        gunzip.once('close', resolve).write(chunk, () => resolve(gunzip.off('close', resolve))),
+      );
+      if (gunzip.destroyed) break;
+      onBytes(chunk.length);
+      yield chunk;
+    }
+    gunzip.end();
+    await checked;
+  } catch (cause) {
+    throw new CliError(exitCodes.failed, 'the dump broke off, and is incomplete', { cause, next: 'shoal event ls' });
+  }
+}
+
+async function importDump(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
+  const [text, path] = positionals(args);
+  const params = parseDatabase(text);
+  await confirm(session, flags, text, `This replaces all data of ${text}. The old data is kept in its volume.`);
+  const file = await openGzip(session, path);
+  const api = await session.api();
+  const { id: operation } = await api.call('importDatabase', { params, body: {} });
+  const upload = async () => {
+    if (await isWaiting(api, operation))
+      await api.upload('uploadDatabaseDump', () => file, { params: { ...params, operation } });
+  };
+  const uploading = upload().catch(async (error: unknown) => {
+    if (session.signal.aborted) return;
+    // The operation reports the errors of the server.
+    if (!(error instanceof ApiError)) session.info(`the upload failed: ${systemReason(file.errored ?? error)}`);
+    const { item } = await api.find('getOperation', { params: { operation } });
+    if (item && isDatabaseOperation(item) && item.phase === 'waiting')
+      await api.call('cancelOperation', { params: { operation }, body: {} });
+  });
+  uploading.catch(ignore);
+  await watchOperation(session, operation).finally(() => file.destroy());
+  session.info(`the old volume is kept; shoal db show ${text} lists it`);
+  const { engine } = await api.call('getDatabase', { params });
+  if (engine !== 'redis' && engine !== 'valkey')
+    session.info(
+      `the connection string names the database app, which is empty if the dump had other names; check it with: shoal db shell ${text}`,
+    );
+}
+
+async function isWaiting(api: Api, operation: string): Promise<boolean> {
+  for await (const message of api.stream('watchOperation', { params: { operation } }))
+    if (message.event === 'operation' && isDatabaseOperation(message.data) && message.data.phase !== 'preparing')
+      return message.data.phase === 'waiting';
+  throw new Error('lost the updates of the operation');
+}
+
+/** Opens a dump, and compresses it unless it is a gzip file. */
+async function openGzip({ io }: Session, path: string): Promise<Readable> {
+  const name = path === '-' ? 'standard input' : path;
+  const chunks: Buffer[] = [];
+  let rest: AsyncIterator<string | Buffer>;
+  try {
+    rest = (path === '-' ? io.in : (await open(path)).createReadStream())[Symbol.asyncIterator]();
+    while (Buffer.concat(chunks).length < 2) {
+      const { done, value } = await rest.next();
+      if (done) break;
+      chunks.push(Buffer.from(value));
+    }
+  } catch (error) {
+    throw usageError(`cannot read ${name}: ${systemReason(error)}`);
+  }
+  const head = Buffer.concat(chunks);
+  if (head.length === 0) throw usageError(`${name} is empty`);
+  async function* all() {
+    yield head;
+    yield* { [Symbol.asyncIterator]: () => rest };
+  }
+  const isGzip = head[0] === 0x1f && head[1] === 0x8b;
+  const encoder = isGzip
+    ? new PassThrough()
+    : process.getBuiltinModule('node:zlib').createGzip({ level: 1, chunkSize: CHUNK_BYTES });
+  return pipeline(Readable.from(all(), { objectMode: false }), encoder, ignore);
+}

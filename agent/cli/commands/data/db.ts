@@ -1,0 +1,192 @@
+import { type Command, Option } from 'commander';
+import { databaseEngines } from '../../../../protocol/database-engines.ts';
+import { exitCodes } from '../../../../protocol/errors.ts';
+import type { Database, DatabaseEngine } from '../../../../protocol/schemas/data/database.ts';
+import { CliError } from '../../cli-error.ts';
+import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
+import { option, repeatable } from '../../flags/option.ts';
+import { parseConstraint } from '../../parse/container.ts';
+import { parseDatabase, parseMemory, parseName } from '../../parse/values.ts';
+import type { Session } from '../../session.ts';
+import { linkedTargetsOf } from '../../view/database-links.ts';
+import { formatAge } from '../../view/format.ts';
+import { fieldLines, tableLines } from '../../view/table.ts';
+import { addDumpCommands } from './db-dumps.ts';
+import { addLinkCommands } from './db-links.ts';
+import { execIn } from '../inspection/exec.ts';
+import { type StandbyFlags, standbyOfFlags, withStandbyFlags } from '../storage/volume-standbys.ts';
+
+interface ImageFlags extends DetachFlag {
+  readonly version?: string;
+  readonly image?: string;
+}
+
+interface CreateFlags extends ImageFlags, StandbyFlags {
+  readonly engine: DatabaseEngine;
+  readonly cluster?: string;
+  readonly volume?: string;
+  readonly memory?: number;
+  readonly constraint?: readonly string[];
+}
+
+export const dbCommands: CommandModule = {
+  add: addDb,
+  listings: [{ command: 'db ls', collections: ['databases'], completes: ['group/database'] }],
+};
+
+const withImageFlags = (command: Command): Command =>
+  withDetachFlag(command)
+    .addOption(
+      new Option('--version <version>', 'Version of the official image, such as 18 or 11.8').conflicts('image'),
+    )
+    .option('--image <image>', 'A variant whose tag names the major version, such as postgis/postgis:18-3.6');
+
+function addDb(program: Command, handle: Handle): void {
+  const db = program.command('db').description('Run PostgreSQL, MariaDB, Redis, Valkey or MongoDB');
+  const onDatabase = (name: string, description: string) =>
+    db.command(name).description(description).argument('<group/database>');
+  const create = onDatabase('create', 'Create a database with a volume, a health check and a generated password')
+    .addOption(
+      new Option('--engine <engine>', 'Database engine').choices(Object.keys(databaseEngines)).makeOptionMandatory(),
+    )
+    .option('--cluster <name>', 'Cluster to run in')
+    .addOption(option('--memory <size>', 'Memory limit', parseMemory))
+    .addOption(repeatable('--constraint <rule>', 'Require a host label, such as disk==ssd', parseConstraint))
+    .option('--volume <name>', 'Start a removed database on one of its kept volumes');
+  handle(withImageFlags(withStandbyFlags(create)), createDatabase);
+  handle(db.command('ls').description('List databases').argument('[group]'), listDatabases);
+  const show = onDatabase('show', "Show a database's address, volumes and links");
+  handle(show.option('--url', 'Print only the connection string, which contains the password'), showDatabase);
+  const shell = onDatabase('shell', "Open the engine's own client, signed in");
+  handle(shell.argument('[arguments...]', "The client's arguments, after --"), openShell);
+  addLinkCommands(db, handle);
+  addDumpCommands(db, handle);
+  const upgrade = onDatabase('upgrade', 'Move to a new major version by dump and import, and keep the old volume');
+  handle(withConfirmFlags(withImageFlags(upgrade)), upgradeDatabase);
+  const remove = onDatabase('rm', 'Remove a database, and keep its data');
+  remove.option('--volumes', 'Also delete all of its data, and its password');
+  handle(withConfirmFlags(withDetachFlag(remove)), removeDatabase);
+}
+
+const nameOf = ({ group, name }: Pick<Database, 'group' | 'name'>): string => `${group}/${name}`;
+
+async function createDatabase(session: Session, flags: CreateFlags, args: readonly string[]): Promise<void> {
+  const [text] = positionals(args);
+  const { group, database: name } = parseDatabase(text);
+  const { engine, version, image, cluster, volume, memory: memoryBytes } = flags;
+  const constraints = flags.constraint?.length ? flags.constraint.map((rule) => parseConstraint(rule)) : undefined;
+  const body = { name, engine, version, image, cluster, volume, memoryBytes, constraints, ...standbyOfFlags(flags) };
+  await followOperation(
+    session,
+    flags,
+    await (await session.api()).send('createDatabase', { params: { group }, body }),
+    '',
+  );
+  if (flags.detach !== true)
+    session.suggest(`shoal db link ${text} STACK   (or open its client: shoal db shell ${text})`);
+}
+
+async function listDatabases(session: Session, _flags: object, [text]: readonly string[]): Promise<void> {
+  const group = text === undefined ? undefined : parseName(text, 'group');
+  session.table(
+    [
+      { title: 'DATABASE', cell: nameOf },
+      { title: 'ENGINE', cell: ({ engine, version }) => `${engine} ${version}` },
+      { title: 'STATUS', cell: ({ status }) => status },
+      {
+        title: 'VOLUME',
+        cell: ({ volume, keptVolumes: { length } }) => (length > 0 ? `${volume} (+${length} kept)` : volume),
+      },
+      { title: 'AGE', cell: ({ createdAt }) => formatAge(createdAt, Date.now()) },
+    ],
+    await (await session.api()).list('listDatabases', { query: { group } }),
+    nameOf,
+    'no databases yet; to add one: shoal db create GROUP/NAME --engine postgres',
+  );
+}
+
+async function showDatabase(
+  session: Session,
+  flags: { readonly url?: boolean },
+  args: readonly string[],
+): Promise<void> {
+  const params = parseDatabase(positionals(args)[0]);
+  const api = await session.api();
+  if (flags.url === true) {
+    const connection = await api.call('getDatabaseConnection', { params });
+    return session.options.json === true ? session.json(connection) : session.lines([connection.url]);
+  }
+  const database = await api.call('getDatabase', { params });
+  const links = (await api.list('listDatabaseLinks')).filter((link) => nameOf(link.database) === nameOf(database));
+  if (session.options.json === true) return session.json({ ...database, links });
+  const { engine, version, status, operationId, keptVolumes } = database;
+  const fields = [
+    ['database', nameOf(database)],
+    ['engine', `${databaseEngines[engine].label} ${version} (${database.image})`],
+    ['status', operationId === undefined ? status : `${status} (${operationId})`],
+    ['address', `${database.host}:${database.port}`],
+    ['user', database.user],
+    ['password', `in the secret ${database.group}/${database.passwordSecret}`],
+    ['database name', database.databaseName],
+    ['volume', database.volume],
+    ['linked to', linkedTargetsOf(links) || undefined],
+  ] as const;
+  const kept = tableLines(
+    [
+      { title: 'KEPT VOLUME', cell: ({ volume }) => volume },
+      { title: 'IMAGE', cell: ({ image }) => image },
+    ],
+    keptVolumes,
+    session.paint,
+  );
+  session.lines([...fieldLines(fields, session.paint), ...(keptVolumes.length === 0 ? [] : ['', ...kept])]);
+}
+
+async function openShell(session: Session, _flags: object, [text = '', ...args]: readonly string[]): Promise<void> {
+  const params = parseDatabase(text);
+  const { containerId, status, shellCommand } = await (await session.api()).call('getDatabase', { params });
+  if (containerId === undefined)
+    throw new CliError(exitCodes.conflict, `database ${text} is ${status}`, { next: `shoal db show ${text}` });
+  const tty = session.io.in.isTTY === true && session.io.out.isTty;
+  await execIn(session, containerId, [...shellCommand, ...args], { interactive: true, tty });
+}
+
+async function upgradeDatabase(
+  session: Session,
+  flags: ImageFlags & ConfirmFlags,
+  args: readonly string[],
+): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseDatabase(text);
+  const { version, image } = flags;
+  if (version === undefined && image === undefined)
+    throw new CliError(exitCodes.usage, '--version or --image is required');
+  await confirm(session, flags, text, `Clients cannot connect to ${text} while its data is copied.`);
+  const response = await (await session.api()).send('upgradeDatabase', { params, body: { version, image } });
+  await followOperation(session, flags, response, '');
+  if (flags.detach !== true) session.info(`the old volume is kept; shoal db show ${text} lists it`);
+}
+
+async function removeDatabase(
+  session: Session,
+  flags: ConfirmFlags & DetachFlag & { readonly volumes?: boolean },
+  args: readonly string[],
+): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseDatabase(text);
+  const api = await session.api();
+  const { engine, volume, keptVolumes } = await api.call('getDatabase', { params });
+  const volumes = [volume, ...keptVolumes.map((kept) => kept.volume)].join(', ');
+  const loss = flags.volumes ? `, and deletes its data for good: ${volumes}.` : '. Its data and its password are kept.';
+  await confirm(session, flags, text, `This removes the database ${text}${loss}`);
+  await followOperation(
+    session,
+    flags,
+    await api.send('deleteDatabase', { params, query: { volumes: flags.volumes } }),
+    '',
+  );
+  if (flags.volumes !== true && flags.detach !== true)
+    session.suggest(`shoal db create ${text} --engine ${engine}   (or delete the data: shoal db rm ${text} --volumes)`);
+}

@@ -1,0 +1,140 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Command } from 'commander';
+import { exitCodes } from '../../../../protocol/errors.ts';
+import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
+import type { JoinCommand } from '../../../../protocol/schemas/foundation/join-token.ts';
+import { shellQuote } from '../../../../protocol/shell-quote.ts';
+import { CliError, usageError } from '../../cli-error.ts';
+import type { Handle } from '../../command-module.ts';
+import { joinOptions, type TokenFlags, tokenRequestOf } from '../../flags/join-token.ts';
+import { option } from '../../flags/option.ts';
+import { parseDuration, parseName } from '../../parse/values.ts';
+import type { Session } from '../../session.ts';
+import { runProgram } from '../../stack/run-program.ts';
+import { untilInterrupt } from '../../until-interrupt.ts';
+import { count, printable } from '../../view/format.ts';
+
+interface AddFlags extends TokenFlags {
+  readonly advertise?: string;
+  readonly detach?: boolean;
+}
+
+const POLL_MS = 500;
+/** How long a host may take from its admission until it is healthy. */
+const HEALTHY_TIMEOUT_MS = 300_000;
+
+/** Adds `shoal host add`. */
+export function addHostAdd(host: Command, handle: Handle): void {
+  const add = host
+    .command('add')
+    .description('Print a command that installs Shoal on a machine and joins it, or run that command over SSH')
+    .argument(
+      '[destination]',
+      'USER@MACHINE or ssh://USER@MACHINE:PORT. The user must be root, or have sudo without a password',
+    );
+  for (const flag of joinOptions()) add.addOption(flag);
+  handle(
+    add
+      .addOption(
+        option('--expires <duration>', 'Time until the token expires', parseDuration).default(
+          parseDuration('1h'),
+          '1h',
+        ),
+      )
+      .option('--description <text>', 'Description of the token')
+      .addOption(
+        option('--name <name>', 'Name of the host. Default: its hostname, or a generated name for a worker', (text) =>
+          parseName(text, 'host'),
+        ),
+      )
+      .option('--advertise <address>', 'Address that other hosts use to reach it, if it has several')
+      .option('-d, --detach', 'Print the command without waiting for the host. This is the default outside a terminal'),
+    addHost,
+  );
+}
+
+async function addHost(session: Session, flags: AddFlags, [destination]: readonly string[]): Promise<void> {
+  if (
+    (flags.uses ?? 1) > 1 &&
+    (destination ?? flags.advertise ?? (flags.worker ? undefined : flags.name)) !== undefined
+  )
+    throw usageError('--uses cannot be combined with a destination, --name or --advertise, which describe one host');
+  const api = await session.api();
+  const response = await api.call('createJoinCommand', { body: tokenRequestOf(flags) });
+  const options = (['name', 'advertise'] as const).flatMap((key) =>
+    flags[key] && !(flags.worker && key === 'name') ? `--${key} ${shellQuote(flags[key])}` : [],
+  );
+  const created = { ...response, command: [response.command, ...options].join(' ') };
+  if (destination !== undefined) return addOverSsh(session, destination, created);
+  if (session.options.json === true) return session.json(created);
+  session.info(printable(`Run this on the new machine (${created.platforms.join(' or ')}):\n`));
+  session.print(printable(created.command));
+  session.info(`\nKeep it secret. It adds ${count(created.maxUses, 'host')} and expires at ${created.expiresAt}.`);
+  if (flags.detach === true || !session.io.out.isTty) return;
+  session.info('Waiting for the host. If you press Ctrl-C, the command stays valid.');
+  await untilInterrupt(session, async () => void (await waitForHosts(session, created)));
+}
+
+async function addOverSsh(session: Session, destination: string, created: JoinCommand): Promise<void> {
+  const api = await session.api();
+  try {
+    // On standard input, the secret is in no process's arguments on either machine.
+    await runProgram(session, 'ssh', ['-T', '--', destination, 'sh'], {
+      input: `${created.command}\n`,
+      isVerbose: true,
+      failure: `cannot add ${destination}`,
+      next: 'fix the error above and try again. If sudo needs a password, run "shoal host add" and paste its command on the machine',
+    });
+    const token = (await api.list('listTokens')).find(({ id }) => id === created.id);
+    if (token?.usedBy.length === 0) return session.done(`${destination} is a member of the mesh`, { hosts: [] });
+    const hosts = await waitForHosts(session, created);
+    if (session.options.json === true) session.json({ hosts });
+  } finally {
+    // If this fails, the token still expires.
+    await api.call('revokeToken', { params: { token: created.id } }).catch(() => {});
+  }
+}
+
+/** Reports the hosts that join with a token, until it is used up and all of them are healthy. */
+async function waitForHosts(session: Session, { id, maxUses }: JoinCommand): Promise<Host[]> {
+  const api = await session.api();
+  const joinedAtMs = new Map<string, number>();
+  const healthy = new Map<string, Host>();
+  while (true) {
+    const token = (await api.list('listTokens')).find((each) => each.id === id);
+    const pending = token?.usedBy.filter((hostId) => !healthy.has(hostId)) ?? [];
+    const hosts = pending.length === 0 ? [] : (await api.list('listHosts')).filter((host) => pending.includes(host.id));
+    if (hosts.length === 0 && (token === undefined || token.revoked || Date.parse(token.expiresAt) <= Date.now()))
+      throw new CliError(exitCodes.failed, 'the command has expired or was revoked', { next: 'shoal host add' });
+    for (const host of hosts) {
+      if (!joinedAtMs.has(host.id)) session.info(`${host.name} joined the mesh`);
+      const sinceMs = joinedAtMs.get(host.id) ?? Date.now();
+      joinedAtMs.set(host.id, sinceMs);
+      const problem = await whyUnhealthy(session, host);
+      if (problem === undefined) {
+        healthy.set(host.id, host);
+        session.info(`${host.name} is healthy`);
+      } else if (Date.now() - sinceMs > HEALTHY_TIMEOUT_MS) {
+        throw new CliError(exitCodes.failed, `${host.name} joined but is not healthy: ${problem}`, {
+          next: `on ${host.name}: journalctl -u shoal`,
+        });
+      }
+    }
+    if (healthy.size >= maxUses) return [...healthy.values()];
+    await sleep(POLL_MS, undefined, { signal: session.signal });
+  }
+}
+
+/** A new host has not probed its tunnel yet, so the connected member does. */
+async function whyUnhealthy(
+  session: Session,
+  { name, status, engine, networkProblem, worker }: Host,
+): Promise<string | undefined> {
+  if (status !== 'alive') return `it is ${status}`;
+  if (engine.state !== 'ready') return 'its Docker engine is not responding';
+  if (networkProblem !== undefined) return networkProblem.detail;
+  // A worker has no tunnels before its first replica.
+  if (worker !== undefined) return undefined;
+  const { checks } = await (await session.api()).call('checkNetwork');
+  return checks.find(({ hostName, kind, ok }) => hostName === name && kind === 'tunnel' && !ok)?.detail;
+}

@@ -1,0 +1,196 @@
+import type { Command } from 'commander';
+import { hostProblems, isBehind } from '../../../../protocol/host-problems.ts';
+import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
+import { usageError, withNext } from '../../cli-error.ts';
+import type { Api } from '../../client/api.ts';
+import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
+import { repetitionCheck } from '../../flags/repeated-flags.ts';
+import { parsePair } from '../../parse/values.ts';
+import type { Session } from '../../session.ts';
+import { count, formatAge, formatBytes, formatCpu } from '../../view/format.ts';
+import { inventoryLines } from '../../view/host-inventory.ts';
+import { hostStatusText } from '../../view/host-status.ts';
+import { fieldLines } from '../../view/table.ts';
+import { containerTable } from '../workloads/container.ts';
+import { addDrain } from '../workloads/drain.ts';
+import { addHostAdd } from '../fleet/host-add.ts';
+import { addHostDf } from '../storage/host-df.ts';
+import { listMembers } from './host-members.ts';
+import { addHostPool } from '../fleet/host-pool.ts';
+import { addReboot } from '../fleet/host-reboot.ts';
+import { addWhatIf } from '../fleet/host-whatif.ts';
+import { addUsage } from '../tenancy/usage.ts';
+
+export const hostCommands: CommandModule = {
+  add: addHost,
+  listings: [
+    { command: 'host ls', collections: ['hosts'], completes: ['host'] },
+    { command: 'host ls --members', collections: ['members'] },
+    { command: 'host pool ls', collections: ['machine-pools'], completes: ['pool'] },
+  ],
+};
+
+function addHost(program: Command, handle: Handle): void {
+  const host = program
+    .command('host')
+    .alias('node')
+    .description('Add, inspect, drain and remove hosts, and group them into clusters');
+  addHostAdd(host, handle);
+  const list = host.command('ls').description('List hosts');
+  handle(
+    list.option('--members', 'List the membership records instead: addresses, IDs and evicted hosts'),
+    (session, { members }: { readonly members?: boolean }) => (members ? listMembers(session) : listHosts(session)),
+  );
+  handle(host.command('show').description('Show a host and its containers').argument('<host>'), showHost);
+  addUsage(host, handle, 'host');
+  addHostDf(host, handle);
+  const label = host.command('label').description("Set a host's labels with KEY=VALUE, or remove one with KEY-");
+  handle(label.argument('<host>').argument('<label...>'), labelHost);
+  handle(host.command('cordon').description('Stop placing new containers on a host').argument('<host>'), cordon(true));
+  handle(
+    host.command('uncordon').description('Resume placing new containers on a host').argument('<host>'),
+    cordon(false),
+  );
+  addHostPool(host, handle);
+  addWhatIf(host, handle);
+  addDrain(host, handle);
+  addReboot(host, handle);
+}
+
+const reservedMemory = ({ capacity }: Host): string =>
+  `${formatBytes(capacity.promisedBytes)}/${formatBytes(capacity.allocatableBytes)}`;
+
+function stateOf(host: Host): string {
+  if (host.status !== 'alive' || host.isShuttingDown) return hostStatusText(host);
+  if (host.drainedBy !== undefined) return 'draining';
+  if (host.drainedAt !== undefined) return 'drained';
+  if (host.cordoned) return 'cordoned';
+  return hostProblems(host).length > 0 ? 'unhealthy' : host.status;
+}
+
+/** A worker never accepts a connection, so it does not check whether it is behind NAT. */
+const networkOf = ({ isBehindNat, worker }: Host): string =>
+  isBehindNat ? 'behind NAT' : worker ? 'outgoing only' : 'reachable';
+
+const roleOf = ({ worker }: Host): string =>
+  worker === undefined ? 'member' : worker.team === undefined ? 'worker' : `worker of ${worker.team}`;
+
+async function listHosts(session: Session): Promise<void> {
+  const api = await session.api();
+  const hosts = await api.list('listHosts');
+  const nowMs = Date.now();
+  session.table(
+    [
+      { title: 'HOST', cell: (host) => host.name + (host.isSelf ? ' *' : '') },
+      ...(hosts.some(({ worker }) => worker) ? [{ title: 'ROLE', cell: roleOf }] : []),
+      { title: 'STATE', cell: stateOf, isState: true },
+      { title: 'SINCE', cell: (host) => formatAge(host.since, nowMs), isNumber: true },
+      { title: 'ZONE', cell: (host) => host.zone },
+      { title: 'CLASS', cell: (host) => host.labels.class },
+      {
+        title: 'ENGINE',
+        cell: (host) => (host.engine.state === 'ready' ? host.engine.version : host.engine.state),
+        isState: true,
+      },
+      { title: 'CONTAINERS', cell: (host) => host.containers, isNumber: true },
+      { title: 'MEMORY', cell: reservedMemory, isNumber: true },
+      {
+        title: 'CPU',
+        cell: (host) => formatCpu(host.capacity.cpuMilli / (host.capacity.cpuOvercommit ?? 1)),
+        isNumber: true,
+      },
+      { title: 'AGENT', cell: (host) => host.agentVersion + (isBehind(host, hosts) ? ' (behind)' : '') },
+      ...(hosts.some(({ isBehindNat }) => isBehindNat) ? [{ title: 'NETWORK', cell: networkOf }] : []),
+    ],
+    [...hosts].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
+    (host) => host.id,
+    'no hosts',
+  );
+}
+
+/** Fetches a host by id or name. */
+const getHost = (api: Api, host: string): Promise<Host> => api.call('getHost', { params: { host } });
+
+async function showHost(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const api = await session.api();
+  const host = await getHost(api, positionals(args)[0]);
+  const containers = await api.list('listContainers', { query: { host: host.id } });
+  if (session.options.json === true) return session.json({ ...host, placed: containers });
+  const { capacity } = host;
+  const fields = [
+    ['host', host.name],
+    ['id', host.id],
+    ['role', host.worker && roleOf(host)],
+    ['state', stateOf(host)],
+    ['state since', host.since],
+    ...hostProblems(host).map((problem) => ['problem', problem] as const),
+    ['zone', host.zone],
+    ['price per hour', host.pricePerHour?.toString()],
+    [
+      'labels',
+      Object.entries(host.labels)
+        .map(([key, value]) => `${key}=${value}`)
+        .join(' '),
+    ],
+    ['addresses', host.addresses.join(' ')],
+    ['public addresses', host.publicAddresses?.join(' ') || '-'],
+    ['network', networkOf(host)],
+    ['agent', host.agentVersion],
+    ['engine', `${host.engine.state} ${host.engine.version}`],
+    ['api', host.api ?? '-'],
+    ['memory', `${reservedMemory(host)} reserved, ${formatBytes(capacity.heldBytes)} held by auctions`],
+    [
+      'excluded memory',
+      `${formatBytes(capacity.reserveBytes)} for the system, ${formatBytes(capacity.unmanagedBytes)} for unmanaged containers`,
+    ],
+    ['cpu', `${formatCpu(capacity.promisedCpuMilli)} of ${formatCpu(capacity.cpuMilli)} cores reserved`],
+    ['cpu overcommit', capacity.cpuOvercommit?.toString()],
+    [
+      'unmanaged',
+      host.unmanaged.length === 0 ? undefined : `${count(host.unmanaged.length, 'container')} not created by Shoal`,
+    ],
+  ] as const;
+  session.lines([...fieldLines(fields, session.paint), '']);
+  if (host.inventory !== undefined) session.lines([...inventoryLines(host.inventory, session.paint), '']);
+  containerTable(session, containers, 'no containers');
+  const { images = [] } = host;
+  if (images.length > 0) session.lines(['', session.paint('dim', 'DOCKER IMAGES'), ...images]);
+}
+
+async function labelHost(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const [name, ...changes] = args;
+  const api = await session.api();
+  const host = await getHost(api, name ?? '');
+  const pairs = changes.map((change) => labelChange(host, change));
+  const checkRepetition = repetitionCheck();
+  for (const [key, value] of pairs) checkRepetition(`the label ${key}`, value);
+  const labels = Object.fromEntries(pairs);
+  const body = await api.call('changeHost', { params: { host: host.id }, body: { labels } });
+  session.done(`labels of ${host.name} updated`, body);
+}
+
+/** Parses `KEY=VALUE` or `KEY-`. The API merges labels and removes those set to `null`. */
+function labelChange(host: Host, change: string): readonly [string, string | null] {
+  if (change.includes('=') || !change.endsWith('-')) return parsePair(change, 'label');
+  const key = change.slice(0, -1);
+  if (!Object.hasOwn(host.labels, key))
+    throw usageError(`${host.name} has no label ${key}`, `shoal host show ${host.name}`);
+  return [key, null];
+}
+
+function cordon(cordoned: boolean) {
+  return async (session: Session, _flags: object, args: readonly string[]): Promise<void> => {
+    const api = await session.api();
+    const host = await getHost(api, positionals(args)[0]);
+    const body = await api
+      .call('changeHost', { params: { host: host.id }, body: { cordoned } })
+      .catch((error: unknown) => {
+        throw host.drainedBy === undefined
+          ? error
+          : withNext(error, 'conflict', `shoal host drain ${host.name} --cancel`);
+      });
+    session.done(`host ${host.name} ${cordoned ? 'cordoned' : 'uncordoned'}`, body);
+    if (cordoned && host.containers > 0)
+      session.suggest(`shoal ps --host ${host.name}   (existing containers keep running)`);
+  };
+}

@@ -1,0 +1,94 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { addAbortSignal } from 'node:stream';
+import type { Command } from 'commander';
+import { buildRequest } from '../../../../protocol/api-client.ts';
+import { exitCodes } from '../../../../protocol/errors.ts';
+import { joinStreams } from '../../../../protocol/join-streams.ts';
+import { CliError, usageError } from '../../cli-error.ts';
+import { openTunnel } from '../../client/open-tunnel.ts';
+import { APP_OR_CONTAINER, runningContainers } from '../../client/resolve-container.ts';
+import type { CommandModule, Handle } from '../../command-module.ts';
+import { systemReason } from '../../local-file.ts';
+import { wholeNumber } from '../../parse/values.ts';
+import type { Session } from '../../session.ts';
+import { untilInterrupt } from '../../until-interrupt.ts';
+
+export const portForwardCommands: CommandModule = { parent: 'container', add: addPortForward };
+
+function addPortForward(parent: Command, handle: Handle): void {
+  handle(
+    parent
+      .command('port-forward')
+      .description('Forward local TCP ports to a container until you press Ctrl-C')
+      .argument('<app-or-container>', APP_OR_CONTAINER)
+      .argument('<ports...>', 'PORT, LOCAL:PORT, or :PORT for a free local port')
+      .option('--address <address>', 'Local address to listen on', '127.0.0.1'),
+    portForward,
+  );
+}
+
+function parsePorts(text: string): { readonly localPort: number; readonly port: number } {
+  const [local = '', remote = local, ...rest] = text.split(':');
+  if (rest.length > 0) throw usageError(`invalid ports "${text}"; use PORT, LOCAL:PORT or :PORT`);
+  return {
+    port: wholeNumber('port', 1, 65_535)(remote),
+    localPort: wholeNumber('local port', 0, 65_535)(local || '0'),
+  };
+}
+
+async function portForward(
+  session: Session,
+  { address }: { readonly address: string },
+  args: readonly string[],
+): Promise<void> {
+  const [target = '', ...texts] = args;
+  const mappings = texts.map(parsePorts);
+  const { signal } = session;
+  await findContainer(session, target);
+  await untilInterrupt(session, async () => {
+    for (const { localPort, port } of mappings) {
+      const server = createServer(
+        { allowHalfOpen: true, noDelay: true },
+        (socket) => void forward(session, socket, target, port),
+      );
+      await once(server.listen({ host: address, port: localPort, signal }), 'listening').catch((error: unknown) => {
+        throw new CliError(exitCodes.failed, `cannot listen on ${address}:${localPort}: ${systemReason(error)}`, {
+          next: `shoal container port-forward ${target} :${port}`,
+        });
+      });
+      const bound = (server.address() as AddressInfo).port;
+      if (session.options.json === true) session.jsonLine({ address, localPort: bound, port });
+      else session.print(`forwarding ${address}:${bound} to port ${port} of ${target}`);
+    }
+    if (!signal.aborted) await once(signal, 'abort');
+  });
+}
+
+async function findContainer(session: Session, target: string): Promise<string> {
+  const api = await session.api();
+  if (target.includes('/')) return (await runningContainers(api, target))[0];
+  return (await api.call('getContainer', { params: { container: target } })).id;
+}
+
+async function forward(session: Session, socket: Socket, target: string, port: number): Promise<void> {
+  const { signal } = session;
+  addAbortSignal(
+    signal,
+    socket.on('error', () => {}),
+  );
+  try {
+    // Looking the container up for each connection follows a rollout, and fails over to another member.
+    const container = await findContainer(session, target);
+    const { path } = buildRequest('forwardPort', { params: { container }, query: { port } });
+    joinStreams(socket, addAbortSignal(signal, await openTunnel((await session.api()).transport, path)));
+  } catch (error) {
+    socket.destroy();
+    if (signal.aborted) return;
+    session.report(
+      error instanceof CliError
+        ? error
+        : new CliError(exitCodes.unreachable, `cannot forward to port ${port}: ${systemReason(error)}`),
+    );
+  }
+}

@@ -1,0 +1,124 @@
+import type { Command } from 'commander';
+import { exitCodes } from '../../../../protocol/errors.ts';
+import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
+import { hasCode, usageError } from '../../cli-error.ts';
+import type { Handle } from '../../command-module.ts';
+import { type ConfirmFlags, withConfirmFlags } from '../../flags/confirm.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
+import { option } from '../../flags/option.ts';
+import { healthyDeadlineOption } from '../../flags/stack.ts';
+import { parseName, wholeNumber } from '../../parse/values.ts';
+import type { Session } from '../../session.ts';
+import { confirmPlan, printPlan, printPlanAside } from '../../stack/confirm-plan.ts';
+import { printableLine } from '../../view/format.ts';
+import { fieldChangeLines } from '../../view/stack-review.ts';
+
+type PlanFlags = ConfirmFlags & DetachFlag & { readonly dryRun?: boolean };
+type DiffFlags = { readonly exitCode?: boolean; readonly revision?: number };
+
+/** Adds the commands that compare stacks, and those that deploy a stored revision. */
+export function addStackReview(stack: Command, handle: Handle): void {
+  const planned = (name: string, description: string) =>
+    withConfirmFlags(withDetachFlag(stack.command(name).description(description).argument('<stack>'))).option(
+      '--dry-run',
+      'Show the plan without deploying',
+    );
+  handle(
+    planned('rollback', 'Deploy an earlier revision again')
+      .addOption(
+        option('--to <revision>', 'Revision number (default: the previous one)', wholeNumber('revision', 1, 1e9)),
+      )
+      .addOption(healthyDeadlineOption()),
+    rollBack,
+  );
+  handle(
+    planned('reset', "Undo overrides, which are the changes made outside a stack's source")
+      .argument('[service]', "A service, or secret.NAME for a secret's value")
+      .argument('[field]', "As listed by 'shoal stack show' (default: all of the service)")
+      .option('--all', 'Reset the overrides of all services and secrets'),
+    reset,
+  );
+  handle(
+    stack
+      .command('diff')
+      .description('Compare two stacks, or a revision with the previous one')
+      .argument('<stack>')
+      .argument('[other]', 'The stack to compare it with')
+      .addOption(option('--revision <number>', 'Show what this revision has changed', wholeNumber('revision', 1, 1e9)))
+      .option('--exit-code', 'Exit with 1 if there are differences'),
+    diff,
+  );
+}
+
+/** Prints a plan, and returns whether the command goes on. */
+function show(session: Session, { dryRun }: PlanFlags, plan: StackPlan): boolean {
+  const isRefused = plan.notices.some(({ level }) => level === 'error');
+  (dryRun ? printPlan : printPlanAside)(session, plan);
+  if (isRefused) session.exitCode = exitCodes.failed;
+  if (isRefused || dryRun) session.info('nothing was deployed');
+  return !isRefused && !dryRun;
+}
+
+async function rollBack(
+  session: Session,
+  flags: PlanFlags & { readonly to?: number; readonly healthyDeadline?: number },
+  [name = '']: readonly string[],
+): Promise<void> {
+  const params = { group: parseName(name, 'stack') };
+  const body = { to: flags.to, healthyDeadlineMs: flags.healthyDeadline };
+  const api = await session.api();
+  // An agent of 0.2.0 cannot plan a rollback. If the revision is what is missing, the rollback itself says so.
+  const plan = await api
+    .call('planStackRollback', { params, body, isSafeToRetry: true })
+    .catch((error: unknown) => (hasCode(error, 'not-found') && !flags.dryRun ? undefined : Promise.reject(error)));
+  if (plan && !show(session, flags, plan)) return;
+  const confirmed = plan && { to: plan.revision, acceptedRisks: await confirmPlan(session, flags, params.group, plan) };
+  const response = await api.send('rollbackStack', { params, body: { ...body, ...confirmed } });
+  await followOperation(session, flags, response, `stack ${params.group} rolled back`);
+}
+
+async function reset(
+  session: Session,
+  flags: PlanFlags & { readonly all?: boolean },
+  [name = '', service, field]: readonly string[],
+): Promise<void> {
+  const params = { group: parseName(name, 'stack') };
+  if (Boolean(service) === Boolean(flags.all))
+    throw usageError('name a service, or give --all', `shoal stack show ${name}`);
+  const body = {
+    reset:
+      service?.startsWith('secret.') && !field
+        ? { field: service }
+        : { ...(service && { service }), ...(field && { field }) },
+  };
+  const api = await session.api();
+  const plan = await api.call('planStack', { params, body, isSafeToRetry: true });
+  if (!show(session, flags, plan)) return;
+  const acceptedRisks = await confirmPlan(session, flags, params.group, plan);
+  const response = await api.send('deployStack', { params, body: { ...body, acceptedRisks } });
+  await followOperation(session, flags, response, `overrides of stack ${params.group} reset`);
+}
+
+async function diff(session: Session, flags: DiffFlags, [from = '', to = '']: readonly string[]): Promise<void> {
+  if (Boolean(to) === (flags.revision !== undefined))
+    throw usageError('name another stack, or give --revision', `shoal stack show ${from}`);
+  if (flags.revision !== undefined) return diffRevision(session, flags, parseName(from, 'stack'), flags.revision);
+  const request = { params: { group: parseName(from, 'stack') }, query: { to: parseName(to, 'stack') } };
+  const result = await (await session.api()).call('diffStacks', request);
+  if (flags.exitCode && result.changes.length > 0) session.exitCode = exitCodes.failed;
+  if (session.options.json) return session.json(result);
+  if (result.changes.length === 0) return session.info(`stacks ${from} and ${to} have no differences`);
+  session.lines([`--- ${from}`, `+++ ${to}`, ...fieldChangeLines(result.changes, session.paint)]);
+}
+
+async function diffRevision(session: Session, flags: DiffFlags, group: string, revision: number): Promise<void> {
+  const result = await (await session.api()).call('diffRevision', { params: { group, revision } });
+  const lines = [
+    ...fieldChangeLines(result.changes, session.paint),
+    ...result.files.map(({ path, change }) => printableLine(`file ${change}: ${path}`)),
+  ];
+  if (flags.exitCode && lines.length > 0) session.exitCode = exitCodes.failed;
+  if (session.options.json) return session.json(result);
+  if (lines.length === 0) return session.info(`revision ${revision} has not changed the source of stack ${group}`);
+  session.lines(lines);
+}

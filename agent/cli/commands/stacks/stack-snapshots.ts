@@ -1,0 +1,130 @@
+import type { Command } from 'commander';
+import { exitCodes } from '../../../../protocol/errors.ts';
+import type { StackSnapshot } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
+import { CliError, usageError } from '../../cli-error.ts';
+import { type Handle, positionals } from '../../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
+import { repeatable } from '../../flags/option.ts';
+import { parseName } from '../../parse/values.ts';
+import type { Session } from '../../session.ts';
+import { count, formatAge, formatBytes, printableLine } from '../../view/format.ts';
+import { type BackupFlags, listBackups, refuseBackupFlags, restoreBackup, withBackupFlags } from '../data/stack-backups.ts';
+
+/** Adds the snapshot commands to `shoal stack`. */
+export function addStackSnapshotCommands(named: (name: string, description: string) => Command, handle: Handle): void {
+  const take = named('snapshot', "Take one snapshot of a stack's volumes and linked databases").option(
+    '--stop',
+    'Stop the containers for the last pass, instead of pausing them',
+  );
+  handle(withDetachFlag(take), takeSnapshot);
+  handle(named('snapshots', "List a stack's snapshots, oldest first"), listSnapshots);
+  const restore = named(
+    'restore',
+    "Replace the data of a stack's volumes and linked databases with a snapshot or a backup",
+  )
+    .argument('[snapshot]', "Snapshot ID, or backup ID with --backup (default: the stack's latest)")
+    .addOption(repeatable('--include-database <group/name>', 'Restore this database although others use it'))
+    .addOption(repeatable('--skip-database <group/name>', 'Leave this database as it is'))
+    .option('--dry-run', 'Show what would be replaced without restoring');
+  handle(withConfirmFlags(withDetachFlag(withBackupFlags(restore))), restoreSnapshot);
+  handle(named('backups', 'List the off-site backups that have a stack, newest first'), listBackups);
+  handle(withConfirmFlags(named('rm-snapshot', 'Delete a snapshot of a stack').argument('<snapshot>')), removeSnapshot);
+}
+
+const groupOf = (args: readonly string[]): string => parseName(positionals(args)[0], 'stack');
+const fetchSnapshots = async (session: Session, group: string) =>
+  (await session.api()).list('listStackSnapshots', { params: { group } });
+
+const warn = (session: Session, text: string): void =>
+  session.info(session.paint('busy', `warning: ${printableLine(text)}`));
+
+function printNotices(session: Session, notices: StackSnapshot['notices']): void {
+  for (const { detail } of notices) warn(session, detail);
+}
+
+async function takeSnapshot(
+  session: Session,
+  flags: DetachFlag & { readonly stop?: boolean },
+  args: readonly string[],
+): Promise<void> {
+  const request = { params: { group: groupOf(args) }, body: { stop: flags.stop } };
+  const response = await (await session.api()).send('createStackSnapshot', request);
+  if ('parts' in response.body) {
+    session.info(`snapshot ${response.body.snapshot}`);
+    printNotices(session, response.body.notices);
+  }
+  await followOperation(session, flags, response, 'snapshot taken');
+}
+
+async function listSnapshots(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const group = groupOf(args);
+  const snapshots = await fetchSnapshots(session, group);
+  session.table(
+    [
+      { title: 'SNAPSHOT', cell: ({ id }) => id },
+      { title: 'ORIGIN', cell: ({ releaseOf }) => (releaseOf ? `release of ${releaseOf}` : 'manual') },
+      { title: 'REVISION', cell: ({ revision }) => revision?.number, isNumber: true },
+      { title: 'VOLUMES', cell: ({ members }) => members.length, isNumber: true },
+      { title: 'SIZE', cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumber: true },
+      { title: 'STORED', cell: ({ storedBytes }) => formatBytes(storedBytes), isNumber: true },
+      { title: 'AGE', cell: ({ createdAt }) => formatAge(createdAt, Date.now()), isNumber: true },
+    ],
+    snapshots,
+    ({ id }) => id,
+    `no snapshots; to take one: shoal stack snapshot ${group}`,
+  );
+  for (const { id, missing, lastBefore } of snapshots) {
+    if (missing.length > 0) warn(session, `${id} is incomplete: it has lost ${missing.join(', ')}`);
+    if (lastBefore) warn(session, `${id} is the last one before a volume was reset or lost most of its data`);
+  }
+  printNotices(session, snapshots.at(-1)?.notices ?? []);
+}
+
+/** Returns the snapshot with this id, or the latest one unless that may lack data. */
+async function findSnapshot(session: Session, args: readonly string[]): Promise<StackSnapshot> {
+  const [group, id] = [groupOf(args), positionals(args)[1]];
+  const snapshots = await fetchSnapshots(session, group);
+  const earlier = id === '' && snapshots.findLast(({ lastBefore }) => lastBefore);
+  if (earlier)
+    throw new CliError(
+      exitCodes.conflict,
+      `a volume was reset or lost most of its data after snapshot ${earlier.id}; name the snapshot to restore`,
+      { next: `shoal stack snapshots ${group}` },
+    );
+  const found = snapshots.findLast((snapshot) => id === '' || snapshot.id === id);
+  if (found !== undefined) return found;
+  const message = `stack ${group} has no ${id === '' ? 'snapshots' : `snapshot ${id}`}`;
+  throw new CliError(exitCodes.notFound, message, { next: `shoal stack snapshots ${group}` });
+}
+
+async function restoreSnapshot(session: Session, flags: BackupFlags, args: readonly string[]): Promise<void> {
+  if (flags.backup) return restoreBackup(session, flags, args);
+  refuseBackupFlags(flags);
+  const { group, id, createdAt } = await findSnapshot(session, args);
+  const body = { includeDatabases: flags.includeDatabase, skipDatabases: flags.skipDatabase };
+  const request = { params: { group, snapshot: id }, body };
+  const api = await session.api();
+  const plan = await api.call('planStackRestore', request);
+  if (plan.errors.length > 0)
+    throw new CliError(exitCodes.conflict, plan.errors.map(({ detail }) => printableLine(detail)).join('\n'));
+  printNotices(session, plan.notices);
+  const what = `the data in ${plan.volumes.map((each) => `${each.group}/${each.volume}`).join(', ')} with snapshot ${id} from ${createdAt}`;
+  if (flags.dryRun) return session.done(`a restore would replace ${what}`, plan);
+  await confirm(session, flags, group, `This replaces ${what}.`);
+  await followOperation(session, flags, await api.send('restoreStackSnapshot', request), `stack ${group} restored`);
+}
+
+async function removeSnapshot(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
+  if (positionals(args)[1] === '') throw usageError('a snapshot ID is required');
+  const { group, id, createdAt } = await findSnapshot(session, args);
+  await confirm(session, flags, group, `This deletes the snapshot of stack ${group} from ${createdAt}.`);
+  await (await session.api()).call('deleteStackSnapshot', { params: { group, snapshot: id } });
+  session.done(`snapshot ${id} deleted`);
+}
+
+/** Says that a removed stack still has snapshots. The group may be gone, and an older agent has no such route. */
+export async function mentionKeptSnapshots(session: Session, group: string): Promise<void> {
+  const { length } = await fetchSnapshots(session, group).catch(() => []);
+  if (length > 0) session.info(`it keeps ${count(length, 'snapshot')}; to list them: shoal stack snapshots ${group}`);
+}

@@ -1,0 +1,269 @@
+import { type Command, Option } from 'commander';
+import { exitCodes } from '../../../../protocol/errors.ts';
+import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { CliError } from '../../cli-error.ts';
+import { type CommandModule, type Handle, type Handler, positionals } from '../../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
+import { type ConfigFlags, type StackDeployFlags, withComposeFlags, withStackDeployFlags } from '../../flags/stack.ts';
+import { GIT_FLAGS, GIT_HELP, type GitDeployFlags, withGitFlags } from '../../flags/stack-git.ts';
+import { parseName } from '../../parse/values.ts';
+import type { Session } from '../../session.ts';
+import { type ShortHelp, withShortHelp } from '../../short-help.ts';
+import { deployTemplate } from '../../stack/deploy-template.ts';
+import { fetchLinks } from '../../stack/fetch-links.ts';
+import { hasUpdate, installedTemplateOf } from '../../stack/fetch-template.ts';
+import { keptDatabaseLines, linkedDatabasesOf } from '../../view/database-links.ts';
+import { forkFields } from '../../view/forks.ts';
+import { formatAge } from '../../view/format.ts';
+import { commitColumn, gitColumns, pushLines, repositoryFields } from '../../view/git-stacks.ts';
+import { overrideLines } from '../../view/stack-review.ts';
+import { stackServiceLines } from '../../view/stacks.ts';
+import { fieldLines, tableLines } from '../../view/table.ts';
+import { containerTable } from '../workloads/container.ts';
+import { type LogFlags, printLogs, withLogFlags } from '../inspection/logs.ts';
+import { addForkCommands } from '../data/stack-forks.ts';
+import { addGitCommands } from './stack-git.ts';
+import { addPreviewCommands } from '../data/stack-previews.ts';
+import { addStackReview } from './stack-review.ts';
+import { addStackSnapshotCommands, mentionKeptSnapshots } from './stack-snapshots.ts';
+import { addSourceCommands } from './stack-source.ts';
+import { addTemplateCommands } from './stack-templates.ts';
+
+export const stackCommands: CommandModule = {
+  add: addStack,
+  listings: [{ command: 'stack ls', collections: ['stacks'], completes: ['stack'] }],
+};
+
+const DEFAULT_NAME = "Stack name (default: the file's 'name', or the name of its directory)";
+
+// The Compose loader is large, so only these handlers load it.
+const deploy: Handler<StackDeployFlags> = async (session, flags, [name]) =>
+  (await import('../../stack/deploy-stack.ts')).deployStack(session, flags, name);
+const config: Handler<ConfigFlags> = async (session, flags, [name]) =>
+  (await import('../../stack/show-config.ts')).showConfig(session, flags, name);
+
+const templateOption = (text: string) =>
+  new Option('--template <template>', `${text}: NAME, CATALOG/NAME or a YAML file`).conflicts('file');
+
+const deployNamed: Handler<GitDeployFlags & { readonly template?: string }> = async (session, flags, args) => {
+  const params = paramsOf(args);
+  if (flags.template !== undefined) return deployTemplate(session, flags, params.group, flags.template);
+  const { item: git } = await (await session.api()).find('getGitStack', { params });
+  if (git === undefined && GIT_FLAGS.every((flag) => flags[flag] === undefined)) return deploy(session, flags, args);
+  return (await import('../../stack/deploy-git.ts')).deployGit(session, flags, params.group, git);
+};
+
+const UP_HELP: ShortHelp = {
+  examples: ['shoal up', 'shoal up shop --route web=shop.example.com:8000'],
+  flags: {
+    file: 'Compose file, instead of compose.yaml',
+    route: "Serve a service's port over HTTPS",
+    env: 'Store a variable: NAME=VALUE',
+    'env-file': 'File of variables, instead of .env',
+    prune: 'Remove services that the files no longer have',
+    'dry-run': 'Show the plan without deploying',
+  },
+};
+
+const DEPLOY_HELP: ShortHelp = {
+  examples: [
+    'shoal stack deploy shop --git https://git.example.com/shop.git',
+    'shoal stack deploy shop -f compose.yaml --route web=shop.example.com:8000',
+    'shoal stack deploy blog --template wordpress',
+  ],
+  flags: {
+    git: 'Deploy a repository, and then each push',
+    branch: 'Branch to follow',
+    template: "Install one of 'shoal stack template ls'",
+    ...UP_HELP.flags,
+  },
+  details: GIT_HELP,
+};
+
+function addStack(program: Command, handle: Handle): void {
+  const up = program.command('up').description("Deploy the current directory's Compose file as a stack");
+  handle(withStackDeployFlags(withShortHelp(up, UP_HELP).argument('[stack]', DEFAULT_NAME)), deploy);
+  const stack = program.command('stack').description('Manage stacks, which are deployed from Compose files');
+  const named = (name: string, description: string) => stack.command(name).description(description).argument('<stack>');
+  handle(
+    withStackDeployFlags(
+      withGitFlags(
+        withShortHelp(
+          named('deploy', 'Create or update a stack from Compose files, a git repository or a template'),
+          DEPLOY_HELP,
+        ),
+      ).addOption(templateOption('Install this template, or its current version').conflicts([...GIT_FLAGS])),
+    ),
+    deployNamed,
+  );
+  handle(
+    withComposeFlags(stack.command('config').description('Check Compose files and print the result; needs no mesh'))
+      .argument('[stack]', DEFAULT_NAME)
+      .addOption(templateOption('Check this template instead, with example values'))
+      .option('--show-secrets', 'Include the values of secrets in the document that --json prints'),
+    config,
+  );
+  handle(stack.command('ls').description('List stacks'), listStacks);
+  handle(named('show', "Show a stack's services, URLs, overrides, revisions and pushes"), showStack);
+  handle(named('ps', "List a stack's containers"), listContainers);
+  handle(
+    withLogFlags(named('logs', "Show the logs of a stack's services").argument('[service...]', 'Default: all')),
+    showLogs,
+  );
+  addSourceCommands(stack, handle);
+  addStackReview(stack, handle);
+  addForkCommands(stack, handle);
+  addStackSnapshotCommands(named, handle);
+  const remove = named('rm', "Remove a stack's services, networks, secrets and stored variables");
+  handle(
+    withConfirmFlags(
+      withDetachFlag(
+        remove.option('--volumes', 'Also delete its volumes and their data, but not data on NFS or plugins'),
+      ),
+    ),
+    removeStack,
+  );
+  addGitCommands(named, handle);
+  addTemplateCommands(stack, handle);
+  addPreviewCommands(stack, handle);
+}
+
+const paramsOf = (args: readonly string[]) => ({ group: parseName(positionals(args)[0], 'stack') });
+const getStack = async (session: Session, args: readonly string[]) =>
+  (await session.api()).call('getStack', { params: paramsOf(args) });
+const ageOf = ({ createdAt }: { readonly createdAt: string }): string => formatAge(createdAt, Date.now());
+
+async function listStacks(session: Session): Promise<void> {
+  const stacks = await (await session.api()).list('listStacks');
+  session.table(
+    [
+      { title: 'STACK', cell: ({ name }) => name },
+      { title: 'STATUS', cell: ({ status }) => status, isState: true },
+      { title: 'SERVICES', cell: ({ services }) => services.length, isNumber: true },
+      { title: 'REVISION', cell: ({ revisions }) => revisions.at(-1)?.number, isNumber: true },
+      { title: 'AGE', cell: ageOf, isNumber: true },
+      { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
+      ...(stacks.some(({ fork }) => fork) ? [{ title: 'FORK OF', cell: ({ fork }: Stack) => fork?.source }] : []),
+      ...(stacks.some(({ git }) => git) ? gitColumns : []),
+    ],
+    stacks,
+    ({ name }) => name,
+    'no stacks; to create one: shoal stack deploy NAME --git URL, or shoal up',
+  );
+}
+
+async function showStack(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const stack = await getStack(session, args);
+  const [api, params] = [await session.api(), paramsOf(args)];
+  const git = stack.git && (await api.call('getGitStack', { params }));
+  const installed = stack.hasSource && !git ? await installedTemplateOf(session, stack.name) : undefined;
+  const template = installed && { id: installed.id, hasUpdate: await hasUpdate(session, installed) };
+  const links = await fetchLinks(session, stack.name);
+  if (session.options.json === true)
+    return session.json({
+      ...stack,
+      template,
+      ...(links.length > 0 && { links }),
+      git: git && { ...stack.git, ...git },
+    });
+  const webhook = git && !stack.preview ? await api.call('getStackWebhook', { params }) : undefined;
+  const { paint } = session;
+  const fields = {
+    stack: stack.name,
+    status: stack.status,
+    operation: stack.operationId,
+    expires: stack.expiresAt,
+    ...(stack.fork && forkFields(stack.fork)),
+    databases: linkedDatabasesOf(links) || undefined,
+    ...(git && repositoryFields(git, webhook)),
+    ...(template && { template: template.id }),
+  };
+  const revisions = tableLines(
+    [
+      { title: 'REVISION', cell: ({ number }) => number },
+      { title: 'AGE', cell: ageOf, isNumber: true },
+      { title: 'CREATED BY', cell: ({ createdBy }) => createdBy },
+      ...(stack.revisions.some(({ commit }) => commit) ? [commitColumn] : []),
+    ],
+    stack.revisions,
+    paint,
+  );
+  session.lines([
+    ...fieldLines(Object.entries(fields), paint),
+    '',
+    ...stackServiceLines(stack, paint),
+    ...overrideLines(stack.overrides ?? [], paint),
+    '',
+    ...revisions,
+    ...(git ? ['', ...pushLines(git, Date.now(), paint)] : []),
+  ]);
+  if (template?.hasUpdate)
+    session.info(`the template has changed; to take it: shoal stack deploy ${stack.name} --template ${template.id}`);
+  if (stack.overrides?.length) session.info(`to undo an override: shoal stack reset ${stack.name} SERVICE FIELD`);
+}
+
+async function listContainers(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const { name: group, services } = await getStack(session, args);
+  const containers = await (await session.api()).list('listContainers', { query: { group } });
+  const own = containers.filter(({ app }) => services.some(({ name }) => name === app));
+  containerTable(session, own, `stack ${group} has no containers`);
+}
+
+async function showLogs(session: Session, flags: LogFlags, args: readonly string[]): Promise<void> {
+  const { name: group, services } = await getStack(session, args);
+  const wanted = args.slice(1);
+  const unknown = wanted.find((each) => !services.some(({ name }) => name === each));
+  // The history also has the services that were removed from the stack.
+  if (unknown !== undefined && !(flags.history ?? (flags.since ?? flags.until) !== undefined))
+    throw new CliError(exitCodes.notFound, `stack ${group} has no service ${unknown}`, {
+      next: `shoal stack show ${group}`,
+    });
+  const chosen = wanted.length === 0 ? services.map(({ name }) => name) : [...new Set(wanted)];
+  await printLogs(
+    session,
+    flags,
+    chosen.map((app) => ({ app: { group, app } })),
+  );
+}
+
+async function removeStack(
+  session: Session,
+  flags: ConfirmFlags & DetachFlag & { readonly volumes?: boolean },
+  args: readonly string[],
+): Promise<void> {
+  const { group } = paramsOf(args);
+  const { volumes } = flags;
+  const api = await session.api();
+  const { item: { fork, preview } = {} } = await api.find('getGroup', { params: { group } });
+  if (fork !== undefined)
+    await confirm(session, flags, group, `This removes the fork ${group} and deletes its databases and all its data.`);
+  else if (volumes || flags.confirm !== undefined)
+    await confirm(
+      session,
+      flags,
+      group,
+      `This removes stack ${group} and deletes the data in its volumes and writable files.`,
+    );
+  else if (!flags.yes) {
+    const containers = await api.list('listContainers', { query: { group } });
+    const writers = [...new Set(containers.flatMap(({ app, changedFiles }) => (changedFiles ? app : [])))].join(', ');
+    const loss = `This deletes what ${writers} wrote to mounted files, which are not volumes. Save them first with shoal container cp.`;
+    const template = await installedTemplateOf(session, group);
+    const lockout = `This deletes the generated passwords that the data in its volumes may need. Save them first with: shoal stack env ls ${group} --with-values`;
+    const losses = [writers && loss, template?.variables.some(({ kind }) => kind === 'generated') && lockout].filter(
+      Boolean,
+    );
+    if (losses.length > 0) await confirm(session, flags, group, losses.join('\n'));
+  }
+  // The databases of a preview or a fork are removed with it.
+  const links = (fork ?? preview) ? [] : await fetchLinks(session, group);
+  const response = await api.send('deleteStack', { params: { group }, query: { volumes } });
+  await followOperation(session, flags, response, `stack ${group} removed`);
+  for (const line of keptDatabaseLines(links)) session.info(line);
+  await mentionKeptSnapshots(session, group);
+  if (!volumes && fork === undefined)
+    session.info(
+      `its stored variables are deleted, and any volumes are kept; to delete those: shoal stack rm ${group} --volumes`,
+    );
+}

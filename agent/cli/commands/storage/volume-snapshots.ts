@@ -1,0 +1,267 @@
+import { createReadStream } from 'node:fs';
+import { access, constants, lstat, rename, rm, writeFile } from 'node:fs/promises';
+import type { Command } from 'commander';
+import { exitCodes } from '../../../../protocol/errors.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import type { Snapshot } from '../../../../protocol/schemas/storage/snapshot.ts';
+import { splitCommand } from '../../../../protocol/split-command.ts';
+import { CliError, usageError } from '../../cli-error.ts';
+import { type Handle, positionals } from '../../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
+import { option } from '../../flags/option.ts';
+import { systemReason } from '../../local-file.ts';
+import { parseName, wholeNumber } from '../../parse/values.ts';
+import { parseVolumeName } from '../../parse/volume.ts';
+import type { Session } from '../../session.ts';
+import { formatAge, formatBytes } from '../../view/format.ts';
+import { formatPause } from '../../view/volumes.ts';
+import { addBackupCommands, type BackupFlags, restoreBackup, withBackupFlags } from '../data/volume-backups.ts';
+
+interface PreparationFlags {
+  readonly stop?: boolean;
+  readonly live?: boolean;
+  readonly exec?: readonly string[];
+}
+
+interface ScheduleFlags extends PreparationFlags {
+  readonly keep?: number;
+  readonly timeZone?: string;
+  readonly off?: boolean;
+}
+
+const LOSSES = { reset: 'was reset', emptied: 'became empty', shrank: 'shrank' } as const;
+const KEEP_DEFAULT = 7;
+const LATEST = "Snapshot ID (default: the volume's latest)";
+
+const withPreparationFlags = (command: Command): Command =>
+  command
+    .option('--stop', 'Stop the containers that mount the volume for the last pass, instead of pausing them')
+    .option('--live', 'Read the files without a pause or a temporary copy; a database may be unusable')
+    .addOption(
+      option('--exec <command>', 'Run this in a container that mounts the volume first; it must succeed', parseExec),
+    );
+
+function parseExec(text: string): readonly string[] {
+  const args = splitCommand(text) ?? [];
+  if (args.length === 0) throw usageError('invalid command: it is empty or has an unclosed quote');
+  return args;
+}
+
+/** Adds the snapshot commands to `shoal volume`. */
+export function addSnapshotCommands(volume: Command, handle: Handle): void {
+  const subcommand = (name: string, description: string) =>
+    volume.command(name).description(description).argument('<group/volume>');
+  handle(
+    withDetachFlag(
+      withPreparationFlags(subcommand('snapshot', 'Take a snapshot of a volume, with a short pause of its app')),
+    ),
+    takeSnapshot,
+  );
+  const list = volume.command('snapshots').description('List snapshots, oldest first');
+  handle(list.argument('[group/volume]', 'A volume or a group'), listSnapshots);
+  const restore = subcommand(
+    'restore',
+    "Replace a volume's data with a snapshot or a backup, or create a volume from one",
+  )
+    .argument('[snapshot]', LATEST)
+    .option('--to <host>', 'Host for the data (default: the current host, if it is alive)');
+  handle(withConfirmFlags(withDetachFlag(withBackupFlags(restore))), restoreSnapshot);
+  addBackupCommands(volume, handle);
+  const schedule = subcommand('schedule', "Show, set or remove a volume's snapshot schedule")
+    .argument('[expression]', "New schedule, such as '0 3 * * *' or @daily")
+    .addOption(
+      option(
+        '--keep <number>',
+        `Number of scheduled snapshots to keep (default: the current number, or ${KEEP_DEFAULT})`,
+        wholeNumber('number', 1, limits.scheduledSnapshots),
+      ),
+    )
+    .option('--time-zone <zone>', 'Time zone of the schedule, such as Europe/Berlin (default: UTC)')
+    .option('--off', 'Remove the schedule and keep its snapshots');
+  handle(withPreparationFlags(schedule), scheduleSnapshots);
+  const save = subcommand('export', 'Save a snapshot as an unencrypted .tar.gz file').argument('[snapshot]', LATEST);
+  handle(save.requiredOption('-o, --output <file>', "File to write, or '-' for standard output"), exportSnapshot);
+  handle(subcommand('import', 'Store a .tar.gz file as a snapshot of a volume').argument('<file>'), importSnapshot);
+  handle(withConfirmFlags(subcommand('rm-snapshot', 'Delete a snapshot').argument('<snapshot>')), removeSnapshot);
+}
+
+async function takeSnapshot(
+  session: Session,
+  flags: PreparationFlags & DetachFlag,
+  args: readonly string[],
+): Promise<void> {
+  const [name] = positionals(args);
+  const request = { params: parseVolumeName(name), body: { stop: flags.stop, live: flags.live, exec: flags.exec } };
+  const response = await (await session.api()).send('createSnapshot', request);
+  if ('volumes' in response.body) session.info(`snapshot ${response.body.snapshot?.id}`);
+  await followOperation(session, flags, response, 'snapshot taken');
+}
+
+async function listSnapshots(session: Session, _flags: object, [text]: readonly string[]): Promise<void> {
+  const query = text?.includes('/') ? parseVolumeName(text) : { group: text && parseName(text, 'group') };
+  session.table(
+    [
+      { title: 'SNAPSHOT', cell: ({ id }) => id },
+      { title: 'VOLUME', cell: ({ group, volume }) => `${group}/${volume}` },
+      { title: 'ORIGIN', cell: ({ origin, partOf }) => (partOf ? `stack ${partOf.group}` : origin) },
+      { title: 'SIZE', cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumber: true },
+      { title: 'STORED', cell: ({ storedBytes }) => formatBytes(storedBytes), isNumber: true },
+      { title: 'AGE', cell: ({ createdAt }) => formatAge(createdAt, Date.now()), isNumber: true },
+      {
+        title: 'PAUSE',
+        cell: ({ pausedMs }) => (pausedMs === undefined ? undefined : formatPause(pausedMs)),
+        isNumber: true,
+      },
+      { title: 'NOTE', cell: ({ lastBefore }) => lastBefore && `last before the volume ${LOSSES[lastBefore]}` },
+    ],
+    await (await session.api()).list('listSnapshots', { query }),
+    ({ id }) => id,
+    'no snapshots; to take one: shoal volume snapshot GROUP/VOLUME',
+  );
+}
+
+/** Returns the snapshot with this id, or the latest one. `earlier` is set if that was not named and may lack its data. */
+async function findSnapshot(
+  session: Session,
+  query: { readonly group: string; readonly volume?: string },
+  id: string,
+): Promise<{ snapshot: Snapshot; earlier: Snapshot | undefined }> {
+  const snapshots = await (await session.api()).list('listSnapshots', { query });
+  const found = snapshots.findLast((snapshot) => id === '' || snapshot.id === id);
+  const isGuessed = id === '' && found?.origin !== 'imported';
+  if (found !== undefined)
+    return { snapshot: found, earlier: snapshots.findLast(({ lastBefore }) => isGuessed && lastBefore) };
+  const message = `${Object.values(query).join('/')} has no ${id === '' ? 'snapshots' : `snapshot ${id}`}`;
+  throw new CliError(exitCodes.notFound, message, { next: `shoal volume snapshots ${query.group}` });
+}
+
+const lossAfter = ({ group, volume, id, lastBefore = 'reset' }: Snapshot): string =>
+  `${group}/${volume} ${LOSSES[lastBefore]} after snapshot ${id}, so its latest snapshot may lack that data`;
+
+async function restoreSnapshot(
+  session: Session,
+  flags: BackupFlags & ConfirmFlags & DetachFlag & { readonly to?: string },
+  args: readonly string[],
+): Promise<void> {
+  const [name, wanted] = positionals(args);
+  if (flags.backup !== undefined && wanted !== '') throw usageError('--backup cannot be used with a snapshot');
+  if (flags.backup !== undefined) return restoreBackup(session, flags, name);
+  if ((flags.from ?? flags.target) !== undefined) throw usageError('--from and --target need --backup');
+  const params = parseVolumeName(name);
+  const { snapshot, earlier } = await findSnapshot(session, wanted === '' ? params : { group: params.group }, wanted);
+  const { id, volume, createdAt } = snapshot;
+  if (earlier !== undefined)
+    throw usageError(lossAfter(earlier), `shoal volume restore ${name} ${earlier.id} (or ${id}, the latest)`);
+  const api = await session.api();
+  if ((await api.find('getVolume', { params })).item !== undefined)
+    await confirm(
+      session,
+      flags,
+      name,
+      `This replaces the data in ${name} with the snapshot of ${volume} from ${createdAt}.`,
+    );
+  const response = await api.send('restoreSnapshot', { params, body: { snapshot: id, to: flags.to } });
+  await followOperation(session, flags, response, `volume ${name} restored`);
+}
+
+async function scheduleSnapshots(session: Session, flags: ScheduleFlags, args: readonly string[]): Promise<void> {
+  const [name, expression] = positionals(args);
+  const params = parseVolumeName(name);
+  const { timeZone, stop, live, exec, off } = flags;
+  if (off && expression !== '') throw usageError('--off cannot be used with a schedule');
+  if (expression === '' && (flags.keep ?? timeZone ?? stop ?? live ?? exec) !== undefined)
+    throw usageError('a schedule is required, such as @daily');
+  const api = await session.api();
+  if (off) {
+    await api.call('deleteSnapshotSchedule', { params });
+    return session.done(`snapshot schedule of ${name} removed`);
+  }
+  let schedules = await api.list('listSnapshotSchedules', { query: params });
+  if (expression !== '') {
+    const body = {
+      schedule: { expression, timeZone },
+      keep: flags.keep ?? schedules[0]?.keep ?? KEEP_DEFAULT,
+      stop,
+      live,
+      exec,
+    };
+    schedules = [await api.call('setSnapshotSchedule', { params, body })];
+  }
+  session.table(
+    [
+      { title: 'VOLUME', cell: ({ group, volume }) => `${group}/${volume}` },
+      { title: 'SCHEDULE', cell: ({ schedule }) => `${schedule.expression} (${schedule.timeZone ?? 'UTC'})` },
+      { title: 'KEEP', cell: ({ keep }) => keep, isNumber: true },
+      { title: 'STOP', cell: (each) => (each.stop ? 'yes' : 'no') },
+      { title: 'LIVE', cell: (each) => (each.live ? 'yes' : 'no') },
+      { title: 'EXEC', cell: (each) => each.exec?.join(' ') },
+    ],
+    schedules,
+    ({ schedule }) => schedule.expression,
+    `no schedule; to set one: shoal volume schedule ${name} @daily`,
+  );
+}
+
+async function exportSnapshot(
+  session: Session,
+  { output }: { readonly output: string },
+  args: readonly string[],
+): Promise<void> {
+  const [name, wanted] = positionals(args);
+  const { out } = session.io;
+  if (output === '-' && out.isTty) throw usageError('cannot write an archive to a terminal', 'use --output FILE');
+  const { snapshot, earlier } = await findSnapshot(session, parseVolumeName(name), wanted);
+  if (earlier !== undefined) session.info(`warning: ${lossAfter(earlier)}`);
+  const params = { group: snapshot.group, snapshot: snapshot.id };
+  const response = await (await session.api()).download('exportSnapshot', { params });
+  try {
+    if (output !== '-') {
+      await saveFile(response, output);
+      return session.done(`snapshot ${snapshot.id} saved to ${output}`, snapshot);
+    }
+    for await (const chunk of response) {
+      out.write(chunk);
+      await out.whenWritable?.();
+    }
+  } catch (cause) {
+    if (session.signal.aborted) throw cause;
+    throw new CliError(exitCodes.failed, `cannot export to ${output}: ${systemReason(cause)}`, { cause });
+  }
+}
+
+/** Writes under a temporary name, so that a failed export never replaces an earlier backup. */
+export async function saveFile(
+  content: AsyncIterable<Uint8Array>,
+  path: string,
+  finalPath = () => path,
+): Promise<void> {
+  if ((await lstat(path).catch(() => undefined))?.isFile() === false) throw new Error('not a regular file');
+  const partial = `${path}.${process.pid}.partial`;
+  try {
+    await writeFile(partial, content, { flag: 'wx', mode: 0o600, flush: true });
+    await rename(partial, finalPath());
+  } finally {
+    await rm(partial, { force: true });
+  }
+}
+
+async function importSnapshot(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const [name, path] = positionals(args);
+  const params = parseVolumeName(name);
+  await access(path, constants.R_OK).catch((error: unknown) => {
+    throw usageError(`cannot read ${path}: ${systemReason(error)}`);
+  });
+  const snapshot = await (await session.api()).upload('importSnapshot', () => createReadStream(path), { params });
+  session.done(`${path} imported as snapshot ${snapshot.id}`, snapshot);
+  session.suggest(`shoal volume restore ${name} ${snapshot.id}`);
+}
+
+async function removeSnapshot(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
+  const [name, wanted] = positionals(args);
+  if (wanted === '') throw usageError('a snapshot ID is required');
+  const { group, id, createdAt } = (await findSnapshot(session, parseVolumeName(name), wanted)).snapshot;
+  await confirm(session, flags, name, `This deletes the snapshot of ${name} from ${createdAt}.`);
+  await (await session.api()).call('deleteSnapshot', { params: { group, snapshot: id } });
+  session.done(`snapshot ${id} deleted`);
+}

@@ -1,0 +1,99 @@
+import type { Command } from 'commander';
+import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
+import { usageError } from '../../cli-error.ts';
+import { type Handle, positionals } from '../../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
+import { option } from '../../flags/option.ts';
+import { parseAppName, parseDuration } from '../../parse/values.ts';
+import { parseVolumeName } from '../../parse/volume.ts';
+import type { Session } from '../../session.ts';
+import { formatAge } from '../../view/format.ts';
+
+export interface StandbyFlags {
+  /** The interval in milliseconds, or false for `--no-standby`. */
+  readonly standby?: number | false;
+  readonly autoFailover?: boolean;
+}
+
+export const withStandbyFlags = (command: Command): Command =>
+  command
+    .addOption(
+      option('--standby <interval>', 'Keep a copy on another host, updated this often, such as 1m', parseDuration),
+    )
+    .option('--auto-failover', 'Start the replicas on the standby when the host is lost; needs three members');
+
+export const standbyOfFlags = ({ standby, autoFailover }: StandbyFlags) => ({
+  standbyIntervalMs: standby === false ? 0 : standby,
+  autoFailover,
+});
+
+export function addStandbyCommands(volume: Command, handle: Handle): void {
+  const failover = volume
+    .command('failover')
+    .description("Start a lost volume's replicas on its standby, without the writes since the last update")
+    .argument('<group/volume>');
+  handle(withConfirmFlags(withDetachFlag(failover)), failOver);
+  const oldCopy = volume
+    .command('old-copy')
+    .description('Manage the copies that a failover, move, restore or reset has replaced');
+  const onCopy = (name: string, description: string) =>
+    oldCopy
+      .command(name)
+      .description(description)
+      .argument('<group/volume>')
+      .argument('[copy]', 'Its id or its host, if there are several');
+  const recover = onCopy('recover', 'Turn an old copy into a new volume, to mount or export its files');
+  handle(recover.requiredOption('--as <name>', 'Name of the new volume, in the same group'), recoverOldCopy);
+  handle(withConfirmFlags(onCopy('rm', 'Delete an old copy')), removeOldCopy);
+}
+
+async function failOver(session: Session, flags: ConfirmFlags & DetachFlag, args: readonly string[]): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseVolumeName(text);
+  const api = await session.api();
+  const { standby, status, hostName } = await api.call('getVolume', { params });
+  // Otherwise the agent refuses, and says what to do.
+  if (standby?.takenAt !== undefined) {
+    const names = standby.volumes.map((name) => `${params.group}/${name}`).join(', ');
+    const taken = `${standby.takenAt} (${formatAge(standby.takenAt, Date.now())} ago)`;
+    const consequence = `This starts the apps of ${names} on the standby on ${standby.hostName}. They lose the writes after ${taken}, which stay in the old copy on ${hostName}.`;
+    if (status === 'ready' && flags.yes !== true && flags.confirm === undefined)
+      throw usageError(
+        `${text} is available on ${hostName}, so a failover would lose data needlessly`,
+        `shoal volume move ${text} --to ${standby.hostName}`,
+      );
+    await confirm(session, flags, text, consequence);
+    if (status !== 'ready' && (flags.yes ?? flags.confirm)) session.info(consequence);
+  }
+  await followOperation(session, flags, await api.send('failOverVolume', { params, body: {} }), '');
+}
+
+async function findOldCopy(session: Session, args: readonly string[]) {
+  const [text, wanted] = positionals(args);
+  const params = parseVolumeName(text);
+  const { oldCopies }: Volume = await (await session.api()).call('getVolume', { params });
+  const [copy, other] = oldCopies.filter(({ id, hostName }) => ['', id, hostName].includes(wanted));
+  const next = `shoal volume show ${text}`;
+  if (copy === undefined) throw usageError(`${text} has no ${wanted ? `old copy '${wanted}'` : 'old copies'}`, next);
+  if (other !== undefined) throw usageError(`${text} has several old copies; give the id of one`, next);
+  return { text, hostName: copy.hostName, params: { ...params, copy: copy.id } };
+}
+
+async function recoverOldCopy(
+  session: Session,
+  flags: { readonly as: string },
+  args: readonly string[],
+): Promise<void> {
+  const name = parseAppName(flags.as, 'volume');
+  const { params, hostName } = await findOldCopy(session, args);
+  await (await session.api()).call('recoverOldCopy', { params, body: { name } });
+  session.done(`the old copy on ${hostName} is now the volume ${params.group}/${name}`);
+}
+
+async function removeOldCopy(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
+  const { text, params, hostName } = await findOldCopy(session, args);
+  await confirm(session, flags, text, `This permanently deletes the old copy of ${text} on ${hostName}.`);
+  await (await session.api()).call('deleteOldCopy', { params });
+  session.done(`old copy of ${text} on ${hostName} removed`);
+}

@@ -1,0 +1,238 @@
+import type { Command } from 'commander';
+import type { NfsShare, Volume } from '../../../../protocol/schemas/storage/volume.ts';
+import { writeDuration } from '../../../../protocol/units.ts';
+import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { usageError } from '../../cli-error.ts';
+import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
+import { option, repeatable } from '../../flags/option.ts';
+import { parseApp, parseName } from '../../parse/values.ts';
+import { parseNfs, parseVolumeName } from '../../parse/volume.ts';
+import type { Session } from '../../session.ts';
+import { formatAge, formatBytes } from '../../view/format.ts';
+import { fieldLines } from '../../view/table.ts';
+import { formatPause, standbyText, volumeLocation, volumeName, volumeProblems } from '../../view/volumes.ts';
+import { addPluginCommands, type DriverFlags, pluginOfFlags } from './volume-plugins.ts';
+import { addSnapshotCommands } from './volume-snapshots.ts';
+import { addStandbyCommands, type StandbyFlags, standbyOfFlags, withStandbyFlags } from './volume-standbys.ts';
+
+interface SettingFlags extends StandbyFlags {
+  readonly multiWriter?: boolean;
+  readonly failover?: boolean;
+  readonly backup?: boolean;
+}
+
+interface CreateFlags extends SettingFlags, DriverFlags, DetachFlag {
+  readonly host?: string;
+  readonly adopt?: string;
+  readonly nfs?: NfsShare;
+  readonly nfsOption?: readonly string[];
+}
+
+export const volumeCommands: CommandModule = {
+  add: addVolume,
+  listings: [{ command: 'volume ls', collections: ['volumes'], completes: ['group/volume'] }],
+};
+
+const withSettingFlags = (command: Command): Command =>
+  withStandbyFlags(command)
+    .option('--backup', 'Include it in off-site backups, even if a Compose file says otherwise')
+    .option('--no-backup', 'Leave it out of off-site backups')
+    .option('--multi-writer', 'The data is safe for several writers, so a replica may overlap with its replacement')
+    .option('--failover', 'NFS, plugins: replace a writer whose host is unreachable, although it may still be running');
+
+function addVolume(program: Command, handle: Handle): void {
+  const volume = program.command('volume').description('Manage volumes');
+  const subcommand = (name: string, description: string) =>
+    volume.command(name).description(description).argument('<group/volume>');
+  const list = volume.command('ls').description('List volumes').argument('[group]');
+  handle(list.option('--app <group/app>', 'Filter by app').option('--host <host>', 'Filter by host'), listVolumes);
+  handle(subcommand('show', 'Show a volume, the apps that use it and its old copies'), showVolume);
+  const create = subcommand('create', 'Create a volume, adopt a Docker volume, or add an NFS share or a plugin volume')
+    .option('--host <host>', 'Host for the data (default: the host of the first replica that mounts it)')
+    .option('--adopt <docker-volume>', 'Use an existing Docker volume on --host')
+    .addOption(option('--nfs <share>', 'Use an NFS share: SERVER:/PATH', parseNfs).conflicts(['host', 'adopt']))
+    .addOption(repeatable('--nfs-option <option>', 'NFS mount option, such as nfsvers=3'))
+    .addOption(
+      option('--driver <driver>', 'Use an allowed Docker volume plugin', String).conflicts(['host', 'adopt', 'nfs']),
+    )
+    .addOption(repeatable('--driver-opt <key=value>', 'Driver option; it is stored encrypted'))
+    .option(
+      '--driver-opt-file <file>',
+      'Read driver options from a file, one KEY=VALUE per line; use this for passwords',
+    );
+  handle(withDetachFlag(withSettingFlags(create)), createVolume);
+  const update = withSettingFlags(subcommand('update', "Change a volume's settings"))
+    .option('--no-standby', 'Delete the standby')
+    .option('--no-auto-failover', 'Fail over only with `shoal volume failover`')
+    .option('--no-multi-writer', 'Stop a replica before its replacement starts')
+    .option('--no-failover', "NFS, plugins: wait for a writer's host to return");
+  handle(update, updateVolume);
+  const move = subcommand('move', 'Move a volume and its replicas; they stop only while the last changes are copied');
+  handle(withDetachFlag(move.requiredOption('--to <host>', 'Host to move to')), moveVolume);
+  const reset = subcommand('reset', 'Replace a volume with an empty one, so that replicas can start without its data');
+  reset.option('--to <host>', 'Host for the empty volume (default: the current host, if it is alive)');
+  handle(withConfirmFlags(withDetachFlag(reset)), resetVolume);
+  handle(withConfirmFlags(subcommand('rm', 'Delete a volume that no app uses, with its data')), removeVolume);
+  addStandbyCommands(volume, handle);
+  addSnapshotCommands(volume, handle);
+  addPluginCommands(volume, handle);
+}
+
+const sizeOf = ({ sizeBytes }: Pick<Volume, 'sizeBytes'>): string | undefined =>
+  sizeBytes === undefined ? undefined : formatBytes(sizeBytes);
+
+const lastSnapshotOf = ({ lastSnapshotAt }: Volume): string =>
+  lastSnapshotAt === undefined ? 'never' : `${formatAge(lastSnapshotAt, Date.now())} ago`;
+
+async function listVolumes(
+  session: Session,
+  flags: { readonly app?: string; readonly host?: string },
+  [text]: readonly string[],
+): Promise<void> {
+  const group = text === undefined ? undefined : parseName(text, 'group');
+  const app = flags.app === undefined ? {} : parseApp(flags.app);
+  const api = await session.api();
+  const volumes = await api.list('listVolumes', { query: { group, ...app, host: flags.host } });
+  session.table(
+    [
+      { title: 'VOLUME', cell: volumeName },
+      { title: 'STATUS', cell: ({ status }) => status, isState: true },
+      { title: 'HOST', cell: volumeLocation },
+      { title: 'SIZE', cell: sizeOf, isNumber: true },
+      { title: 'USED BY', cell: ({ users }) => [...new Set(users.map(({ app }) => app))].join(',') || '-' },
+      { title: 'LAST SNAPSHOT', cell: lastSnapshotOf },
+      ...(volumes.some(({ standby }) => standby) ? [{ title: 'STANDBY', cell: standbyText }] : []),
+    ],
+    volumes,
+    volumeName,
+    'no volumes',
+  );
+  for (const problem of volumeProblems(volumes)) session.info(`warning: ${problem}`);
+}
+
+function oldCopyText(copy: Volume['oldCopies'][number]): string {
+  const until = `kept until ${copy.expiresAt ?? 'you delete it'}`;
+  return [`${copy.dockerName} on ${copy.hostName}`, sizeOf(copy), until, copy.id && `id ${copy.id}`]
+    .filter(Boolean)
+    .join(', ');
+}
+
+async function showVolume(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const params = parseVolumeName(positionals(args)[0]);
+  const volume = await (await session.api()).call('getVolume', { params });
+  if (session.options.json === true) return session.json(volume);
+  const { group, nfs, plugin, image, standby } = volume;
+  const fields = [
+    ['volume', volumeName(volume)],
+    ['status', volume.status],
+    ['problem', volume.detail],
+    [nfs === undefined ? 'host' : 'nfs', plugin ? undefined : volumeLocation(volume)],
+    ['driver', plugin?.driver],
+    ['driver options', plugin && (plugin.hasOptions ? 'encrypted' : 'none')],
+    ['nfs options', nfs?.options?.join(',')],
+    ['docker volume', volume.dockerName],
+    ['size', sizeOf(volume)],
+    ['sharing', volume.sharing],
+    ['multi-writer', volume.multiWriter === true ? 'yes' : 'no'],
+    ['failover', isRemote(volume) ? (volume.failover === true ? 'yes' : 'no') : undefined],
+    ['off-site backup', volume.backup === undefined ? undefined : volume.backup ? 'yes' : 'no'],
+    ['created for', image && `VOLUME ${image.path} in the image of ${group}/${image.app}`],
+    ...volume.users.map(
+      ({ app, target, readOnly }) =>
+        ['used by', `${group}/${app} at ${target}${readOnly ? ' (read-only)' : ''}`] as const,
+    ),
+    ['standby', standbyText(volume)],
+    ['standby interval', standby && writeDuration(standby.intervalMs)],
+    ['standby last pause', standby?.pausedMs === undefined ? undefined : formatPause(standby.pausedMs)],
+    ['standby problem', standby?.detail],
+    ['auto-failover', standby && (standby.autoFailover ? 'yes' : 'no')],
+    ['fails over with', standby?.volumes.filter((name) => name !== volume.name).join(', ') || undefined],
+    ['last snapshot', lastSnapshotOf(volume)],
+    ...volume.oldCopies.map((copy) => ['old copy', oldCopyText(copy)] as const),
+    ['created', volume.createdAt],
+  ] as const;
+  session.lines(fieldLines(fields, session.paint));
+  if (volume.operationId !== undefined) session.suggest(`shoal op watch ${volume.operationId}`);
+}
+
+async function createVolume(session: Session, flags: CreateFlags, args: readonly string[]): Promise<void> {
+  const [text] = positionals(args);
+  const { group, volume } = parseVolumeName(text);
+  const { host, adopt, nfsOption, multiWriter, failover, backup } = flags;
+  if (adopt !== undefined && host === undefined) throw usageError('--adopt requires --host');
+  const plugin = pluginOfFlags(flags);
+  if (flags.nfs === undefined && nfsOption !== undefined) throw usageError('--nfs-option requires --nfs');
+  if ((flags.nfs ?? plugin) === undefined && failover) throw usageError('--failover requires --nfs or --driver');
+  const options = nfsOption === undefined ? {} : { options: nfsOption.flatMap((list) => list.split(',')) };
+  const nfs = flags.nfs && { ...flags.nfs, ...options };
+  const body = { name: volume, host, adopt, nfs, plugin, multiWriter, failover, backup, ...standbyOfFlags(flags) };
+  const response = await (await session.api()).send('createVolume', { params: { group }, body });
+  const { operationId } = response.body;
+  await followOperation(session, flags, { ...response, operationId }, `volume ${text} created`);
+}
+
+async function updateVolume(session: Session, flags: SettingFlags, args: readonly string[]): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseVolumeName(text);
+  const { multiWriter, failover, backup } = flags;
+  const body = { multiWriter, failover, backup, ...standbyOfFlags(flags) };
+  if (Object.values(body).every((value) => value === undefined))
+    throw usageError(
+      'specify --[no-]backup, --[no-]standby, --[no-]auto-failover, --[no-]multi-writer or --[no-]failover',
+    );
+  const volume = await (await session.api()).call('updateVolume', { params, body });
+  session.done(`volume ${text} updated`, volume);
+  const { standby } = volume;
+  if (flags.standby) session.suggest(`shoal volume show ${text}   (shows when the first copy has finished)`);
+  else if (standby && (flags.standby === false || (flags.autoFailover === false && standby.autoFailover)))
+    session.info(`warning: it stays on, because it is also set on one of these volumes: ${standby.volumes.join(', ')}`);
+}
+
+async function moveVolume(
+  session: Session,
+  flags: DetachFlag & { readonly to: string },
+  args: readonly string[],
+): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseVolumeName(text);
+  const response = await (await session.api()).send('moveVolume', { params, body: { to: flags.to } });
+  await followOperation(session, flags, response, `volume ${text} is already on ${flags.to}`);
+}
+
+async function resetVolume(
+  session: Session,
+  flags: ConfirmFlags & DetachFlag & { readonly to?: string },
+  args: readonly string[],
+): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseVolumeName(text);
+  const api = await session.api();
+  const last = (await api.list('listSnapshots', { query: params })).at(-1);
+  const snapshots =
+    last === undefined
+      ? 'It has no snapshots.'
+      : 'Its snapshots are kept. A schedule still deletes old ones, but not the last one from before the reset.';
+  const consequence = `This replaces ${text} with an empty volume. Its apps start without their data. ${snapshots}`;
+  await confirm(session, flags, text, consequence);
+  const response = await api.send('resetVolume', { params, body: { to: flags.to } });
+  await followOperation(session, flags, response, `volume ${text} reset`);
+  if (last !== undefined) session.info(snapshots);
+}
+
+async function removeVolume(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseVolumeName(text);
+  const api = await session.api();
+  const { nfs, plugin, hostName, dockerName } = await api.call('getVolume', { params });
+  const consequence =
+    nfs === undefined
+      ? `This permanently deletes ${text} and its data${hostName === undefined ? '' : ` on ${hostName}`}. Its snapshots are kept.`
+      : `This removes ${text}. The data on the NFS server is kept.`;
+  const kept = plugin && `Its data is kept, and so is the Docker volume ${dockerName} on the hosts that used it.`;
+  await confirm(session, flags, text, kept ? `This removes ${text}. ${kept}` : consequence);
+  await api.call('deleteVolume', { params });
+  session.done(`volume ${text} removed`);
+  if (kept) session.info(kept);
+}

@@ -1,0 +1,227 @@
+import { type Command, Option } from 'commander';
+import type { PoolStatus } from '../../../../protocol/schemas/tenancy/pool.ts';
+import type { QuotaStatus, UsageDetail, UsageRow } from '../../../../protocol/schemas/tenancy/quota.ts';
+import { writeCores } from '../../../../protocol/units.ts';
+import { usageError } from '../../cli-error.ts';
+import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
+import { option } from '../../flags/option.ts';
+import { type Limit, parseCpu, parseMemoryOrNone, parsePrice, parseQuota, wholeNumber } from '../../parse/values.ts';
+import type { Session } from '../../session.ts';
+import { formatBytes } from '../../view/format.ts';
+import type { Column } from '../../view/table.ts';
+
+export const quotaCommands: CommandModule = { parent: 'team', add: addQuota };
+
+const orNone =
+  (parse: (text: string) => number) =>
+  (text: string): Limit =>
+    text === 'none' ? text : parse(text);
+
+function addQuota(parent: Command, handle: Handle): void {
+  const quota = parent.command('quota').description('Manage the quotas of teams, and report their usage');
+  handle(quota.command('ls').description('List teams with what they use and their quotas'), listQuotas);
+  handle(quota.command('pools').description('List the pools that all teams share, and who uses them'), listPools);
+  const set = quota
+    .command('set')
+    .description("Change a team's quotas (mesh admins only). 'none' removes a value")
+    .argument('<team>')
+    .addOption(option('--memory <size>', 'Sum of the memory limits of all containers, such as 16g', parseQuota))
+    .addOption(option('--cpu <cores>', 'Sum of the CPU limits of all containers', orNone(parseCpu)))
+    .addOption(
+      option(
+        '--containers <number>',
+        'Number of containers, including sidecars',
+        orNone(wholeNumber('number of containers', 0, 1e6)),
+      ),
+    )
+    .addOption(option('--images <size>', "Image storage in all of the team's namespaces", parseQuota))
+    .addOption(option('--volumes <number>', 'Number of volumes', orNone(wholeNumber('number of volumes', 0, 1e6))))
+    .addOption(option('--volume-storage <size>', 'Data in local volumes at which no volume can be added', parseQuota))
+    .addOption(option('--snapshots <size>', 'Size of all snapshots, after compression', parseQuota))
+    .addOption(
+      option(
+        '--builds <number>',
+        'Number of builds that run at the same time',
+        orNone(wholeNumber('number of builds', 0, 1e6)),
+      ),
+    )
+    .addOption(
+      option('--default-memory <size>', 'Memory limit of a container without one (default: 256m)', parseMemoryOrNone),
+    )
+    .addOption(
+      option('--default-cpu <cores>', 'CPU limit of a container without one (default: 0.25)', orNone(parseCpu)),
+    );
+  handle(set, setQuota);
+  const usage = quota
+    .command('usage')
+    .description('Report the memory-hours, CPU-hours, storage, build time and cost of one month')
+    .argument('[team]')
+    .option('--month <month>', 'Month in UTC, such as 2027-01 (default: the current month)')
+    .addOption(
+      new Option('--by <detail>', 'One row per team, per app, or per app and day')
+        .choices(['team', 'app', 'day'])
+        .default('app'),
+    )
+    .option('--csv', 'Print CSV');
+  handle(usage, reportUsage);
+  const prices = quota
+    .command('prices')
+    .description("Show the prices of usage, or change them (mesh admins only). 'none' removes a value")
+    .option('--currency <code>', 'Currency, such as EUR')
+    .addOption(option('--memory <price>', 'Price of 1 GiB of memory for an hour', parsePrice))
+    .addOption(option('--cpu <price>', 'Price of one core for an hour', parsePrice))
+    .addOption(option('--storage <price>', 'Price of 1 GiB of images for a day', parsePrice));
+  handle(prices, showPrices);
+}
+
+type Flags<Name extends string> = Readonly<Partial<Record<Name, Limit>>>;
+
+/** Builds a partial update from flag values. Returns undefined if no flag was given. */
+function changeOf<T extends object>(fields: T) {
+  const given = Object.entries(fields).filter(([, value]) => value !== undefined);
+  const change = Object.fromEntries(given.map(([name, value]) => [name, value === 'none' ? null : value]));
+  return given.length === 0 ? undefined : (change as { [K in keyof T]?: Exclude<T[K], 'none' | undefined> | null });
+}
+
+const totals = [
+  ['MEMORY', 'memoryBytes', formatBytes],
+  ['CPU', 'cpuMilli', writeCores],
+  ['CONTAINERS', 'containers', String],
+  ['IMAGES', 'imageBytes', formatBytes],
+  ['VOLUMES', 'volumes', String],
+  ['VOLUME STORAGE', 'volumeBytes', formatBytes],
+  ['SNAPSHOTS', 'snapshotBytes', formatBytes],
+  ['BUILDS', 'builds', String],
+] as const;
+
+async function listQuotas(session: Session): Promise<void> {
+  const statuses = await (await session.api()).list('listQuotas');
+  const columns = totals.map(
+    ([title, field, format]): Column<QuotaStatus> => ({
+      title,
+      cell: ({ used, [field]: limit }) =>
+        `${field in used ? format(used[field]) : '-'} / ${limit === undefined ? '-' : format(limit)}`,
+    }),
+  );
+  session.table([{ title: 'TEAM', cell: ({ team }) => team }, ...columns], statuses, ({ team }) => team, 'no teams');
+  for (const status of statuses) warnAbout(session, status);
+}
+
+async function listPools(session: Session): Promise<void> {
+  const { pools } = await (await session.api()).call('getPools');
+  const amount = ({ unit }: PoolStatus, ...values: number[]) =>
+    values.map((value) => (unit === 'bytes' ? formatBytes(value) : value)).join(' / ');
+  const largest = (pool: PoolStatus) =>
+    pool.holders.slice(0, 3).map(({ type, name, used, share }) => `${type} ${name} ${amount(pool, used, share)}`);
+  const columns: Column<PoolStatus>[] = [
+    { title: 'POOL', cell: ({ name }) => name },
+    { title: 'USED / SIZE', cell: (pool) => amount(pool, pool.used, pool.capacity) },
+    { title: 'LARGEST USE / SHARE', cell: (pool) => largest(pool).join(', ') || '-' },
+  ];
+  session.table(columns, pools, ({ name }) => name, 'no pools');
+}
+
+function warnAbout(session: Session, status: QuotaStatus): void {
+  const { team, used, memoryBytes, cpuMilli } = status;
+  if (totals.some(([, field]) => used[field] > (status[field] ?? used[field])))
+    session.info(`warning: team ${team} is over its quota. Nothing is stopped, but it cannot add more`);
+  if (
+    (memoryBytes !== undefined && used.withoutMemoryLimit > 0) ||
+    (cpuMilli !== undefined && used.withoutCpuLimit > 0)
+  )
+    session.info(`warning: team ${team} has apps without limits. They cannot scale up until they are deployed again`);
+}
+
+async function setQuota(
+  session: Session,
+  flags: Flags<
+    | 'memory'
+    | 'cpu'
+    | 'containers'
+    | 'images'
+    | 'volumes'
+    | 'volumeStorage'
+    | 'snapshots'
+    | 'builds'
+    | 'defaultMemory'
+    | 'defaultCpu'
+  >,
+  args: readonly string[],
+): Promise<void> {
+  const [team] = positionals(args);
+  const body = changeOf({
+    memoryBytes: flags.memory,
+    cpuMilli: flags.cpu,
+    containers: flags.containers,
+    imageBytes: flags.images,
+    volumes: flags.volumes,
+    volumeBytes: flags.volumeStorage,
+    snapshotBytes: flags.snapshots,
+    builds: flags.builds,
+    defaultMemoryBytes: flags.defaultMemory,
+    defaultCpuMilli: flags.defaultCpu,
+  });
+  if (body === undefined) throw usageError('nothing to change: give a quota, such as --memory or --volumes');
+  const api = await session.api();
+  session.done(`set the quotas of team ${team}`, await api.call('putQuota', { params: { team }, body }));
+  warnAbout(session, await api.call('getQuota', { params: { team } }));
+}
+
+async function reportUsage(
+  session: Session,
+  { month, by, csv }: { readonly month?: string; readonly by: UsageDetail; readonly csv?: boolean },
+  [team]: readonly string[],
+): Promise<void> {
+  const api = await session.api();
+  const query = { month, by, team };
+  if (csv === true) {
+    for await (const line of api.lines('exportUsageReport', 'text/csv', { query })) session.lines([line]);
+    return;
+  }
+  const report = await api.call('getUsageReport', { query });
+  if (session.options.json === true) return session.json(report);
+  const appOf = ({ group, app }: UsageRow) => (app === undefined ? '-' : `${group}/${app}`);
+  const columns: Column<UsageRow>[] = [
+    { title: 'PERIOD', cell: ({ day = report.month }) => day },
+    { title: 'TEAM', cell: (row) => row.team },
+    ...(by === 'team' ? [] : [{ title: 'APP', cell: appOf }]),
+    { title: 'MEMORY GiB-h', cell: (row) => row.memoryGibHours.toFixed(3), isNumber: true },
+    { title: 'CPU h', cell: (row) => row.cpuHours.toFixed(3), isNumber: true },
+    { title: 'IMAGES GiB-d', cell: (row) => row.storageGibDays.toFixed(3), isNumber: true },
+    { title: 'VOLUMES GiB-d', cell: (row) => row.volumeGibDays?.toFixed(3) ?? '-', isNumber: true },
+    { title: 'SNAPSHOTS GiB-d', cell: (row) => row.snapshotGibDays?.toFixed(3) ?? '-', isNumber: true },
+    { title: 'BUILDS h', cell: (row) => row.buildHours?.toFixed(3) ?? '-', isNumber: true },
+    {
+      title: `COST ${report.prices.currency ?? ''}`.trim(),
+      cell: (row) => row.cost?.toFixed(2) ?? '-',
+      isNumber: true,
+    },
+  ];
+  session.table(
+    columns,
+    report.rows,
+    (row) => (row.app === undefined ? row.team : appOf(row)),
+    `no usage in ${report.month}`,
+  );
+}
+
+async function showPrices(
+  session: Session,
+  flags: Flags<'memory' | 'cpu' | 'storage'> & { readonly currency?: string },
+): Promise<void> {
+  const api = await session.api();
+  const body = changeOf({
+    currency: flags.currency,
+    memoryGibHour: flags.memory,
+    cpuHour: flags.cpu,
+    storageGibDay: flags.storage,
+  });
+  const prices = await (body === undefined ? api.call('getPrices') : api.call('putPrices', { body }));
+  if (session.options.json === true) return session.json(prices);
+  session.lines([
+    `Currency:             ${prices.currency ?? 'none'}`,
+    `Memory, per GiB-hour: ${prices.memoryGibHour ?? 'none'}`,
+    `CPU, per core-hour:   ${prices.cpuHour ?? 'none'}`,
+    `Images, per GiB-day:  ${prices.storageGibDay ?? 'none'}`,
+  ]);
+}

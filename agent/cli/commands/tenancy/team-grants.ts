@@ -1,0 +1,85 @@
+import type { Command } from 'commander';
+import { withoutTrailingSlash } from '../../../../protocol/host-grants.ts';
+import type { GrantUse } from '../../../../protocol/schemas/tenancy/team-requests.ts';
+import { isNamedPrivilege, type Privilege, privileges } from '../../../../protocol/team-values.ts';
+import { usageError } from '../../cli-error.ts';
+import type { Handle } from '../../command-module.ts';
+import { isAgreed } from '../../flags/confirm.ts';
+import type { Session } from '../../session.ts';
+
+interface GrantFlags {
+  readonly cluster: string;
+  readonly stop?: boolean;
+}
+
+const CHOICES = `${privileges.join(', ')}, device:/dev/NAME, or path:/PATH (read-only)`;
+
+/** Adds `team grant` and `team revoke`. */
+export function addGrantCommands(team: Command, handle: Handle): void {
+  const onGrant = (name: string, description: string) =>
+    team
+      .command(name)
+      .description(description)
+      .argument('<team>')
+      .argument('<privilege...>', `One or more of ${CHOICES}`)
+      .option('--cluster <name>', 'Cluster in which they apply', 'default');
+  handle(onGrant('grant', 'Give a team privileges in a cluster'), grant);
+  handle(
+    onGrant('revoke', 'Take privileges from a team, and list what still uses them').option(
+      '--stop',
+      'Undeploy those apps, suspend cron jobs, delete routes, and cancel runs and builds, without asking',
+    ),
+    revoke,
+  );
+}
+
+function parsePrivilege(text: string): Privilege {
+  const privilege = isNamedPrivilege(text) ? withoutTrailingSlash(text) : privileges.find((each) => each === text);
+  if (privilege === undefined) throw usageError(`unknown privilege '${text}'`, `use ${CHOICES}`);
+  return privilege;
+}
+
+async function change(session: Session, team: string, cluster: string, edit: (before: Privilege[]) => Privilege[]) {
+  const api = await session.api();
+  const { grants } = await api.call('getTeam', { params: { team } });
+  const before = grants.find((each) => each.cluster === cluster)?.privileges ?? [];
+  const result = await api.call('setGrant', { params: { team, cluster }, body: { privileges: edit(before) } });
+  return { result, summary: `grants of team ${team} in cluster ${cluster}: ${result.privileges.join(', ') || 'none'}` };
+}
+
+async function grant(session: Session, { cluster }: GrantFlags, [team = '', ...names]: readonly string[]) {
+  const given = names.map(parsePrivilege);
+  const { result, summary } = await change(session, team, cluster, (before) => [...new Set([...before, ...given])]);
+  session.done(summary, result);
+}
+
+const describe = ({ kind, group, name, id }: GrantUse): string =>
+  `${kind} ${[group, name, id].filter(Boolean).join('/')}`;
+
+async function revoke(session: Session, { cluster, stop }: GrantFlags, [team = '', ...names]: readonly string[]) {
+  const given = names.map(parsePrivilege);
+  const { result, summary } = await change(session, team, cluster, (before) =>
+    before.filter((each) => !given.includes(each)),
+  );
+  // An agent of 0.2.0 cannot list uses.
+  if (result.uses === undefined && !stop) return session.done(summary, result);
+  const api = await session.api();
+  const params = { team, cluster };
+  const stopUses = () => api.call('stopGrantUses', { params, body: { privileges: given } });
+  // The result has no uses of privileges that were revoked earlier.
+  const found = await Promise.all(
+    stop ? [stopUses()] : given.map((privilege) => api.call('getGrantUses', { params, query: { privilege } })),
+  );
+  const uses = found.flatMap((each) => each.uses);
+  session.done(summary, { ...result, uses, isStopping: stop === true });
+  if (session.options.json === true || uses.length === 0) return;
+  session.lines(
+    uses.map((use) =>
+      stop ? `stopping ${describe(use)}` : `${describe(use)} still uses ${use.privileges.join(', ')}`,
+    ),
+  );
+  if (stop) return;
+  if (await isAgreed(session, 'Stop them? Versions and volumes are kept.'))
+    session.lines((await stopUses()).uses.map((use) => `stopping ${describe(use)}`));
+  else session.info(`to stop them: shoal team revoke ${team} ${given.join(' ')} --cluster ${cluster} --stop`);
+}

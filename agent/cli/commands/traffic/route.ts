@@ -1,0 +1,296 @@
+import type { Command } from 'commander';
+import { exitCodes } from '../../../../protocol/errors.ts';
+import { routeNameOf } from '../../../../protocol/route-name.ts';
+import { policyPathOf, ruleNamesOf } from '../../../../protocol/route-policies.ts';
+import type { RouteSettings } from '../../../../protocol/route-settings.ts';
+import { formatRoute, parseRoute } from '../../../../protocol/route-syntax.ts';
+import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { noteCertificates } from '../../certificate-warnings.ts';
+import { CliError, usageError } from '../../cli-error.ts';
+import type { Api } from '../../client/api.ts';
+import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
+import { waitForIngress } from '../../deploy-routes.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import { changePolicies, hasPolicyFlags, type PolicyFlags, withPolicyFlags } from '../../flags/policy.ts';
+import { routeRequest } from '../../parse/route.ts';
+import { parseApp, parseName } from '../../parse/values.ts';
+import { warnOfBypasses } from '../../route-warnings.ts';
+import type { Session } from '../../session.ts';
+import { type ShortHelp, withShortHelp } from '../../short-help.ts';
+import { domainLines } from '../../view/domain-lines.ts';
+import { routeColumns, routeLines, routeText } from '../../view/routes.ts';
+import { addRouteLogs } from './route-logs.ts';
+import { addRouteUsage } from './route-usage.ts';
+
+const EXAMPLES = `
+Examples:
+  # Serve a name on ports 80 and 443, from container port 8080
+  shoal route add shop/web shop.example.com:8080
+
+  # Send one path to another app
+  shoal route add shop/api shop.example.com/api:3000 --strip-prefix
+
+  # Let Shoal choose the URL
+  shoal route add shop/web 8080
+
+  # Forward a TCP port on every host
+  shoal route add shop/db tcp/5432:5432
+
+  # Forward it only to the primary
+  shoal route add shop/db tcp/5432:5432 --role primary
+
+  # Ask for a password, from the first request on
+  shoal route add shop/admin admin.example.com:8080 --basic-auth alice
+
+  # Let the app hold its own certificate
+  shoal route add shop/vault tls/vault.example.com:8200
+
+  # Put a circuit breaker in front of calls from other apps
+  shoal route add shop/api 3000 --internal --fallback-status 503
+`;
+
+const SHORT_HELP: ShortHelp = {
+  examples: [
+    'shoal route add shop/web shop.example.com:8080',
+    'shoal route add shop/api shop.example.com/api:3000 --strip-prefix',
+    'shoal route add shop/db tcp/5432:5432',
+  ],
+  flags: {
+    'strip-prefix': 'Remove the path before the app gets a request',
+    sticky: 'Keep each client on one replica',
+    internal: "Serve only containers on the app's networks",
+    allow: 'Admit only these addresses',
+    'basic-auth': 'Ask for the password of this user',
+    'rate-limit': 'Limit the requests of each client',
+    'max-body': 'Largest request body',
+  },
+  details: EXAMPLES,
+};
+
+const POLICY_EXAMPLES = `
+Examples:
+  # Admit only the office network to /admin
+  shoal route policy set shop.example.com --path /admin --allow 192.0.2.0/24
+
+  # Add a user, and remove another
+  shoal route policy set shop.example.com --basic-auth bob --remove alice
+
+  # Show a maintenance page, and end that
+  shoal route policy set shop.example.com --maintenance
+  shoal route policy set shop.example.com --no-maintenance
+`;
+
+interface PathFlag {
+  readonly path?: string;
+}
+
+export const routeCommands: CommandModule = {
+  add: addRouteCommands,
+  listings: [{ command: 'route ls', collections: ['routes'] }],
+};
+
+function addRouteCommands(program: Command, handle: Handle): void {
+  const route = program.command('route').description('Manage the URLs and ports that lead to apps');
+  handle(
+    route
+      .command('ls')
+      .description('List routes with their URLs and traffic')
+      .argument('[group/app]', 'A group or an app'),
+    listRoutes,
+  );
+  const selecting = (command: Command): Command =>
+    command
+      .argument('<id|group/app>', 'A route ID, a name such as shop.example.com, or an app')
+      .argument('[route]', 'Which route of the app, if it has several');
+  handle(selecting(route.command('show').description('Show a route with its options and endpoints')), showRoute);
+  addRouteLogs(route, handle, findRoute);
+  addRouteUsage(route, handle, findRoute);
+  const add = route
+    .command('add')
+    .description('Add a route, or update the one with the same address; omitted settings are unchanged')
+    .argument('<group/app>')
+    .argument('<route>', 'PORT, NAME[/PATH]:PORT, tls/NAME:PORT, tcp/HOST_PORT:PORT or udp/HOST_PORT:PORT')
+    .option('--internal', "Serve http://APP:PORT only to containers on the app's networks")
+    .option('--default', 'Also serve the requests that match no name')
+    .option('--no-default', 'Stop being the default route')
+    .option('--role <name>', "Send traffic only to the replicas with this role, or 'none' for all")
+    .option('--max-body <size>', "Largest request body, or 'none' (default: none)")
+    .option('--connect-timeout <duration>', 'Time to wait for a connection to a replica (default: 2s)')
+    .option('--idle-timeout <duration>', "Time that a request or WebSocket may be silent, or 'none' (default: 5m)")
+    .option('--sticky', 'Keep each client on one replica, using a cookie')
+    .option('--no-sticky', 'Balance every request')
+    .option('--strip-prefix', 'Remove the path prefix before passing a request on')
+    .option('--no-strip-prefix', 'Pass the whole path on')
+    .option('--redirect-https', 'Always redirect HTTP requests to HTTPS')
+    .option('--no-redirect-https', 'Serve both HTTP and HTTPS')
+    .option(
+      '--auto-redirect-https',
+      'Redirect to HTTPS once the name has a trusted certificate (default for a new route)',
+    )
+    .option('--access-log <mode>', 'on, off, or with-query to also log query strings (default: on)')
+    .option('--proxy-protocol', "Send the client's address to the app of a TLS route, with the PROXY protocol")
+    .option('--no-proxy-protocol', 'Pass TLS connections on unchanged')
+    .option(
+      '--breaker-failures <number>',
+      "Consecutive failures to connect that open a replica's breaker; 0 disables it (default: 5)",
+    )
+    .option('--breaker-open <duration>', 'Time until an open breaker lets one request through (default: 10s)')
+    .option('--breaker-statuses <list>', "Also count these statuses as failures, such as 502,503 or 5xx, or 'none'")
+    .option('--breaker-timeouts', 'Also count requests that time out')
+    .option('--no-breaker-timeouts', 'Do not count requests that time out')
+    .option('--breaker-slow <duration>', "Also count responses that take longer than this, or 'none'")
+    .option(
+      '--breaker-error-percent <number>',
+      "Also open a breaker if this share of the requests within 10s fail, or 'none'",
+    )
+    .option('--fallback <app:port>', "App of the same group that serves when no replica can, or 'none'")
+    .option('--fallback-status <status>', 'Use a fixed response with this status as the fallback (default: 503)')
+    .option('--fallback-body <text>', 'Body of the fixed response')
+    .option('--fallback-type <type>', 'Content type of the fixed response (default: text/plain)')
+    .option('--policy-path <prefix>', 'Apply the following policy flags only to this path (default: the whole route)');
+  withShortHelp(add, SHORT_HELP);
+  handle(withPolicyFlags(add), addRoute);
+  const policy = route.command('policy').description('Protect a route, or change its requests and responses');
+  const onPolicy = (name: string, description: string): Command =>
+    selecting(policy.command(name).description(description)).option(
+      '--path <prefix>',
+      'Path that the policy covers, such as /admin (default: the whole route)',
+    );
+  const set = onPolicy('set', 'Add or change a policy; omitted settings are unchanged');
+  handle(withPolicyFlags(set).addHelpText('after', POLICY_EXAMPLES), setPolicy);
+  handle(withConfirmFlags(onPolicy('rm', 'Remove a policy with all its rules')), removePolicy);
+  handle(
+    withConfirmFlags(selecting(route.command('rm').description('Remove a route; containers keep running'))),
+    removeRoute,
+  );
+}
+
+async function listRoutes(session: Session, _flags: object, [scope]: readonly string[]): Promise<void> {
+  const filter =
+    scope === undefined ? {} : scope.includes('/') ? parseApp(scope) : { group: parseName(scope, 'group') };
+  const api = await session.api();
+  const routes = await api.list('listRoutes', { query: { ...filter, stats: session.options.quiet !== true } });
+  session.table(routeColumns, routes, ({ id }) => id, 'no routes; to add one: shoal route add GROUP/APP PORT');
+  const missing = new Set(routes.flatMap(({ stats }) => stats?.missing ?? []));
+  if (missing.size > 0) session.info(`traffic is incomplete: no response from ${[...missing].join(', ')}`);
+  if (session.options.json !== true && session.options.quiet !== true) warnOfBypasses(session, routes);
+  noteCertificates(
+    session,
+    routes.filter(({ certificateWarning }) => certificateWarning?.kind !== 'not-ordered'),
+  );
+}
+
+function isNamedBy(route: Route, text: string): boolean {
+  const { id, group, app, protocol, host, path = '', port } = route;
+  const parsed = parseRoute(text);
+  const names = [id, `${group}/${app}`, host === undefined ? `${protocol}/${port}` : `${host}${path}`];
+  if (protocol === 'tls') names.push(`tls/${host}`);
+  return names.includes(text) || (parsed.ok && formatRoute(parsed.route) === formatRoute(route));
+}
+
+/** Finds the one route that matches all arguments. */
+async function findRoute(api: Api, args: readonly string[]): Promise<Route> {
+  const matches = (await api.list('listRoutes')).filter((route) => args.every((text) => isNamedBy(route, text)));
+  const [route, ...others] = matches;
+  if (route === undefined)
+    throw new CliError(exitCodes.notFound, `no route matches '${args.join(' ')}'`, { next: 'shoal route ls' });
+  if (others.length === 0) return route;
+  const choices = matches.map((each) => `${each.id} for ${routeText(each)}`).join(', ');
+  throw usageError(`${matches.length} routes match '${args.join(' ')}'`, `use one of their IDs: ${choices}`);
+}
+
+const paramsOf = ({ group, app, id }: Route) => ({ group, app, route: id });
+
+/** Prints whether the route's name resolves to the mesh, and the records to create if it does not. */
+async function noteDomain(session: Session, route: Route): Promise<void> {
+  const { json, quiet } = session.options;
+  if (json === true || quiet === true || route.state !== 'active' || routeNameOf(route) === undefined) return;
+  const api = await session.api();
+  // The route exists, so a failed check must not fail the command. Agents of 0.2.0 have no check.
+  const lines = await api
+    .call('checkRouteDns', { params: paramsOf(route) })
+    .then(domainLines, () => ['dns: not checked']);
+  for (const line of lines) session.info(line);
+}
+
+async function showRoute(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const api = await session.api();
+  const route = await api.call('getRoute', { params: paramsOf(await findRoute(api, args)) });
+  if (session.options.json === true) return session.json(route);
+  session.lines(routeLines(route, session.paint));
+  await noteDomain(session, route);
+}
+
+async function addRoute(
+  session: Session,
+  flags: RouteSettings & PolicyFlags & { readonly policyPath?: string },
+  args: readonly string[],
+): Promise<void> {
+  const [app, text] = positionals(args);
+  const params = parseApp(app);
+  let request = routeRequest(text, flags);
+  const api = await session.api();
+  if (hasPolicyFlags(flags)) {
+    // The plan has the policies of the existing route, which must stay.
+    const { routes } = await api.call('planRoutes', { params, body: { routes: [request] }, isSafeToRetry: true });
+    const policies = await changePolicies(session, routes[0]?.options?.policies ?? [], flags.policyPath, flags);
+    request = { ...request, options: { ...request.options, policies } };
+  } else if (flags.policyPath !== undefined) throw usageError('--policy-path needs a policy flag, such as --allow');
+  const { status, body } = await api.send('addRoute', { params, body: request });
+  if (status === 201) await waitForIngress(session, [body]);
+  session.done(`route ${body.id} of ${app} ${status === 201 ? 'added' : 'updated'}`, body);
+  if (session.options.json !== true) session.lines(session.options.quiet === true ? [body.id] : body.urls);
+  warnOfBypasses(session, [body]);
+  await noteDomain(session, body);
+  noteCertificates(session, [body]);
+}
+
+async function putPolicies(session: Session, route: Route, policies: RoutePolicy[], result: string): Promise<void> {
+  const { group, app, protocol, host, path, port, targetPort, internal } = route;
+  const body = { protocol, host, path, port, targetPort, internal, options: { policies } };
+  const changed = await (await session.api()).call('addRoute', { params: { group, app }, body });
+  session.done(`policy of route ${routeText(route)} ${result}`, changed);
+  warnOfBypasses(session, [changed]);
+}
+
+async function setPolicy(session: Session, flags: PolicyFlags & PathFlag, args: readonly string[]): Promise<void> {
+  if (!hasPolicyFlags(flags))
+    throw usageError('specify at least one setting, such as --allow', 'shoal route policy set --help');
+  const route = await findRoute(await session.api(), args);
+  if (route.options === undefined)
+    throw usageError(`only HTTP routes have policies, and ${routeText(route)} is not one`);
+  await putPolicies(
+    session,
+    route,
+    await changePolicies(session, route.options.policies ?? [], flags.path, flags),
+    'updated',
+  );
+}
+
+async function removePolicy(session: Session, flags: ConfirmFlags & PathFlag, args: readonly string[]): Promise<void> {
+  const route = await findRoute(await session.api(), args);
+  const policies = route.options?.policies ?? [];
+  const policy = policies.find((each) => policyPathOf(each) === policyPathOf(flags));
+  const what = `policy for ${flags.path ?? 'the whole route'}`;
+  if (policy === undefined)
+    throw new CliError(exitCodes.notFound, `route ${routeText(route)} has no ${what}`, {
+      next: `shoal route show ${route.id}   (then name the policy with --path)`,
+    });
+  await confirm(session, flags, positionals(args)[0], `This removes the ${what}: ${ruleNamesOf(policy).join(', ')}.`);
+  await putPolicies(
+    session,
+    route,
+    policies.filter((each) => each !== policy),
+    'removed',
+  );
+}
+
+async function removeRoute(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
+  const api = await session.api();
+  const route = await findRoute(api, args);
+  const what = `route ${routeText(route)} of ${route.group}/${route.app}`;
+  await confirm(session, flags, positionals(args)[0], `This removes the ${what}. Its URL stops working.`);
+  await api.call('deleteRoute', { params: paramsOf(route) });
+  session.done(`${what} removed`);
+}

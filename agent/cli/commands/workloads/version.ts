@@ -1,0 +1,125 @@
+import type { Command } from 'commander';
+import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { usageError } from '../../cli-error.ts';
+import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import { findVersion, readVersionSource, type VersionSource, withSpecFlags } from '../../flags/spec.ts';
+import { parseApp, parseVersion } from '../../parse/values.ts';
+import { release } from '../../release.ts';
+import type { Session } from '../../session.ts';
+import { type ShortHelp, withShortHelp } from '../../short-help.ts';
+import { formatAge, formatMemory, printable, shortHex } from '../../view/format.ts';
+import { addVersionFiles } from './version-files.ts';
+
+const CREATE_HELP: ShortHelp = {
+  examples: ['shoal app version create shop/web --from latest --image nginx:1.28'],
+  flags: {
+    image: 'Image to run',
+    file: 'Read the spec from a YAML or JSON file',
+    from: "Keep the other settings of a version, or 'latest'",
+    env: 'Set a variable: KEY=VALUE',
+    description: 'Description of the version',
+  },
+};
+
+export const versionCommands: CommandModule = {
+  parent: 'app',
+  add: addVersion,
+  listings: [{ command: 'app version ls GROUP/APP', collections: ['versions'] }],
+};
+
+/** Adds the command behind `shoal --version`. */
+export const releaseCommands: CommandModule = {
+  add: (program, handle) => handle(program.command('version', { hidden: true }), showRelease),
+};
+
+function addVersion(parent: Command, handle: Handle): void {
+  const version = parent.command('version').description("List, compare and create an app's versions");
+  handle(version.command('ls').description("List an app's versions").argument('<group/app>'), listVersions);
+  const show = version.command('show').description("Print a version's spec as YAML (default: the latest version)");
+  handle(show.argument('<group/app>').argument('[number]'), showVersion);
+  const create = version.command('create').description('Create a version without deploying it').argument('<group/app>');
+  handle(withSpecFlags(withShortHelp(create, CREATE_HELP).argument('[command...]')), createVersion);
+  const remove = version.command('rm').description('Remove a version that is not in use');
+  handle(withConfirmFlags(remove.argument('<group/app>').argument('<number>')), removeVersion);
+  addVersionFiles(version, handle);
+}
+
+async function showRelease(session: Session): Promise<void> {
+  if (session.options.json === true) session.json(release);
+  else session.print(`shoal ${release.version}, Node.js ${release.node}`);
+}
+
+/** A version with the clusters in which it is deployed. */
+interface ListedVersion extends Version {
+  readonly deployedIn: readonly string[];
+}
+
+async function listVersions(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const name = parseApp(positionals(args)[0]);
+  const api = await session.api();
+  const [app, versions] = await Promise.all([
+    api.call('getApp', { params: name }),
+    api.list('listVersions', { params: name }),
+  ]);
+  const rows = versions.map((version): ListedVersion => {
+    const deployments = app.deployments.filter((deployment) => deployment.version === version.number);
+    return { ...version, deployedIn: deployments.map(({ cluster }) => cluster) };
+  });
+  const nowMs = Date.now();
+  session.table(
+    [
+      { title: 'VERSION', cell: (version) => version.number, isNumber: true },
+      { title: 'DEPLOYED IN', cell: (version) => version.deployedIn.join(',') },
+      { title: 'IMAGE', cell: (version) => version.spec.image },
+      { title: 'DIGEST', cell: (version) => shortHex(version.resolvedImage?.split(':').at(-1)) },
+      { title: 'MEMORY', cell: formatMemory, isNumber: true },
+      { title: 'FILES', cell: (version) => version.spec.files?.length, isNumber: true },
+      { title: 'AGE', cell: (version) => formatAge(version.createdAt, nowMs), isNumber: true },
+      { title: 'BY', cell: (version) => version.createdBy },
+      {
+        title: 'DESCRIPTION',
+        cell: ({ restartOf, spec }) => (restartOf === undefined ? spec.description : `restart of v${restartOf}`),
+      },
+    ],
+    rows,
+    (version) => String(version.number),
+    'no versions yet',
+  );
+}
+
+async function showVersion(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const [name, number] = positionals(args);
+  const version = await findVersion(await session.api(), parseApp(name), number);
+  if (session.options.json === true) return session.json(version);
+  const { stringify } = await import('../../yaml.ts');
+  session.info(`version ${version.number} of ${name}, created ${version.createdAt} by ${version.createdBy}`);
+  const text = stringify(version.spec).trimEnd();
+  // A pipe gets the exact YAML, for `shoal deploy -f`. A terminal gets it without control characters.
+  session.print(session.io.out.isTty ? printable(text) : text);
+}
+
+async function createVersion(session: Session, flags: VersionSource, args: readonly string[]): Promise<void> {
+  const [text] = positionals(args);
+  const name = parseApp(text);
+  const api = await session.api();
+  const { spec, keepImageOf } = await readVersionSource(session, api, name, flags, args.slice(1));
+  if (spec === undefined) throw usageError('specify --image, --file or --from');
+  const version = await api.call('createVersion', { params: name, query: { keepImageOf }, body: { spec } });
+  if (session.options.json === true) return session.json(version);
+  session.print(String(version.number));
+  session.suggest(`shoal deploy ${text} --version ${version.number}`);
+}
+
+async function removeVersion(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
+  const [text, numberText] = positionals(args);
+  const params = { ...parseApp(text), number: parseVersion(numberText) };
+  await confirm(
+    session,
+    flags,
+    text,
+    `This removes version ${params.number} of ${text}. You cannot roll back to it afterwards.`,
+  );
+  await (await session.api()).call('deleteVersion', { params });
+  session.done(`version ${params.number} of ${text} removed`);
+}

@@ -1,0 +1,61 @@
+import Type from 'typebox';
+import { Compile } from 'typebox/compile';
+import { SUMMARY_BYTES } from '../../../protocol/backup-file.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { Timestamp } from '../../../protocol/schemas/foundation/common.ts';
+import { DigestSchema } from '../../../protocol/schemas/images/image.ts';
+import { MeshKey } from '../../foundation/keys/key-ring.ts';
+import type { ByteReader } from '../../foundation/lib/byte-reader.ts';
+
+export const FORMAT_VERSION = 1;
+/** A record's JSON value is escaped twice. */
+const ENTRY_MAX_BYTES = 8 * limits.recordBytes;
+const count = Type.Integer({ minimum: 0 });
+
+/** An archive is a sequence of entries: a 32-bit big-endian length, then JSON. A blob's bytes follow its entry. */
+const Entry = Type.Union([
+  Type.Object({
+    type: Type.Literal('shoal-backup'),
+    version: count,
+    createdAt: Timestamp,
+    firstKey: MeshKey.properties.hex,
+  }),
+  Type.Object({ type: Type.Literal('record'), record: Type.String() }),
+  Type.Object({ type: Type.Literal('key'), key: MeshKey }),
+  Type.Object({
+    type: Type.Literal('blob'),
+    digest: DigestSchema,
+    sizeBytes: Type.Integer({ minimum: 0, maximum: limits.blobBytes }),
+  }),
+  Type.Object({ type: Type.Literal('end'), records: count, blobs: count, missingBlobs: count }),
+]);
+type Entry = Type.Static<typeof Entry>;
+
+export const damaged = (): ShoalError => new ShoalError('invalid-request', msg('backups.damaged'));
+
+export function encodeEntry(entry: Entry): Uint8Array {
+  const json = Buffer.from(JSON.stringify(entry).padEnd(entry.type === 'end' ? SUMMARY_BYTES : 0));
+  const length = Buffer.alloc(4);
+  length.writeUInt32BE(json.length);
+  return Buffer.concat([length, json]);
+}
+
+/** Returns a function that reads the next entry, and throws `damaged` if there is no valid one. */
+export function entryReader(reader: ByteReader): () => Promise<Entry> {
+  const validator = Compile(Entry);
+  return async () => {
+    const length = await reader.read(4);
+    if (length.length < 4 || length.readUInt32BE() > ENTRY_MAX_BYTES) throw damaged();
+    const json = await reader.read(length.readUInt32BE());
+    if (json.length < length.readUInt32BE()) throw damaged();
+    try {
+      const entry: unknown = JSON.parse(json.toString());
+      if (validator.Check(entry)) return entry;
+    } catch {
+      // The parser's message may quote a key.
+    }
+    throw damaged();
+  };
+}

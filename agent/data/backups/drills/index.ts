@@ -1,0 +1,78 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import { drillLimits } from '../../../../protocol/schemas/data/drill.ts';
+import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { defineCommand } from '../../../foundation/catalog/core/command.ts';
+import type { Resource } from '../../../foundation/catalog/core/permission.ts';
+import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
+import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
+import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { backupsOf } from '../stacks/core/saved-stack.ts';
+import type { StackBackupsModuleDeps } from '../stacks/deps.ts';
+import type { DrillsApi } from './api.ts';
+import { cancelDrill, setSchedule, startDrill, turnOff } from './core/decisions.ts';
+import { drilledStacks, drillProblems, nextDrillMs, visibleDrillsOf } from './core/history.ts';
+import { DRILLS_STEWARD_KEY, drillRecords, drillScheduleRecords } from './records.ts';
+import { drillRoutes } from './routes.ts';
+import { runDrills } from './run-drills.ts';
+
+type OnStack = { readonly group: string };
+
+/** A drill is a fork, so it needs the same permission. */
+const onStack = (kind: string, describe: (stack: string) => Message) => ({
+  action: 'stack.fork' as const,
+  resource: ({ group }: OnStack): Resource => ({ type: 'group', group }),
+  stewardKey: () => DRILLS_STEWARD_KEY,
+  references: ({ group }: OnStack) => [stackRecords.key(group), drillScheduleRecords.key(group)],
+  event: ({ group }: OnStack) => ({ kind, message: describe(group), group }),
+});
+
+const commands = [
+  defineCommand('drill.start', {
+    ...onStack('drill.requested', (stack) => msg('drills.event-started', { stack })),
+    decide: startDrill,
+  }),
+  defineCommand('drill.cancel', {
+    ...onStack('drill.cancelled', (stack) => msg('drills.event-cancelled', { stack })),
+    decide: cancelDrill,
+  }),
+  defineCommand('drill.schedule', {
+    ...onStack('drill.scheduled', (stack) => msg('drills.event-scheduled', { stack })),
+    decide: setSchedule,
+  }),
+  defineCommand('drill.unschedule', {
+    ...onStack('drill.unscheduled', (stack) => msg('drills.event-unscheduled', { stack })),
+    decide: turnOff,
+  }),
+];
+
+export const drillsModule = { records: [drillScheduleRecords, drillRecords], commands, routes: [drillRoutes] };
+
+/** Creates the controller that proves backups by restoring them. */
+export function createDrillsModule(base: StackBackupsModuleDeps) {
+  const deps = { ...base, records: catalogViewOf(base.catalog) };
+  const { records, runner, clock, meshId } = deps;
+  runDrills(deps);
+  runner.check('drill.start', ({ group: stack }) => {
+    checkResumed(records);
+    if (backupsOf(records, { stack, meshId }, { id: '', role: 'member' }).next().done)
+      throw new ShoalError('not-found', msg('stack-backups.not-found', { stack }));
+  });
+  const drills: DrillsApi['drills'] = {
+    stacks: () => drilledStacks(records),
+    of(group) {
+      const [schedule, nextMs] = [records.get(drillScheduleRecords.key(group)), nextDrillMs(records, group)];
+      return {
+        group,
+        ...(schedule && { schedule }),
+        ...(nextMs < Infinity && { nextAt: timestamp({ nowMs: nextMs }) }),
+        drills: visibleDrillsOf(records, group).reverse(),
+        problems: drillProblems(records, group, clock.nowMs()).map(({ kind, message }) => ({
+          kind,
+          ...toDetail(message, drillLimits.detailLength),
+        })),
+      };
+    },
+  };
+  return { api: { drills } };
+}

@@ -1,0 +1,23 @@
+import { Drill, DrillSchedule } from '../../../../protocol/schemas/data/drill.ts';
+import { defineRecordKind } from '../../../foundation/catalog/core/record-kind.ts';
+
+/** One steward runs all drills, so that it can limit how many run at once. */
+export const DRILLS_STEWARD_KEY = 'drills';
+
+export const drillScheduleRecords = defineRecordKind({
+  name: 'drillschedules',
+  schema: DrillSchedule,
+  path: (group: string) => group,
+  idOf: ({ group }) => [group] as const,
+  topics: ['volumes'],
+});
+
+/** They outlast their stack, because they say which of its backups are proven. A yearly schedule still finds its last one. */
+export const drillRecords = defineRecordKind({
+  name: 'drills',
+  schema: Drill,
+  path: (group: string, number: number) => `${group}/${String(number).padStart(8, '0')}`,
+  idOf: ({ group, number }) => [group, number] as const,
+  topics: ['volumes'],
+  retention: { maxAgeMs: 400 * 86_400_000 },
+});

@@ -1,0 +1,100 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { isRestoreWaiting } from '../../workloads/apps/core/restore-pause.ts';
+import { adoptionRecords, restoreRecord } from '../../workloads/apps/records.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { defineCommand } from '../../foundation/catalog/core/command.ts';
+import { meshResource } from '../../foundation/catalog/core/permission.ts';
+import { refuse, timestamp } from '../../foundation/catalog/core/verdict.ts';
+import { checkResumed, outsidePauseOf } from '../../foundation/hosts/core/outside-pause.ts';
+import { outsidePauseRecord } from '../../foundation/hosts/records.ts';
+import type { BackupsApi } from './api.ts';
+import { restoreStatus } from './core/adoption.ts';
+import { type ExportDeps, exportBackup } from './export-backup.ts';
+import { RestoreController, type RestoreControllerDeps } from './restore-controller.ts';
+import { backupRoutes } from './routes.ts';
+
+const finishCommand = defineCommand('restore.finish', {
+  action: 'restore.finish',
+  resource: meshResource,
+  stewardKey: () => restoreRecord.key(),
+  references: () => [],
+  decide(_command, view) {
+    const key = restoreRecord.key();
+    const restore = view.get(key);
+    if (restore === undefined) return refuse('conflict', msg('backups.not-restored'));
+    return { ok: true, writes: [{ key, value: { ...restore, isWaiting: false } }], body: {}, primaryKey: key };
+  },
+  event: () => ({ kind: 'restore.finished', message: msg('backups.event-finished') }),
+});
+
+const resumeCommand = defineCommand('restore.resume', {
+  action: 'restore.finish',
+  resource: meshResource,
+  stewardKey: () => restoreRecord.key(),
+  references: () => [],
+  decide(_command, view, context) {
+    const [key, pause] = [outsidePauseRecord.key(), outsidePauseOf(view)];
+    if (pause === undefined) return refuse('conflict', msg('recovery.not-paused'));
+    return {
+      ok: true,
+      writes: [{ key, value: { ...pause, resumedAt: timestamp(context) } }],
+      body: {},
+      primaryKey: key,
+    };
+  },
+  event: () => ({ kind: 'restore.resumed', message: msg('recovery.event-resumed') }),
+});
+
+/** Paused controllers would carry these out, so their callers would wait without a reason. */
+const pausedCommands = [
+  'git-stack.put',
+  'git-stack.push',
+  'git-stack.confirm',
+  'build.start',
+  'build.rerun',
+  'previews.refresh',
+  'preview.approve',
+] as const;
+
+export const backupsModule = {
+  records: [restoreRecord, adoptionRecords, outsidePauseRecord],
+  commands: [finishCommand, resumeCommand],
+  routes: [backupRoutes],
+};
+
+/** Their operations would hang while the controllers are paused. */
+const schedulingCommands = [
+  'app.deploy',
+  'app.scale',
+  'app.undeploy',
+  'app.rollback',
+  'app.restart',
+  'app.delete',
+  'stack.deploy',
+  'stack.restore',
+  'stack.fork',
+  'stack.delete',
+  'host.drain',
+  'volume.move',
+] as const;
+
+/** Creates the export of backups, and the controller that runs only in a restored mesh. */
+export function createBackupsModule(deps: ExportDeps & RestoreControllerDeps) {
+  const { catalog, runner, view } = deps;
+  const records = catalogViewOf(catalog);
+  new RestoreController(deps);
+  for (const kind of schedulingCommands)
+    runner.check(kind, () => {
+      if (isRestoreWaiting(records)) throw new ShoalError('conflict', msg('backups.waiting'));
+    });
+  for (const kind of pausedCommands) runner.check(kind, () => checkResumed(records));
+  const api: BackupsApi = {
+    exportBackup: (options, signal) => exportBackup(deps, options, signal),
+    restoreStatus: () => ({
+      ...restoreStatus(records, view.containers()),
+      ...(records.get(outsidePauseRecord.key()) && { hasReport: true }),
+    }),
+  };
+  return { api };
+}

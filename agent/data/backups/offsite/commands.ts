@@ -1,0 +1,71 @@
+import { msg } from '../../../../protocol/messages/message.ts';
+import { defineCommand } from '../../../foundation/catalog/core/command.ts';
+import { meshResource } from '../../../foundation/catalog/core/permission.ts';
+import { operationRecords } from '../../../foundation/catalog/records.ts';
+import { operationKindName } from '../../../foundation/operations/core/messages.ts';
+import {
+  cancelOperation,
+  deleteSchedule,
+  deleteTarget,
+  putTarget,
+  setSchedule,
+  startOperation,
+} from './core/decisions.ts';
+import { BACKUPS_STEWARD_KEY, backupScheduleRecord, targetRecords } from './records.ts';
+
+const onBackups = { resource: meshResource, stewardKey: () => BACKUPS_STEWARD_KEY };
+const referencesOf = (target: string | undefined) => [
+  backupScheduleRecord.key(),
+  ...(target ? [targetRecords.key(target)] : []),
+];
+
+export const offsiteCommands = [
+  defineCommand('backup-target.put', {
+    ...onBackups,
+    action: 'backup-target.put',
+    references: ({ name }) => referencesOf(name),
+    decide: putTarget,
+    event: ({ name }) => ({ kind: 'backup-target.set', message: msg('offsite.event-target-set', { name }) }),
+  }),
+  defineCommand('backup-target.delete', {
+    ...onBackups,
+    action: 'backup-target.delete',
+    references: ({ name }) => referencesOf(name),
+    decide: deleteTarget,
+    event: ({ name }) => ({ kind: 'backup-target.deleted', message: msg('offsite.event-target-deleted', { name }) }),
+  }),
+  defineCommand('backup.schedule', {
+    ...onBackups,
+    action: 'backup.schedule',
+    references: ({ target }) => referencesOf(target),
+    decide: setSchedule,
+    event: ({ target }) => ({ kind: 'backup.scheduled', message: msg('offsite.event-scheduled', { target }) }),
+  }),
+  defineCommand('backup.unschedule', {
+    ...onBackups,
+    action: 'backup.unschedule',
+    references: () => referencesOf(undefined),
+    decide: deleteSchedule,
+    event: () => ({ kind: 'backup.unscheduled', message: msg('offsite.event-unscheduled') }),
+  }),
+  defineCommand('backup.start', {
+    ...onBackups,
+    action: 'backup.start',
+    references: ({ target }) => referencesOf(target),
+    decide: startOperation,
+    event: ({ operation }) => ({
+      kind: 'backup.requested',
+      message: msg('offsite.event-requested', { operation: operationKindName(operation) }),
+    }),
+  }),
+  defineCommand('backup-operation.cancel', {
+    ...onBackups,
+    action: 'backup.start',
+    references: ({ operationId }) => [operationRecords.key(operationId)],
+    decide: cancelOperation,
+    event: ({ operationId: id }) => ({
+      kind: 'operation.cancel-requested',
+      message: msg('volumes.event-cancel', { id }),
+    }),
+  }),
+];

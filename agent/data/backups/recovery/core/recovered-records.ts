@@ -1,0 +1,183 @@
+import { type HostId, ulid } from '../../../../../protocol/ids.ts';
+import { msg, toDetail } from '../../../../../protocol/messages/message.ts';
+import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
+import type { DnsZoneRecord } from '../../../../../protocol/schemas/traffic/dns.ts';
+import { recoveryLimits } from '../../../../../protocol/schemas/data/recovery.ts';
+import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
+import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
+import { isRemote } from '../../../../../protocol/volume-mounts.ts';
+import { specHashOf } from '../../../../workloads/apps/core/versions.ts';
+import { appRecords, restoreRecord, versionRecords } from '../../../../workloads/apps/records.ts';
+import type { AnyRecordKind } from '../../../../foundation/catalog/core/record-kind.ts';
+import { dnsZoneRecords } from '../../../../traffic/dns/records.ts';
+import {
+  assignmentRecords,
+  clusterRecords,
+  hostIntentRecords,
+  memberRecords,
+  outsidePauseRecord,
+  restartRecords,
+  subnetRecords,
+} from '../../../../foundation/hosts/records.ts';
+import { ingressSettingsRecord } from '../../../../traffic/ingress/records.ts';
+import { newCatalog } from '../../../../foundation/mesh/core/records/catalog.ts';
+import { draft } from '../../../../foundation/mesh/core/records/draft.ts';
+import { parseHistoryKey } from '../../../../foundation/mesh/core/records/keys.ts';
+import type { CatalogRecord } from '../../../../foundation/mesh/core/records/record.ts';
+import { lanLeaseRecords } from '../../../../traffic/network/records.ts';
+import { snapshotRecords, stackSnapshotRecords } from '../../../../storage/snapshots/records.ts';
+import { stackRecords } from '../../../../stacks/deploys/records.ts';
+import { copyKey } from '../../../../storage/volumes/core/copies.ts';
+import { copyRecords, deletionRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
+import { restoredRecords, valuesOf } from '../../core/restored-records.ts';
+import { backupScheduleRecord, targetRecords, taskRecords } from '../../offsite/records.ts';
+import { recoveryRecord } from '../records.ts';
+import { restoredConstraints, withoutPins } from './drop-pins.ts';
+import type { Recovery } from './recovery.ts';
+import { listed, notesOf } from './recovery-notes.ts';
+import { sourceOf } from './restore-volume.ts';
+
+/** These describe the hosts of the old mesh, or data that only they had. Subnets would make the tunnel contact those hosts. */
+const droppedKinds = [
+  assignmentRecords,
+  hostIntentRecords,
+  restartRecords,
+  subnetRecords,
+  lanLeaseRecords,
+  copyRecords,
+  deletionRecords,
+  snapshotRecords,
+  stackSnapshotRecords,
+  taskRecords,
+  restoreRecord,
+  outsidePauseRecord,
+  recoveryRecord,
+];
+/** No Docker volume of this name has the label of a placeholder, so no host takes one for its own copy. */
+const PLACEHOLDER_NAME = 'not-restored';
+
+/** Returns the first catalog of a mesh that is restored from an off-site backup. It is paused, and names no old host. */
+export function recoveredRecords(recovery: Recovery, kinds: readonly AnyRecordKind[]): CatalogRecord[] {
+  const { records, manifests, member, target } = recovery;
+  const [{ id: backupId, startedAt: backedUpAt, meshId }] = manifests;
+  const [hostId, restoredAt] = [member.hostId as HostId, member.joinedAt];
+  const unpinned = new Set<string>();
+  const globals = new Set(valuesOf(records, appRecords).flatMap(({ mode, uid }) => (mode === 'global' ? uid : [])));
+  const kept = restoredRecords({ records, backedUpAt }, member, kinds).flatMap((record) => {
+    const key = parseHistoryKey(record.key)?.of ?? record.key;
+    if (targetRecords.key(target.name) === key || droppedKinds.some((kind) => kind.owns(key))) return [];
+    const changes = record.deleted ? undefined : changesOf(key, record.value, { ...recovery, globals, unpinned });
+    return changes === undefined
+      ? record
+      : { ...record, value: JSON.stringify({ ...JSON.parse(record.value), ...changes }) };
+  });
+  const placeholders = placeholdersOf(recovery);
+  const pins = unpinned.size === 0 ? [] : [msg('recovery.note-pins', listed([...unpinned]))];
+  const notes = [...recovery.notes, ...pins, ...notesOf(recovery, placeholders)];
+  const shown = notes.slice(0, recoveryLimits.notes - 1);
+  if (shown.length < notes.length) shown.push(msg('recovery.note-more', { count: notes.length - shown.length }));
+  const writes = [
+    { key: outsidePauseRecord.key(), value: { hostId, hostName: member.name, pausedAt: restoredAt } },
+    { key: targetRecords.key(target.name), value: target },
+    {
+      key: recoveryRecord.key(),
+      value: {
+        backupId,
+        backedUpAt,
+        meshIds: [meshId, ...(valuesOf(records, recoveryRecord)[0]?.meshIds ?? [])].slice(0, recoveryLimits.meshIds),
+        volumeCount: placeholders.filter(({ awaited }) => awaited?.source).length,
+        notes: shown.map((note) => toDetail(note, recoveryLimits.detailLength)),
+      },
+    },
+    ...placeholders.map((copy) => ({ key: copyKey(copy), value: copy })),
+  ].map(({ key, value }) => ({ key, value: JSON.stringify(value) }));
+  const drafted = draft(newCatalog(), writes, hostId, Date.parse(restoredAt));
+  if (!drafted.ok) throw new Error(`the initial catalog records are invalid: ${drafted.key}: ${drafted.reason}`);
+  return [...kept, ...drafted.records];
+}
+
+interface Unpinning extends Pick<Recovery, 'hash' | 'member'> {
+  /** The uids of the global apps. */
+  readonly globals: ReadonlySet<string>;
+  /** Receives the names of what had a pin. */
+  readonly unpinned: Set<string>;
+}
+
+/** Returns the fields that free a record from the old hosts. */
+function changesOf(key: string, json: string, { hash, member, globals, unpinned }: Unpinning): object | undefined {
+  if (volumeRecords.owns(key)) return { plannedHostId: undefined, operationId: undefined };
+  if (backupScheduleRecord.owns(key)) return { hostPaths: [] };
+  if (stackRecords.owns(key)) return { inventory: { ...JSON.parse(json).inventory, pins: {} } };
+  if (dnsZoneRecords.owns(key)) {
+    const { provider }: DnsZoneRecord = JSON.parse(json);
+    if (provider.type !== 'mesh') return undefined;
+    // The other name servers count as removed, which raises an alert until the user has replaced them.
+    const [first, ...others] = provider.nameServers;
+    const nameServers = [{ ...first, hostId: member.hostId, hostName: member.name }, ...others];
+    return { provider: { ...provider, nameServers }, updatedAt: member.joinedAt };
+  }
+  if (appRecords.owns(key)) {
+    const { deployments }: App = JSON.parse(json);
+    // A probation would take the replicas that wait for their data for a failed version, and roll it back.
+    return {
+      deployments: deployments.map(({ homes: _homes, skipped: _skipped, probation: _probation, ...rest }) => rest),
+    };
+  }
+  if (clusterRecords.owns(key) || ingressSettingsRecord.owns(key)) {
+    const { selector, name = '' } = JSON.parse(json);
+    if (withoutPins(selector).length < selector.length) unpinned.add(name === '' ? 'ingress' : `cluster/${name}`);
+    return { selector: withoutPins(selector) };
+  }
+  if (!versionRecords.owns(key)) return undefined;
+  const version: Version = JSON.parse(json);
+  const [, group = '', app = ''] = key.split('/');
+  const { constraints: before = [], ...rest } = version.spec;
+  const constraints = restoredConstraints(group, app, version.spec, globals.has(version.appUid));
+  if (JSON.stringify(constraints) === JSON.stringify(before)) return undefined;
+  if (withoutPins(before).length < before.length) unpinned.add(`${group}/${app}`);
+  const spec = { ...rest, ...(constraints.length > 0 && { constraints }) };
+  return { spec, specHash: specHashOf({ ...version, spec }, hash) };
+}
+
+/** Returns a placeholder for each volume that had data, whether or not a backup has that data. */
+function placeholdersOf({ records, manifests, target, member }: Recovery): VolumeCopy[] {
+  const nameOf = ({ group, name }: { readonly group?: string; readonly name: string }) => `${group}/${name}`;
+  const filled = valuesOf(records, copyRecords).filter(
+    ({ generation, isDisposable }) => generation > 0 && !isDisposable,
+  );
+  const copies = new Map(
+    filled.toSorted((a, b) => a.generation - b.generation).map((copy) => [`${copy.group}/${copy.volume}`, copy]),
+  );
+  const failed = new Set(manifests[0].failed.filter(({ kind }) => kind === 'volume').map(nameOf));
+  const stored = manifests.map(({ id, volumes }) => ({
+    id,
+    byName: new Map(volumes.map((each) => [nameOf(each), each])),
+  }));
+  const [oldHost] = valuesOf(records, memberRecords);
+  return valuesOf(records, volumeRecords).flatMap((volume, index): VolumeCopy | [] => {
+    const [name, copy] = [nameOf(volume), copies.get(nameOf(volume))];
+    // An earlier backup may have a deleted volume of the same name.
+    const found = stored
+      .slice(0, failed.has(name) ? undefined : 1)
+      .flatMap(({ id, byName }) => {
+        const each = byName.get(name);
+        return each?.settings.createdAt === volume.createdAt ? sourceOf(target.name, id, each).source : [];
+      })
+      .at(0);
+    const place = copy ?? (oldHost && { hostId: oldHost.hostId as HostId, hostName: oldHost.name });
+    if (isRemote(volume) || place === undefined || (copy === undefined && !found && !failed.has(name))) return [];
+    // The old mesh may itself have been waiting for this data.
+    const source = found ?? copy?.awaited?.source;
+    return {
+      group: volume.group,
+      volume: volume.name,
+      id: ulid(Date.parse(member.joinedAt) - index, () => 0),
+      hostId: place.hostId,
+      hostName: place.hostName,
+      dockerName: PLACEHOLDER_NAME,
+      generation: 1,
+      isMissing: true,
+      awaited: source === undefined ? {} : { source },
+    };
+  });
+}

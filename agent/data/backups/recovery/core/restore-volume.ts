@@ -1,0 +1,47 @@
+import { limits } from '../../../../../protocol/limits.ts';
+import { msg } from '../../../../../protocol/messages/message.ts';
+import type { BackedUpVolume } from '../../../../../protocol/schemas/data/backup-manifest.ts';
+import type { VolumeBackup } from '../../../../../protocol/schemas/data/backup-source.ts';
+import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
+import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
+import { noSuchGroup, readGroup } from '../../../../workloads/apps/core/groups.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../../../foundation/catalog/core/verdict.ts';
+import { currentCopy, readVolume } from '../../../../storage/volumes/core/copies.ts';
+import { startOperation } from '../../../../storage/volumes/core/start-operation.ts';
+import { volumeRecords } from '../../../../storage/volumes/records.ts';
+
+type Restore = CommandOf<'volume.restore-backup'>;
+
+/** Returns what `volume.restore-backup` needs to know about a volume in the manifest of a backup. */
+export function sourceOf(
+  target: string,
+  backupId: VolumeBackup['backupId'],
+  { group, name, snapshotId, takenAt, sizeBytes, settings: { createdAt: _createdAt, ...settings } }: BackedUpVolume,
+): Required<Pick<Restore, 'source' | 'settings'>> {
+  return { source: { target, backupId, group, volume: name, snapshotId, takenAt, sizeBytes }, settings };
+}
+
+/** Starts the operation that fills a volume from an off-site backup. Creates the volume if needed. */
+export function restoreVolume(command: Restore, view: CatalogView, context: DecideContext): Verdict {
+  const { group, volume: name, toHostId: hostId, source, settings } = command;
+  if (readGroup(view, group) === undefined) return noSuchGroup(group);
+  if (command.replaces !== undefined && currentCopy(view, group, name)?.id !== command.replaces)
+    return refuse('conflict', msg('recovery.already-replaced', { volume: `${group}/${name}` }));
+  const existing = readVolume(view, group, name);
+  if (existing === undefined && view.list(volumeRecords.prefix(group)).length >= limits.volumesPerGroup)
+    return refuse('conflict', msg('snapshots.too-many-volumes', { max: limits.volumesPerGroup }));
+  const volume: VolumeRecord = existing ?? {
+    sharing: name.includes('@') ? 'per-replica' : 'shared',
+    ...(source.volume === name && settings),
+    group,
+    name,
+    createdAt: timestamp(context),
+  };
+  return startOperation([volume], { kind: 'volume-restore', hostId, backup: source }, view, context);
+}

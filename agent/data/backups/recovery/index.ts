@@ -1,0 +1,61 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { groupRecords } from '../../../workloads/apps/records.ts';
+import { submitWithGroup } from '../../../workloads/apps/submit-with-group.ts';
+import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { defineCommand } from '../../../foundation/catalog/core/command.ts';
+import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
+import type { RecoveryApi } from './api.ts';
+import { restoreVolume } from './core/restore-volume.ts';
+import type { RecoveryModuleDeps } from './deps.ts';
+import { recoveryRecord } from './records.ts';
+import { buildReport } from './report.ts';
+import { restoreTask } from './restore-task.ts';
+import { recoveryRoutes } from './routes.ts';
+import { VolumeBackups } from './volume-backups.ts';
+import { VolumeRecovery } from './volume-recovery.ts';
+
+/** It trusts its `source`. Whatever builds the command must check that the caller may read that backup. */
+const restoreCommand = defineCommand('volume.restore-backup', {
+  action: 'snapshot.restore',
+  resource: ({ group }) => ({ type: 'group', group }),
+  stewardKey: ({ group }) => stewardKeyOf(group),
+  references: ({ group, volume }) => [groupRecords.key(group), volumeRecords.key(group, volume)],
+  decide: restoreVolume,
+  event: ({ group, volume, toHostId, source }, hostName) => ({
+    kind: 'volume.restore-requested',
+    message: msg('recovery.event-restore', {
+      volume: `${group}/${volume}`,
+      source: `${source.group}/${source.volume}`,
+      backup: source.backupId,
+      host: hostName(toHostId),
+    }),
+    group,
+  }),
+});
+
+export const recoveryModule = { records: [recoveryRecord], commands: [restoreCommand], routes: [recoveryRoutes] };
+
+/** Creates the services that fill volumes from off-site backups, and that finish the restore of a whole mesh. */
+export function createRecoveryModule(base: RecoveryModuleDeps) {
+  const deps = { ...base, records: catalogViewOf(base.catalog) };
+  const backups = new VolumeBackups(deps);
+  const volumes = new VolumeRecovery(deps);
+  deps.volumeTasks.register('backup-restore', (context) => restoreTask(deps, context));
+  deps.runner.handle('volume.restore-backup', (command, context) => submitWithGroup(deps, command, context));
+  const recovery: RecoveryApi['recovery'] = {
+    backupsOf: async (...args) =>
+      (await backups.list(...args)).map(({ source, lostAfter }) => ({ ...source, ...(lostAfter && { lostAfter }) })),
+    async sourceOf(query, group, actor, signal) {
+      if (query.group !== group) deps.access.authorize(actor, 'snapshot.export', { type: 'group', group: query.group });
+      const [found] = await backups.list(query, 1, actor, signal);
+      const volume = `${query.group}/${query.volume}`;
+      if (found === undefined) throw new ShoalError('not-found', msg('recovery.no-backup', { volume }));
+      const { source, settings, lostAfter: earlier } = found;
+      if (earlier === undefined || query.backup !== undefined) return { source, settings };
+      throw new ShoalError('conflict', msg('recovery.latest-lacks-data', { volume, earlier, latest: source.backupId }));
+    },
+    report: (signal) => buildReport(deps, volumes, signal),
+  };
+  return { api: { recovery } };
+}

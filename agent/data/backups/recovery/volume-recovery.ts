@@ -1,0 +1,187 @@
+import type { HostId } from '../../../../protocol/ids.ts';
+import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
+import type { BackupSource } from '../../../../protocol/schemas/data/backup-source.ts';
+import { isVolumeOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import { isAsleep } from '../../../../protocol/sleep.ts';
+import { RecordIndex } from '../../../foundation/catalog/record-index.ts';
+import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
+import { type Result, watch } from '../../../foundation/lib/controllers/controller.ts';
+import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
+import { copyKey, currentCopy, isCurrent, readVolume, readVolumeOperation } from '../../../storage/volumes/core/copies.ts';
+import { isContainerOf, linkedVolumes, usesOfAll } from '../../../storage/volumes/core/mounts.ts';
+import { copyRecords, stewardKeyOf } from '../../../storage/volumes/records.ts';
+import type { RecoveryDeps } from './deps.ts';
+
+const ACTOR = { id: 'shoal', role: 'admin' } as const;
+const CHECK_MS = 10_000;
+/** A failed restore is repeated after this time, which doubles with each failure. */
+const RETRY_MS = { first: 10_000, max: 30 * 60_000 };
+const MOVE_RETRY_MS = 5 * 60_000;
+const HOSTS_NAMED_MAX = 3;
+
+/** What happens next to volumes that replicas mount together. */
+type Step =
+  | { readonly kind: 'restore'; readonly volume: string; readonly source: BackupSource; readonly hostId: HostId }
+  | { readonly kind: 'move'; readonly volume: string; readonly hostId: HostId }
+  /** An operation is running, or the replicas are about to start. */
+  | { readonly kind: 'busy' }
+  | { readonly kind: 'blocked'; readonly reason: Message }
+  /** Each has its data, or waits for a user. */
+  | { readonly kind: 'done' };
+
+/**
+ * Fills the volumes of a restored mesh. Each has a *placeholder*: a current copy on a host of the old mesh, which keeps its replicas
+ * from starting until another copy replaces it. All state is in the catalog, so any steward can continue.
+ */
+export class VolumeRecovery {
+  readonly #deps: RecoveryDeps;
+  readonly #byGroup: RecordIndex<VolumeCopy>;
+  /** The hosts on which this steward has started the restore of a volume, by the id of its placeholder. */
+  readonly #attempts = new Map<string, { count: number; hostIds: HostId[] }>();
+
+  constructor(deps: RecoveryDeps) {
+    this.#deps = deps;
+    const { catalog, controllers, runningOperations, hostChanges } = deps;
+    this.#byGroup = new RecordIndex(catalog, copyRecords.prefix(), (copy) => (copy.awaited ? [copy.group] : []));
+    const ifAwaiting = (group = '') => (this.#byGroup.get(group).length > 0 ? [group] : []);
+    controllers.define({
+      name: 'restored-volumes',
+      watches: [
+        watchRecords(catalog, [copyRecords], (key) => ifAwaiting(key.split('/')[1])),
+        runningOperations.watch(isVolumeOperation, ({ group }) => ifAwaiting(group)),
+        watch(hostChanges.status, () => this.#byGroup.terms()),
+      ],
+      keys: () => this.#byGroup.terms(),
+      stewardKey: stewardKeyOf,
+      requires: ['synced', 'host-records', 'connected'],
+      debounceMs: 500,
+      concurrency: 2,
+      reconcile: (group, signal) => this.#reconcile(group, signal),
+    });
+  }
+
+  /** Lists the placeholders of one group or of all groups. Those of volumes that are mounted together form one unit. */
+  units(only?: string): VolumeCopy[][] {
+    return (only === undefined ? this.#byGroup.terms().sort() : [only]).flatMap((group) => {
+      // The generation of a deleted volume is 0, and its deletion can still be undone.
+      const placeholders = this.#byGroup.get(group).flatMap(({ value }) => (value.generation > 0 ? value : []));
+      const firstOf = ({ volume }: VolumeCopy) => linkedVolumes(this.#deps.records, group, volume).sort()[0];
+      return [...Map.groupBy(placeholders, firstOf).values()];
+    });
+  }
+
+  async nextStep(unit: readonly VolumeCopy[], signal: AbortSignal): Promise<Step> {
+    const { records, clock } = this.#deps;
+    const operations = unit.flatMap(
+      ({ group, volume }) => readVolumeOperation(records, readVolume(records, group, volume)?.operationId) ?? [],
+    );
+    if (operations.some(({ state }) => state === 'running')) return { kind: 'busy' };
+    const pending = unit.flatMap((copy) => (isCurrent(records, copy) && copy.awaited?.source) || []);
+    const next = unit.find((copy) => isCurrent(records, copy) && copy.awaited?.source);
+    const source = next?.awaited?.source;
+    if (source === undefined || next === undefined) return this.#afterRestore(unit, signal);
+    const { count = 0, hostIds: tried = [] } = this.#attempts.get(next.id) ?? {};
+    const failed = operations.find(
+      ({ backup, state }) => backup?.snapshotId === source.snapshotId && state !== 'succeeded',
+    );
+    const delayMs =
+      failed?.state === 'cancelled' && failed.cancelRequested
+        ? RETRY_MS.max
+        : RETRY_MS.first * 2 ** Math.max(0, count - 1);
+    const choice = await this.#chooseHost(next, tried, signal);
+    const isNewHost = 'hostId' in choice && count > 0 && !tried.includes(choice.hostId) && failed?.state === 'failed';
+    if (failed && !isNewHost && elapsedMs(clock, failed.finishedAt ?? '') < Math.min(delayMs, RETRY_MS.max)) {
+      const reason = failed.problem ? fromDetail(failed.problem) : msg('apps.cancelled');
+      return { kind: 'blocked', reason: msg('recovery.restore-failed', { reason }) };
+    }
+    if ('reason' in choice) return { kind: 'blocked', ...choice };
+    const neededBytes = pending.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    return { kind: 'restore', volume: next.volume, source: { ...source, neededBytes }, ...choice };
+  }
+
+  /** Other replicas may have filled the host while the data was restored. The data then moves to a host that has room. */
+  async #afterRestore(unit: readonly VolumeCopy[], signal: AbortSignal): Promise<Step> {
+    const { records, view, volumeHosts, clock } = this.#deps;
+    const [first] = unit;
+    const copy = first && currentCopy(records, first.group, first.volume);
+    if (copy === undefined || unit.some((each) => isCurrent(records, each))) return { kind: 'done' };
+    const { group, volume } = copy;
+    const uses = usesOfAll(records, group, linkedVolumes(records, group, volume)).filter(
+      ({ app, replicas }) => (app.mode ?? 'replicated') === 'replicated' && replicas > 0 && !isAsleep(app),
+    );
+    const hasStarted = uses.some((use) => view.containersOf(group, use.app.name).some((c) => isContainerOf(use, c)));
+    if (uses.length === 0 || hasStarted) return { kind: 'done' };
+    const last = readVolumeOperation(records, readVolume(records, group, volume)?.operationId);
+    if (last?.state !== 'succeeded' && elapsedMs(clock, last?.finishedAt ?? '') < MOVE_RETRY_MS)
+      return { kind: 'busy' };
+    if ((await volumeHosts.whyUnfit(group, volume, copy.hostId, signal)) === undefined) return { kind: 'busy' };
+    for (const hostId of volumeHosts.rank(group, volume).filter((other) => other !== copy.hostId))
+      if ((await volumeHosts.whyUnfit(group, volume, hostId, signal)) === undefined)
+        return { kind: 'move', volume, hostId };
+    return { kind: 'busy' };
+  }
+
+  /** Returns a host that can run the volume's replicas. One on which the restore has failed comes last. */
+  async #chooseHost(
+    { group, volume }: VolumeCopy,
+    tried: readonly HostId[],
+    signal: AbortSignal,
+  ): Promise<{ hostId: HostId } | { reason: Message }> {
+    const { records, view, volumeHosts } = this.#deps;
+    const held = linkedVolumes(records, group, volume)
+      .flatMap((name) => currentCopy(records, group, name) ?? [])
+      .find(({ awaited, hostId }) => awaited === undefined && view.isHost(hostId));
+    if (held !== undefined) return { hostId: held.hostId };
+    const reasons: Message[] = [];
+    const hostIds = volumeHosts.rank(group, volume).filter((hostId) => view.isHost(hostId));
+    for (const hostId of hostIds.sort((a, b) => tried.indexOf(a) - tried.indexOf(b))) {
+      const reason = await volumeHosts.whyUnfit(group, volume, hostId, signal);
+      if (reason === undefined) return { hostId };
+      reasons.push(reason);
+    }
+    return { reason: msg('common.lines', { lines: [msg('recovery.no-host'), ...reasons.slice(0, HOSTS_NAMED_MAX)] }) };
+  }
+
+  async #reconcile(group: string, signal: AbortSignal): Promise<Result> {
+    const { records, steward } = this.#deps;
+    const errors: unknown[] = [];
+    let isFinished = true;
+    for (const unit of this.units(group)) {
+      const step = await this.nextStep(unit, signal);
+      signal.throwIfAborted();
+      isFinished &&= step.kind === 'done';
+      if (step.kind === 'restore' || step.kind === 'move')
+        await this.#start(group, unit, step, signal).catch((error: unknown) => errors.push(error));
+      const replaced = step.kind === 'done' ? unit.filter((copy) => !isCurrent(records, copy)) : [];
+      if (replaced.length === 0) continue;
+      await steward.change(stewardKeyOf(group), () =>
+        replaced.flatMap((copy) => (isCurrent(records, copy) ? [] : { key: copyKey(copy), value: undefined })),
+      );
+      for (const { id } of replaced) this.#attempts.delete(id);
+    }
+    if (errors.length > 0) throw errors[0];
+    return isFinished ? undefined : { requeueAfterMs: CHECK_MS };
+  }
+
+  async #start(
+    group: string,
+    unit: readonly VolumeCopy[],
+    step: Extract<Step, { hostId: HostId }>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { runner } = this.#deps;
+    const [target, context] = [
+      { group, volume: step.volume, toHostId: step.hostId },
+      { actor: ACTOR, signal },
+    ];
+    if (step.kind === 'move') return void (await runner.run({ kind: 'volume.move', ...target }, context));
+    const id = unit.find(({ volume }) => volume === step.volume)?.id ?? '';
+    await runner.run({ kind: 'volume.restore-backup', ...target, source: step.source, replaces: id }, context);
+    const { count = 0, hostIds = [] } = this.#attempts.get(id) ?? {};
+    this.#attempts.set(id, {
+      count: count + 1,
+      hostIds: [...hostIds.filter((other) => other !== step.hostId), step.hostId],
+    });
+  }
+}

@@ -1,0 +1,78 @@
+import { msg } from '../../../../protocol/messages/message.ts';
+import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { defineCommand } from '../../../foundation/catalog/core/command.ts';
+import { repositoryResource } from '../../../images/registry/core/image-access.ts';
+import { pushImage } from '../../../images/registry/core/images.ts';
+import { repositoryRecords } from '../../../images/registry/records.ts';
+import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import { deployStack } from '../../../stacks/deploys/core/stacks.ts';
+import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { isProven } from '../drills/core/history.ts';
+import { fillFromBackup } from '../recovery/restore-task.ts';
+import type { StackBackupsApi } from './api.ts';
+import { backupsOf } from './core/saved-stack.ts';
+import type { StackBackupsModuleDeps } from './deps.ts';
+import { planRestore } from './plan-restore.ts';
+import { restoreImage } from './restore-image.ts';
+import { stackBackupRoutes } from './routes.ts';
+
+/** Each plan runs restic. */
+const PLANS_MAX = 4;
+
+/** Both trust their content. Whatever builds them must check that the caller may read that backup. */
+const commands = [
+  defineCommand('stack.restore', {
+    action: 'stack.deploy',
+    resource: ({ group }) => ({ type: 'group', group }),
+    stewardKey: ({ group }) => stackRecords.key(group),
+    references: ({ group }) => [stackRecords.key(group)],
+    decide: (command, view, context) =>
+      deployStack({ ...command, kind: 'stack.deploy', isRollback: false }, view, context, {
+        kind: 'stack-deploy',
+        phase: 'copying',
+      }),
+    event: ({ group }) => ({
+      kind: 'stack.restore',
+      message: msg('stack-backups.event-restore', { stack: group }),
+      group,
+    }),
+  }),
+  defineCommand('image.restore', {
+    action: 'image.push',
+    resource: ({ repository }) => repositoryResource(repository),
+    stewardKey: ({ repository }) => repositoryRecords.key(repository),
+    references: () => [],
+    // Only plans decide it. Its handler sends `image.push` instead.
+    decide: (command, view, context) => pushImage({ ...command, kind: 'image.push' }, view, context),
+    event: ({ repository }) => ({ kind: 'image.restored', message: msg('stack-backups.event-image', { repository }) }),
+  }),
+];
+
+export const stackBackupsModule = { commands, routes: [stackBackupRoutes] };
+
+/** Creates the services that restore one stack from an off-site backup. */
+export function createStackBackupsModule(base: StackBackupsModuleDeps) {
+  const deps = { ...base, records: catalogViewOf(base.catalog) };
+  const { records, meshId, access } = deps;
+  const plans = new SharedPool('backup-lookups', PLANS_MAX, { adminSlots: 1 });
+  deps.stackRestores.addSource('backup', ({ backup }, ...rest) => fillFromBackup(deps, backup, ...rest));
+  deps.runner.handle('image.restore', (command, context) => restoreImage(deps, command, context));
+  const stackBackups: StackBackupsApi['stackBackups'] = {
+    list: (stack, actor) =>
+      Array.from(backupsOf(records, { stack, meshId }, actor), ({ id, target, startedAt }) => ({
+        id,
+        target,
+        startedAt,
+        isProven: isProven(records, stack, id),
+      })),
+    async plan(stack, request, context) {
+      using _slot = plans.take(access.tenantOf(context.actor, stack));
+      return (await planRestore(deps, stack, request, context)).plan;
+    },
+    async command(stack, request, context) {
+      using _slot = plans.take(access.tenantOf(context.actor, stack));
+      return await (await planRestore(deps, stack, request, context)).command();
+    },
+  };
+  return { api: { stackBackups } };
+}

@@ -1,0 +1,244 @@
+import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
+import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
+import type { StackBackupRequest } from '../../../../protocol/schemas/data/stack-backup.ts';
+import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
+import type { PlanContext } from '../../../workloads/apps/api.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { localContext, predictVerdict } from '../../../workloads/apps/local-decisions.ts';
+import { overlay } from '../../../foundation/catalog/core/overlay.ts';
+import { fullNameOf as databaseNameOf } from '../../databases/core/databases.ts';
+import { withData } from '../../databases/core/specs.ts';
+import { placeVolumes, volumesToCopy } from '../../forks/core/copy-volumes.ts';
+import { cronSettingsOf } from '../../forks/core/cron-settings.ts';
+import { routeRecords } from '../../../traffic/ingress/records.ts';
+import { linksOf } from '../../../traffic/network/core/database-links.ts';
+import { Draft } from '../../../stacks/deploys/core/draft.ts';
+import { inventoryOf } from '../../../stacks/deploys/core/inventory.ts';
+import { currentSecret } from '../../../stacks/deploys/core/plan-objects.ts';
+import { draftService, recreation } from '../../../stacks/deploys/core/plan-services.ts';
+import { withPins } from '../../../stacks/deploys/core/plan-stack.ts';
+import { restorationOf } from '../../../stacks/deploys/core/route-changes.ts';
+import { actingFor } from '../../../stacks/deploys/core/stack-actor.ts';
+import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
+import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { keyedHash } from '../../../stacks/deploys/resolve-document.ts';
+import { readAppFile, readRunningStack } from '../../../stacks/deploys/running-stack.ts';
+import { fullNameOf, linkedDatabasesOf } from '../../../stacks/deploys/snapshots/core/stack-data.ts';
+import { summaryOf } from '../../../stacks/deploys/source/stored-source.ts';
+import { isError, StackPlanner } from '../../../stacks/deploys/stack-planner.ts';
+import { encodeChanges } from '../../../stacks/deploys/stored-changes.ts';
+import { existingStack } from '../../../stacks/deploys/stored-revisions.ts';
+import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { volumeRecords } from '../../../storage/volumes/records.ts';
+import { drillScheduleRecords } from '../drills/records.ts';
+import type { SavedStack } from './core/saved-stack.ts';
+import { planVolumeSettings } from './core/volume-settings.ts';
+import type { StackBackupsDeps } from './deps.ts';
+import { isUnchanged, planData } from './plan-data.ts';
+
+const secretsOf = (spec: VersionSpec): string[] =>
+  fromAllContainers(spec, ({ secrets }) => secrets).map(({ name }) => name);
+
+/** Drafts what must exist before the services of a removed stack, unless it still does. */
+class Foundation {
+  readonly draft: Draft;
+  /** The commands that run before the data is restored. */
+  readonly objects: Command[] = [];
+  readonly #deps: StackBackupsDeps;
+  readonly #old: SavedStack['records'];
+
+  constructor(deps: StackBackupsDeps, { records }: SavedStack, { actor }: PlanContext) {
+    this.#deps = deps;
+    this.#old = records;
+    this.draft = new Draft(deps.records, (command, view) => {
+      deps.runner.authorize(command, actor);
+      return predictVerdict(deps, command, view, localContext(deps, actor));
+    });
+  }
+
+  add(command: Command): void {
+    if (this.draft.apply(command)) this.objects.push(command);
+  }
+
+  addGroup(group: string): void {
+    if (readGroup(this.draft.view, group) === undefined) this.add({ kind: 'group.put', group });
+  }
+
+  /** A secret that exists keeps its value unless it is the stack's own, because other apps may use it. */
+  addSecrets(group: string, used: readonly string[], own: readonly string[] = []): void {
+    const names: string[] = [];
+    for (const secret of new Set([...used, ...own])) {
+      const encrypted = currentSecret(this.#old, group, secret);
+      if (encrypted === undefined || isUnchanged(this.#deps, [this.#old, this.draft.view], group, secret)) continue;
+      if (own.includes(secret) || currentSecret(this.draft.view, group, secret) === undefined)
+        this.add({ kind: 'secret.set', group, secret, encrypted });
+      else names.push(`${group}/${secret}`);
+    }
+    if (names.length > 0) this.draft.report('warning', msg('stack-backups.secrets-kept', { names }));
+  }
+
+  /** Creates a database again, and returns its server. Returns nothing if it still runs. */
+  addDatabase(saved: DatabaseRecord) {
+    const { group, name, engine } = saved;
+    const [draft, records] = [this.draft, this.#old];
+    if (readApp(draft.view, group, name) !== undefined) return [];
+    const [deploy] = recreation(records, group, name, (app, sha256) => readAppFile({ records }, group, app, sha256));
+    const encryptedPassword = currentSecret(records, group, saved.passwordSecret);
+    if (deploy?.kind !== 'app.deploy' || deploy.spec === undefined || encryptedPassword === undefined) {
+      draft.report('error', msg('links.database-removed', { database: databaseNameOf(saved) }));
+      return [];
+    }
+    this.addGroup(group);
+    this.add({ kind: 'database.create', group, database: name, engine, image: deploy.spec.image, encryptedPassword });
+    this.addSecrets(group, secretsOf(deploy.spec));
+    const created = readDatabase(draft.view, group, name);
+    if (created === undefined) return [];
+    const { cluster, resolvedImage, platforms, extraImages } = deploy;
+    const images = withoutUndefined({ resolvedImage, platforms, extraImages });
+    const drafted = draftService(draft, group, { name, spec: withData(deploy.spec, saved, created), images, cluster });
+    return drafted ? { drafted, volume: fullNameOf(created) } : [];
+  }
+}
+
+/** Returns the saved document, and its services as they ran: with their overrides, their routes and the hosts of their paths. */
+function definitionOf(deps: StackBackupsDeps, { stack, records }: SavedStack) {
+  const running = readRunningStack({ ...deps, records }, stack);
+  const services = running.document.services.map(({ canary: _, traffic: __, ...service }) => service);
+  const overridden = services.map((service) => {
+    const { ports: _, ...merged } = running.withImages(running.withOverrides(service));
+    const routes = records.list(routeRecords.prefix(stack, service.name)).map(({ value }) => {
+      const { kind: _kind, group: _group, app: _app, ...route } = restorationOf(value, undefined, true);
+      return route;
+    });
+    return withPins({ ...merged, routes }, inventoryOf(records, stack).pins);
+  });
+  // The data has the files of mounted directories.
+  const volumes = (running.document.volumes ?? []).map(({ seed: _, source, ...volume }) => ({
+    ...volume,
+    ...(source && { source: { path: source.path } }),
+  }));
+  const document = { ...running.document, volumes, services: services.map(running.withImages) };
+  return { source: running.source, document, overridden };
+}
+
+/** Plans a removed stack as a first deploy that, like that of a fork, fills all volumes before it starts anything. */
+export async function planRemoved(
+  deps: StackBackupsDeps,
+  saved: SavedStack,
+  request: StackBackupRequest,
+  sender: PlanContext,
+) {
+  const { stack: group, records: old } = saved;
+  const [key, { skipDatabases = [], healthyDeadlineMs }] = [stackRecords.key(group), request];
+  const [basedOn, record] = [deps.records.get(key)?.operationId, existingStack({ ...deps, records: old }, group)];
+  const context = { ...sender, actor: actingFor(deps.records, group, sender.actor) };
+  const { source, document, overridden } = definitionOf(deps, saved);
+  const base = new Foundation(deps, saved, context);
+  base.addGroup(group);
+  for (const command of saved.images) base.add(command);
+  const databases = linkedDatabasesOf(old, group)
+    .filter((database) => !skipDatabases.includes(databaseNameOf(database)))
+    .flatMap((database) => base.addDatabase(database));
+  base.addSecrets(
+    group,
+    overridden.flatMap(({ spec }) => secretsOf(spec)),
+    record.inventory.secrets,
+  );
+  const links = linksOf(old, group)
+    .filter(({ app }) => app === undefined || record.inventory.services.includes(app))
+    .filter(({ database }) => readApp(base.draft.view, database.group, database.name))
+    .map(({ app, env, database }): Command => ({ kind: 'database.link', group, ...(app && { app }), env, database }))
+    .filter((command) => base.draft.apply(command));
+  const data = planData(
+    deps,
+    overlay(base.draft.view, [{ key, value: { ...record, isIncomplete: false } }]),
+    saved,
+    request,
+  );
+  const volumeSettings = planVolumeSettings(base.draft.view, saved, data.targets);
+  for (const command of volumeSettings.before) base.add(command);
+  base.draft.write(
+    saved.volumes.flatMap(({ volume: value, database }) =>
+      database ? [] : { key: volumeRecords.key(group, value.name), value },
+    ),
+  );
+  const companions = databases.map(({ drafted }) => drafted);
+  // The services have run on this data, so no release command runs. After a failure, the restored data stays.
+  const options = {
+    isRollback: true,
+    rollback: false,
+    overridden,
+    companions,
+    ...(healthyDeadlineMs && { healthyDeadlineMs }),
+  };
+  const planner = new StackPlanner({ ...deps, records: base.draft.view });
+  const { draft, changes, steps, inventory, hosts } = await planner.draft(
+    { group, options, source },
+    document,
+    context,
+  );
+  const notices = [...base.draft.notices, ...draft.notices];
+
+  async function command(): Promise<Command> {
+    const copied = { source: group, group, services: overridden, databases: new Map(), dataOf: undefined };
+    const planned = new Map([
+      ...placeVolumes(volumesToCopy(old, copied).volumes, hosts).map(({ from, hostId }) => [from, hostId] as const),
+      ...databases.map(({ volume, drafted: { app } }) => {
+        const host = hosts.get(app.group === group ? app.name : databaseNameOf(app));
+        return [volume, host?.id] as const;
+      }),
+    ]);
+    const others = data.targets.filter((target) => planned.get(fullNameOf(target)) === undefined);
+    const placed = await deps.stackRestores.place(others, context.signal);
+    const volumes = data.targets.map((target) => {
+      const { source, sizeBytes, ...volume } = placed[others.indexOf(target)] ?? target;
+      const from = fullNameOf(volume);
+      return { ...volume, hostId: planned.get(from) ?? volume.hostId, from, data: { source, sizeBytes } };
+    });
+    const { updatedAt: _, ...drills } = old.get(drillScheduleRecords.key(group)) ?? {};
+    const fork = {
+      ...(healthyDeadlineMs && { healthyDeadlineMs }),
+      objects: base.objects,
+      volumes,
+      databases: [...companions.map(({ deploy, service }): Command => ({ ...deploy, spec: service.spec })), ...links],
+      settings: [
+        ...cronSettingsOf(old, group, group, inventory.services),
+        ...volumeSettings.after,
+        ...('schedule' in drills ? [{ kind: 'drill.schedule', ...drills } as const] : []),
+      ],
+    };
+    // A secret that a user had set by hand must not get the value of the files again.
+    const setup = changes.setup.filter((each) => each.kind !== 'secret.set' || !currentSecret(old, group, each.secret));
+    const summary = summaryOf(deps, source, undefined);
+    return {
+      kind: 'stack.restore',
+      group,
+      digest: keyedHash(deps, [group, saved.backup.id, request]),
+      content: encodeChanges(deps, group, { ...changes, setup, source, fork }),
+      services: steps,
+      // What a user had added by hand is not the stack's to delete.
+      inventory: { ...inventory, routes: record.inventory.routes, pins: record.inventory.pins },
+      ...(basedOn && { basedOn }),
+      ...(summary && { source: summary }),
+    };
+  }
+
+  return {
+    volumes: data.targets,
+    errors: [
+      ...notices.filter(isError).map(fromDetail),
+      ...data.errors.filter(({ code }) => code !== 'stack-snapshots.nothing-left'),
+    ],
+    notices: [
+      ...data.notices,
+      ...volumeSettings.notices,
+      ...notices.filter(({ level }) => level === 'warning').map(fromDetail),
+      ...(old.get(gitStackRecords.key(group)) ? [msg('stack-backups.git-left-out')] : []),
+    ],
+    command,
+  };
+}

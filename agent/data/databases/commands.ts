@@ -1,0 +1,66 @@
+import { msg } from '../../../protocol/messages/message.ts';
+import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
+import { defineCommand } from '../../foundation/catalog/core/command.ts';
+import type { Resource } from '../../foundation/catalog/core/permission.ts';
+import { operationRecords } from '../../foundation/catalog/records.ts';
+import { stewardKeyOf } from '../../workloads/secrets/records.ts';
+import { databaseRecords } from '../../storage/volumes/records.ts';
+import { cancelOperation, createDatabase, deleteDatabase, replaceData } from './core/databases.ts';
+
+interface OnDatabase {
+  readonly group: string;
+  readonly database: string;
+}
+
+const onDatabase = {
+  resource: ({ group }: OnDatabase): Resource => ({ type: 'group', group }),
+  stewardKey: ({ group }: OnDatabase) => stewardKeyOf(group),
+  references: ({ group, database }: OnDatabase) => [
+    groupRecords.key(group),
+    databaseRecords.key(group, database),
+    appRecords.key(group, database),
+  ],
+};
+
+const eventOf =
+  (kind: string, code: `databases.event-${'create' | 'delete' | 'import' | 'upgrade' | 'cancel'}`) =>
+  ({ group, database }: OnDatabase) => ({
+    kind,
+    message: msg(code, { database: `${group}/${database}` }),
+    group,
+    app: database,
+  });
+
+export const databaseCommands = [
+  defineCommand('database.create', {
+    ...onDatabase,
+    action: 'database.create',
+    decide: createDatabase,
+    event: eventOf('database.created', 'databases.event-create'),
+  }),
+  defineCommand('database.delete', {
+    ...onDatabase,
+    action: 'database.delete',
+    decide: deleteDatabase,
+    event: eventOf('database.deleting', 'databases.event-delete'),
+  }),
+  defineCommand('database.import', {
+    ...onDatabase,
+    action: 'database.import',
+    decide: replaceData,
+    event: eventOf('database.import', 'databases.event-import'),
+  }),
+  defineCommand('database.upgrade', {
+    ...onDatabase,
+    action: 'database.upgrade',
+    decide: replaceData,
+    event: eventOf('database.upgrade', 'databases.event-upgrade'),
+  }),
+  defineCommand('database-operation.cancel', {
+    ...onDatabase,
+    action: 'database-operation.cancel',
+    references: ({ operationId }) => [operationRecords.key(operationId)],
+    decide: cancelOperation,
+    event: eventOf('operation.cancel', 'databases.event-cancel'),
+  }),
+];

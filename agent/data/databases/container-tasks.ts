@@ -1,0 +1,171 @@
+import { createGunzip, createGzip } from 'node:zlib';
+import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { ContainerIdSchema } from '../../../protocol/schemas/foundation/common.ts';
+import { DatabaseEngine } from '../../../protocol/schemas/data/database.ts';
+import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
+import { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
+import type { Engine } from '../../foundation/docker/engine.ts';
+import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { type Bytes, exchangeBytes, ignore, receiveBytes, sendBytes } from '../../foundation/mesh/byte-streams.ts';
+import type { Calls } from '../../foundation/mesh/calls.ts';
+import { defineStream } from '../../foundation/mesh/define-call.ts';
+import { drain, peek, through } from './byte-streams.ts';
+import { DUMP_EDGE_BYTES, formatOf, type Task, taskCommandOf } from './scripts.ts';
+
+/** Concurrent dumps and loads on one host. */
+const TASKS_MAX = 16;
+const ERROR_TEXT_BYTES = 1_024;
+const ZLIB_CHUNK_BYTES = 64 * 1_024;
+
+const TaskRequest = Type.Object({
+  direction: Type.Union([Type.Literal('dump'), Type.Literal('load')]),
+  containerId: ContainerIdSchema,
+  engine: DatabaseEngine,
+  tenant: Type.Optional(Tenant),
+});
+type TaskRequest = Type.Static<typeof TaskRequest>;
+const taskStream = defineStream('databases.task', { request: TaskRequest, timeoutMs: 30_000, toWorkers: true });
+
+/** A database server's container. */
+export type Server = Omit<TaskRequest, 'direction'> & { readonly hostId: HostId };
+
+export interface ContainerTasksDeps {
+  readonly name: string;
+  readonly calls: Calls;
+  readonly engine: Pick<Engine, 'exec'>;
+  readonly findLocalContainer: (containerId: string) => ContainerState | undefined;
+}
+
+/** Dumps and loads the data of a server on any host. Dumps travel as gzip, and are never stored. The caller checks permissions. */
+export class ContainerTasks {
+  readonly #deps: ContainerTasksDeps;
+  readonly #pool = new SharedPool('database-dumps', TASKS_MAX);
+
+  constructor(deps: ContainerTasksDeps) {
+    this.#deps = deps;
+    deps.calls.serveStream(taskStream, (request, { signal }) => (stream) => {
+      void sendBytes(stream.on('error', ignore), this.#runLocal(request, receiveBytes(stream), signal));
+    });
+  }
+
+  dump(server: Server, signal: AbortSignal): Bytes {
+    return this.#run(server, 'dump', undefined, signal);
+  }
+
+  /** Resolves only if the whole dump has arrived and the server has accepted it. */
+  load(server: Server, dump: Bytes, signal: AbortSignal): Promise<void> {
+    return drain(this.#run(server, 'load', dump, signal));
+  }
+
+  async *#run(
+    { hostId, ...server }: Server,
+    direction: 'dump' | 'load',
+    input: Bytes | undefined,
+    signal: AbortSignal,
+  ) {
+    const { calls } = this.#deps;
+    const request = { ...server, direction };
+    if (hostId === calls.hostId) yield* this.#runLocal(request, input, signal);
+    else yield* exchangeBytes(await calls.open(hostId, taskStream, request, signal), input, signal);
+  }
+
+  async *#runLocal(request: TaskRequest, input: Bytes | undefined, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    signal.throwIfAborted();
+    const done = new AbortController();
+    const untilDone = AbortSignal.any([signal, done.signal]);
+    // An abandoned generator never reaches `finally`.
+    untilDone.addEventListener('abort', this.#pool.take(request.tenant).release);
+    try {
+      if (request.direction === 'load' && input !== undefined) return await this.#load(request, input, untilDone);
+      const gzip = createGzip({ level: 1, chunkSize: ZLIB_CHUNK_BYTES });
+      yield* through(this.#exec(request, 'dump', [], untilDone), gzip);
+    } finally {
+      done.abort();
+    }
+  }
+
+  async #load(request: TaskRequest, input: Bytes, signal: AbortSignal): Promise<void> {
+    const { head, all } = await peek(gunzip(input), DUMP_EDGE_BYTES);
+    if (head.length === 0) throw new ShoalError('invalid-request', msg('databases.empty-dump'));
+    const { task, ending } = formatOf(request.engine, head.toString('latin1', 0, DUMP_EDGE_BYTES));
+    await drain(this.#exec(request, task, ending === undefined ? all : endingWith(all, ending), signal));
+  }
+
+  /** Yields the output of a script. @throws ShoalError if the script or its input fails */
+  async *#exec(
+    { containerId, engine }: TaskRequest,
+    task: Task,
+    input: Bytes | readonly Uint8Array[],
+    signal: AbortSignal,
+  ) {
+    const { findLocalContainer, name: host } = this.#deps;
+    const engineId = findLocalContainer(containerId)?.engineId;
+    if (engineId === undefined)
+      throw new ShoalError('not-found', msg('runtime.container-not-on-host', { host, container: containerId }));
+    const command = taskCommandOf(engine, task);
+    const exec = await this.#deps.engine.exec(engineId, { command, tty: false, cols: 0, rows: 0 }, signal);
+    let isRunning = true;
+    const kill = () => void (isRunning && exec.kill().catch(ignore));
+    signal.addEventListener('abort', kill);
+    let inputError: unknown;
+    let isUnread = false;
+    const feeding = (async () => {
+      try {
+        for await (const bytes of input) {
+          isUnread =
+            !isRunning ||
+            (await exec.write(bytes).then(
+              () => false,
+              () => true,
+            ));
+          if (isUnread) return;
+        }
+      } catch (error) {
+        inputError = error;
+        kill();
+      }
+      exec.endInput();
+    })();
+    try {
+      signal.throwIfAborted();
+      let errors = Buffer.alloc(0);
+      for await (const { stream, bytes } of exec.output) {
+        if (stream === 'stdout') yield bytes;
+        else errors = Buffer.concat([errors, bytes]).subarray(-ERROR_TEXT_BYTES);
+      }
+      isRunning = false;
+      const exitCode = await exec.exitCode();
+      if (exitCode === 0) await feeding;
+      if (inputError !== undefined) throw inputError;
+      signal.throwIfAborted();
+      const output = errors.toString().trim();
+      if (exitCode !== 0) throw new ShoalError('container-exited', msg('databases.task-failed', { exitCode, output }));
+      if (isUnread) throw new ShoalError('container-exited', msg('databases.unread-dump'));
+    } catch (error) {
+      throw inputError ?? error;
+    } finally {
+      signal.removeEventListener('abort', kill);
+      kill();
+    }
+  }
+}
+
+async function* gunzip(bytes: Bytes): AsyncGenerator<Uint8Array> {
+  try {
+    yield* through(bytes, createGunzip({ chunkSize: ZLIB_CHUNK_BYTES }));
+  } catch (error) {
+    throw error instanceof ShoalError ? error : new ShoalError('invalid-request', msg('databases.bad-gzip'));
+  }
+}
+
+async function* endingWith(bytes: Bytes, ending: string): AsyncGenerator<Uint8Array> {
+  let tail = Buffer.alloc(0);
+  for await (const chunk of bytes) {
+    tail = Buffer.concat([tail, chunk.subarray(-DUMP_EDGE_BYTES)]).subarray(-DUMP_EDGE_BYTES);
+    yield chunk;
+  }
+  if (!tail.includes(ending)) throw new ShoalError('invalid-request', msg('databases.incomplete-dump', { ending }));
+}

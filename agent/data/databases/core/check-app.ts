@@ -1,0 +1,96 @@
+import { databaseEngines, dataPathOf, majorVersionOf } from '../../../../protocol/database-engines.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
+import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { databaseOperationOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { databaseRecords } from '../../../storage/volumes/records.ts';
+import { fullNameOf } from './databases.ts';
+
+/** The commands that start a database's app, or delete what an operation would return to. */
+export const appCommands = [
+  'app.deploy',
+  'app.rollback',
+  'app.scale',
+  'app.restart',
+  'app.delete',
+  'autoscale.set',
+] as const;
+type AppCommand = CommandOf<(typeof appCommands)[number]>;
+
+/** Refuses an ordinary command that would break the data of a database. @throws ShoalError conflict, in-progress */
+export function checkApp(view: CatalogView, command: AppCommand): void {
+  const record = readDatabase(view, command.group, command.app);
+  // Shoal must always be able to stop an app, as when its team exceeds a quota.
+  if (record === undefined || (command.kind === 'app.scale' && command.replicas === 0)) return;
+  checkNotBusy(view, record);
+  if (command.kind === 'app.delete' || command.kind === 'app.restart') return;
+  const reason = whyTwoServers(view, record, command) ?? whyNotSpec(view, record, command);
+  if (reason !== undefined) throw new ShoalError('conflict', reason);
+}
+
+function checkNotBusy(view: CatalogView, record: DatabaseRecord): void {
+  const id = databaseOperationOf(view, record)?.id;
+  if (id !== undefined)
+    throw new ShoalError('in-progress', msg('databases.busy', { database: fullNameOf(record), id }));
+}
+
+function whyTwoServers(
+  view: CatalogView,
+  record: DatabaseRecord,
+  command: Exclude<AppCommand, { kind: 'app.delete' }>,
+) {
+  const { deployments = [] } = readApp(view, record.group, record.name) ?? {};
+  const isMany =
+    command.kind === 'autoscale.set' ||
+    ('replicas' in command && (command.replicas ?? 1) > 1) ||
+    (command.kind === 'app.deploy' && (command.autoscale != null || (command.mode ?? 'replicated') !== 'replicated')) ||
+    deployments.some(({ cluster }) => cluster !== command.cluster);
+  return isMany ? msg('databases.one-replica', { database: fullNameOf(record) }) : undefined;
+}
+
+function whyNotSpec(view: CatalogView, record: DatabaseRecord, command: AppCommand): Message | undefined {
+  if (command.kind !== 'app.deploy' && command.kind !== 'app.rollback') return undefined;
+  const spec = specOfCommand(command, view);
+  if (spec === undefined) return undefined;
+  const { engine, version, volume } = record;
+  const database = fullNameOf(record);
+  const image = (command.kind === 'app.deploy' && command.image) || spec.image;
+  if (majorVersionOf(engine, image) !== version)
+    return msg('databases.other-version', { database, image, engine: databaseEngines[engine].label, version });
+  const path = dataPathOf(engine, version);
+  return mountsData(spec, volume, path) ? undefined : msg('databases.other-mount', { database, volume, path });
+}
+
+function mountsData({ volumes = [], env = {} }: VersionSpec, volume: string, path: string): boolean {
+  const mount = volumes.find(({ target }) => target === path);
+  // With another PGDATA, the image would create an empty database next to the data.
+  return mount?.name === volume && !mount.multiWriter && !mount.subpath && !mount.readOnly && env.PGDATA === undefined;
+}
+
+/** Keeps the version that an operation may return to. @throws ShoalError in-progress */
+export function checkVersion(view: CatalogView, { group, app }: CommandOf<'version.delete'>): void {
+  const record = readDatabase(view, group, app);
+  if (record !== undefined) checkNotBusy(view, record);
+}
+
+/** Keeps a database's volumes for one writer, and out of other commands' reach during an operation. @throws ShoalError */
+export function checkVolume(view: CatalogView, command: CommandOf<'volume.update' | 'volume.delete' | 'volume.reset'>) {
+  for (const { value: record } of view.list(databaseRecords.prefix(command.group))) {
+    if (![record.volume, databaseOperationOf(view, record)?.to?.volume].includes(command.volume)) continue;
+    checkNotBusy(view, record);
+    if (command.kind === 'volume.update' && command.multiWriter === true)
+      throw new ShoalError('conflict', msg('databases.one-replica', { database: fullNameOf(record) }));
+  }
+}
+
+/** Keeps the password for as long as the data. @throws ShoalError conflict */
+export function checkSecret(view: CatalogView, { group, secret }: CommandOf<'secret.delete'>): void {
+  const record = view.list(databaseRecords.prefix(group)).find(({ value }) => value.passwordSecret === secret)?.value;
+  if (record !== undefined)
+    throw new ShoalError('conflict', msg('databases.password-in-use', { database: fullNameOf(record) }));
+}

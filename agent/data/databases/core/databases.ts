@@ -1,0 +1,225 @@
+import { compareMajorVersions, databaseEngines, majorVersionOf } from '../../../../protocol/database-engines.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import {
+  type DatabaseData,
+  type DatabaseEngine,
+  type DatabaseRecord,
+  KEPT_VOLUMES_MAX,
+} from '../../../../protocol/schemas/data/database.ts';
+import { type DatabaseOperationRecord, isDatabaseOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { runningOperation } from '../../../workloads/apps/core/operations.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import {
+  accept,
+  type CatalogView,
+  type DecideContext,
+  type Refused,
+  refuse,
+  refuseField,
+  timestamp,
+  type Verdict,
+  type Write,
+} from '../../../foundation/catalog/core/verdict.ts';
+import { beginOperation, operationWrite, readOperation, requestCancel } from '../../../foundation/operations/core/lifecycle.ts';
+import { setSecret } from '../../../workloads/secrets/core/secrets.ts';
+import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
+import { copiesOf, readVolume } from '../../../storage/volumes/core/copies.ts';
+import { databaseOperationOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { databaseRecords } from '../../../storage/volumes/records.ts';
+
+export interface DatabaseId {
+  readonly group: string;
+  readonly name: string;
+}
+
+export const databaseWrite = (value: DatabaseRecord): Write => ({
+  key: databaseRecords.key(value.group, value.name),
+  value,
+});
+
+export const fullNameOf = ({ group, name }: DatabaseId): string => `${group}/${name}`;
+
+export const passwordSecretOf = (name: string): string => `${name}.database-password`;
+
+export const dataOf = ({ volume, version, image }: DatabaseData): DatabaseData => ({ volume, version, image });
+
+/** Returns the deployment of a database's app, with its version. */
+export function deployedVersionOf(view: CatalogView, { group, name }: DatabaseId) {
+  const app = readApp(view, group, name);
+  const deployment = app?.state === 'active' ? app.deployments[0] : undefined;
+  const version = app && deployment && readVersion(view, app, deployment.version);
+  return deployment && version && { deployment, version };
+}
+
+/** Lists the kept volumes that no user has deleted. */
+export const keptVolumesOf = (view: CatalogView, { group, keptVolumes }: DatabaseRecord): DatabaseData[] =>
+  keptVolumes.filter(({ volume }) => readVolume(view, group, volume) !== undefined);
+
+/** Lists the volumes of a database that exist, starting with the current one. */
+export const volumesOf = (view: CatalogView, database: DatabaseRecord): DatabaseData[] => [
+  ...(readVolume(view, database.group, database.volume) === undefined ? [] : [dataOf(database)]),
+  ...keptVolumesOf(view, database),
+];
+
+/** Returns a name that no volume of the group has, and that sorts after the database's other volumes. */
+function nextVolumeName(view: CatalogView, { group, name }: DatabaseId, before: DatabaseRecord | undefined): string {
+  const used = before === undefined ? [] : [before, ...before.keptVolumes];
+  const last = Math.max(0, ...used.map(({ volume }) => Number(/\d+$/.exec(volume)?.[0] ?? 0)));
+  for (let number = last + 1; ; number++) {
+    const volume = `${name}-data-${number}`;
+    if (readVolume(view, group, volume) === undefined && copiesOf(view, group, volume).length === 0) return volume;
+  }
+}
+
+const refuseUnknown = ({ group, database }: { readonly group: string; readonly database: string }): Refused =>
+  refuse('not-found', msg('databases.not-found', { database: `${group}/${database}` }));
+
+function refuseBusy(view: CatalogView, database: DatabaseRecord): Refused | undefined {
+  const id = databaseOperationOf(view, database)?.id;
+  return id && refuse('in-progress', msg('databases.busy', { database: fullNameOf(database), id }));
+}
+
+/** Returns the major version of an image, or refuses a tag that could move to another one. */
+function versionOfImage(engine: DatabaseEngine, image: string): string | Refused {
+  const { label, defaultVersion: example, oldestVersion: oldest } = databaseEngines[engine];
+  const version = majorVersionOf(engine, image);
+  if (version === undefined)
+    return refuseField('invalid-request', '/image', msg('databases.unversioned', { image, engine: label, example }));
+  return compareMajorVersions(version, oldest) < 0
+    ? refuseField('invalid-request', '/image', msg('databases.too-old', { image, engine: label, version, oldest }))
+    : version;
+}
+
+/** Stores a database and its password. A removed database gets its data back, with the password that opens it. */
+export function createDatabase(
+  command: CommandOf<'database.create'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const { group, database: name, engine, image } = command;
+  const database = fullNameOf({ group, name });
+  const version = versionOfImage(engine, image);
+  if (typeof version !== 'string') return version;
+  const before = readDatabase(view, group, name);
+  const busy = before && refuseBusy(view, before);
+  if (busy) return busy;
+  if (readApp(view, group, name) !== undefined)
+    return refuseField(
+      'already-exists',
+      '/name',
+      msg(before ? 'databases.exists' : 'databases.app-exists', { database }),
+    );
+  const existing = before === undefined ? [] : volumesOf(view, before);
+  const kept = existing.find(({ volume }) => volume === (command.volume ?? before?.volume));
+  if (command.volume !== undefined && kept === undefined)
+    return refuseField('not-found', '/volume', msg('databases.no-such-volume', { database, volume: command.volume }));
+  if (before !== undefined && existing.length > 0 && (before.engine !== engine || (kept && kept.version !== version))) {
+    const stored = { engine: before.engine, version: (kept ?? before).version };
+    return refuse('conflict', msg('databases.other-data', { database, ...stored }));
+  }
+  const passwordSecret = passwordSecretOf(name);
+  const password =
+    liveSecret(view, group, passwordSecret) === undefined
+      ? setSecret(
+          { kind: 'secret.set', group, secret: passwordSecret, encrypted: command.encryptedPassword },
+          view,
+          context,
+        )
+      : undefined;
+  if (password?.ok === false) return password;
+  const isKeyValue = engine === 'redis' || engine === 'valkey';
+  // A second request that overlaps with the first must choose the same volume.
+  const unused = before !== undefined && copiesOf(view, group, before.volume).length === 0 ? before.volume : undefined;
+  const record: DatabaseRecord = {
+    group,
+    name,
+    engine,
+    volume: kept?.volume ?? unused ?? nextVolumeName(view, { group, name }, before),
+    version,
+    image,
+    user: isKeyValue ? 'default' : 'app',
+    databaseName: isKeyValue ? '0' : 'app',
+    passwordSecret,
+    keptVolumes: existing.filter((each) => each !== kept).slice(-KEPT_VOLUMES_MAX),
+    createdAt: before?.createdAt ?? timestamp(context),
+  };
+  return accept(record, databaseWrite(record), ...(password?.writes ?? []));
+}
+
+function start(
+  database: DatabaseRecord,
+  task: Pick<DatabaseOperationRecord, 'kind' | 'phase' | 'from' | 'to' | 'deletedVolumes'>,
+  context: DecideContext,
+): Verdict {
+  const operation: DatabaseOperationRecord = {
+    ...beginOperation(context),
+    ...task,
+    group: database.group,
+    database: database.name,
+    actorRole: context.actor.role,
+    bytes: 0,
+  };
+  const write = databaseWrite({ ...database, operationId: operation.id });
+  return { ...accept(operation, write, operationWrite(operation)), operation };
+}
+
+/** Starts removing a database's app and, if asked, its volumes and its password. */
+export function deleteDatabase(
+  command: CommandOf<'database.delete'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const database = readDatabase(view, command.group, command.database);
+  if (database === undefined) return refuseUnknown(command);
+  const volumes = volumesOf(view, database).map(({ volume }) => volume);
+  // Without data, there is no reason to keep the record.
+  const isTotal = command.volumes === true || volumes.length === 0;
+  const task = { kind: 'database-remove', phase: 'removing', ...(isTotal && { deletedVolumes: volumes }) } as const;
+  return refuseBusy(view, database) ?? start(database, task, context);
+}
+
+/** Starts an import or an upgrade. Both fill a new volume, and then switch the app to it. */
+export function replaceData(
+  command: CommandOf<'database.import' | 'database.upgrade'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const record = readDatabase(view, command.group, command.database);
+  if (record === undefined) return refuseUnknown(command);
+  const database = fullNameOf(record);
+  const busy = refuseBusy(view, record);
+  if (busy) return busy;
+  const deployed = deployedVersionOf(view, record);
+  if (deployed?.deployment.replicas !== 1) return refuse('conflict', msg('databases.not-running', { database }));
+  const id = runningOperation(view, deployed.deployment)?.id;
+  if (id !== undefined) return refuse('in-progress', msg('databases.busy', { database, id }));
+  if (keptVolumesOf(view, record).length >= KEPT_VOLUMES_MAX)
+    return refuse('conflict', msg('databases.too-many-volumes', { database, max: KEPT_VOLUMES_MAX }));
+  const isUpgrade = command.kind === 'database.upgrade';
+  const { image } = isUpgrade ? command : deployed.version.spec;
+  const { resolvedImage, platforms } = isUpgrade ? command : deployed.version;
+  const version = versionOfImage(record.engine, image);
+  if (typeof version !== 'string') return version;
+  if (isUpgrade && compareMajorVersions(version, record.version) <= 0)
+    return refuseField('invalid-request', '/image', msg('databases.not-newer', { database, version: record.version }));
+  const volume = nextVolumeName(view, record, record);
+  const task = {
+    kind: isUpgrade ? 'database-upgrade' : 'database-import',
+    phase: 'preparing',
+    from: { cluster: deployed.deployment.cluster, appVersion: deployed.version.number },
+    to: { volume, version, image, ...(resolvedImage && { resolvedImage }), ...(platforms && { platforms }) },
+  } as const;
+  return start(record, task, context);
+}
+
+export function cancelOperation(command: CommandOf<'database-operation.cancel'>, view: CatalogView): Verdict {
+  const { group, operationId: id } = command;
+  const operation = readOperation(view, id);
+  if (operation === undefined || !isDatabaseOperation(operation) || operation.group !== group)
+    return refuse('not-found', msg('operations.not-found', { id }));
+  if (operation.state === 'running' && operation.phase === 'switching')
+    return refuse('conflict', msg('databases.cannot-cancel', { id }));
+  return requestCancel(operation);
+}

@@ -1,0 +1,34 @@
+import { dataPathOf } from '../../../../protocol/database-engines.ts';
+import type { DatabaseData, DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
+import type { DatabaseOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+
+/** Returns the spec of a database's app with another volume and image. Everything else that its users have set stays. */
+export function withData(spec: VersionSpec, database: DatabaseRecord, data: DatabaseData): VersionSpec {
+  const others = (spec.volumes ?? []).filter(({ name }) => name !== database.volume);
+  const mount = { name: data.volume, target: dataPathOf(database.engine, data.version) };
+  return { ...spec, image: data.image, volumes: [mount, ...others] };
+}
+
+/**
+ * Returns the spec of a temporary server, which has no network and so no clients. It gets empty directories in place of the app's
+ * other volumes, which have their own writer.
+ */
+export function isolated(spec: VersionSpec, volume: string): VersionSpec {
+  const { networks, ports, endpointMode, hostname, domainname, extraHosts, dns, dnsSearch, dnsOptions, ...local } =
+    spec;
+  const { sidecars, initContainers, affinity, labels, ...server } = local;
+  const { own = [], others = [] } = Object.groupBy(spec.volumes ?? [], ({ name }) =>
+    name === volume ? 'own' : 'others',
+  );
+  const isWritten = ({ readOnly }: { readonly readOnly?: boolean }) => readOnly !== true;
+  const scratch = [...(spec.scratch ?? []), ...others.filter(isWritten).map(({ name, target }) => ({ name, target }))];
+  const volumes = [...own, ...others.filter((mount) => !isWritten(mount))];
+  return { ...server, networkMode: 'none', volumes, ...(scratch.length > 0 && { scratch }) };
+}
+
+/** Names the temporary apps of an operation: `source` reads the old volume, and `target` fills the new one. */
+export function helpersOf({ id, database }: Pick<DatabaseOperationRecord, 'id' | 'database'>) {
+  const suffix = id.slice(-8).toLowerCase();
+  return { source: `${database}-old-${suffix}`, target: `${database}-new-${suffix}` };
+}

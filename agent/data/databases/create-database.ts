@@ -1,0 +1,119 @@
+import { randomBytes } from 'node:crypto';
+import { databaseEngines } from '../../../protocol/database-engines.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
+import type {
+  DatabaseEngine,
+  DatabaseRecord,
+  DatabaseRequest,
+  DatabaseUpgradeRequest,
+} from '../../../protocol/schemas/data/database.ts';
+import type { VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
+import { DATABASE_PASSWORD_VARIABLE, databaseTemplates } from '../../../protocol/templates/databases.ts';
+import { readApp } from '../../workloads/apps/core/apps.ts';
+import { decideLocally } from '../../workloads/apps/local-decisions.ts';
+import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
+import type { CommandContext, CommandResult } from '../../foundation/catalog/api.ts';
+import { readVolume } from '../../storage/volumes/core/copies.ts';
+import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
+import { refuseStandby } from '../../storage/volumes/core/standby-copies.ts';
+import { passwordSecretOf, volumesOf } from './core/databases.ts';
+import { withData } from './core/specs.ts';
+import type { DatabasesDeps } from './deps.ts';
+
+const PASSWORD_BYTES = 24;
+
+/** Returns the image that a request asks for, if any. @throws ShoalError invalid-request */
+export function requestedImage(engine: DatabaseEngine, { version, image }: DatabaseUpgradeRequest): string | undefined {
+  if (version === undefined) return image;
+  if (image === undefined) return `${databaseEngines[engine].repository}:${version}`;
+  const detail = msg('databases.version-or-image');
+  throw new ShoalError('invalid-request', detail, { fieldErrors: [{ pointer: '/version', detail }] });
+}
+
+/** Stores a database and its password, and deploys its app. */
+export async function createDatabase(
+  deps: DatabasesDeps,
+  group: string,
+  request: DatabaseRequest,
+  context: CommandContext,
+): Promise<CommandResult> {
+  const { runner, records, secretValues } = deps;
+  const { name, engine, version: _version, image: _image, cluster = 'default', volume, ...others } = request;
+  const { standbyIntervalMs, autoFailover, ...settings } = others;
+  const standby = {
+    ...(standbyIntervalMs !== undefined && { standbyIntervalMs }),
+    ...(autoFailover !== undefined && { autoFailover }),
+  };
+  const { actor, signal, idempotencyKey } = context;
+  const password = Buffer.from(randomBytes(PASSWORD_BYTES).toString('hex'));
+  const command: CommandOf<'database.create'> = {
+    kind: 'database.create',
+    group,
+    database: name,
+    engine,
+    image: requestedImage(engine, request) ?? defaultImage(deps, group, request),
+    ...(volume && { volume }),
+    encryptedPassword: secretValues.encrypt(group, passwordSecretOf(name), password),
+  };
+  runner.authorize(command, actor);
+  const refused = refuseStandby(records, { group, name: volume ?? '', ...standby }, standby);
+  if (refused !== undefined)
+    throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors: refused.fieldErrors });
+  const template = { ...(await specOfTemplate(engine, passwordSecretOf(name))), ...settings };
+  const deployOf = (record: DatabaseRecord): CommandOf<'app.deploy'> => {
+    const spec = withData(template, record, record);
+    return { kind: 'app.deploy', group, app: name, cluster, replicas: 1, spec };
+  };
+  // A dry run keeps a refused request from leaving a record. If the app exists, this may be a retry, which its steward recognizes.
+  if (readApp(records, group, name) === undefined)
+    decideLocally(deps, deployOf(decideLocally(deps, command, actor).verdict.body as DatabaseRecord), actor);
+  const pin = await resolveSpec(deps.platform, command, { actor, group, signal });
+  const send = (step: Command) => {
+    deps.ownCommands.add(step);
+    const retry = idempotencyKey && {
+      idempotencyKey: `${idempotencyKey} ${step.kind}`,
+      originalRequest: { group, request },
+    };
+    return runner.run(step, { ...context, ...retry });
+  };
+  const record = (await send(command)).body as DatabaseRecord;
+  if (Object.keys(standby).length > 0) {
+    const kind = readVolume(records, group, record.volume) ? 'volume.update' : 'volume.create';
+    await send({ kind, group, volume: record.volume, ...standby });
+  }
+  return send({ ...deployOf(record), ...pin });
+}
+
+function defaultImage({ records }: DatabasesDeps, group: string, { name, engine, volume }: DatabaseRequest): string {
+  const before = readDatabase(records, group, name);
+  const kept = before && volumesOf(records, before).find((each) => each.volume === (volume ?? before.volume));
+  const { repository, defaultVersion } = databaseEngines[engine];
+  return kept !== undefined && before?.engine === engine ? kept.image : `${repository}:${defaultVersion}`;
+}
+
+/** Loads an engine's template. The variables that would hold the password refer to a secret instead. */
+async function specOfTemplate(engine: DatabaseEngine, secret: string): Promise<VersionSpec> {
+  const [{ loadProject }, { mapProject }, { DEFAULT_ROOT, memoryFiles }] = await Promise.all([
+    import('../../../protocol/compose/load-project.ts'),
+    import('../../../protocol/compose/map-project.ts'),
+    import('../../../protocol/compose/memory-files.ts'),
+  ]);
+  const files = memoryFiles({ 'compose.yaml': databaseTemplates[engine] });
+  const variables = { [DATABASE_PASSWORD_VARIABLE]: DATABASE_PASSWORD_VARIABLE };
+  const { project } = loadProject({ files, workingDirectory: DEFAULT_ROOT, composeFiles: [], variables });
+  const mapped = project && mapProject(project, { stack: 'database', files }).document?.services[0]?.spec;
+  if (mapped === undefined) throw new Error(`the template of ${engine} is not valid`);
+  // Without the networks of a stack, the app is on that of its group.
+  const { networks: _networks, ...spec } = mapped;
+  const { secrets = [], plain = [] } = Object.groupBy(Object.entries(spec.env ?? {}), ([, value]) =>
+    value === DATABASE_PASSWORD_VARIABLE ? 'secrets' : 'plain',
+  );
+  return {
+    ...spec,
+    env: Object.fromEntries(plain),
+    secrets: secrets.map(([env]) => ({ name: secret, env })),
+    volumes: [],
+  };
+}

@@ -1,0 +1,116 @@
+import { connectionStringOf, databaseEngines } from '../../../protocol/database-engines.ts';
+import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { Database, DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
+import { serviceNamesOf } from '../../../protocol/service-names.ts';
+import { readApp } from '../../workloads/apps/core/apps.ts';
+import { runningOperation } from '../../workloads/apps/core/operations.ts';
+import { decideLocally } from '../../workloads/apps/local-decisions.ts';
+import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
+import { databaseOperationOf, readDatabase } from '../../storage/volumes/core/database-owners.ts';
+import { databaseRecords } from '../../storage/volumes/records.ts';
+import type { DatabasesApi } from './api.ts';
+import { peek } from './byte-streams.ts';
+import { deployedVersionOf, keptVolumesOf } from './core/databases.ts';
+import { createDatabase, requestedImage } from './create-database.ts';
+import type { DatabasesDeps } from './deps.ts';
+import { shellCommandOf } from './scripts.ts';
+import { readyContainerOf, serverOf } from './server-of.ts';
+import type { Uploads } from './uploads.ts';
+
+/** More than the header, which zlib may write before the script has any output. */
+const GZIP_START_BYTES = 11;
+
+export function createDatabasesApi(deps: DatabasesDeps, uploads: Uploads): DatabasesApi {
+  const { records, secretValues } = deps;
+  const find = (group: string, name: string): DatabaseRecord => {
+    const record = readDatabase(records, group, name);
+    if (record === undefined)
+      throw new ShoalError('not-found', msg('databases.not-found', { database: `${group}/${name}` }));
+    return record;
+  };
+  const databases: DatabasesApi['databases'] = {
+    list: (group) =>
+      records
+        .list(group === undefined ? databaseRecords.prefix() : databaseRecords.prefix(group))
+        .map(({ value }) => present(deps, value)),
+    get(group, name) {
+      const record = readDatabase(records, group, name);
+      return record && present(deps, record);
+    },
+    create: (...args) => createDatabase(deps, ...args),
+    async connection(group, name, signal) {
+      const record = find(group, name);
+      const [version] = (await secretValues.current(group, [record.passwordSecret], signal)).values();
+      if (version === undefined) throw new Error('a secret has no current version');
+      const password = secretValues.decrypt(version).toString();
+      return { url: connectionStringOf(record, password), password };
+    },
+    async upgradeCommand(group, name, request, { actor, signal }) {
+      const record = find(group, name);
+      const image = requestedImage(record.engine, request);
+      if (image === undefined) throw new ShoalError('invalid-request', msg('databases.version-or-image'));
+      const current = present(deps, record).image;
+      const official = databaseEngines[record.engine].repository;
+      // The official image lacks the extensions of a variant, and Alpine's sorts text differently.
+      if (request.version !== undefined && !new RegExp(`^${official}:[0-9.]+$`).test(current))
+        throw new ShoalError('invalid-request', msg('databases.variant-needs-image', { image: current }));
+      const command = { kind: 'database.upgrade', group, database: name, image } as const;
+      // During an operation this may be a retry, which the steward recognizes.
+      if (databaseOperationOf(records, record) === undefined) decideLocally(deps, command, actor);
+      return { ...command, ...(await resolveSpec(deps.platform, command, { actor, group, signal })) };
+    },
+    async dump(group, name, { actor, signal }) {
+      const server = serverOf(deps, find(group, name), actor);
+      if (server === undefined)
+        throw new ShoalError('conflict', msg('databases.not-running', { database: `${group}/${name}` }));
+      // Once the response has started, it cannot carry the reason for a failure.
+      const { all } = await peek(deps.tasks.dump(server, signal), GZIP_START_BYTES);
+      return (async function* () {
+        try {
+          yield* all;
+        } catch (error) {
+          const message = msg('databases.event-dump-failed', {
+            database: `${group}/${name}`,
+            reason: messageOfError(error),
+          });
+          if (!signal.aborted) deps.events.record({ kind: 'database.dump-failed', message, group, app: name });
+          throw error;
+        }
+      })();
+    },
+    async upload(group, name, id, file, signal) {
+      const operation = databaseOperationOf(records, find(group, name));
+      if (operation?.id !== id) throw new ShoalError('conflict', msg('databases.not-waiting', { id }));
+      await uploads.send(operation, file, signal);
+    },
+  };
+  return { databases };
+}
+
+function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
+  const { records } = deps;
+  const { operationId: _latest, ...stored } = record;
+  const { group, name, engine } = record;
+  const operationId = databaseOperationOf(records, record)?.id;
+  const deployed = deployedVersionOf(records, record);
+  const containerId = readyContainerOf(deps, record)?.id;
+  const statusOf = (): Database['status'] => {
+    if (operationId !== undefined) return 'busy';
+    if (readApp(records, group, name)?.state !== 'active') return 'removed';
+    if (!deployed?.deployment.replicas) return 'stopped';
+    if (containerId !== undefined) return 'ready';
+    return runningOperation(records, deployed.deployment) === undefined ? 'unavailable' : 'starting';
+  };
+  return {
+    ...stored,
+    image: deployed?.version.spec.image ?? record.image,
+    keptVolumes: keptVolumesOf(records, record),
+    status: statusOf(),
+    host: serviceNamesOf({ group, app: name }).internal,
+    port: databaseEngines[engine].port,
+    shellCommand: shellCommandOf(engine),
+    ...(operationId && { operationId }),
+    ...(containerId && { containerId }),
+  };
+}

@@ -1,0 +1,78 @@
+import { limits } from '../../../protocol/limits.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import { type DatabaseOperationRecord, isDatabaseOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { stewardKeyOf } from '../../workloads/secrets/records.ts';
+import { databaseOperationOf, readDatabase } from '../../storage/volumes/core/database-owners.ts';
+import { databaseCommands } from './commands.ts';
+import { ContainerTasks } from './container-tasks.ts';
+import { appCommands, checkApp, checkSecret, checkVersion, checkVolume } from './core/check-app.ts';
+import { createDatabasesApi } from './databases-api.ts';
+import type { DatabasesDeps, DatabasesModuleDeps } from './deps.ts';
+import { Execution, Interrupted } from './execution.ts';
+import { performPhase } from './phases.ts';
+import { databaseRoutes } from './routes.ts';
+import { Uploads } from './uploads.ts';
+
+const RETRY_MS = 1_000;
+
+export const databasesModule = { commands: databaseCommands, routes: [databaseRoutes] };
+
+/** Creates the services that make databases from templates, and dump, import and upgrade them. */
+export function createDatabasesModule(base: DatabasesModuleDeps) {
+  const records = catalogViewOf(base.catalog);
+  const deps: DatabasesDeps = {
+    ...base,
+    records,
+    tasks: new ContainerTasks(base),
+    ownCommands: new WeakSet<Command>(),
+  };
+  const { runner, ownCommands } = deps;
+  const uploads = new Uploads(deps);
+  for (const kind of appCommands)
+    runner.check(kind, (command) => ownCommands.has(command) || checkApp(records, command));
+  for (const kind of ['volume.update', 'volume.delete', 'volume.reset'] as const)
+    runner.check(kind, (command) => ownCommands.has(command) || checkVolume(records, command));
+  runner.check('version.delete', (command) => checkVersion(records, command));
+  runner.check('secret.delete', (command) => checkSecret(records, command));
+  deps.presentOperations((record) =>
+    isDatabaseOperation(record) ? { ...record, done: record.state === 'succeeded' ? 1 : 0, total: 1 } : undefined,
+  );
+  defineController(deps, uploads, 'removals');
+  defineController(deps, uploads, 'replacements');
+  const api = createDatabasesApi(deps, uploads);
+  return { api, services: api };
+}
+
+export type DatabasesServices = ReturnType<typeof createDatabasesModule>['services'];
+
+/** Performs operations. The key is `group/name`. A minority must not revert to the old volume while the majority switches. */
+function defineController(deps: DatabasesDeps, uploads: Uploads, work: 'removals' | 'replacements'): void {
+  const { controllers, runningOperations, records } = deps;
+  const isOwn = ({ kind }: DatabaseOperationRecord) => (kind === 'database-remove') === (work === 'removals');
+  const keysOf = (operation: DatabaseOperationRecord) =>
+    isOwn(operation) ? [`${operation.group}/${operation.database}`] : [];
+  controllers.define({
+    name: `database-${work}`,
+    watches: [runningOperations.watch(isDatabaseOperation, keysOf)],
+    keys: () => runningOperations.list(isDatabaseOperation).flatMap(keysOf),
+    stewardKey: (key) => stewardKeyOf(key.split('/')[0] ?? ''),
+    requires: ['synced', work === 'removals' ? 'connected' : 'majority'],
+    // A phase may take hours, which must not hold up other databases.
+    concurrency: limits.groups,
+    async reconcile(key, signal) {
+      const [group = '', name = ''] = key.split('/');
+      const database = readDatabase(records, group, name);
+      const operation = databaseOperationOf(records, database);
+      if (database === undefined || operation === undefined || !isOwn(operation)) return;
+      try {
+        await performPhase(new Execution(deps, database, operation, signal), uploads);
+        return { requeueAfterMs: 0 };
+      } catch (error) {
+        const cause = error instanceof Interrupted ? error.cause : error;
+        if (cause !== undefined) throw cause;
+        return { requeueAfterMs: RETRY_MS };
+      }
+    },
+  });
+}

@@ -1,0 +1,226 @@
+import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { Name, OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
+import {
+  Database,
+  DatabaseConnection,
+  DatabaseName,
+  DatabaseRequest,
+  DatabaseUpgradeRequest,
+} from '../../../protocol/schemas/data/database.ts';
+import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
+import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
+import { actorOf, idempotencyKeyOf } from '../../foundation/http/command.ts';
+import { pageOfItems } from '../../foundation/http/pages.ts';
+import { inReadableGroups, requires } from '../../foundation/http/permission.ts';
+import type { Routes } from '../../foundation/http/route-context.ts';
+import { flag, pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
+import { UPLOAD_TYPE, untilClosed, uploadOf } from '../../foundation/http/upload.ts';
+import { runOperation } from '../../foundation/operations/run-operation.ts';
+import type { DatabasesPlatform } from './api.ts';
+
+const tags = ['databases'];
+const path = '/v1/groups/:group/databases/:database';
+const params = Type.Object({ group: Name, database: DatabaseName });
+const started = responses({ 202: ref(Operation) });
+
+export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, streams }) => {
+  app.get(
+    '/v1/databases',
+    {
+      config: requires('read', 'group'),
+      schema: {
+        operationId: 'listDatabases',
+        tags,
+        querystring: query({ ...pageQuery, group: Type.Optional(Name) }),
+        response: responses({ 200: pageOf(Database) }),
+      },
+    },
+    (request) =>
+      pageOfItems(
+        inReadableGroups(request, platform.databases.list(request.query.group)),
+        ({ group, name }) => `${group}/${name}`,
+        request.query,
+      ),
+  );
+
+  app.post(
+    '/v1/groups/:group/databases',
+    {
+      config: requires('database.create', 'group'),
+      schema: {
+        operationId: 'createDatabase',
+        description:
+          'Creates an app with a volume, a health check and a generated password, and returns its deploy. ' +
+          'A removed database starts again with its data and its password.',
+        tags,
+        params: Type.Object({ group: Name }),
+        body: ref(DatabaseRequest),
+        response: started,
+      },
+    },
+    async (request, reply) => {
+      const idempotencyKey = idempotencyKeyOf(request);
+      const context = {
+        actor: actorOf(request),
+        signal: untilClosed(reply),
+        ...(idempotencyKey && { idempotencyKey }),
+      };
+      const { operationId = '', body } = await platform.databases.create(request.params.group, request.body, context);
+      return reply
+        .code(202)
+        .header('location', `/v1/operations/${operationId}`)
+        .send(platform.operation(operationId) ?? (body as Operation));
+    },
+  );
+
+  app.get(
+    path,
+    {
+      config: requires('read', 'group'),
+      schema: { operationId: 'getDatabase', tags, params, response: responses({ 200: ref(Database) }) },
+    },
+    ({ params: { group, database } }) => {
+      const found = platform.databases.get(group, database);
+      if (found !== undefined) return found;
+      throw new ShoalError('not-found', msg('databases.not-found', { database: `${group}/${database}` }));
+    },
+  );
+
+  app.delete(
+    path,
+    {
+      config: requires('database.delete', 'group'),
+      schema: {
+        operationId: 'deleteDatabase',
+        description: 'Removes the app of a database. Its volumes and its password stay, unless `volumes` is set.',
+        tags,
+        params,
+        querystring: query({ volumes: flag('Also deletes all of its data, and its password.') }),
+        response: started,
+      },
+    },
+    (request, reply) =>
+      runOperation(platform, request, reply, {
+        kind: 'database.delete',
+        ...request.params,
+        volumes: request.query.volumes === 'true',
+      }),
+  );
+
+  app.get(
+    `${path}/connection`,
+    {
+      config: requires('shell.open', 'group'),
+      schema: {
+        operationId: 'getDatabaseConnection',
+        summary: "Get a database's password and connection string",
+        tags,
+        params,
+        response: responses({ 200: ref(DatabaseConnection) }),
+      },
+    },
+    ({ params: { group, database }, signal }, reply) => {
+      reply.header('cache-control', 'no-store');
+      return platform.databases.connection(group, database, signal);
+    },
+  );
+
+  app.get(
+    `${path}/dump`,
+    {
+      config: requires('shell.open', 'group'),
+      schema: {
+        operationId: 'dumpDatabase',
+        summary: 'Dump a database',
+        description:
+          "Streams all data of the server in the engine's own format, compressed with gzip. " +
+          'A dump that breaks off has no gzip trailer, so `gzip -t` and an import refuse it.',
+        tags,
+        params,
+        response: responses({
+          200: { description: 'The dump', content: { [UPLOAD_TYPE]: { schema: Type.String() } } },
+        }),
+      },
+    },
+    async (request, reply) => {
+      const { group, database } = request.params;
+      const dump = await platform.databases.dump(group, database, {
+        actor: actorOf(request),
+        signal: untilClosed(reply),
+      });
+      return streams.sendText(reply, UPLOAD_TYPE, () => dump);
+    },
+  );
+
+  app.post(
+    `${path}/imports`,
+    {
+      config: requires('database.import', 'group'),
+      schema: {
+        operationId: 'importDatabase',
+        summary: 'Start an import',
+        description:
+          'Starts an empty server on a new volume. When the phase is `waiting`, send the dump with `uploadDatabaseDump`. ' +
+          'The database switches to the new volume only if the whole dump has loaded, and keeps the old one.',
+        tags,
+        params,
+        body: ref(NoRequest),
+        response: started,
+      },
+    },
+    (request, reply) => runOperation(platform, request, reply, { kind: 'database.import', ...request.params }),
+  );
+
+  app.post(
+    `${path}/imports/:operation`,
+    {
+      config: { ...requires('database.import', 'group'), isNoCommand: true, isUpload: true },
+      schema: {
+        operationId: 'uploadDatabaseDump',
+        summary: 'Send the dump of an import',
+        description:
+          'Takes a dump that is compressed with gzip, as `application/gzip`. The operation continues after the response.',
+        tags,
+        params: Type.Object({ ...params.properties, operation: OperationIdSchema }),
+        response: started,
+      },
+    },
+    async (request, reply) => {
+      const { group, database, operation: id } = request.params;
+      await platform.databases.upload(group, database, id, uploadOf(request, reply), untilClosed(reply));
+      const operation = platform.operation(id);
+      if (operation === undefined) throw new ShoalError('not-found', msg('operations.not-found', { id }));
+      return reply.code(202).header('location', `/v1/operations/${id}`).send(operation);
+    },
+  );
+
+  app.post(
+    `${path}/upgrade`,
+    {
+      config: requires('database.upgrade', 'group'),
+      schema: {
+        operationId: 'upgradeDatabase',
+        summary: 'Move a database to a new major version',
+        description:
+          'Copies the data into a new volume by dump and import, and keeps the old one. Clients cannot connect meanwhile, ' +
+          'so no write is lost. After a failure, the old version serves again.',
+        tags,
+        params,
+        body: ref(DatabaseUpgradeRequest),
+        response: started,
+      },
+    },
+    async (request, reply) => {
+      const { group, database } = request.params;
+      const context = { actor: actorOf(request), signal: request.signal };
+      return runOperation(
+        platform,
+        request,
+        reply,
+        await platform.databases.upgradeCommand(group, database, request.body, context),
+      );
+    },
+  );
+};

@@ -1,0 +1,20 @@
+import { staleReason } from '../../../protocol/container-status.ts';
+import type { DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
+import type { Container } from '../../../protocol/schemas/foundation/host.ts';
+import type { Actor } from '../../foundation/catalog/core/permission.ts';
+import type { Server } from './container-tasks.ts';
+import type { DatabaseId } from './core/databases.ts';
+import type { DatabasesDeps } from './deps.ts';
+
+/** Returns the container of an app that accepts queries. */
+export const readyContainerOf = ({ hostsApi }: DatabasesDeps, { group, name }: DatabaseId): Container | undefined =>
+  hostsApi
+    .containers({ group, app: name })
+    .find((container) => container.ready && staleReason(container) === undefined);
+
+/** Returns the server of a database or of a temporary app, if it is ready. */
+export function serverOf(deps: DatabasesDeps, database: DatabaseRecord, actor: Actor): Server | undefined {
+  const container = readyContainerOf(deps, database);
+  const tenant = deps.access.tenantOf(actor, database.group);
+  return container && { hostId: container.hostId, containerId: container.id, engine: database.engine, tenant };
+}

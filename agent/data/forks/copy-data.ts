@@ -1,0 +1,151 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { OperationId } from '../../../protocol/ids.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import { isStackDataOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { RestoreTarget } from '../../../protocol/schemas/stacks/stack-snapshot.ts';
+import { formatBytes } from '../../../protocol/units.ts';
+import { forkOf } from '../../workloads/apps/core/groups.ts';
+import { groupRecords } from '../../workloads/apps/records.ts';
+import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
+import { linkRecords } from '../../traffic/network/records.ts';
+import { stackSnapshotIdOf } from '../../storage/snapshots/core/members.ts';
+import { stackSnapshotRecords } from '../../storage/snapshots/records.ts';
+import type { ChangeSet } from '../../stacks/deploys/core/change-set.ts';
+import type { ForkVolume } from '../../stacks/deploys/core/fork-changes.ts';
+import { firstStartDeadline } from '../../stacks/deploys/deploy-service.ts';
+import { type Execution, failureOf } from '../../stacks/deploys/execution.ts';
+import { withLastOutput } from '../../stacks/deploys/last-output.ts';
+import { targetOfMember } from '../../stacks/deploys/snapshots/core/plan-restore.ts';
+import { fullNameOf } from '../../stacks/deploys/snapshots/core/stack-data.ts';
+import { currentCopy } from '../../storage/volumes/core/copies.ts';
+import { forkActorOf } from './core/forks.ts';
+import { snapshotDeletions } from './core/leftovers.ts';
+import type { ForksDeps } from './deps.ts';
+
+/** How long a fork waits for another operation on the same volumes, such as a backup or the snapshot of another fork. */
+const BUSY_MS = 30 * 60_000;
+/** How long the records of a finished operation may take to arrive. */
+const RECORDS_MS = 30_000;
+const RETRY_MS = { first: 1_000, max: 60_000 };
+const REPORT_MS = 2_000;
+
+/** Sends a command as soon as no other operation uses its volumes. @throws ShoalError its refusal */
+async function sendWhenFree({ clock, records }: ForksDeps, run: Execution, command: Command) {
+  const deadlineMs = clock.monotonicMs() + BUSY_MS;
+  for (let waitMs = RETRY_MS.first; ; waitMs = Math.min(2 * waitMs, RETRY_MS.max)) {
+    try {
+      return await run.send(command.kind, command, forkOf(records, run.group) && forkActorOf(records, run.group));
+    } catch (error) {
+      if (!(error instanceof ShoalError) || error.code !== 'in-progress' || clock.monotonicMs() >= deadlineMs)
+        throw error;
+      await run.setActivity(msg('forks.waiting', { reason: error.codedMessage }));
+    }
+    const dueMs = clock.monotonicMs() + waitMs;
+    await run.until(() => clock.monotonicMs() >= dueMs);
+  }
+}
+
+/** Runs an operation on data to its end, and shows its progress. @throws ShoalError its refusal or failure */
+async function perform(
+  deps: ForksDeps,
+  run: Execution,
+  command: Command,
+  describe: (size: string) => Message,
+): Promise<OperationId | undefined> {
+  const { clock, platform } = deps;
+  const id = await sendWhenFree(deps, run, command);
+  const read = () => id && platform.operation(id);
+  let shown = '';
+  for (let child = read(); child?.state === 'running' && isStackDataOperation(child); child = read()) {
+    const size = formatBytes(child.steps.reduce((sum, { bytes }) => sum + bytes, 0));
+    if (size !== shown) await run.setActivity(describe(size));
+    shown = size;
+    const dueMs = clock.monotonicMs() + REPORT_MS;
+    const cancelled = await failureOf(run.until(() => read()?.state !== 'running' || clock.monotonicMs() >= dueMs));
+    if (cancelled === undefined) continue;
+    await failureOf(run.send('cancel', { kind: 'stack-snapshot.cancel', group: child.group, operationId: child.id }));
+    throw cancelled;
+  }
+  await run.succeeded(id);
+  return id;
+}
+
+/** Waits for the records that an operation has written. @throws ShoalError conflict */
+async function awaitRecords<T>(
+  { clock }: ForksDeps,
+  run: Execution,
+  source: string,
+  read: () => T | undefined | false,
+): Promise<T> {
+  const deadlineMs = clock.monotonicMs() + RECORDS_MS;
+  await run.until(() => Boolean(read()) || clock.monotonicMs() >= deadlineMs);
+  const found = read();
+  if (!found) throw new ShoalError('conflict', msg('forks.source-changed', { source }));
+  return found;
+}
+
+/** Takes one snapshot of the source and its databases, and returns where the data of each volume is. */
+async function snapshotTargets(deps: ForksDeps, run: Execution, source: string, volumes: readonly ForkVolume[]) {
+  const { records } = deps;
+  const id = await perform(deps, run, { kind: 'stack-snapshot.create', group: source }, (size) =>
+    msg('forks.taking-snapshot', { source, size }),
+  );
+  return awaitRecords(deps, run, source, () => {
+    const set = id && records.get(stackSnapshotRecords.key(source, stackSnapshotIdOf(id)));
+    // A deploy since the plan may have migrated the data, which then no longer fits the fork's images.
+    if (set?.revision?.number !== forkOf(records, run.group)?.revision) return false;
+    const targets = volumes.flatMap(({ from, group, volume, hostId }) => {
+      const member = set?.members.find((each) => fullNameOf(each) === from);
+      const target = set && member && targetOfMember(records, set, member, { group, volume });
+      return target ? { ...target, hostId } : [];
+    });
+    return targets.length === volumes.length && targets;
+  });
+}
+
+/** @throws ShoalError that names the database, with its last output */
+async function startDatabases(run: Execution, commands: readonly Command[], healthyDeadlineMs: number | undefined) {
+  for (const [index, command] of commands.entries()) {
+    const id = await run.send(`databases ${index}`, command);
+    if (command.kind !== 'app.deploy') continue;
+    const [name, scope] = [command.app, { deps: run.deps, group: command.group, signal: run.signal }];
+    const check = healthyDeadlineMs ? firstStartDeadline(scope, { name, rollout: { healthyDeadlineMs } }) : undefined;
+    const failure = await failureOf(run.succeeded(id, check));
+    if (failure === undefined) continue;
+    if (failure.code === 'cancelled') throw failure;
+    const { code, codedMessage: reason } = await withLastOutput(scope, name, failure);
+    throw new ShoalError(code, msg('stacks.service-failed', { name, reason }));
+  }
+}
+
+/** Gives a new fork, or a removed stack that is restored, its secrets, data and running databases. Its services are deployed after this. */
+export async function copyData(deps: ForksDeps, run: Execution, { fork }: ChangeSet): Promise<void> {
+  const { records } = deps;
+  const { group } = run;
+  const isFork = run.operation.kind === 'stack-fork';
+  const source = isFork ? (await awaitRecords(deps, run, group, () => forkOf(records, group))).source : group;
+  const { objects = [], volumes = [], databases = [] } = fork ?? {};
+  // Each host applies the limits from its own catalog.
+  await sendToAllHosts(deps, groupRecords.key(group), run);
+  await run.perform('objects', objects);
+  const isFilled = () => volumes.every((each) => currentCopy(records, each.group, each.volume));
+  // A removed stack may have kept its volumes, with other data.
+  if (!isFilled() || (!isFork && volumes.length > 0)) {
+    const stored = volumes.flatMap(({ data, from: _, ...volume }): RestoreTarget[] =>
+      data ? [{ ...volume, ...data }] : [],
+    );
+    const targets = stored.length > 0 ? stored : await snapshotTargets(deps, run, source, volumes);
+    await perform(deps, run, { kind: 'stack-snapshot.restore', group, targets }, (size) =>
+      msg('forks.filling', { size }),
+    );
+    await awaitRecords(deps, run, source, isFilled);
+  }
+  // A snapshot that cannot be deleted now is deleted with the fork.
+  for (const command of snapshotDeletions(records, group, source))
+    await failureOf(run.send(`delete ${command.snapshot}`, command, forkActorOf(records, group)));
+  if (databases.length > 0) await run.setActivity(msg('forks.starting-databases'));
+  await startDatabases(run, databases, fork?.healthyDeadlineMs);
+  for (const { key } of records.list(linkRecords.prefix(group))) await sendToAllHosts(deps, key, run);
+  await run.setActivity();
+}

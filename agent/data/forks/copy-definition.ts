@@ -1,0 +1,178 @@
+import { randomBytes } from 'node:crypto';
+import { noticeOf } from '../../../protocol/compose/notices.ts';
+import { hasFiles } from '../../../protocol/compose/source/stack-source.ts';
+import { fromAllContainers } from '../../../protocol/extra-containers.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { StackDocument, StackNotice, StackService } from '../../../protocol/schemas/stacks/stack-document.ts';
+import type { PlanContext } from '../../workloads/apps/api.ts';
+import { previewParentOf } from '../../workloads/apps/core/groups.ts';
+import { ingressSettingsRecord } from '../../traffic/ingress/records.ts';
+import { currentSecret } from '../../stacks/deploys/core/plan-objects.ts';
+import type { StacksDeps } from '../../stacks/deploys/deps.ts';
+import { resolveDocument } from '../../stacks/deploys/resolve-document.ts';
+import type { RunningStack } from '../../stacks/deploys/running-stack.ts';
+import { applyTemplate } from '../../stacks/deploys/source/apply-template.ts';
+import { StackLoader } from '../../stacks/deploys/source/stack-loader.ts';
+import { credentialsOf } from './core/database-credentials.ts';
+import { decode, type Filter, filterBase64, filterService, filterSource, withOwnSites } from './core/filter-source.ts';
+import { looksSecret, type NamedValue, SecretFilter } from './core/secret-filter.ts';
+
+/** Returns the current value of a secret, in base64. */
+export function readSecret({ records, secretValues }: StacksDeps, group: string, name: string): string | undefined {
+  const encrypted = currentSecret(records, group, name);
+  return encrypted && secretValues.decrypt({ group, name, encrypted }).toString('base64');
+}
+
+const variablesOf = ({ spec }: StackService): NamedValue[] =>
+  fromAllContainers(spec, ({ env = {} }) => Object.entries(env)).map(([name, value]) => ({ name, value }));
+
+/**
+ * Decides which secrets of a stack its fork gets, and applies that to the stack's source.
+ *
+ * @param origin the dependencies, with the catalog that has the stack
+ * @param passwords those of its linked databases
+ */
+export function copySecrets(
+  origin: StacksDeps,
+  group: string,
+  running: RunningStack,
+  { listed, passwords }: { readonly listed: readonly string[] | undefined; readonly passwords: readonly string[] },
+) {
+  const { source, document } = running;
+  const services = document.services.map(running.withOverrides);
+  const used = services
+    .flatMap(({ spec }) => fromAllContainers(spec, ({ secrets }) => secrets))
+    .map(({ name }) => name);
+  const current = new Map(
+    used.flatMap((name) => [readSecret(origin, group, name) ?? []].flat().map((value) => [name, value])),
+  );
+  const inFiles = (document.secrets ?? []).filter(({ valueBase64 }) => valueBase64 !== undefined);
+  // A value that a user has set by hand replaces that of the file.
+  const newer = new Map(
+    inFiles.map(({ name, valueBase64 }) => [decode(valueBase64), decode(current.get(name) ?? valueBase64)]),
+  );
+  const apply = (filter: Filter) => {
+    const updated: Filter = (named) =>
+      filter({ ...named, value: (named.isSecret && newer.get(named.value)) || named.value });
+    const nameOf = (content: string) => inFiles.find(({ valueBase64 }) => valueBase64 === content)?.name;
+    const secrets = new Map([...current].map(([name, value]) => [name, filterBase64(name, value, filter)]));
+    return { secrets, source: filterSource(source, updated, nameOf) };
+  };
+  const all: NamedValue[] = [];
+  const collect: Filter = (named) => {
+    all.push(named);
+    return named.value;
+  };
+  apply(collect);
+  for (const [index, service] of services.entries())
+    filterService(service, hasFiles(source) ? document.services[index] : undefined, collect);
+  const credentials = [
+    ...passwords,
+    ...services.flatMap(({ spec }) => credentialsOf(spec, (name) => decode(current.get(name)))),
+  ];
+  const known = [...all, ...services.flatMap(variablesOf).filter(({ name }) => listed?.includes(name))];
+  const filter = new SecretFilter({ all: known, listed, credentials, randomBytes });
+  const { secrets, source: filtered } = apply((named) => filter.valueOf(named));
+  const unknown = listed?.filter((name) => known.every((each) => each.name !== name)) ?? [];
+  return {
+    filter,
+    source: filtered,
+    secrets,
+    /** The secrets that no file defines, so that the fork must have them before its files are loaded. */
+    external: new Map([...secrets].filter(([name]) => inFiles.every((each) => each.name !== name))),
+    /** The services as the source runs them, with its secrets. */
+    services,
+    notices: noticeOf('error', unknown, (names) => msg('forks.unknown-secret', { names, source: group })),
+  };
+}
+
+type CopiedSecrets = ReturnType<typeof copySecrets>;
+
+/** Loads the filtered files under the fork's name. A stack without stored files has only its document. */
+async function load(
+  deps: StacksDeps,
+  group: string,
+  running: RunningStack,
+  copied: CopiedSecrets,
+  context: PlanContext,
+) {
+  const { filter, secrets: values } = copied;
+  const source = withOwnSites(copied.source, group, deps.records.get(ingressSettingsRecord.key())?.domain);
+  if (!hasFiles(source)) {
+    const services = running.document.services.map(({ images: _, ...service }) =>
+      filterService(service, undefined, (named) => filter.valueOf(named)),
+    );
+    const secrets = (running.document.secrets ?? []).map(({ valueBase64, ...secret }) => ({
+      ...secret,
+      ...(valueBase64 !== undefined && { valueBase64: values.get(secret.name) ?? '' }),
+    }));
+    return { source, document: { ...running.document, services, secrets }, notices: [] };
+  }
+  const loader = new StackLoader(deps, group);
+  loader.stored = source;
+  const { request, review } = await applyTemplate(loader, { compose: {} }, context);
+  const loaded = review(loader.load(request));
+  // The warnings were shown when the source was deployed.
+  return { ...loaded, notices: loaded.notices.filter(({ level }) => level === 'error') };
+}
+
+/** Warns of the secrets that the fork gets because no variable holds them. */
+function reportWritten(services: readonly StackService[], { services: before, filter }: CopiedSecrets): StackNotice[] {
+  const original = new Set(before.flatMap(variablesOf).map(({ value }) => value));
+  const written = services
+    .flatMap(variablesOf)
+    .filter((each) => original.has(each.value) && looksSecret(each) && !filter.isKept(each));
+  return noticeOf('warning', [...new Set(written.map(({ name }) => name))], (names) =>
+    msg('forks.written-in-file', { names }),
+  );
+}
+
+/**
+ * Returns the source and the document of a fork, and its services with the overrides of its source.
+ *
+ * @param deps its catalog has the fork's group, external secrets and links
+ */
+export async function copyDefinition(
+  deps: StacksDeps,
+  group: string,
+  running: RunningStack,
+  copied: CopiedSecrets,
+  context: PlanContext,
+) {
+  const { source, document: loaded, notices } = await load(deps, group, running, copied, context);
+  if (loaded === undefined) return { notices };
+  const declared = loaded.services.map(({ canary: _, traffic: __, ...service }) => running.withMounts(service));
+  // A preview takes the routes and policies of its parent at each moment.
+  const isPreview = previewParentOf(deps.records, group) !== undefined;
+  const overridden = declared.map((service) => {
+    const merged = { ...running.withOverrides(service), ...(isPreview && { routes: service.routes ?? [] }) };
+    return filterService(merged, service, (named) => copied.filter.valueOf(named));
+  });
+  const named = new Set(['default', ...(loaded.networks ?? []).map(({ name }) => name)]);
+  const joined = new Set(overridden.flatMap(({ spec }) => spec.networks ?? []).map(({ name }) => name));
+  const objects: Omit<StackDocument, 'services'> = {
+    ...loaded,
+    networks: [...(loaded.networks ?? []), ...[...joined.difference(named)].map((name) => ({ name, external: true }))],
+    // The data has the files of mounted directories, so none is copied from the source's files.
+    volumes: (running.document.volumes ?? []).map(({ name, source: directory }) => ({
+      name,
+      ...(directory && { source: { path: directory.path } }),
+    })),
+  };
+  const resolve = (services: StackService[]) =>
+    resolveDocument(
+      deps,
+      group,
+      { document: { ...objects, services }, source, notices: [], withImages: running.withImages },
+      context,
+    );
+  const [plain, merged] = [await resolve(declared), await resolve(overridden)];
+  const all = [...notices, ...merged.notices, ...reportWritten(overridden, copied)];
+  if (merged.document === undefined || plain.document === undefined) return { notices: [...all, ...plain.notices] };
+  return {
+    notices: all,
+    source,
+    document: { ...merged.document, services: plain.document.services },
+    overridden: merged.document.services,
+  };
+}

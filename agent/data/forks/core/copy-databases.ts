@@ -1,0 +1,92 @@
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
+import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { deployedVersionOf, fullNameOf, passwordSecretOf } from '../../databases/core/databases.ts';
+import { isolated, withData } from '../../databases/core/specs.ts';
+import type { Draft } from '../../../stacks/deploys/core/draft.ts';
+import { withoutHostAccess } from '../../../stacks/deploys/core/fork-document.ts';
+import { type DraftedService, draftService } from '../../../stacks/deploys/core/plan-services.ts';
+import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import type { CopiedLink } from './links.ts';
+
+/** The catalog that has the source, and what must be decrypted or assembled from it. */
+export interface DatabaseReader {
+  readonly records: CatalogView;
+  /** Returns the password of a database, encrypted as that of its copy. */
+  passwordFor(source: DatabaseRecord, secret: string): string;
+  readFile(source: DatabaseRecord, sha256: string): string;
+  filterEnv(env: Readonly<Record<string, string>>): Record<string, string>;
+}
+
+/** Returns the spec of a database's copy: the server and its settings, without the networks, other secrets and other data of its source. */
+function specOf(
+  reader: DatabaseReader,
+  source: DatabaseRecord,
+  copy: DatabaseRecord,
+  stored: VersionSpec,
+): VersionSpec {
+  const {
+    networkMode: _,
+    files,
+    secrets = [],
+    env = {},
+    ...server
+  } = isolated(withoutHostAccess(stored), source.volume);
+  const spec = {
+    ...server,
+    env: reader.filterEnv(env),
+    volumes: [],
+    secrets: secrets.flatMap((secret) =>
+      secret.name === source.passwordSecret ? { ...secret, name: copy.passwordSecret } : [],
+    ),
+    ...(files && {
+      files: files.map(({ sha256 = '', ...file }) => ({ ...file, contentBase64: reader.readFile(source, sha256) })),
+    }),
+  };
+  return withData(spec, copy, { ...copy, image: stored.image });
+}
+
+/** Gives a fork a database for each one that is linked to its source, and the same links. Errors are reported to the draft. */
+export function draftDatabases(draft: Draft, links: readonly CopiedLink[], reader: DatabaseReader) {
+  const [objects, starts]: [Command[], Command[]] = [[], []];
+  /** By the full name of the source's volume. */
+  const copies = new Map<string, { readonly volume: string; readonly drafted: DraftedService }>();
+  for (const {
+    group,
+    database: { name },
+    source: id,
+  } of new Map(links.map((link) => [link.database.name, link])).values()) {
+    const [source, deployed] = [readDatabase(reader.records, id.group, id.name), deployedVersionOf(reader.records, id)];
+    if (source === undefined || deployed === undefined) {
+      draft.report('error', msg('links.database-removed', { database: fullNameOf(id) }));
+      continue;
+    }
+    const { version, deployment } = deployed;
+    const encryptedPassword = reader.passwordFor(source, passwordSecretOf(name));
+    const create: Command = {
+      kind: 'database.create',
+      group,
+      database: name,
+      engine: source.engine,
+      image: version.spec.image,
+      encryptedPassword,
+    };
+    const copy = draft.apply(create) && readDatabase(draft.view, group, name);
+    if (copy === undefined) continue;
+    const spec = specOf(reader, source, copy, version.spec);
+    const images = withoutUndefined({ resolvedImage: version.resolvedImage, platforms: version.platforms });
+    const drafted = draftService(draft, group, { name, spec, images, cluster: deployment.cluster });
+    if (drafted === undefined) continue;
+    objects.push(create);
+    starts.push({ ...drafted.deploy, spec });
+    copies.set(`${source.group}/${source.volume}`, { volume: copy.volume, drafted });
+  }
+  const made = links
+    .filter(({ database }) => readDatabase(draft.view, database.group, database.name))
+    .map(({ source: _, ...link }): Command => ({ kind: 'database.link', ...link }))
+    .filter((command) => draft.apply(command));
+  return { objects, commands: [...starts, ...made], copies };
+}

@@ -1,0 +1,15 @@
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+
+/** Returns the commands that give cron jobs the settings that only a user can change. */
+export const cronSettingsOf = (
+  view: CatalogView,
+  source: string,
+  group: string,
+  services: readonly string[],
+): Command[] =>
+  services.flatMap((app) => {
+    const { overlap = 'skip', suspended = false } = readApp(view, source, app)?.cron ?? {};
+    return overlap === 'skip' && !suspended ? [] : { kind: 'app.put', group, app, overlap, suspended };
+  });

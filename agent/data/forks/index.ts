@@ -1,0 +1,39 @@
+import { groupRecords } from '../../workloads/apps/records.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
+import type { ForksApi } from './api.ts';
+import { forkCommands } from './commands.ts';
+import { copyData } from './copy-data.ts';
+import type { ForksModuleDeps } from './deps.ts';
+import { removeFork } from './remove-fork.ts';
+import { forkRoutes } from './routes.ts';
+
+export const forksModule = { commands: forkCommands, routes: [forkRoutes] };
+
+/** Creates the services that copy a stack with its data, and that remove such a copy. */
+export function createForksModule(base: ForksModuleDeps) {
+  const deps = { ...base, records: catalogViewOf(base.catalog) };
+  const { runner, forkSteps } = deps;
+  forkSteps.copyData = (run, changes) => copyData(deps, run, changes);
+  forkSteps.remove = (run) => removeFork(deps, run);
+  runner.handle('stack.fork', async (command, context) => {
+    const { group: name, team } = command;
+    const { actor, signal } = context;
+    if (team !== undefined) await runner.submit({ kind: 'owner.claim', type: 'group', name, team }, { actor, signal });
+    return runner.submit(command, context);
+  });
+  runner.handle('fork.set-limits', async (command, context) => {
+    const result = await runner.submit(command, context);
+    await sendToAllHosts(deps, groupRecords.key(command.group), context);
+    return result;
+  });
+  // The planner needs the Compose loader, which most agents never load.
+  const planner = () => import('./plan-fork.ts');
+  const api: ForksApi = {
+    forks: {
+      plan: async (...args) => (await (await planner()).planFork(deps, ...args)).plan,
+      command: async (...args) => (await planner()).forkCommand(deps, ...args),
+    },
+  };
+  return { api };
+}

@@ -1,0 +1,255 @@
+import { notice, noticeOf } from '../../../protocol/compose/notices.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { STACK_FORKS } from '../../../protocol/features.ts';
+import { FORK_LIMITS, FORK_NAMES_MAX } from '../../../protocol/fork-limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { ForkOrigin } from '../../../protocol/schemas/data/fork-origin.ts';
+import type { StackPlan } from '../../../protocol/schemas/stacks/stack.ts';
+import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
+import { ownerOf } from '../../foundation/access/core/access.ts';
+import type { PlanContext } from '../../workloads/apps/api.ts';
+import { forkOf } from '../../workloads/apps/core/groups.ts';
+import { localContext, predictVerdict } from '../../workloads/apps/local-decisions.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
+import { overlay } from '../../foundation/catalog/core/overlay.ts';
+import { type CatalogView, timestamp } from '../../foundation/catalog/core/verdict.ts';
+import { passwordSecretOf } from '../databases/core/databases.ts';
+import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
+import { Draft } from '../../stacks/deploys/core/draft.ts';
+import { inventoryOf } from '../../stacks/deploys/core/inventory.ts';
+import { releaseJobOf } from '../../stacks/deploys/core/release-jobs.ts';
+import { actingFor } from '../../stacks/deploys/core/stack-actor.ts';
+import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
+import { describeService } from '../../stacks/deploys/present.ts';
+import { stackRecords } from '../../stacks/deploys/records.ts';
+import { keyedHash } from '../../stacks/deploys/resolve-document.ts';
+import { readAppFile, readRunningStack } from '../../stacks/deploys/running-stack.ts';
+import { summaryOf } from '../../stacks/deploys/source/stored-source.ts';
+import { invalid, isError, StackPlanner } from '../../stacks/deploys/stack-planner.ts';
+import { encodeChanges } from '../../stacks/deploys/stored-changes.ts';
+import { ownerWrite } from '../../tenancy/teams/core/names.ts';
+import type { ForkOptions } from './api.ts';
+import { copyDefinition, copySecrets, readSecret } from './copy-definition.ts';
+import { draftDatabases } from './core/copy-databases.ts';
+import { placeVolumes, volumesToCopy } from './core/copy-volumes.ts';
+import { cronSettingsOf } from './core/cron-settings.ts';
+import { readOnlyDirectoriesOf, withoutServices } from './core/data-only.ts';
+import { decode } from './core/filter-source.ts';
+import { groupWrite, refuseName } from './core/forks.ts';
+import { type CopiedLink, copiedLinksOf } from './core/links.ts';
+import type { ForksDeps } from './deps.ts';
+
+type ForkCommand = CommandOf<'stack.fork'>;
+
+const digestOf = (deps: ForksDeps, source: string, { stored, ...request }: ForkOptions): string =>
+  keyedHash(deps, [source, request, stored?.takenAt ?? '']);
+
+const namesOf = (names: Iterable<string>): string[] =>
+  [...names]
+    .flatMap((name) => name.slice(0, 256) || [])
+    .sort()
+    .slice(0, FORK_NAMES_MAX);
+
+/** Returns the team of the source and of its fork. @throws ShoalError conflict, in-progress */
+function checkRequest({ records }: ForksDeps, source: string, { name, stored }: ForkOptions): string | undefined {
+  if (!isFeatureUsable(records, STACK_FORKS)) throw new ShoalError('conflict', msg('forks.needs-upgrade'));
+  const id = stored ? undefined : runningOperationOf(records, records.get(stackRecords.key(source)))?.id;
+  if (id !== undefined) throw new ShoalError('in-progress', msg('stacks.in-progress', { stack: source, id }));
+  const team = ownerOf(stored?.records ?? records, 'group', source);
+  const refused = refuseName(records, name, source, team);
+  if (refused !== undefined)
+    throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors: refused.fieldErrors });
+  return team;
+}
+
+/** Names the apps in the source's group that are neither its services nor its linked databases. */
+function reportOthers(
+  view: CatalogView,
+  source: string,
+  services: readonly string[],
+  links: readonly CopiedLink[],
+): StackNotice[] {
+  const copied = [
+    ...services,
+    ...services.map(releaseJobOf),
+    ...links.flatMap(({ source: id }) => (id.group === source ? id.name : [])),
+  ];
+  const others = view
+    .list(appRecords.prefix(source))
+    .flatMap(({ value: { name } }) => (copied.includes(name) ? [] : name));
+  return noticeOf('warning', others, (names) => msg('forks.apps-left-out', { names, source }));
+}
+
+const reportOrigin = (
+  { withheldSecrets, databaseSecrets, emptyVolumes }: ForkOrigin,
+  mayBeEmpty: boolean,
+): StackNotice[] => [
+  ...noticeOf(mayBeEmpty ? 'warning' : 'error', emptyVolumes, (names) =>
+    mayBeEmpty ? msg('forks.starts-empty', { names }) : msg('forks.cannot-copy', { names }),
+  ),
+  ...noticeOf('warning', withheldSecrets, (names) => msg('forks.withheld', { names })),
+  ...noticeOf('note', databaseSecrets, (names) => msg('forks.opens-databases', { names })),
+];
+
+/** Plans a fork on a draft of the catalog, as the first deploy of a stack whose group, secrets and databases exist. It changes nothing. */
+export async function planFork(
+  deps: ForksDeps,
+  source: string,
+  options: ForkOptions,
+  context: PlanContext,
+): Promise<{ plan: StackPlan; command?: () => ForkCommand }> {
+  const { name: group, stored, lift = [], ttlMs, healthyDeadlineMs, isDataOnly, drill } = options;
+  const { secretValues, clock } = deps;
+  const old = { ...deps, records: stored?.records ?? deps.records };
+  const running = readRunningStack(old, source);
+  const team = checkRequest(deps, source, options);
+  const names = running.document.services.map(({ name }) => name);
+  const links = copiedLinksOf(old.records, source, group).filter(({ app }) => app === undefined || names.includes(app));
+  const passwordOf = (database: CopiedLink['source']) =>
+    decode(readSecret(old, database.group, passwordSecretOf(database.name)));
+  const listed = options.keepsAllSecrets ? undefined : (options.secrets ?? []);
+  const copied = copySecrets(old, source, running, { listed, passwords: links.map((link) => passwordOf(link.source)) });
+
+  const nowMs = clock.nowMs();
+  const limits = FORK_LIMITS.filter((limit) => !lift.includes(limit));
+  const facts = {
+    source,
+    revision: running.revision,
+    dataAt: stored?.takenAt ?? timestamp({ nowMs }),
+    limits,
+    ...(drill && { drill }),
+  };
+  const view = overlay(deps.records, [
+    groupWrite(deps.records, group, { ...facts, withheldSecrets: [], databaseSecrets: [], emptyVolumes: [] }, nowMs),
+    ...(team === undefined ? [] : [ownerWrite({ kind: 'group', name: group, team, createdAt: facts.dataAt })]),
+  ]);
+  const { chosenTeam: _, ...sender } = context.actor;
+  const actor = actingFor(view, group, sender);
+  const base = new Draft(view, (command, drafted) => predictVerdict(deps, command, drafted, localContext(deps, actor)));
+  const setSecret = ([secret, value]: readonly [string, string]): Command => ({
+    kind: 'secret.set',
+    group,
+    secret,
+    encrypted: secretValues.encrypt(group, secret, Buffer.from(value, 'base64')),
+  });
+  const prerequisites = [...(stored?.objects ?? []), ...[...copied.external].map(setSecret)].filter((command) =>
+    base.apply(command),
+  );
+  const databases = draftDatabases(base, links, {
+    records: old.records,
+    passwordFor: (database, secret) => secretValues.encrypt(group, secret, Buffer.from(passwordOf(database))),
+    readFile: (database, sha256) => readAppFile(old, database.group, database.name, sha256),
+    filterEnv: (env) =>
+      Object.fromEntries(Object.entries(env).map(([name, value]) => [name, copied.filter.valueOf({ name, value })])),
+  });
+  const own = { ...deps, records: base.view };
+  const definition = await copyDefinition(own, group, running, copied, { ...context, actor });
+  const { volumes, uncopied } = volumesToCopy(old.records, {
+    source,
+    group,
+    services: copied.services,
+    databases: new Map(
+      [...databases.copies].map(([from, { volume, drafted }]) => [from, { volume, name: drafted.app.name }]),
+    ),
+    dataOf: stored?.dataOf.bind(stored),
+  });
+  const fork: ForkOrigin = {
+    ...facts,
+    withheldSecrets: namesOf(isDataOnly ? [] : copied.filter.withheld),
+    databaseSecrets: namesOf(copied.filter.forDatabases),
+    emptyVolumes: namesOf(uncopied),
+  };
+  const notices = [
+    notice('note', msg('forks.copying', { source, revision: running.revision })),
+    ...copied.notices,
+    ...base.notices,
+    ...reportOrigin(fork, options.emptyVolumes === true),
+    ...reportOthers(old.records, source, names, links),
+    ...definition.notices,
+  ];
+  if (definition.document === undefined) return { plan: { services: [], seeds: [], fork, notices } };
+
+  const companions = [...databases.copies.values()].map(({ drafted }) => drafted);
+  // As in a rollback, the document has run before. So no release command runs.
+  const request = {
+    isRollback: true,
+    overridden: definition.overridden,
+    companions,
+    ...(healthyDeadlineMs && { healthyDeadlineMs }),
+  };
+  const { draft, changes, steps, inventory, hosts } = await new StackPlanner(own).draft(
+    { group, options: request, source: definition.source },
+    definition.document,
+    { ...context, actor },
+  );
+  const services = [...companions.map(({ app }) => app.name), ...names].flatMap((name) => {
+    const service = describeService(deps, draft.view, group, name);
+    return service ? { ...service, change: 'create' as const } : [];
+  });
+  const copy = {
+    volumes: placeVolumes(volumes, hosts),
+    databases: databases.commands,
+    ...(healthyDeadlineMs && { healthyDeadlineMs }),
+  };
+  const contentOf = () => {
+    if (!isDataOnly) {
+      const settings = cronSettingsOf(old.records, source, group, names);
+      const summary = summaryOf(deps, definition.source, undefined);
+      const fork = { ...copy, objects: [...prerequisites, ...databases.objects], settings };
+      const content = encodeChanges(deps, group, { ...changes, source: definition.source, fork });
+      return { content, services: steps, inventory, ...(summary && { source: summary }) };
+    }
+    const { forDatabases } = copied.filter;
+    const objects = [
+      ...[...copied.secrets].filter(([name]) => forDatabases.has(name)).map(setSecret),
+      ...databases.objects,
+    ];
+    const files = readOnlyDirectoriesOf(running.document);
+    const fork = {
+      ...copy,
+      volumes: copy.volumes.filter(({ volume }) => !files.includes(volume)),
+      objects,
+      settings: [],
+    };
+    const content = encodeChanges(deps, group, { ...withoutServices(changes, definition.source, forDatabases), fork });
+    return { content, services: [], inventory: { ...inventoryOf(deps.records, group), volumes: inventory.volumes } };
+  };
+  return {
+    plan: { services, seeds: [], fork, notices: [...notices, ...draft.notices] },
+    command: () => ({
+      kind: 'stack.fork',
+      group,
+      origin: fork,
+      digest: digestOf(deps, source, options),
+      ...contentOf(),
+      ...(team && { team }),
+      ...(ttlMs && { ttlMs }),
+    }),
+  };
+}
+
+/** Returns the command that starts a fork, or that joins the same request while it runs. */
+export async function forkCommand(
+  deps: ForksDeps,
+  source: string,
+  options: ForkOptions,
+  context: PlanContext,
+): Promise<ForkCommand> {
+  const { records } = deps;
+  const [{ name: group }, digest] = [options, digestOf(deps, source, options)];
+  const origin = forkOf(records, group);
+  if (origin && runningOperationOf(records, records.get(stackRecords.key(group)))?.digest === digest)
+    return {
+      kind: 'stack.fork',
+      group,
+      origin,
+      digest,
+      content: '',
+      services: [],
+      inventory: inventoryOf(records, group),
+    };
+  const { plan, command } = await planFork(deps, source, options, context);
+  if (command === undefined || plan.notices.some(isError)) throw invalid(plan.notices);
+  return command();
+}

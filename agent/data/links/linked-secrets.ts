@@ -1,0 +1,45 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { fillPlaceholders, placeholdersIn } from '../../../protocol/link-variables.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { brokenRuleOf, covers, storedLinksOf } from '../../traffic/network/core/database-links.ts';
+import type { ContainerSecrets, VariablesOwner } from '../../workloads/runtime/container-secrets.ts';
+import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
+import { namesOf } from './core/links.ts';
+import type { LinksDeps } from './deps.ts';
+
+/** Reads the connection strings of an app, by variable. @throws ShoalError create-failed */
+async function connectionStringsOf(deps: LinksDeps, { group, app }: VariablesOwner, signal: AbortSignal) {
+  const { records } = deps;
+  const values = new Map<string, string>();
+  for (const link of storedLinksOf(records, group)) {
+    if (!covers(link, app) || readDatabase(records, group, app)) continue;
+    const database = readDatabase(records, link.database.group, link.database.name);
+    // Without the variable, many apps would start on an empty local database.
+    if (database === undefined || brokenRuleOf(records, link))
+      throw new ShoalError('create-failed', msg('links.unavailable', namesOf(link)));
+    values.set(link.env, (await deps.databases.connection(database.group, database.name, signal)).url);
+  }
+  return values;
+}
+
+/** Adds the connection strings of linked databases to the variables that containers get from secrets. */
+export function withLinkedVariables(deps: LinksDeps, secrets: ContainerSecrets): ContainerSecrets {
+  return {
+    writeFiles: (owner, signal) => secrets.writeFiles(owner, signal),
+    retain: (isWanted) => secrets.retain(isWanted),
+    async variables(owner, signal) {
+      const values = await connectionStringsOf(deps, owner, signal);
+      const filled = Object.entries(owner.spec.env ?? {})
+        .filter(([, text]) => placeholdersIn(text).length > 0)
+        .map(([name, text]) => [name, fillPlaceholders(text, values)] as const);
+      // A file can add options to the variable itself, as in `URL: ${URL}?pool=5`.
+      const isExtended = (name: string) => placeholdersIn(owner.spec.env?.[name] ?? '').includes(name);
+      const linked = [...values].filter(([name]) => !Object.hasOwn(owner.spec.env ?? {}, name) || !isExtended(name));
+      return {
+        ...Object.fromEntries(filled),
+        ...(await secrets.variables(owner, signal)),
+        ...Object.fromEntries(linked),
+      };
+    },
+  };
+}

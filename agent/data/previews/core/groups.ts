@@ -1,0 +1,107 @@
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { Group } from '../../../../protocol/schemas/workloads/group.ts';
+import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { ownerRecords } from '../../../foundation/access/records.ts';
+import {
+  deleteGroup,
+  inheritedSettingsOf,
+  noSuchGroup,
+  previewParentOf,
+  putGroup,
+  readGroup,
+} from '../../../workloads/apps/core/groups.ts';
+import { groupRecords } from '../../../workloads/apps/records.ts';
+import {
+  accept,
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+  type Write,
+} from '../../../foundation/catalog/core/verdict.ts';
+import { nameOf, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
+import { hashHex } from '../../../foundation/lib/core/hash.ts';
+import { isPreviewHost, isPreviewNetwork, previewNameOf } from '../../../stacks/deploys/core/preview-names.ts';
+import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { acquireName } from '../../../tenancy/teams/core/acquire-name.ts';
+import { isFree, isInUse, releaseWrites, usedNameWrite } from '../../../tenancy/teams/core/names.ts';
+import { usedNameRecords } from '../../../tenancy/teams/records.ts';
+
+/** A preview has a group, and a namespace of the same name for its images. */
+const KINDS = ['group', 'namespace'] as const;
+
+/** Checks that a preview would take nothing over, and that the names it needs are free. */
+function isAvailable(view: CatalogView, group: string, team: string | undefined): boolean {
+  const isUnused = (kind: 'group' | 'namespace' | 'network', name: string) =>
+    team === undefined
+      ? !isInUse(view, kind, name) && !ownerOf(view, kind, name) && !view.get(usedNameRecords.key(kind, name))?.team
+      : isFree(view, kind, name, team);
+  const { all, settings } = readRouteTable(view);
+  const namesOf = (kind: string) =>
+    [...view.list(ownerRecords.prefix(kind)), ...view.list(usedNameRecords.prefix(kind))].map(
+      ({ value }) => value.name,
+    );
+  const hosts = [...all.map((route) => nameOf(route, settings.domain)), ...namesOf('domain')];
+  return (
+    view.get(stackRecords.key(group)) === undefined &&
+    KINDS.every((kind) => isUnused(kind, group)) &&
+    namesOf('network').every((name) => !isPreviewNetwork(group, name) || isUnused('network', name)) &&
+    !hosts.some((host) => isPreviewHost(group, settings.domain, host))
+  );
+}
+
+/** Creates the group of a preview, with the owner and the defaults of its parent. Others cannot guess the name that it falls back to. */
+export function createGroup(
+  { group: parent, number }: CommandOf<'preview.create'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const model = readGroup(view, parent);
+  if (model === undefined) return noSuchGroup(parent);
+  const team = ownerOf(view, 'group', parent);
+  const plain = previewNameOf(parent, number);
+  const random = previewNameOf(parent, number, hashHex(String(context.rng())).slice(0, 5));
+  const name = [plain, random].find((each) => isAvailable(view, each, team));
+  if (name === undefined) return refuse('conflict', msg('teams.name-taken', { kind: 'group', name: plain }));
+  const created = putGroup({ kind: 'group.put', group: name }, view, context);
+  if (!created.ok) return created;
+  // Without an owner, a team could claim the namespace before the first build, and read the images.
+  const owners: Write[] = team === undefined ? [usedNameWrite('namespace', name, team, context.nowMs)] : [];
+  for (const type of KINDS) {
+    const claim =
+      team === undefined ? undefined : acquireName({ kind: 'owner.claim', type, name, team }, view, context);
+    if (claim?.ok === false) return claim;
+    owners.push(...(claim?.writes ?? []));
+  }
+  const value: Group = {
+    ...inheritedSettingsOf(model),
+    name,
+    preview: { parent, number },
+    createdAt: timestamp(context),
+  };
+  return accept({ name }, { key: groupRecords.key(name), value }, ...owners);
+}
+
+/** Deletes the empty group of a preview. Its names no longer count against the team's limit, but no other team can take them. */
+export function releaseGroup(
+  { group }: CommandOf<'preview.release'>,
+  view: CatalogView,
+  { nowMs }: DecideContext,
+): Verdict {
+  if (previewParentOf(view, group) === undefined) return noSuchGroup(group);
+  const deleted = deleteGroup({ kind: 'group.delete', group }, view);
+  if (!deleted.ok) return deleted;
+  const networks = view.list(ownerRecords.prefix('network')).filter(({ value }) => isPreviewNetwork(group, value.name));
+  const released = [
+    ...KINDS.flatMap((kind) => view.get(ownerRecords.key(kind, group)) ?? []),
+    ...networks.map(({ value }) => value),
+  ]
+    .filter(
+      ({ kind, name, team }) =>
+        team === ownerOf(view, 'group', group) && (kind === 'group' || !isInUse(view, kind, name)),
+    )
+    .flatMap((owned) => releaseWrites(view, owned, nowMs, owned.team));
+  return { ...deleted, body: {}, writes: [...deleted.writes, ...released] };
+}

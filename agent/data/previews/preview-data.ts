@@ -1,0 +1,50 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { PreviewsRecord, TrackedPullRequest } from '../../../protocol/schemas/data/preview.ts';
+import type { PlanContext } from '../../workloads/apps/api.ts';
+import { forkOf } from '../../workloads/apps/core/groups.ts';
+import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
+import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
+import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
+import { stackRecords } from '../../stacks/deploys/records.ts';
+import type { PreviewsDeps } from './deps.ts';
+
+interface NewPreview {
+  readonly record: PreviewsRecord;
+  readonly entry: TrackedPullRequest;
+  readonly group: string;
+  readonly commit: string;
+  readonly onStart: (copy: NonNullable<TrackedPullRequest['copy']>) => Promise<void>;
+}
+
+/**
+ * Gives a new preview a copy of its parent's data, if the settings ask for that. It makes one attempt for each commit.
+ *
+ * @returns false while the data is being copied. Call it again then.
+ * @throws ShoalError
+ */
+export async function copyParentData(
+  { records, runner, platform }: PreviewsDeps,
+  { record, entry, group, commit, onStart }: NewPreview,
+  context: PlanContext,
+): Promise<boolean> {
+  // An approval covers what the code does to the mesh. It does not hand production's data to its author.
+  if (entry.isFork && forkOf(records, group)) throw new ShoalError('forbidden', msg('previews.fork-has-no-data'));
+  if (entry.isFork || records.get(gitStackRecords.key(group))) return true;
+  const stack = records.get(stackRecords.key(group));
+  if (runningOperationOf(records, stack)) return false;
+  if (!record.copiesData || stack?.revisions.length) return true;
+  const { stack: of, commit: tried, operationId: id } = entry.copy ?? {};
+  const last = id && of === group && tried === commit ? readOperation(records, id) : undefined;
+  if (last?.problem) throw new ShoalError('conflict', msg('previews.copy-failed', { id: last.id }));
+  // The status of a commit is public, and the errors of a plan name the parent's volumes and hosts.
+  const command = await platform.forks
+    .command(record.group, { name: group, emptyVolumes: true, isDataOnly: true }, context)
+    .catch((error: unknown) => {
+      if (!(error instanceof ShoalError && error.code === 'invalid-request')) throw error;
+      throw new ShoalError('conflict', msg('previews.copy-refused', { stack: record.group }));
+    });
+  const { operationId } = await runner.run(command, context);
+  if (operationId !== undefined) await onStart({ stack: group, commit, operationId });
+  return false;
+}

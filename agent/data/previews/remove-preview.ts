@@ -1,0 +1,44 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { fromDetail } from '../../../protocol/messages/message.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import { imageDeletions, isBusy, objectDeletions, workloadDeletions } from '../forks/core/leftovers.ts';
+import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
+import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
+import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
+import { stackRecords } from '../../stacks/deploys/records.ts';
+import type { PreviewsDeps } from './deps.ts';
+import { CONTROLLER } from './steward.ts';
+
+/** How long a failed removal of a stack is reported before it is tried again. */
+const REMOVE_AGAIN_MS = 60_000;
+
+/** Takes the next steps that remove a preview and all that is in its group. Call it until the group is gone. @throws ShoalError */
+export async function removePreview(
+  { records, runner, clock }: PreviewsDeps,
+  group: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const send = async (commands: readonly Command[], tolerated = ['not-found']) => {
+    for (const command of commands)
+      await runner.run(command, { actor: CONTROLLER, signal }).catch((error: unknown) => {
+        if (!(error instanceof ShoalError && tolerated.includes(error.code))) throw error;
+      });
+  };
+  await send(workloadDeletions(records, group, records.get(stackRecords.key(group))?.inventory.services));
+  const stack = records.get(stackRecords.key(group));
+  const last = stack && readOperation(records, stack.operationId);
+  if (last?.kind === 'stack-remove') {
+    if (last.state === 'running') return;
+    if (last.problem && nowSinceMs(clock, last.createdAt) - Date.parse(last.createdAt) < REMOVE_AGAIN_MS)
+      throw new ShoalError('conflict', fromDetail(last.problem));
+  }
+  // This also deletes the variables that were saved for a stack which was never deployed.
+  const exists = stack !== undefined || records.get(gitStackRecords.key(group)) !== undefined;
+  if (exists || !isBusy(records, group)) await send([{ kind: 'stack.delete', group, volumes: true }]);
+  if (records.get(stackRecords.key(group)) !== undefined || isBusy(records, group)) return;
+  await send(objectDeletions(records, group));
+  // An image that was promoted to another stack is in use, and stays.
+  await send(imageDeletions(records, group), ['not-found', 'conflict']);
+  runner.validate({ kind: 'group.delete', group });
+  await send([{ kind: 'preview.release', group }]);
+}

@@ -1,0 +1,95 @@
+import { errors, ShoalError } from '../../../protocol/errors.ts';
+import { toDetail } from '../../../protocol/messages/message.ts';
+import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import { routeRecords } from '../../traffic/ingress/records.ts';
+import { backoffMs } from '../../foundation/lib/core/backoff.ts';
+import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
+import { secretRecords } from '../../workloads/secrets/records.ts';
+import { type GitStackRecord, gitStackRecords, pushRecords } from '../../stacks/deploys/git-records.ts';
+import { readForge, readParent } from './core/settings.ts';
+import { planStatuses, type WantedStatus, withSent } from './core/statuses.ts';
+import type { PreviewsDeps } from './deps.ts';
+import { type ForgeConnections, tokenSecretOf } from './forge-connections.ts';
+import { forgeRecords, previewRecords, pullRequestRecords, type SentStatus, statusRecords } from './records.ts';
+import { onParentSteward, parentIn, WAIT_MS } from './steward.ts';
+
+const RETRY_MS = { first: 2_000, max: 300_000 };
+/** After this many refusals, only a new status or a change of settings causes another request. The server may be no forge at all. */
+const REFUSALS_MAX = 5;
+
+/** Sends statuses in order. One that is refused does not hold up the others. */
+async function send(
+  { forges }: PreviewsDeps,
+  connections: ForgeConnections,
+  { stack, due, kept }: { stack: GitStackRecord; due: readonly WantedStatus[]; kept: SentStatus[] },
+  signal: AbortSignal,
+) {
+  const result: { sent: SentStatus[]; failure?: ShoalError } = { sent: kept };
+  const fail = (error: unknown): ShoalError => {
+    if (!(error instanceof ShoalError) || signal.aborted) throw error;
+    result.failure = error;
+    return error;
+  };
+  if (due.length === 0) return result;
+  await connections
+    .use(stack, signal, async (repository) => {
+      for (const status of due) {
+        const failure = await forges.setStatus(repository, status, signal).then(() => undefined, fail);
+        if (failure && (errors[failure.code].retryable || failure.code === 'forbidden')) throw failure;
+        if (!failure || status.state === 'cancelled') result.sent = withSent(result.sent, status);
+      }
+    })
+    .catch(fail);
+  return result;
+}
+
+/** Shows the state of each git stack's pushes and previews on their commits. No deploy waits for it. */
+export function sendStatuses(deps: PreviewsDeps, connections: ForgeConnections): void {
+  const { controllers, catalog, records, clock, steward } = deps;
+  const retries = new Map<string, { readonly inputs: string; readonly failures: number; readonly atMs: number }>();
+  const own = [gitStackRecords, forgeRecords, statusRecords];
+  const stackIn = (key: string) => [parentIn(records, key)];
+  const forget = (group: string) => {
+    retries.delete(group);
+    connections.forget(group);
+  };
+  controllers.define({
+    ...onParentSteward,
+    name: 'commit-statuses',
+    debounceMs: 100,
+    watches: [
+      watchRecords(catalog, [gitStackRecords, forgeRecords, pushRecords, previewRecords, pullRequestRecords], stackIn),
+      watchRecords(catalog, [secretRecords, routeRecords], (key) =>
+        stackIn(key).filter((group) => readParent(records, group)),
+      ),
+    ],
+    keys: () => own.flatMap((kind) => catalog.keys(kind.prefix())).flatMap(stackIn),
+    forget,
+    async reconcile(group, signal) {
+      if (!deps.mayAct()) return { requeueAfterMs: WAIT_MS };
+      const [stack, key] = [readParent(records, group), statusRecords.key(group)];
+      const before = records.get(key);
+      if (stack === undefined || readForge(records, stack).statuses === false || !tokenSecretOf(records, stack)) {
+        if (stack === undefined) forget(group);
+        const settings = !stack && records.get(forgeRecords.key(group)) ? [forgeRecords.key(group)] : [];
+        const unused = [...settings, ...(before ? [key] : [])];
+        return steward.change(previewRecords.key(group), () => unused.map((key) => ({ key, value: undefined })));
+      }
+      const plan = planStatuses(records, group, before?.sent ?? []);
+      const inputs = canonicalJson([connections.settingsOf(stack), plan.due]);
+      const retry = retries.get(group)?.inputs === inputs ? retries.get(group) : undefined;
+      const leftMs = Math.max(retry?.atMs ?? 0, connections.pausedUntilMs(stack)) - clock.monotonicMs();
+      if (leftMs > 0) return Number.isFinite(leftMs) ? { requeueAfterMs: leftMs } : undefined;
+      const { sent, failure } = await send(deps, connections, { stack, ...plan }, signal);
+      const value = { group, sent, ...(failure && { problem: toDetail(failure.codedMessage, 512) }) };
+      if (canonicalJson(value) !== canonicalJson(before ?? { group, sent: [] }))
+        await steward.change(previewRecords.key(group), () => [{ key, value }]);
+      if (failure === undefined) return void retries.delete(group);
+      const failures = (retry?.failures ?? 0) + 1;
+      const pauseMs = backoffMs(failures, RETRY_MS.first, RETRY_MS.max);
+      const isHopeless = !errors[failure.code].retryable && failures >= REFUSALS_MAX;
+      retries.set(group, { inputs, failures, atMs: isHopeless ? Infinity : clock.monotonicMs() + pauseMs });
+      return { requeueAfterMs: pauseMs };
+    },
+  });
+}

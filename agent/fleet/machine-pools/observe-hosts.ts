@@ -1,0 +1,162 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { cpuOvercommitOf } from '../../../protocol/private-cluster.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
+import type { MachineRecord, PoolRecord } from '../../../protocol/schemas/fleet/machine-pool.ts';
+import { readVersion } from '../../workloads/apps/core/versions.ts';
+import { appRecords, runRecords } from '../../workloads/apps/records.ts';
+import { buildRecords } from '../../stacks/builds/records.ts';
+import { intentOf } from '../../foundation/hosts/core/hosts.ts';
+import { joinLabels } from '../../foundation/hosts/core/join-labels.ts';
+import { isDown } from '../../foundation/hosts/core/placed-container.ts';
+import { hostItem } from '../../foundation/hosts/host-item.ts';
+import { clusterRecords, memberRecords } from '../../foundation/hosts/records.ts';
+import type { HostView } from '../../workloads/placement/core/filter.ts';
+import { requirementOf } from '../../workloads/placement/core/requirement.ts';
+import { stackRecords } from '../../stacks/deploys/records.ts';
+import { copyRecords } from '../../storage/volumes/records.ts';
+import { placeOn, type Replica, type TrialHost, templateOf, trialHostOf } from './core/fit-replicas.ts';
+import type { MachineHost } from './core/next-step.ts';
+import { hostSettingsOf, machinesOf, poolsIn } from './core/pools.ts';
+import type { PoolDeps } from './deps.ts';
+import { machineRecords } from './records.ts';
+
+/** Returns the volume, data directory, job or build that keeps each host from being deleted. It reads only the catalog. */
+export function keptHosts({ records }: PoolDeps): ReadonlyMap<string, Message> {
+  const kept = new Map<string, Message>();
+  // Pins name their hosts. Unlike the member list, a machine's record still has that name after its host was removed.
+  const byName = new Map(records.list(machineRecords.prefix()).map(({ value }) => [value.name, value.hostId]));
+  for (const { value: stack } of records.list(stackRecords.prefix()))
+    for (const [path, hostName] of Object.entries(stack.inventory.pins))
+      kept.set(byName.get(hostName) ?? '', msg('machine-pools.kept-directory', { path, stack: stack.name }));
+  for (const {
+    value: { state, attempts, group },
+  } of records.list(buildRecords.prefix()))
+    if (state === 'running') kept.set(attempts.at(-1)?.hostId ?? '', msg('machine-pools.kept-build', { group }));
+  for (const {
+    value: { attempts, group, app },
+  } of records.list(runRecords.prefix()))
+    for (const { hostId, outcome } of attempts)
+      if (outcome === undefined) kept.set(hostId, msg('machine-pools.kept-job', { app: `${group}/${app}` }));
+  for (const {
+    value: { hostId, group, volume },
+  } of records.list(copyRecords.prefix()))
+    kept.set(hostId, msg('machine-pools.kept-volume', { volume: `${group}/${volume}` }));
+  kept.delete('');
+  return kept;
+}
+
+/** Finds a machine's host by its token. A host's name or labels would prove nothing. */
+export function hostOf(
+  deps: PoolDeps,
+  machine: MachineRecord,
+  kept: ReadonlyMap<string, Message>,
+): MachineHost | undefined {
+  const { records, view } = deps;
+  const hostId =
+    machine.hostId ??
+    (records.list(memberRecords.prefix()).find(({ value }) => value.joinedWith === machine.tokenId)?.value.hostId as
+      | HostId
+      | undefined);
+  if (hostId === undefined) return undefined;
+  const [host, { drain, drainedAt, reboot }] = [view.host(hostId), intentOf(records, hostId)];
+  const isReady = host?.record?.engine.state === 'ready';
+  const state = view.isEvicted(hostId)
+    ? 'removed'
+    : !host || isDown(host.status)
+      ? 'down'
+      : isReady
+        ? 'ready'
+        : 'starting';
+  return {
+    hostId,
+    state,
+    downMs: state === 'down' ? view.effectiveStatusOf(hostId).hostLostMs : 0,
+    drain: drain ? 'running' : drainedAt ? 'finished' : 'none',
+    isRebooting: reboot !== undefined,
+    keptFor: kept.get(hostId),
+  };
+}
+
+const appOf = ({ records }: PoolDeps, { group, app }: ContainerState) => records.get(appRecords.key(group, app));
+
+/** Returns the containers that a drain of the host would have to move. */
+export const movableOn = (deps: PoolDeps, hostId: HostId): ContainerState[] =>
+  (deps.view.recordOf(hostId)?.containers ?? []).filter(
+    (each) => each.phase !== 'failed' && each.phase !== 'completed' && appOf(deps, each)?.mode !== 'global',
+  );
+
+function replicaOf(
+  deps: PoolDeps,
+  app: App | undefined,
+  of: Pick<ContainerState, 'cluster' | 'version'>,
+): Replica | undefined {
+  const { records, volumePlacement } = deps;
+  const version = app && readVersion(records, app, of.version);
+  const selector = of.cluster === 'default' ? [] : records.get(clusterRecords.key(of.cluster))?.selector;
+  if (app === undefined || version === undefined || selector === undefined) return undefined;
+  return {
+    requirement: requirementOf(app, of, version, selector, volumePlacement().pluginsOf(app, version)),
+    selector,
+  };
+}
+
+function templateIn({ records }: PoolDeps, pool: PoolRecord) {
+  const joined = joinLabels(hostSettingsOf(pool), records);
+  const clusters = records.list(clusterRecords.prefix()).map(({ value }) => value);
+  return joined.ok ? templateOf(pool, joined.labels, cpuOvercommitOf(joined.labels, clusters)) : undefined;
+}
+
+/** Returns a new machine of a pool, with the replicas of global apps that it would get. Undefined if its cluster is gone. */
+export function newMachineOf(deps: PoolDeps, pool: PoolRecord): TrialHost | undefined {
+  const template = templateIn(deps, pool);
+  if (template === undefined) return undefined;
+  const trial = trialHostOf(template, []);
+  for (const { value: app } of deps.records.list(appRecords.prefix()))
+    for (const deployment of app.mode === 'global' ? app.deployments : [])
+      for (const replica of [replicaOf(deps, app, deployment) ?? []].flat()) placeOn([trial], replica);
+  return trial;
+}
+
+/** Returns the hosts that all pools could still add. */
+export const newMachines = (deps: PoolDeps): HostView[] =>
+  poolsIn(deps.records).flatMap((pool) => {
+    const joined = machinesOf(deps.records, pool.name).filter(({ phase }) => phase === 'joined');
+    const machine = pool.max > joined.length ? newMachineOf(deps, pool) : undefined;
+    return machine ? Array.from({ length: pool.max - joined.length }, () => machine.host) : [];
+  });
+
+/**
+ * Returns a check of whether the other hosts can take a host's replicas. A pool's machine counts with at most the pool's size,
+ * and other workers do not count, so that no worker can have another one deleted by claiming to be large.
+ */
+export function spareCheck(deps: PoolDeps): (hostId: HostId) => boolean {
+  const { view, records } = deps;
+  const sizes = new Map(
+    poolsIn(records).flatMap((pool) => {
+      const size = pool.isDeleting ? undefined : templateIn(deps, pool)?.capacity;
+      return machinesOf(records, pool.name).map(({ hostId }) => [hostId, size] as const);
+    }),
+  );
+  const hosts = view.hosts().flatMap((host) => {
+    const item = hostItem(host, deps.hostId);
+    const size = view.isWorker(host.hostId) ? sizes.get(host.hostId) : item.capacity;
+    if (size === undefined || host.status !== 'alive') return [];
+    const allocatableBytes = Math.min(size.allocatableBytes, item.capacity.allocatableBytes);
+    const cpuMilli = Math.min(size.cpuMilli, item.capacity.cpuMilli);
+    return { ...item, capacity: { ...item.capacity, allocatableBytes, cpuMilli } };
+  });
+  return (hostId) => {
+    const others = hosts.flatMap((host) =>
+      host.id === hostId ? [] : trialHostOf(host, view.recordOf(host.id)?.containers ?? []),
+    );
+    return movableOn(deps, hostId)
+      .sort((a, b) => b.memoryBytes - a.memoryBytes)
+      .every((container) => {
+        const app = appOf(deps, container);
+        const replica = replicaOf(deps, app, container);
+        return replica !== undefined && !app?.deployments.some(({ rollout }) => rollout) && placeOn(others, replica);
+      });
+  };
+}

@@ -1,0 +1,47 @@
+import { msg } from '../../../protocol/messages/message.ts';
+import { defineCommand } from '../../foundation/catalog/core/command.ts';
+import { meshResource } from '../../foundation/catalog/core/permission.ts';
+import { operationRecords } from '../../foundation/catalog/records.ts';
+import { cancelReboot, deleteWindow, setWindow, startReboot } from './core/decisions.ts';
+import { latestRebootRecord } from './records.ts';
+
+const common = { resource: meshResource, stewardKey: () => latestRebootRecord.key(), references: () => [] };
+
+export const rebootCommands = [
+  defineCommand('reboot.start', {
+    ...common,
+    action: 'reboot.start',
+    decide: startReboot,
+    event: ({ steps, outages }) => {
+      const count = steps.filter(({ step }) => step === 'waiting').length;
+      const apps = outages.slice(0, 20).map(({ app }) => app);
+      const message =
+        apps.length === 0
+          ? msg('reboots.event-started', { count })
+          : msg('reboots.event-started-outages', { count, apps });
+      return { kind: 'reboot.started', message };
+    },
+  }),
+  defineCommand('reboot.cancel', {
+    ...common,
+    action: 'reboot.cancel',
+    references: ({ operationId }) => [operationRecords.key(operationId)],
+    decide: cancelReboot,
+    event: () => ({ kind: 'reboot.cancel-requested', message: msg('reboots.event-cancel') }),
+  }),
+  defineCommand('reboot-window.set', {
+    ...common,
+    action: 'reboot-window.set',
+    decide: setWindow,
+    event: ({ day, time, timeZone = 'UTC' }) => ({
+      kind: 'reboot-window.set',
+      message: msg('reboots.event-window-set', { day, time, timeZone }),
+    }),
+  }),
+  defineCommand('reboot-window.delete', {
+    ...common,
+    action: 'reboot-window.delete',
+    decide: deleteWindow,
+    event: () => ({ kind: 'reboot-window.deleted', message: msg('reboots.event-window-deleted') }),
+  }),
+];

@@ -1,0 +1,47 @@
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { RebootsApi } from './api.ts';
+import { rebootCommands } from './commands.ts';
+import { isFinished } from './core/advance-reboot.ts';
+import { comingWindow } from './core/decisions.ts';
+import { isReboot, type RebootsModuleDeps } from './deps.ts';
+import { driveReboots, holdHosts } from './drive-reboot.ts';
+import { planReboot } from './plan-reboot.ts';
+import { latestRebootRecord, rebootWindowRecord } from './records.ts';
+import { rebootRoutes } from './routes.ts';
+import { serveMachine } from './serve-machine.ts';
+import { watchWindow } from './watch-window.ts';
+
+export type { RebootsAdapters } from './serve-machine.ts';
+
+export const rebootsModule = {
+  records: [latestRebootRecord, rebootWindowRecord],
+  commands: rebootCommands,
+  routes: [rebootRoutes],
+};
+
+/** Creates the services that upgrade and reboot hosts one at a time. */
+export function createRebootsModule(base: RebootsModuleDeps): { api: RebootsApi } {
+  const deps = { ...base, records: catalogViewOf(base.catalog) };
+  serveMachine(deps);
+  driveReboots(deps);
+  holdHosts(deps);
+  watchWindow(deps);
+  deps.presentOperations((record) =>
+    isReboot(record)
+      ? { ...record, done: record.steps.filter(isFinished).length, total: record.steps.length }
+      : undefined,
+  );
+  return {
+    api: {
+      planReboot: (request) => planReboot(deps, request),
+      rebootWindow(window = deps.records.get(rebootWindowRecord.key())) {
+        const coming = window && comingWindow(window, deps.clock.nowMs());
+        return {
+          ...(window && { window }),
+          ...(coming && { opensAt: coming.opensAt }),
+          isOpen: coming?.isOpen ?? false,
+        };
+      },
+    },
+  };
+}

@@ -1,0 +1,61 @@
+import { msg } from '../../../protocol/messages/message.ts';
+import { defineCommand } from '../../foundation/catalog/core/command.ts';
+import { meshResource } from '../../foundation/catalog/core/permission.ts';
+import { operationRecords } from '../../foundation/catalog/records.ts';
+import { addArchive, controlUpgrade, startUpgrade } from './core/decisions.ts';
+import { recordSigner, setReleaseKey } from './core/trust.ts';
+import { archiveRecords, latestUpgradeRecord } from './records.ts';
+
+const controlEvents = {
+  pause: 'releases.event-pause',
+  resume: 'releases.event-resume',
+  cancel: 'releases.event-cancel',
+} as const;
+const common = { resource: meshResource, stewardKey: () => latestUpgradeRecord.key(), references: () => [] };
+
+export const releaseCommands = [
+  defineCommand('release.add', {
+    ...common,
+    action: 'release.add',
+    decide: addArchive,
+    event: ({ archive: { id, platform } }) => ({
+      kind: 'release.added',
+      message: msg('releases.event-added', { release: id, platform }),
+    }),
+  }),
+  defineCommand('release.verify', {
+    ...common,
+    action: 'release.verify',
+    references: ({ archives }) => archives.map((sha256) => archiveRecords.key(sha256)),
+    decide: recordSigner,
+    event: ({ signedBy }) => ({ kind: 'release.verified', message: msg('releases.event-verified', { key: signedBy }) }),
+  }),
+  defineCommand('release-key.set', {
+    ...common,
+    action: 'release-key.set',
+    decide: setReleaseKey,
+    event: ({ publicKey: key }) => ({
+      kind: 'release-key.changed',
+      message: key === null ? msg('releases.event-key-removed') : msg('releases.event-key-set', { key }),
+    }),
+  }),
+  defineCommand('mesh-upgrade.start', {
+    ...common,
+    action: 'mesh-upgrade.start',
+    decide: startUpgrade,
+    event: ({ release, unverified }) => ({
+      kind: 'mesh-upgrade.started',
+      message: msg(unverified === undefined ? 'releases.event-started' : 'releases.event-started-unverified', {
+        release,
+      }),
+    }),
+  }),
+  defineCommand('mesh-upgrade.control', {
+    action: 'mesh-upgrade.control',
+    resource: meshResource,
+    stewardKey: ({ operationId }) => operationRecords.key(operationId),
+    references: ({ operationId }) => [operationRecords.key(operationId), latestUpgradeRecord.key()],
+    decide: controlUpgrade,
+    event: ({ action }) => ({ kind: `mesh-upgrade.${action}`, message: msg(controlEvents[action]) }),
+  }),
+];

@@ -1,0 +1,35 @@
+import Type from 'typebox';
+import { OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
+import { PublicKey, ReleaseArchive, ReleaseId, unverified } from '../../../protocol/schemas/fleet/release.ts';
+import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+
+/** The uploaded archives. Their content is in private blobs. */
+export const archiveRecords = defineRecordKind({
+  name: 'releases',
+  schema: ReleaseArchive,
+  path: (sha256: string) => sha256,
+  idOf: ({ sha256 }) => [sha256] as const,
+  topics: ['members'],
+  isDroppedByRestore: true,
+});
+
+/** Names the latest upgrade. If both sides of a partition start one, only this one continues. */
+export const latestUpgradeRecord = defineRecordKind({
+  name: 'upgrades/latest',
+  schema: Type.Object({ operationId: OperationIdSchema }),
+  isDroppedByRestore: true,
+});
+
+/** The pinned key. Without this record, any release is accepted. */
+export const releaseKeyRecord = defineRecordKind({
+  name: 'settings/release-key',
+  schema: Type.Object({ publicKey: PublicKey }),
+  topics: ['members'],
+});
+
+/** The release that workers follow: that of the last upgrade which has reached all members. It outlasts the operation. */
+export const workerReleaseRecord = defineRecordKind({
+  name: 'upgrades/workers',
+  schema: Type.Object({ operationId: OperationIdSchema, release: ReleaseId, unverified }),
+  isDroppedByRestore: true,
+});

@@ -1,0 +1,79 @@
+import { ownerOf } from '../../foundation/access/core/access.ts';
+import { readZones, zoneOf } from '../../traffic/dns/core/zones.ts';
+import { hostPortOf, nameOf, readRouteTable, serviceOf } from '../../traffic/ingress/core/route-table.ts';
+import { Limiter } from '../../foundation/lib/limiter.ts';
+import type { PublicName } from './core/state.ts';
+import { coveringZone, suggestZone } from './core/zones.ts';
+import type { WhatIfDeps } from './deps.ts';
+import { addressesOf } from './read-hosts.ts';
+
+const PARALLEL_LOOKUPS = 32;
+/** No lookup starts after this time, so that slow name servers cannot hold up the result. */
+const LOOKUPS_MS = 1_000;
+
+/** Lists the public routes, with the hosts to which their names resolve. `unchecked` has the names that lead to no host. */
+export async function readNames({ records, view, clock, resolveName, dnsClient, floatingAddresses }: WhatIfDeps) {
+  const { served, settings } = readRouteTable(records);
+  const routes = served.filter(({ internal }) => internal !== true);
+  const hostAt = new Map(
+    view
+      .members()
+      .flatMap((host) =>
+        [...addressesOf(host), ...Object.values(view.publicAddressesOf(host.hostId))].map(
+          (at) => [at, host.hostId] as const,
+        ),
+      ),
+  );
+  const candidatesAt = new Map(
+    (await floatingAddresses()).items.flatMap(({ address, holders, standbys }) => {
+      const hostIds = view
+        .hosts()
+        .flatMap(({ name, hostId }) => ([...holders, ...standbys].includes(name) ? hostId : []));
+      return hostIds.length === 0 ? [] : [[address, hostIds] as const];
+    }),
+  );
+  const zones = readZones(records);
+  const limiter = new Limiter(PARALLEL_LOOKUPS);
+  const endMs = clock.monotonicMs() + LOOKUPS_MS;
+  const resolve = async (name: string) => {
+    // Any label stands for a wildcard.
+    const asked = name.replace('*', 'shoal-whatif');
+    const isInTime = clock.monotonicMs() < endMs;
+    const mayBeAlias = isInTime && zones.length > 0 && zoneOf(zones, name) === undefined;
+    const [addresses, aliases] = await Promise.all([
+      isInTime ? resolveName(asked) : [],
+      mayBeAlias ? dnsClient.resolve(asked, 'CNAME') : [],
+    ]);
+    return { addresses, zone: coveringZone(records, zones, aliases?.[0] ?? name) };
+  };
+  const lookups = new Map<string, ReturnType<typeof resolve>>();
+  const lookUp = (name: string) => {
+    const lookup = lookups.get(name) ?? limiter.run(() => resolve(name));
+    lookups.set(name, lookup);
+    return lookup;
+  };
+  const unchecked: Pick<PublicName, 'name' | 'group'>[] = [];
+  const names = routes.map(async (route): Promise<PublicName> => {
+    const { group, protocol, path = '', options: { fallback, policies = [] } = {} } = route;
+    const name = nameOf(route, settings.domain);
+    const { addresses = [], zone } = name === undefined ? {} : await lookUp(name);
+    const targets = addresses.map((address) => candidatesAt.get(address) ?? [hostAt.get(address) ?? []].flat());
+    if (name !== undefined && zone === undefined && targets.flat().length === 0) unchecked.push({ name, group });
+    // A team learns nothing about the app of another team, even if an admin has put it in front of a route.
+    const isOwn = (other = group) => ownerOf(records, 'group', other) === ownerOf(records, 'group', group);
+    const guards = policies.flatMap(({ forwardAuth: auth }) =>
+      auth && isOwn(auth.group) ? `${auth.group ?? group}/${auth.app}` : [],
+    );
+    return {
+      name: name === undefined ? (hostPortOf(route) ?? route.id) : name + path,
+      group,
+      apps: [serviceOf(route), ...guards],
+      fallbackApp: fallback && 'app' in fallback ? `${group}/${fallback.app}` : undefined,
+      needsIngress: protocol === 'http' || protocol === 'tls',
+      targets,
+      zone,
+      suggestedZone: name === undefined ? undefined : suggestZone(name, zones, settings.domain),
+    };
+  });
+  return { names: await Promise.all(names), unchecked };
+}

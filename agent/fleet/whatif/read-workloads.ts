@@ -1,0 +1,115 @@
+import { endedOf } from '../../../protocol/ended-replicas.ts';
+import { imagesOf } from '../../../protocol/extra-containers.ts';
+import { isJob } from '../../../protocol/run-state.ts';
+import type { App, Deployment } from '../../../protocol/schemas/workloads/app.ts';
+import { isAsleep } from '../../../protocol/sleep.ts';
+import { isRemote } from '../../../protocol/volume-mounts.ts';
+import { ownerOf } from '../../foundation/access/core/access.ts';
+import { previewParentOf } from '../../workloads/apps/core/groups.ts';
+import { readVersion } from '../../workloads/apps/core/versions.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
+import { readCluster } from '../../foundation/hosts/core/clusters.ts';
+import { isGone, isReachable, type MeshConditions } from '../../foundation/hosts/core/placed-container.ts';
+import { appsOf, brokenRuleOf, databaseKeyOf } from '../../traffic/network/core/database-links.ts';
+import { linkRecords } from '../../traffic/network/records.ts';
+import { requirementOf } from '../../workloads/placement/core/requirement.ts';
+import { readVolume } from '../../storage/volumes/core/copies.ts';
+import { isExclusive, isSoleWriter, replicaMounts, volumeNameOf } from '../../storage/volumes/core/mounts.ts';
+import type { Replica, Workload } from './core/state.ts';
+import type { Pace, WhatIfDeps } from './deps.ts';
+
+const withTag = (image: string): string => (/:[^/]+$/.test(image) ? image : `${image}:latest`);
+
+function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLeave }: MeshConditions): Workload[] {
+  const { records, view } = deps;
+  const { group } = app;
+  const { cluster } = deployment;
+  const version = readVersion(records, app, deployment.version);
+  if (version === undefined) return [];
+  const selector = readCluster(records, cluster)?.selector ?? [];
+  const placement = deps.volumePlacement();
+  const located = placement.ofVersion(app, cluster, version);
+  const mounts = replicaMounts(records, app, version.spec);
+  const { remote = [], local = [] } = Object.groupBy(mounts, ({ name }) =>
+    isRemote(readVolume(records, group, name)) ? 'remote' : 'local',
+  );
+  const isGlobal = app.mode === 'global';
+  const running = view
+    .containersOf(group, app.name)
+    .filter(
+      (c) => c.appUid === app.uid && c.cluster === cluster && isReachable(c) && !isGone(c) && c.phase !== 'completed',
+    );
+  // A global app keeps its replica on a cordoned host, but does not count it.
+  const isIdle = isJob(app) || isAsleep(app) || (deployment.replicas === 0 && !(isGlobal && running.length > 0));
+  const replicaOf = (number: number, state: Pick<Replica, 'hostId' | 'isReady' | 'isPending'>): Replica => ({
+    ...state,
+    volumeHost: located.of(number).volumeHost,
+    volumes: (isGlobal ? [] : local).map((mount) => ({
+      key: `${group}/${volumeNameOf(mount, cluster, number)}`,
+      isWritten: mount.readOnly !== true,
+    })),
+  });
+  const containers = isIdle ? [] : running;
+  const replicas = containers.map((c) =>
+    replicaOf(c.replica, { hostId: c.hostId, isReady: c.ready, isPending: !isGlobal && mustLeave(c) }),
+  );
+  const { finished, failed } = endedOf(deployment);
+  const taken = new Set([...containers.map(({ replica }) => replica), ...finished, ...failed]);
+  const wanted = isGlobal ? 0 : isIdle ? 1 : deployment.replicas;
+  for (let number = 0; taken.size < wanted; number++) {
+    if (!taken.has(number)) replicas.push(replicaOf(number, { hostId: undefined, isReady: false, isPending: !isIdle }));
+    taken.add(number);
+  }
+  const fencing = remote.filter(
+    (mount) => isExclusive(records, group, mount) && readVolume(records, group, mount.name)?.failover !== true,
+  );
+  return [
+    {
+      key: `${group}/${app.name}`,
+      app,
+      team: ownerOf(records, 'group', group),
+      deployment,
+      isIdle,
+      isPreview: previewParentOf(records, group) !== undefined,
+      selector,
+      requirement: requirementOf(app, deployment, version, selector, placement.pluginsOf(app, version)),
+      replicas,
+      localImages: imagesOf(version).flatMap(({ image, resolvedImage }) => (resolvedImage ? [] : withTag(image))),
+      fencingVolumes: fencing.map(({ name }) => `${group}/${name}`),
+      isSingleWriter:
+        replicas.some(({ volumeHost }) => volumeHost) || remote.some((mount) => isSoleWriter(records, group, mount)),
+    },
+  ];
+}
+
+export async function readWorkloads(deps: WhatIfDeps, pace: Pace): Promise<Workload[]> {
+  const conditions = deps.view.conditions();
+  const workloads: Workload[] = [];
+  for (const { value: app } of deps.records.list(appRecords.prefix())) {
+    // A one-off job has only runs, which are never moved.
+    if (app.state !== 'active' || app.mode === 'job') continue;
+    for (const deployment of app.deployments) workloads.push(...workloadOf(deps, app, deployment, conditions));
+    await pace();
+  }
+  return workloads;
+}
+
+/** Returns for each app the running apps that are linked to it, or name it in `depends_on`. */
+export async function readDependents(deps: WhatIfDeps, workloads: readonly Workload[], pace: Pace) {
+  const { records } = deps;
+  const running = new Set(workloads.flatMap(({ key, isIdle }) => (isIdle ? [] : key)));
+  const dependents = new Map<string, string[]>();
+  const add = (app: string, needed: string) => {
+    if (running.has(app)) dependents.set(needed, [...(dependents.get(needed) ?? []), app]);
+  };
+  for (const { value: link } of records.list(linkRecords.prefix())) {
+    if (brokenRuleOf(records, link) !== undefined) continue;
+    for (const { group, name } of appsOf(records, link)) add(`${group}/${name}`, databaseKeyOf(link));
+    await pace();
+  }
+  for (const { key, app } of workloads) {
+    for (const needed of deps.dependenciesOfApp(app.group, app.name)) add(key, `${app.group}/${needed}`);
+    await pace();
+  }
+  return dependents;
+}

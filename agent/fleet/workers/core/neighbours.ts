@@ -1,0 +1,95 @@
+import type { HostId } from '../../../../protocol/ids.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import type { DatabaseLinkRecord } from '../../../../protocol/schemas/data/database-link.ts';
+import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
+import { DEFAULT_NETWORK, type NetworkAttachment } from '../../../../protocol/schemas/traffic/network.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
+import { appsOf, brokenRuleOf, covers, databaseKeyOf } from '../../../traffic/network/core/database-links.ts';
+import { attachmentsOf, deployedAttachments, qualifiedName } from '../../../traffic/network/core/desired-state.ts';
+import { keyOf } from '../../../traffic/network/core/network-model.ts';
+import { linkRecords } from '../../../traffic/network/records.ts';
+import { isOnReplacedCopy } from '../../../storage/volumes/core/standby-copies.ts';
+import { copyRecords } from '../../../storage/volumes/records.ts';
+import type { WorkerScope } from './scope.ts';
+
+type Attached = Pick<ContainerState, 'networks' | 'networkMode'>;
+
+/** What a worker's replicas can exchange packets with. */
+export interface Neighbours {
+  /** The networks of its replicas, by their qualified names. */
+  readonly networks: ReadonlySet<string>;
+  readonly links: readonly DatabaseLinkRecord[];
+  /** They include its own apps. */
+  readonly apps: readonly App[];
+  /** The containers on other hosts. Hosts without any are absent. */
+  readonly containers: ReadonlyMap<HostId, readonly ContainerState[]>;
+  /** Returns those attachments of a container or a spec that the worker has too. */
+  sharedBy(group: string, attached: Attached): NetworkAttachment[];
+}
+
+const known = new WeakMap<WorkerScope, Neighbours>();
+
+/** Finds the apps and containers that share a network or a database link with a worker's replicas. */
+export function neighboursOf(scope: WorkerScope): Neighbours {
+  const neighbours = known.get(scope) ?? find(scope);
+  known.set(scope, neighbours);
+  return neighbours;
+}
+
+function find({ catalog, hosts, hostId: self, assignments }: WorkerScope): Neighbours {
+  const own = assignments.filter(({ group, app, appUid }) => catalog.get(appRecords.key(group, app))?.uid === appUid);
+  // A container in host mode is treated as one on its group's default network.
+  const networks = new Set(
+    assignments.flatMap(({ group, network }) =>
+      network === undefined
+        ? []
+        : attachmentsOf(network.networkMode === 'host' ? {} : network).map(({ name }) => qualifiedName(group, name)),
+    ),
+  );
+  const isShared = (group: string, { name }: NetworkAttachment) => networks.has(qualifiedName(group, name));
+  const sharedBy = (group: string, attached: Attached) =>
+    attachmentsOf(attached).filter((each) => isShared(group, each));
+
+  const ownKeys = new Set(own.map(keyOf));
+  const links = (own.length === 0 ? [] : catalog.list(linkRecords.prefix()))
+    .map(({ value }) => value)
+    .filter(
+      (link) =>
+        ownKeys.has(databaseKeyOf(link)) || own.some(({ group, app }) => group === link.group && covers(link, app)),
+    )
+    .filter((link) => brokenRuleOf(catalog, link) === undefined);
+  const linked = new Set(
+    links.flatMap((link) =>
+      ownKeys.has(databaseKeyOf(link))
+        ? appsOf(catalog, link).map(({ group, name }) => `${group}/${name}`)
+        : databaseKeyOf(link),
+    ),
+  );
+
+  const isReplaced = (hostId: HostId, container: ContainerState) =>
+    catalog
+      .list(copyRecords.prefix(container.group))
+      .some(({ value }) => value.failedOverAt && isOnReplacedCopy(catalog, value, { ...container, hostId }));
+  const containers = new Map<HostId, ContainerState[]>();
+  for (const hostId of assignments.length === 0 ? [] : hosts.hostIds()) {
+    const reported = hostId === self ? [] : (hosts.recordOf(hostId)?.containers ?? []);
+    const near = reported.filter((each) => {
+      // A worker cannot reach the ports of a host. Another worker's container in host mode can still send to it.
+      if (each.networkMode === 'host') return isShared(each.group, { name: DEFAULT_NETWORK });
+      return (linked.has(keyOf(each)) || sharedBy(each.group, each).length > 0) && !isReplaced(hostId, each);
+    });
+    if (near.length > 0) containers.set(hostId, near);
+  }
+
+  // An app without containers keeps its name. Only the worker's own groups are searched for those.
+  const ofGroups = [...new Set(own.map(({ group }) => group))]
+    .flatMap((group) => catalog.list(appRecords.prefix(group)))
+    .filter(({ value }) => deployedAttachments(catalog, value).some((each) => isShared(value.group, each)))
+    .map(({ value }) => `${value.group}/${value.name}`);
+  const keys = new Set([...ownKeys, ...linked, ...ofGroups, ...[...containers.values()].flat().map(keyOf)]);
+  const apps = [...keys].flatMap((key) => {
+    const [group = '', name = ''] = key.split('/');
+    return catalog.get(appRecords.key(group, name)) ?? [];
+  });
+  return { networks, links, apps, containers, sharedBy };
+}

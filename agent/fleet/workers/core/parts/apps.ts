@@ -1,0 +1,81 @@
+import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
+import type { WorkerAssignment } from '../../../../../protocol/schemas/foundation/worker.ts';
+import { ownerOf } from '../../../../foundation/access/core/access.ts';
+import { ownerRecords, teamRecords } from '../../../../foundation/access/records.ts';
+import { readChunks } from '../../../../workloads/apps/core/file-chunks.ts';
+import { appRecords, groupRecords, quotaRecords, versionRecords } from '../../../../workloads/apps/records.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { mayRunOn } from '../../../../foundation/hosts/core/worker-rules.ts';
+import { secretPurposeOf, secretVersionRecords } from '../../../../workloads/secrets/records.ts';
+import { grantRecords } from '../../../../tenancy/teams/records.ts';
+import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
+
+/** Gives a worker the apps of its replicas, with the files and the current secrets that their versions name. */
+export const appsPart: ViewPart = {
+  records: ({ catalog, assignments, versions }) => [
+    ...assignments.flatMap(({ group, app, appUid, cluster }) => {
+      const team = ownerOf(catalog, 'group', group);
+      const isSameApp = catalog.get(appRecords.key(group, app))?.uid === appUid;
+      return recordsAt(catalog, [
+        groupRecords.key(group),
+        ownerRecords.key('group', group),
+        ...(isSameApp ? [appRecords.key(group, app)] : []),
+        ...(team === undefined ? [] : [teamRecords.key(team), grantRecords.key(team, cluster), quotaRecords.key(team)]),
+      ]);
+    }),
+    ...versions.flatMap((version) => [
+      { key: versionRecords.key(version.group, version.app, version.number), value: version },
+      ...filesOf(catalog, version),
+      ...secretsOf(catalog, version, secretsEndOf(catalog, assignments, version)),
+    ]),
+  ],
+};
+
+const containersOf = ({ spec }: Version) => [spec, ...(spec.initContainers ?? []), ...(spec.sidecars ?? [])];
+
+const filesOf = (catalog: CatalogView, version: Version): ViewRecord[] =>
+  containersOf(version)
+    .flatMap(({ files = [] }) => files)
+    .flatMap(({ sha256 }) => readChunks({ ...version, sha256 }, (key) => catalog.get(key)) ?? []);
+
+/** Checks that a replica was not told to go, and that its deployment still asks for its worker. */
+function isWanted(catalog: CatalogView, { hostId, group, app, appUid, cluster, endsAt }: WorkerAssignment): boolean {
+  const stored = catalog.get(appRecords.key(group, app));
+  const deployment = stored?.deployments.find((each) => each.cluster === cluster);
+  if (endsAt !== undefined || stored?.uid !== appUid || deployment === undefined) return false;
+  return [deployment.version, deployment.rollout?.from.version ?? deployment.version].some((number) => {
+    const allowWorkers = catalog.get(versionRecords.key(group, app, number))?.spec.allowWorkers;
+    return mayRunOn(catalog, hostId, { group, cluster, allowWorkers });
+  });
+}
+
+/**
+ * Returns the time after which a worker gets no new values of a version's secrets, if there is one. A worker can keep an assignment
+ * by staying away, and users change their secrets because an app has left it.
+ */
+function secretsEndOf(catalog: CatalogView, all: readonly WorkerAssignment[], { group, app, number }: Version) {
+  const own = all.filter((each) => each.group === group && each.app === app && each.version === number);
+  if (own.some((each) => isWanted(catalog, each))) return undefined;
+  return own
+    .map(({ awardedAt }) => awardedAt)
+    .sort()
+    .at(-1);
+}
+
+const secretsOf = (catalog: CatalogView, version: Version, endAt: string | undefined): ViewRecord[] =>
+  containersOf(version)
+    .flatMap(({ secrets = [] }) => secrets)
+    .flatMap(
+      ({ name }) =>
+        catalog
+          .list(secretVersionRecords.prefix(version.group, name))
+          .findLast(({ value }) => endAt === undefined || value.createdAt <= endAt) ?? [],
+    )
+    .map(({ key, value }) => ({
+      key,
+      value,
+      seal: (reencrypt) => ({
+        ...value,
+        encrypted: reencrypt(value.encrypted, secretPurposeOf(value.group, value.name)),
+      }),
+    }));

@@ -1,0 +1,110 @@
+import type { HostId } from '../../../../../protocol/ids.ts';
+import { isStackDataOperation, type VolumeOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
+import { ownerOf } from '../../../../foundation/access/core/access.ts';
+import { allowListRecords } from '../../../../foundation/access/records.ts';
+import { taskRecords } from '../../../../data/backups/offsite/records.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { operationRecords } from '../../../../foundation/catalog/records.ts';
+import { fullMembersOf } from '../../../../foundation/hosts/core/worker-rules.ts';
+import { evictionRecords, memberRecords, outsidePauseRecord } from '../../../../foundation/hosts/records.ts';
+import { type StandbySet, standbySetsOf } from '../../../../storage/standbys/core/sets.ts';
+import { copiesOf, copyKey, readVolume, runningOperationOf } from '../../../../storage/volumes/core/copies.ts';
+import { optionsPurposeOf } from '../../../../storage/volumes/core/plugins.ts';
+import { assignedMounts, mayReclaim } from '../../../../storage/volumes/core/worker-volumes.ts';
+import { copyRecords, pluginSettingsRecord, volumeRecords } from '../../../../storage/volumes/records.ts';
+import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
+
+/**
+ * Gives a worker the volumes that its replicas mount, and those of which it has a copy. A volume comes with all of its copies, so
+ * that the worker knows which one is current. The worker writes none of these: see `volumes/workers/worker-calls.ts`.
+ */
+export const volumesPart: ViewPart = {
+  records({ catalog, hostId, assignments }) {
+    const mounted = assignments.flatMap((assignment) =>
+      assignedMounts(catalog, assignment).flatMap(({ name, volume }) => [
+        // The volume without a replica's suffix has the settings.
+        ...settingsOf(catalog, readVolume(catalog, assignment.group, name)),
+        ...settingsOf(catalog, readVolume(catalog, assignment.group, volume)),
+        ...stateOf(catalog, assignment.group, volume),
+      ]),
+    );
+    const copies = catalog
+      .list(copyRecords.prefix())
+      .filter(({ value }) => value.hostId === hostId || mayReclaim(catalog, hostId, value));
+    const standbys = [...new Set(copies.map(({ value }) => value.group))]
+      .flatMap((group) => [...new Set(standbySetsOf(catalog, group).values())])
+      .flatMap((set) => (set.hostId === hostId ? leaseRecordsOf(catalog, set) : []));
+    const held = copies.flatMap(({ key, value: copy }): ViewRecord[] => {
+      const volume = readVolume(catalog, copy.group, copy.volume);
+      // The name of a deleted volume may belong to a new one by now.
+      const isDeleted = copy.generation === 0 && copy.expiresAt !== undefined;
+      if (isDeleted || volume === undefined || (volume.nfs ?? volume.plugin)) return [{ key, value: copy }];
+      return [...settingsOf(catalog, volume), ...stateOf(catalog, copy.group, copy.volume)];
+    });
+    const backedUpWith = catalog
+      .list(taskRecords.prefix())
+      .flatMap(({ value }) => (value.hostId === hostId ? value.hostIds : []));
+    return [
+      ...hostsOf(catalog, backedUpWith),
+      ...recordsAt(catalog, [pluginSettingsRecord.key(), outsidePauseRecord.key()]),
+      ...standbys,
+      ...mounted,
+      ...held,
+    ];
+  },
+};
+
+function settingsOf(catalog: CatalogView, volume: VolumeRecord | undefined): ViewRecord[] {
+  if (volume === undefined) return [];
+  const { group, name, nfs, plugin } = volume;
+  const record: ViewRecord = { key: volumeRecords.key(group, name), value: volume };
+  const team = nfs && ownerOf(catalog, 'group', group);
+  if (team !== undefined) return [record, ...recordsAt(catalog, [allowListRecords.key('team', team)])];
+  const options = plugin?.encryptedOptions;
+  if (options === undefined) return [record];
+  const seal: ViewRecord['seal'] = (reencrypt) => ({
+    ...volume,
+    plugin: { ...plugin, encryptedOptions: reencrypt(options, optionsPurposeOf(group, name)) },
+  });
+  return [{ ...record, seal }];
+}
+
+/** Each volume gets the settings of its whole set, because the worker may not see the apps that join them. */
+function leaseRecordsOf(catalog: CatalogView, set: StandbySet): ViewRecord[] {
+  const policy = { standbyIntervalMs: set.intervalMs, autoFailover: set.wantsAutoFailover };
+  const volumes = set.names.flatMap((name) => readVolume(catalog, set.group, name) ?? []);
+  return [
+    ...volumes.flatMap((volume) => settingsOf(catalog, { ...volume, ...policy })),
+    ...hostsOf(
+      catalog,
+      fullMembersOf(catalog).map(({ hostId }) => hostId as HostId),
+    ),
+  ];
+}
+
+/** A worker accepts transfers, and waits for copies, only from hosts that it knows. */
+const hostsOf = (catalog: CatalogView, hostIds: readonly HostId[]): ViewRecord[] =>
+  recordsAt(
+    catalog,
+    hostIds.flatMap((hostId) => [memberRecords.key(hostId), evictionRecords.key(hostId)]),
+  );
+
+function stateOf(catalog: CatalogView, group: string, name: string): ViewRecord[] {
+  const operation = runningOperationOf(catalog, readVolume(catalog, group, name));
+  const parent = operation?.parentId && catalog.get(operationRecords.key(operation.parentId));
+  const parts = parent && isStackDataOperation(parent) ? parent.parts : [];
+  const copies = copiesOf(catalog, group, name);
+  return [
+    ...hostsOf(
+      catalog,
+      [...copies, ...parts].map(({ hostId }) => hostId),
+    ),
+    ...copies.map((copy) => ({ key: copyKey(copy), value: copy })),
+    ...(operation ? [{ key: operationRecords.key(operation.id), value: redacted(operation) }] : []),
+  ];
+}
+
+/** A worker needs only to know which operation runs, and how far it is. */
+const redacted = ({ snapshot: _snapshot, backup: _backup, ...operation }: VolumeOperationRecord) =>
+  ({ ...operation, actor: '', bytes: 0, totalBytes: 0 }) satisfies VolumeOperationRecord;

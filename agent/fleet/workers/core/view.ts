@@ -1,0 +1,43 @@
+import type { HostId } from '../../../../protocol/ids.ts';
+import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
+import type { AnyCommand } from '../../../foundation/catalog/core/command.ts';
+import type { Write } from '../../../foundation/catalog/core/verdict.ts';
+import { appsPart } from './parts/apps.ts';
+import { hostPart } from './parts/host.ts';
+import { logsPart } from './parts/logs.ts';
+import { networkPart } from './parts/network.ts';
+import { volumesPart } from './parts/volumes.ts';
+import type { WorkerScope } from './scope.ts';
+import type { ViewPart, ViewRecord } from './view-part.ts';
+
+/** If two parts give the same record, the earlier one wins. */
+const parts: readonly ViewPart[] = [hostPart, appsPart, logsPart, volumesPart, networkPart];
+
+/** All that a worker learns about the mesh. */
+export interface WorkerView {
+  readonly records: ReadonlyMap<string, ViewRecord>;
+  readonly hosts: ReadonlyMap<HostId, HostRecord>;
+}
+
+/** Returns the catalog records and the records of other hosts that a worker's replicas need. */
+export function workerView(scope: WorkerScope): WorkerView {
+  const records = new Map<string, ViewRecord>();
+  for (const record of parts.flatMap((part) => part.records?.(scope) ?? []))
+    if (!records.has(record.key)) records.set(record.key, record);
+  const hosts = new Map<HostId, HostRecord>();
+  for (const host of parts.flatMap((part) => part.hosts?.(scope) ?? [])) {
+    const earlier = hosts.get(host.hostId)?.containers ?? [];
+    const added = host.containers.filter(({ id }) => !earlier.some((each) => each.id === id));
+    hosts.set(host.hostId, { ...host, ...hosts.get(host.hostId), containers: [...earlier, ...added] });
+  }
+  hosts.delete(scope.hostId);
+  return { records, hosts };
+}
+
+/** Checks whether a worker may write or delete a catalog record. The caller has validated the value against its schema. */
+export const mayWrite = (scope: WorkerScope, write: Write): boolean =>
+  parts.some((part) => part.mayWrite?.(scope, write));
+
+/** Checks whether a worker may run a command. */
+export const mayRun = (scope: WorkerScope, command: AnyCommand): boolean =>
+  parts.some((part) => part.mayRun?.(scope, command));

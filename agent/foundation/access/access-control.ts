@@ -1,0 +1,63 @@
+import type { AccessAction } from '../../../protocol/actions.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { OwnedKind, RoleInTeam } from '../../../protocol/schemas/tenancy/team.ts';
+import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
+import type { Actor, Resource } from '../catalog/core/permission.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
+import { may, ownerOf } from './core/access.ts';
+import { tenantOf, tenantOfGroup } from './core/tenants.ts';
+import { teamsOf } from './core/users.ts';
+import { ownerRecords } from './records.ts';
+
+type AcquireRule = (actor: Actor, action: AccessAction, resource: Resource) => boolean;
+
+/** Applies the access rules to this member's copy of the catalog. */
+export class AccessControl {
+  readonly #records: CatalogView;
+  #canAcquire: AcquireRule = () => false;
+
+  constructor(records: CatalogView) {
+    this.#records = records;
+  }
+
+  may(actor: Actor, action: AccessAction, resource: Resource): boolean {
+    return may(actor, action, resource, this.#records).ok;
+  }
+
+  /** @throws ShoalError not-found if the actor may not see the resource, forbidden if its role is too low */
+  authorize(actor: Actor, action: AccessAction, resource: Resource): void {
+    const verdict = may(actor, action, resource, this.#records);
+    if (!verdict.ok && !this.#canAcquire(actor, action, resource)) throw new ShoalError(verdict.code, verdict.reason);
+  }
+
+  /** Makes `authorize` accept the actions that will acquire a free name for the actor's team. */
+  allowAcquiring(canAcquire: AcquireRule): void {
+    this.#canAcquire = canAcquire;
+  }
+
+  /** Returns the team that owns something, if any. */
+  ownerOf(kind: OwnedKind, name: string): string | undefined {
+    return ownerOf(this.#records, kind, name);
+  }
+
+  /** Returns whose shares of a host's pools a request uses. */
+  tenantOf(actor: Actor, group?: string): Tenant {
+    return tenantOf(this.#records, actor, group);
+  }
+
+  tenantOfGroup(group: string): Tenant {
+    return tenantOfGroup(this.#records, group);
+  }
+
+  /** Returns the sorted names of a team's things of one kind. */
+  ownedBy(team: string, kind: OwnedKind): readonly string[] {
+    return this.#records
+      .list(ownerRecords.prefix(kind))
+      .flatMap(({ value }) => (value.team === team ? value.name : []));
+  }
+
+  /** Returns a user's teams, with the role in each. */
+  teamsOf(user: string): readonly RoleInTeam[] {
+    return teamsOf(this.#records, user);
+  }
+}

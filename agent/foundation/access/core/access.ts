@@ -1,0 +1,91 @@
+import { type AccessAction, accessActions } from '../../../../protocol/actions.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
+import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import type { OwnedKind, TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
+import { parseCachedName } from '../../../../protocol/upstream-cache.ts';
+import type { Actor, Resource } from '../../catalog/core/permission.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { memberRecords, ownerRecords } from '../records.ts';
+import { TEAMLESS_PUSH } from './push-actors.ts';
+import { isIssuingAction, isRegistryAction, roleAllows, roleNeededFor } from './roles.ts';
+import { refuseSuspended } from './suspension.ts';
+
+/** The result of an access check. What the actor may not even see is `not-found`, whether or not it exists. */
+export type AccessVerdict =
+  | { readonly ok: true }
+  | { readonly ok: false; readonly code: 'unauthenticated' | 'forbidden' | 'not-found'; readonly reason: Message };
+
+type Records = Pick<CatalogView, 'get'>;
+
+const allowed: AccessVerdict = { ok: true };
+const forbidden = (reason: Message): AccessVerdict => ({ ok: false, code: 'forbidden', reason });
+
+/** Decides whether an actor may perform an action. All access checks go through this function. */
+export function may(actor: Actor, action: AccessAction, resource: Resource, records: Records): AccessVerdict {
+  const suspended = refuseSuspended(actor, action);
+  if (suspended !== undefined) return suspended;
+  if (actor.scope === 'registry' && !isRegistryAction(action)) return forbidden(msg('access.registry-only'));
+  if (actor.isDelegated && isIssuingAction(action)) return forbidden(msg('users.session-required'));
+  // Anyone who can push to the repository of a mesh admin's stack must not get at the images of teams.
+  if (
+    actor.id === TEAMLESS_PUSH &&
+    resource.type === 'namespace' &&
+    ownerOf(records, 'namespace', resource.namespace ?? '')
+  )
+    return decideByTeams(actor, action, resource, records);
+  if (actor.role === 'admin' || resource.type === 'self') return allowed;
+  if (actor.role === 'guest') {
+    if (roleAllows('guest', action)) return allowed;
+    const verdict = decideByTeams(actor, action, resource, records);
+    return verdict.ok ? verdict : forbidden(msg('access.admin-required', { action, actor: actor.id }));
+  }
+  return decideByTeams(actor, action, resource, records);
+}
+
+function decideByTeams(actor: Actor, action: AccessAction, resource: Resource, records: Records): AccessVerdict {
+  const adminsOnly = () => forbidden(msg('access.mesh-admin-required', { action }));
+  if (resource.type === 'mesh' || resource.type === 'self') return adminsOnly();
+  if (resource.type === 'host') {
+    if (action === 'read') return allowed;
+    const role = roleIn(actor, records.get(memberRecords.key(resource.host as HostId))?.worker?.team);
+    return role !== undefined && roleAllows(role, action) ? allowed : adminsOnly();
+  }
+  const kind = resource.type === 'app' ? 'group' : resource.type;
+  const name = (resource as Partial<Record<typeof kind, string>>)[kind];
+  const needed = roleNeededFor(action);
+  const roleTooLow = () =>
+    needed === undefined ? adminsOnly() : forbidden(msg('access.team-role-required', { action, role: needed }));
+  // A collection. Its route filters the items, or its command is checked again with the name.
+  if (name === undefined) return action === 'read' || mayInSomeTeam(actor, action) ? allowed : roleTooLow();
+
+  const hidden = (): AccessVerdict => ({
+    ok: false,
+    code: 'not-found',
+    reason: msg('access.not-found', { kind, name }),
+  });
+  // A container or an operation that exists was replaced by what it belongs to.
+  if (kind === 'container' || kind === 'operation') return hidden();
+  const team = kind === 'team' ? name : ownerOf(records, kind, name);
+  if (team === undefined && kind === 'cluster') return action === 'read' ? allowed : adminsOnly();
+  const role = roleIn(actor, team);
+  if (role === undefined) return hidden();
+  return roleAllows(role, action) ? allowed : roleTooLow();
+}
+
+/** Returns the team that owns something. A cluster without an owner is public. Anything else then belongs to the mesh admins. */
+export function ownerOf(records: Records, kind: OwnedKind, name: string): string | undefined {
+  // A cache of upstream images cannot be acquired or transferred.
+  if (kind === 'namespace' && upstreamOf(`${name}/`) !== undefined) return parseCachedName(`${name}/`)?.team;
+  return records.get(ownerRecords.key(kind, name))?.team;
+}
+
+const roleIn = (actor: Actor, team: string | undefined): TeamRole | undefined =>
+  actor.teams?.find((each) => each.team === team)?.role;
+
+const mayInSomeTeam = ({ teams = [] }: Actor, action: AccessAction): boolean =>
+  teams.some(({ role }) => roleAllows(role, action));
+
+/** Returns the actions that an actor may perform mesh-wide or in at least one team. */
+export const actionsOf = (actor: Actor): readonly AccessAction[] =>
+  accessActions.filter((action) => may(actor, action, { type: 'group' }, { get: () => undefined }).ok);

@@ -1,0 +1,150 @@
+import type { AccessAction } from '../../../../protocol/actions.ts';
+import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
+
+/** What each role may do with its team's things, besides what the lower roles may. An unlisted action is for mesh admins only. */
+const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
+  guest: ['read', 'image.pull'],
+  developer: [
+    'config.read',
+    'shell.open',
+    'container.power',
+    'group.put',
+    'group.delete',
+    'owner.claim',
+    'app.put',
+    'app.delete',
+    'version.create',
+    'version.delete',
+    'app.deploy',
+    'app.scale',
+    'app.undeploy',
+    'app.rollback',
+    'app.restart',
+    'app.rollout',
+    'app.traffic',
+    'operation.cancel',
+    'secret.set',
+    'secret.delete',
+    'image.push',
+    'image.preheat',
+    'volume.create',
+    'volume.update',
+    'volume.delete',
+    'volume.reset',
+    'volume.move',
+    'volume-operation.cancel',
+    'snapshot.create',
+    'snapshot.add',
+    'snapshot.restore',
+    'snapshot.export',
+    'snapshot.delete',
+    'snapshot.schedule',
+    'snapshot.unschedule',
+    'database.create',
+    'database.delete',
+    'database.import',
+    'database.upgrade',
+    'database-operation.cancel',
+    'network.create',
+    'network.delete',
+    'route.put',
+    'route.delete',
+    'job.stop',
+    'build-definition.put',
+    'build-definition.delete',
+    'build.start',
+    'build.upload',
+    'build.cancel',
+    'build.rerun',
+    'build-webhook.set',
+    'build-webhook.delete',
+    'git-stack.put',
+    'git-stack.delete',
+    'git-stack.push',
+    'git-stack.confirm',
+    'git-stack.set-webhook',
+    'autoscale.set',
+    'autoscale.delete',
+    'stack.deploy',
+    'stack.delete',
+    'stack.fork',
+    'fork.set-limits',
+    'stack-operation.cancel',
+    'stack-forge.set',
+    'previews.set',
+    'previews.refresh',
+    'preview.approve',
+    'database.link',
+    'database.unlink',
+    'silence.create',
+    'silence.delete',
+  ],
+  admin: [
+    'audit.read',
+    'invitation.create',
+    'invitation.revoke',
+    'robot.create',
+    'team.put',
+    'membership.put',
+    'membership.delete',
+    'owner.set',
+    'token.create',
+    'token.revoke',
+    'host.set',
+    'host.drain',
+    'drain.cancel',
+    'host.remove',
+    'cluster.request-host',
+    'cluster.remove-host',
+    'cluster.put',
+    'cluster.delete',
+    'image.untag',
+    'image.delete',
+    'repository.put',
+    'repository.delete',
+    'namespace.put',
+    'replication.put',
+    'replication.delete',
+    'upstream.put',
+    'upstream.delete',
+    'notification.put',
+    'notification.delete',
+    'recording.read',
+  ],
+};
+
+const lowestFirst: readonly TeamRole[] = ['guest', 'developer', 'admin'];
+const neededRoles = new Map(
+  lowestFirst.flatMap((role) => actionsByRole[role].map((action) => [action, role] as const)),
+);
+
+/** Returns the lowest team role that allows an action, or undefined if only mesh admins may perform it. */
+export const roleNeededFor = (action: AccessAction): TeamRole | undefined => neededRoles.get(action);
+
+/** Checks whether a role in a team allows an action on that team's things. */
+export function roleAllows(role: TeamRole, action: AccessAction): boolean {
+  const needed = roleNeededFor(action);
+  return needed !== undefined && lowestFirst.indexOf(role) >= lowestFirst.indexOf(needed);
+}
+
+const registryActions = new Set<AccessAction>(['image.pull', 'image.push', 'image.untag', 'image.delete']);
+
+/** Checks whether an action is within the token scope `registry`. */
+export const isRegistryAction = (action: AccessAction): boolean => registryActions.has(action);
+
+const issuingActions = new Set<AccessAction>([
+  'access-token.create',
+  'ssh-key.add',
+  'robot.create',
+  'credential.create',
+  'invitation.create',
+  'membership.answer',
+  'user.reset-password',
+  'user.update',
+  'oidc.set',
+  'second-factor.reset',
+  'sign-in-policy.set',
+]);
+
+/** Checks whether an action hands out access. A token may not, or it could obtain a wider or longer-lived one. */
+export const isIssuingAction = (action: AccessAction): boolean => issuingActions.has(action);

@@ -1,0 +1,60 @@
+import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
+import type { AccessTokenRecord } from '../../../../protocol/schemas/foundation/user.ts';
+import type { Actor } from '../../catalog/core/permission.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { teamRecords } from '../records.ts';
+import { lacksSecondFactor, suspendedActor } from './suspension.ts';
+import { findUser, userActor } from './users.ts';
+
+const REVISION_PREFIX = 'token:';
+const ranks: Readonly<Record<TeamRole, number>> = { guest: 0, developer: 1, admin: 2 };
+
+/** Returns the id of a token or an invitation: the first half of its hash, so that a secret is found without a search. */
+export const idOfHash = (secretHash: string): string => secretHash.slice(0, 32);
+
+/** Returns the id of the session, personal token or robot that authenticated an actor. */
+export const accessTokenIdOf = ({ revision }: Pick<Actor, 'revision'>): string | undefined =>
+  revision?.startsWith(REVISION_PREFIX) ? revision.slice(REVISION_PREFIX.length) : undefined;
+
+/** Checks that a token or an invitation has not expired, and that its team was not deleted. */
+export const isInEffect = (
+  view: CatalogView,
+  { expiresAt, team, teamCreatedAt }: Pick<AccessTokenRecord, 'expiresAt' | 'team' | 'teamCreatedAt'>,
+  nowMs: number,
+): boolean =>
+  Date.parse(expiresAt) > nowMs &&
+  (team === undefined || (view.get(teamRecords.key(team))?.createdAt ?? '') === teamCreatedAt);
+
+/** Returns what a token may do now, or undefined if it is no longer valid. */
+export function tokenActor(view: CatalogView, token: AccessTokenRecord, nowMs: number): Actor | undefined {
+  if (!isInEffect(view, token, nowMs)) return undefined;
+  const { id, type, name, team, role = 'guest', scope } = token;
+  const common = {
+    revision: `${REVISION_PREFIX}${id}`,
+    isDelegated: type !== 'session',
+    ...(scope === undefined ? {} : { scope }),
+  };
+  // No user or credential has a colon in its name.
+  if (type === 'robot' && team !== undefined) {
+    return { id: `robot:${team}/${name}`, role: 'member', teams: [{ team, role }], ...common };
+  }
+  const user = findUser(view, token.user ?? '');
+  if (user === undefined || user.id !== token.userId) return undefined;
+  const session = type === 'session' ? token : undefined;
+  if (session !== undefined && lacksSecondFactor(view, user, session)) return undefined;
+  return { ...(suspendedActor(view, user, nowMs, session) ?? restrict(userActor(view, user), token)), ...common };
+}
+
+/** Returns the permissions that both the user and the token's restrictions allow. */
+function restrict({ id, role, teams = [] }: Actor, { team, role: highest }: AccessTokenRecord): Actor {
+  const capped = (held: TeamRole) => (highest !== undefined && ranks[highest] < ranks[held] ? highest : held);
+  if (team !== undefined) {
+    const held = role === 'admin' ? role : (teams.find((each) => each.team === team)?.role ?? role);
+    return { id, role: 'member', teams: held === 'member' ? [] : [{ team, role: capped(held) }] };
+  }
+  return {
+    id,
+    role: role === 'admin' && capped(role) !== 'admin' ? 'guest' : role,
+    teams: teams.map((each) => ({ ...each, role: capped(each.role) })),
+  };
+}

@@ -1,0 +1,123 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import { CredentialRecord } from '../../../protocol/schemas/foundation/credential.ts';
+import { AllowListRecord } from '../../../protocol/schemas/traffic/egress.ts';
+import { MemberRecord } from '../../../protocol/schemas/foundation/member.ts';
+import { LastSignIn, SecondFactorRecord, SignInPolicyRecord } from '../../../protocol/schemas/foundation/second-factor.ts';
+import { SshKeyRecord } from '../../../protocol/schemas/inspection/ssh.ts';
+import { Membership, type OwnedKind, Ownership, TeamRecord } from '../../../protocol/schemas/tenancy/team.ts';
+import { AccessTokenRecord, User, UserRemoval } from '../../../protocol/schemas/foundation/user.ts';
+import { defineRecordKind } from '../catalog/core/record-kind.ts';
+
+/** API tokens. Only the hash of a token is stored. */
+export const credentialRecords = defineRecordKind({
+  name: 'credentials',
+  schema: CredentialRecord,
+  path: (id: string) => id,
+  idOf: (credential) => [credential.id] as const,
+  topics: ['members'],
+});
+
+export const teamRecords = defineRecordKind({
+  name: 'teams',
+  schema: TeamRecord,
+  path: (name: string) => name,
+  idOf: (team) => [team.name] as const,
+  topics: ['members'],
+});
+
+/** Keyed by user first, because every request reads its user's teams. */
+export const membershipRecords = defineRecordKind({
+  name: 'memberships',
+  schema: Membership,
+  path: (user: string, team: string) => `${user}/${team}`,
+  idOf: ({ user, team }) => [user, team] as const,
+  topics: ['members'],
+});
+
+/** Ownership is stored apart from the thing that is owned, so that a concurrent edit of that thing cannot undo a transfer. */
+export const ownerRecords = defineRecordKind({
+  name: 'owners',
+  schema: Ownership,
+  path: (kind: OwnedKind, name: string) => `${kind}/${name}`,
+  idOf: ({ kind, name }) => [kind, name] as const,
+  topics: ['members'],
+});
+
+/** The egress limits of teams and networks. They also bind what a host fetches for a team; the `network` module sets them. */
+export const allowListRecords = defineRecordKind({
+  name: 'allowlists',
+  schema: AllowListRecord,
+  path: (type: AllowListRecord['type'], name: string) => `${type}/${name}`,
+  idOf: ({ type, name }) => [type, name] as const,
+  topics: ['members', 'apps'],
+});
+
+/** Read these with `findUser` or `listUsers`, which skip removed users. */
+export const userRecords = defineRecordKind({
+  name: 'users',
+  schema: User,
+  path: (name: string) => name,
+  idOf: (user) => [user.name] as const,
+  topics: ['members'],
+});
+
+/** Marks a user id as removed, forever. A tombstone alone would lose to a later edit on the other side of a partition. */
+export const userRemovalRecords = defineRecordKind({
+  name: 'removedusers',
+  schema: UserRemoval,
+  path: (id: string) => id,
+  topics: ['members'],
+  retention: { isEssential: true },
+});
+
+/** Sessions, personal tokens and robots. They are essential because an admin must be able to sign in to a full catalog. */
+export const accessTokenRecords = defineRecordKind({
+  name: 'accesstokens',
+  schema: AccessTokenRecord,
+  path: (id: string) => id,
+  idOf: (token) => [token.id] as const,
+  topics: ['members'],
+  retention: { isEssential: true },
+});
+
+/** A sign-in never writes this record, so that it cannot undo a reset on the other side of a partition. */
+export const secondFactorRecords = defineRecordKind({
+  name: 'secondfactors',
+  schema: SecondFactorRecord,
+  path: (userId: string) => userId,
+  topics: ['members'],
+  retention: { isEssential: true },
+});
+
+/** When each single sign-on user last signed in. */
+export const lastSignInRecords = defineRecordKind({
+  name: 'lastsignins',
+  schema: LastSignIn,
+  path: (userId: string) => userId,
+  retention: { isEssential: true },
+});
+
+export const signInPolicyRecord = defineRecordKind({
+  name: 'settings/sign-in',
+  schema: SignInPolicyRecord,
+  topics: ['members'],
+});
+
+/** The fingerprints of SSH public keys. The id is the first half of the key's SHA-256. */
+export const sshKeyRecords = defineRecordKind({
+  name: 'sshkeys',
+  schema: SshKeyRecord,
+  path: (id: string) => id,
+  idOf: (key) => [key.id] as const,
+  topics: ['members'],
+});
+
+/** Hosts that were admitted to the mesh. The `hosts` module writes them. Access rules read which team owns a worker. */
+export const memberRecords = defineRecordKind({
+  name: 'members',
+  schema: MemberRecord,
+  path: (hostId: HostId) => hostId,
+  idOf: (member) => [member.hostId as HostId] as const,
+  topics: ['members'],
+  isDroppedByRestore: true,
+});

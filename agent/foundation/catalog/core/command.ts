@@ -1,0 +1,140 @@
+import type { AccessAction } from '../../../../protocol/actions.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
+import type { Message } from '../../../../protocol/messages/message.ts';
+import type { AdmitCommand } from '../../../../protocol/schemas/foundation/admission.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { Event } from '../../../../protocol/schemas/foundation/event.ts';
+import type { Actor, Resource } from './permission.ts';
+import {
+  type Accepted,
+  type CatalogView,
+  type DecideContext,
+  type Refused,
+  refuseOversizedWrites,
+  type Verdict,
+  type Write,
+} from './verdict.ts';
+
+/** A command of the API, or one that only members send. */
+export type AnyCommand = Command | AdmitCommand;
+
+/** The timeline entry for a command. It must not contain secrets or the values of environment variables. */
+export type CommandEvent = Pick<Event, 'kind' | 'host' | 'group' | 'app' | 'container'> & {
+  readonly message: Message;
+};
+
+/** Returns the name of a host, or its id when the name is not known. */
+export type HostNames = (hostId: HostId) => string;
+
+/** What every command states. */
+interface CommandBasics<C> {
+  /** The permission that the sender needs on `resource`. */
+  readonly action: AccessAction;
+  resource(command: C): Resource;
+  event(command: C, hostName: HostNames): CommandEvent;
+}
+
+/** How a command that changes the catalog is routed and decided. */
+interface StewardRules<C> {
+  /** Returns the key whose steward decides the command. Commands with the same key are decided one at a time. */
+  stewardKey(command: C): string;
+  /**
+   * Returns the keys that `decide` reads and the steward may not have received yet. The member that took the request sends its copies
+   * along, so a client can build at once on anything that it has read from that member.
+   */
+  references(command: C): readonly string[];
+  /** Turns the command into catalog writes, or refuses it. Access and `If-Match` are checked by the caller. */
+  decide(command: C, view: CatalogView, context: DecideContext): Verdict;
+  /** Returns keys, besides the primary key and the operation, that the response mentions and that must be replicated before it is sent. */
+  responseKeys?(accepted: Accepted): readonly string[];
+  /** Returns a member whose copy of the writes does not count towards replication. */
+  excludedMember?(command: C): HostId;
+}
+
+/** Everything that Shoal knows about one kind of command, apart from its schema in `protocol/`. */
+export interface CommandDefinition<C = AnyCommand> extends CommandBasics<C> {
+  readonly kind: AnyCommand['kind'];
+  /** Absent when the command does not change the catalog. Its module must then register a handler with the `CommandRunner`. */
+  readonly steward?: StewardRules<C>;
+}
+
+type OfKind<K> = Extract<AnyCommand, { kind: K }>;
+
+/** Declares a command that a steward decides. List the result in the `commands` of its module. */
+export function defineCommand<K extends AnyCommand['kind']>(
+  kind: K,
+  { action, resource, event, ...steward }: CommandBasics<OfKind<K>> & StewardRules<OfKind<K>>,
+): CommandDefinition {
+  return { kind, action, resource, event, steward };
+}
+
+/** Declares a command that does not change the catalog, and therefore has no steward. */
+export function defineDirectCommand<K extends AnyCommand['kind']>(
+  kind: K,
+  basics: CommandBasics<OfKind<K>>,
+): CommandDefinition {
+  return { kind, ...basics };
+}
+
+/** Rules that apply to the commands of all modules. The `teams` module provides them. */
+export interface CommandGuard {
+  /** Returns the keys that `refuse` reads and the steward may not have received yet. */
+  references(command: AnyCommand, resource: Resource, view: CatalogView): readonly string[];
+  refuse(command: AnyCommand, resource: Resource, view: CatalogView, actor: Actor): Refused | undefined;
+  /** Changes the writes of an accepted command. */
+  amend(accepted: Accepted, view: CatalogView): Accepted;
+  /** Returns writes to add to an accepted command. */
+  extraWrites(command: AnyCommand, view: CatalogView, context: DecideContext): readonly Write[];
+}
+
+/** Looks up the definitions of all modules' commands by kind. */
+export class CommandTable {
+  readonly #definitions: ReadonlyMap<string, CommandDefinition>;
+  readonly #guard: CommandGuard;
+
+  constructor(definitions: readonly CommandDefinition[], guard: CommandGuard) {
+    this.#guard = guard;
+    this.#definitions = new Map(definitions.map((definition) => [definition.kind, definition]));
+  }
+
+  definitionOf({ kind }: AnyCommand): CommandDefinition {
+    const definition = this.#definitions.get(kind);
+    if (definition === undefined) throw new Error(`no module defines the command ${kind}`);
+    return definition;
+  }
+
+  /** Returns the steward rules of a command. Check `definitionOf(command).steward` first if the command may be a direct one. */
+  rulesOf(command: AnyCommand): StewardRules<AnyCommand> {
+    const { steward } = this.definitionOf(command);
+    if (steward === undefined) throw new Error(`the command ${command.kind} has no steward`);
+    return steward;
+  }
+
+  /** Returns the keys of the records that are sent to the steward with a command. */
+  referencesOf(command: AnyCommand, view: CatalogView): readonly string[] {
+    const resource = this.definitionOf(command).resource(command);
+    return [
+      ...new Set([...this.rulesOf(command).references(command), ...this.#guard.references(command, resource, view)]),
+    ];
+  }
+
+  /** Returns why the guard refuses a command, if it does. */
+  refusalOf(command: AnyCommand, view: CatalogView, actor: Actor): Refused | undefined {
+    return this.#guard.refuse(command, this.definitionOf(command).resource(command), view, actor);
+  }
+
+  /** Decides a command, and refuses it if one of its writes is too large for the catalog. */
+  decide(command: AnyCommand, view: CatalogView, context: DecideContext): Verdict {
+    const verdict =
+      this.refusalOf(command, view, context.actor) ?? this.rulesOf(command).decide(command, view, context);
+    if (!verdict.ok) return verdict;
+    return refuseOversizedWrites({
+      ...verdict,
+      writes: [...this.#guard.amend(verdict, view).writes, ...this.#guard.extraWrites(command, view, context)],
+    });
+  }
+
+  eventOf(command: AnyCommand, hostName: HostNames): CommandEvent {
+    return this.definitionOf(command).event(command, hostName);
+  }
+}

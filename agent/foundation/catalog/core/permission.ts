@@ -1,0 +1,54 @@
+import type { AccessAction } from '../../../../protocol/actions.ts';
+import type { Role } from '../../../../protocol/schemas/foundation/credential.ts';
+import type { RoleInTeam } from '../../../../protocol/schemas/tenancy/team.ts';
+
+/** The authenticated sender of a request. */
+export interface Actor {
+  readonly id: string;
+  readonly role: Role;
+  readonly teams?: readonly RoleInTeam[];
+  /** The team that the request has chosen as the owner of new names. It gives no permission. */
+  readonly chosenTeam?: string;
+  /** Restricts a token to pulling, pushing and deleting images. */
+  readonly scope?: 'registry';
+  /** Why the sign-in policy withholds all permissions until the user acts. */
+  readonly suspension?: 'setup-required' | 'sso-expired';
+  /** Marks a personal token or a robot. */
+  readonly isDelegated?: boolean;
+  /** Identifies the token that authenticated the actor, so that any member can check whether it is still valid. */
+  readonly revision?: string;
+}
+
+/**
+ * What an action is performed on. An identifier is absent when the action concerns a whole collection, as a list does.
+ * Mesh-wide objects, such as tokens and settings, are the resource `mesh`. Every actor has access to `self`: its own account,
+ * and what anyone who is signed in may know.
+ */
+export type Resource =
+  | { readonly type: 'mesh' }
+  | { readonly type: 'self' }
+  | { readonly type: 'team'; readonly team?: string | undefined }
+  | { readonly type: 'network'; readonly network?: string | undefined }
+  | { readonly type: 'domain'; readonly domain?: string | undefined }
+  | { readonly type: 'group'; readonly group?: string | undefined }
+  | { readonly type: 'app'; readonly group?: string | undefined; readonly app?: string | undefined }
+  | { readonly type: 'container'; readonly container?: string | undefined }
+  | { readonly type: 'operation'; readonly operation?: string | undefined }
+  | { readonly type: 'cluster'; readonly cluster?: string | undefined }
+  | { readonly type: 'host'; readonly host?: string | undefined }
+  | { readonly type: 'namespace'; readonly namespace?: string | undefined };
+
+export type ResourceType = Resource['type'];
+
+/** Checks a permission. @throws ShoalError forbidden, not-found */
+export type Authorize = (actor: Actor, action: AccessAction, resource: Resource) => void;
+
+/** Returns the resource of a mesh-wide action. */
+export const meshResource = (): Resource => ({ type: 'mesh' });
+
+/** Returns the resource of an action on one app. */
+export const appResource = ({ group, app }: { readonly group: string; readonly app: string }): Resource => ({
+  type: 'app',
+  group,
+  app,
+});

@@ -1,0 +1,99 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { timestampKey } from '../../../../protocol/log-position.ts';
+import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
+import type { LogMessage, LogRange } from '../engine.ts';
+import { LogFrameReader } from './log-frames.ts';
+
+const ATTEMPTS_MAX = 3;
+/** More messages than Docker keeps of a container. */
+const MESSAGES_MAX = 2 ** 18;
+/** Docker 20.10 finds a line again by chance after some hundreds, so only a count shows whether a shorter tail is whole. */
+const COUNTED_MAX = 4_096;
+/** With this `since`, Docker parses its log and sends only errors. */
+const NEVER = '2200-01-01T00:00:00Z';
+
+/** Requests a part of a container's log from Docker. */
+export type OpenLog = (range: LogRange) => AsyncIterable<Buffer>;
+
+/**
+ * Reads a container's log, also past a line that a power cut or a full disk has damaged. At such a line, even if it is older than
+ * `since`, Docker gives up or skips hundreds of lines without an error. Only `tail` starts behind it. A message marks the place.
+ */
+export async function* readLog(open: OpenLog, asked: LogRange): AsyncGenerator<readonly LogMessage[]> {
+  const { since, until, stream, tail, follow } = asked;
+  const newestAt = stream === undefined && tail !== 0 ? (await peek(open, { tail: 1 })).at : undefined;
+  const isNewestAsked =
+    newestAt !== undefined &&
+    newestAt >= timestampKey(since ?? newestAt) &&
+    newestAt <= timestampKey(until ?? newestAt);
+  // A followed log has no end at which to notice that the newest message was skipped.
+  const isDamaged = isNewestAsked && follow && !(await isReadable(open, newestAt, tail));
+  let dueAt = isNewestAsked && (isDamaged || !follow) ? newestAt : '';
+  let range = { ...asked, follow: follow && !isDamaged };
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    const frames = new LogFrameReader();
+    let last: LogMessage | undefined;
+    for await (const chunk of open(range)) {
+      const messages = frames.push(chunk);
+      last = messages.at(-1) ?? last;
+      if (messages.some(({ at }) => at >= dueAt)) dueAt = '';
+      if (messages.length > 0) yield messages;
+      if (frames.hasFailed) break;
+    }
+    if (!frames.hasFailed && dueAt === '' && range.follow === follow) {
+      const rest = frames.end();
+      if (rest.length > 0) yield rest;
+      return;
+    }
+    const readable = await countReadable(open, newestAt);
+    range = { ...range, follow, tail: Math.min(readable, tail ?? Infinity) };
+    dueAt = '';
+    if (last === undefined) continue;
+    // Every read gives the notice the same time, so that a reader who continues gets it once.
+    const at = nextNanosecond(last.at);
+    range = { ...range, since: nextNanosecond(at) };
+    const bytes = Buffer.from(`[shoal] ${formatMessage(msg('docker.log-damaged'))}`);
+    if (readable < MESSAGES_MAX) yield [{ stream: last.stream, at, bytes, isLineEnd: true }];
+  }
+  throw new ShoalError('engine-unavailable', msg('docker.log-damaged'));
+}
+
+/** Finds how many messages at the end of the log Docker can read. It tries small numbers first, which cost least. */
+async function countReadable(open: OpenLog, newestAt: string | undefined): Promise<number> {
+  let [good, bad] = [0, MESSAGES_MAX + 1];
+  while (good + 1 < bad) {
+    const tail = Math.min(8 * good + 8, Math.floor((good + bad) / 2));
+    if (await (tail <= COUNTED_MAX ? isWhole(open, tail) : isReadable(open, newestAt, tail))) good = tail;
+    else bad = tail;
+  }
+  return good;
+}
+
+async function isWhole(open: OpenLog, tail: number): Promise<boolean> {
+  const frames = new LogFrameReader();
+  let count = 0;
+  for await (const chunk of open({ follow: false, tail })) count += frames.push(chunk).length;
+  return count + frames.end().length >= tail;
+}
+
+/** Checks whether Docker gets from the start of the log, or of its tail, to the newest message. */
+async function isReadable(open: OpenLog, newestAt: string | undefined, tail: number | undefined): Promise<boolean> {
+  const { at, hasFailed } = await peek(open, { since: newestAt ?? NEVER, ...(tail !== undefined && { tail }) });
+  return newestAt === undefined ? !hasFailed : at !== undefined;
+}
+
+/** Returns the time of the first whole message in a range. */
+async function peek(open: OpenLog, range: Omit<LogRange, 'follow'>) {
+  const frames = new LogFrameReader();
+  for await (const chunk of open({ ...range, follow: false })) {
+    const [first] = frames.push(chunk);
+    if (first !== undefined) return { at: first.at, hasFailed: false };
+  }
+  return { at: undefined, hasFailed: frames.hasFailed };
+}
+
+function nextNanosecond(at: string): string {
+  const nanos = Number(at.slice(23, 29)) + 1;
+  const time = new Date(Date.parse(`${at.slice(0, 23)}Z`) + Math.floor(nanos / 1e6)).toISOString();
+  return time.replace('Z', `${String(nanos % 1e6).padStart(6, '0')}Z`);
+}

@@ -1,0 +1,34 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { Clock } from '../lib/clock.ts';
+import { compareText } from '../lib/core/order.ts';
+import type { Log } from '../lib/log.ts';
+import type { EventsApi } from './api.ts';
+import { matchesEvent } from './event-filter.ts';
+import { EventRecorder } from './event-recorder.ts';
+import { eventKinds } from './records.ts';
+import { eventRoutes } from './routes.ts';
+
+export const eventsModule = { records: eventKinds, routes: [eventRoutes] };
+
+export interface EventsModuleDeps extends CatalogServices {
+  readonly hostId: HostId;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Creates the timeline. */
+export function createEventsModule(deps: EventsModuleDeps) {
+  const events = new EventRecorder(deps);
+  const api: EventsApi = {
+    events: (filter = {}) =>
+      eventKinds
+        .flatMap((kind) => deps.catalog.list(kind.prefix()))
+        .map(({ value }) => value)
+        .filter(matchesEvent(filter))
+        .sort((a, b) => compareText(a.id, b.id)),
+  };
+  return { services: { events }, api, stop: () => events.stop() };
+}
+
+export type EventsServices = ReturnType<typeof createEventsModule>['services'];

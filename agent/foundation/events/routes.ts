@@ -1,0 +1,142 @@
+import type { FastifyRequest } from 'fastify';
+import Type from 'typebox';
+import { limits } from '../../../protocol/limits.ts';
+import { AppName, ContainerIdSchema, EventIdSchema, Name, OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
+import { Event, eventSeverities } from '../../../protocol/schemas/foundation/event.ts';
+import type { CatalogApi } from '../catalog/api.ts';
+import type { EventStream } from '../http/event-stream.ts';
+import type { Page } from '../http/pages.ts';
+import { requires } from '../http/permission.ts';
+import { resolveTime } from '../http/resolve-time.ts';
+import type { Routes } from '../http/route-context.ts';
+import { eventStream, pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
+import type { EventsApi } from './api.ts';
+import { eventSeverity } from './event-severity.ts';
+
+const time = (description: string) =>
+  Type.String({
+    pattern: '^(\\d{1,9}(ms|s|m|h|d)|\\d{4}-\\d\\d-\\d\\dT[0-9:.]{5,15}(Z|[+-]\\d\\d:\\d\\d))$',
+    maxLength: 40,
+    description,
+  });
+const filters = {
+  kind: Type.Optional(
+    Type.String({ pattern: '^[a-z][a-z.-]{0,62}\\*?$', description: 'An event kind, or a prefix such as `host.*`.' }),
+  ),
+  severity: Type.Optional(Type.Enum(eventSeverities, { description: 'Only events of this severity or a higher one.' })),
+  group: Type.Optional(Name),
+  app: Type.Optional(AppName),
+  host: Type.Optional(Type.String({ pattern: '^[a-zA-Z0-9-]+$', maxLength: 80, description: 'A host id.' })),
+  container: Type.Optional(ContainerIdSchema),
+  operation: Type.Optional(OperationIdSchema),
+  actor: Type.Optional(Type.String({ minLength: 1, maxLength: 128 })),
+  since: Type.Optional(time('Only events at or after this time: RFC 3339, or a duration ago such as `1h`.')),
+  until: Type.Optional(time('Only events before this time: RFC 3339, or a duration ago such as `1h`.')),
+  text: Type.Optional(
+    Type.String({ minLength: 1, maxLength: 256, description: 'A case-insensitive substring of the English message.' }),
+  ),
+};
+const tags = ['events'];
+type Filter = Parameters<EventsApi['events']>[0];
+
+export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, streams }) => {
+  app.get(
+    '/v1/events',
+    {
+      config: requires('read', 'app'),
+      schema: {
+        operationId: 'listEvents',
+        description:
+          'Lists the events that match all filters, oldest first. Returns the most recent events, unless `after` or `before` gives an event id to page from.',
+        tags,
+        querystring: query({
+          ...filters,
+          limit: pageQuery.limit,
+          cursor: Type.Optional(EventIdSchema),
+          after: Type.Optional(EventIdSchema),
+          before: Type.Optional(EventIdSchema),
+        }),
+        response: responses({ 200: pageOf(Event) }),
+      },
+    },
+    (request): Page<Event> => {
+      const { limit = limits.pageItems, cursor, after, before, ...filterQuery } = request.query;
+      const filter = filterOf(request, filterQuery);
+      const from = cursor ?? after;
+      if (from === undefined) {
+        const all = platform.events(filter);
+        return {
+          items: (before === undefined ? all : all.filter(({ id }) => id < before)).slice(-limit).map(withSeverity),
+        };
+      }
+      const found = platform.events({ ...filter, after: from });
+      const items = found.slice(0, limit).map(withSeverity);
+      const last = items.at(-1);
+      return { items, ...(found.length > limit && last !== undefined ? { nextCursor: last.id } : {}) };
+    },
+  );
+
+  app.get(
+    '/v1/events/stream',
+    {
+      config: requires('read', 'app'),
+      schema: {
+        operationId: 'watchEvents',
+        description:
+          'Streams new events as server-sent events named `event`. To resume, pass an event id as `after` or `Last-Event-ID`.',
+        tags,
+        querystring: query({ ...filters, after: Type.Optional(EventIdSchema) }),
+        headers: Type.Object({ 'last-event-id': Type.Optional(EventIdSchema) }),
+        response: responses({ 200: eventStream({ event: ref(Event) }) }),
+      },
+    },
+    (request, reply) => {
+      const { after, ...filterQuery } = request.query;
+      const from = request.headers['last-event-id'] ?? after;
+      return streams.sendEvents(reply, (stream) => follow(platform, filterOf(request, filterQuery), from, stream));
+    },
+  );
+};
+
+const withSeverity = (event: Event): Event => ({ ...event, severity: eventSeverity(event) });
+
+const filterOf = (request: FastifyRequest, { since, until, ...filter }: NonNullable<Filter>): Filter => ({
+  ...filter,
+  isVisible: ({ group }) => request.may('read', group === undefined ? { type: 'mesh' } : { type: 'group', group }),
+  ...(since === undefined ? {} : { since: resolveTime(since, Date.now()) }),
+  ...(until === undefined ? {} : { until: resolveTime(until, Date.now()) }),
+});
+
+/** Events arrive out of order when clocks differ. An event is still sent if at most this many later ones arrived before it. */
+const LATE_EVENTS_MAX = 256;
+
+/** Streams new events. Ids are ordered by their author's clock, so a single cursor is not enough: recently sent ids are kept in a set. */
+function follow(
+  platform: EventsApi & CatalogApi,
+  filter: Filter,
+  after: string | undefined,
+  stream: EventStream,
+): () => void {
+  const old = platform.events(filter).filter(({ id }) => after === undefined || id <= after);
+  const recent = new Set(old.slice(-LATE_EVENTS_MAX).map(({ id }) => id));
+  let since = old.at(-LATE_EVENTS_MAX - 1)?.id;
+  const sendNew = (): void => {
+    const events = platform.events(since === undefined ? filter : { ...filter, after: since });
+    for (const event of events) {
+      if (recent.has(event.id)) continue;
+      if (stream.isFull) {
+        stream.whenRead(sendNew);
+        return;
+      }
+      recent.add(event.id);
+      stream.send({ id: event.id, event: 'event', data: withSeverity(event) });
+    }
+    since = events.at(-LATE_EVENTS_MAX - 1)?.id ?? since;
+    for (const id of recent) if (since !== undefined && id <= since) recent.delete(id);
+  };
+  const unwatch = platform.watch((topics) => {
+    if (topics.has('events')) sendNew();
+  });
+  sendNew();
+  return unwatch;
+}

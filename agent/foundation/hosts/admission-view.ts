@@ -1,0 +1,48 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import type { HostIntent } from '../../../protocol/schemas/foundation/host.ts';
+import type { WorkerAssignment } from '../../../protocol/schemas/foundation/worker.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import { type AppFilter, appsRunBy } from './core/worker-rules.ts';
+import { assignmentRecords, evictionRecords, hostIntentRecords, memberRecords } from './records.ts';
+
+/** The part of `MeshView` that reads from the catalog what a host is, and what it is trusted with. */
+export class AdmissionView {
+  readonly #catalog: Catalog;
+
+  constructor(catalog: Catalog) {
+    this.#catalog = catalog;
+  }
+
+  isEvicted(hostId: string): boolean {
+    return this.#catalog.get(evictionRecords.key(hostId as HostId)) !== undefined;
+  }
+
+  /** Checks whether a host is a full member or a worker. */
+  isHost(hostId: string): boolean {
+    return this.#catalog.get(memberRecords.key(hostId as HostId)) !== undefined && !this.isEvicted(hostId);
+  }
+
+  /** Checks whether a host joined as a worker. It stays true after an eviction. */
+  isWorker(hostId: string): boolean {
+    return this.#catalog.get(memberRecords.key(hostId as HostId))?.value.worker !== undefined;
+  }
+
+  isMember(hostId: string): boolean {
+    return this.isHost(hostId) && !this.isWorker(hostId);
+  }
+
+  /** Returns the labels, cordon and drain that operators have set for a host. */
+  intentOf(hostId: HostId): HostIntent | undefined {
+    return this.#catalog.get(hostIntentRecords.key(hostId))?.value;
+  }
+
+  /** Checks whether a host may know and report anything about an app: it is a full member, or a worker that has run the app. */
+  hasRun(hostId: HostId, app: AppFilter): boolean {
+    return !this.isWorker(hostId) || appsRunBy(this.#catalog, hostId, app).length > 0;
+  }
+
+  /** Returns the replicas that stewards have awarded to a worker. */
+  assignmentsOn(hostId: HostId): readonly WorkerAssignment[] {
+    return this.#catalog.list(assignmentRecords.prefix(hostId)).map(({ value }) => value);
+  }
+}

@@ -1,0 +1,115 @@
+import type { Capacity, ContainerState, HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
+import type { WorkerAssignment } from '../../../../protocol/schemas/foundation/worker.ts';
+import { WORKER_MEMORY_LABEL } from '../../../../protocol/worker-labels.ts';
+import { withTrustedNetwork } from './trusted-network.ts';
+
+/** What the catalog says about a worker. */
+export interface WorkerFacts {
+  readonly name: string;
+  /** The labels from the join token and from admins. */
+  readonly labels: Readonly<Record<string, string>>;
+  readonly assignments: readonly WorkerAssignment[];
+  /** Without it, its containers have no address. */
+  readonly subnet?: string | undefined;
+}
+
+/** The labels that only the machine can know. A false one harms only the worker's own replicas. */
+const MACHINE_LABELS = ['arch', 'os', 'distro', 'kernel', 'cores', 'memory', 'virtual', 'engine'];
+
+/** What a worker can claim in vain. */
+export type FalseClaim = 'name' | 'zone' | 'labels' | 'memory' | 'containers' | 'bid';
+
+/** The memory that the kernel reports differs a little between boots. */
+const MEMORY_TOLERANCE = 1.05;
+
+const memoryLimitOf = (labels: WorkerFacts['labels']): number =>
+  Math.floor(Number(labels[WORKER_MEMORY_LABEL]) * 1024 ** 2 * MEMORY_TOLERANCE) || Number.POSITIVE_INFINITY;
+
+/** Lists the claims about the host itself that {@link trustedRecord} overrules. */
+export function falseClaimsIn(record: HostRecord, { name, labels }: WorkerFacts): FalseClaim[] {
+  const isMadeUp = ([label, value]: [string, string]) =>
+    !['host', 'zone', ...MACHINE_LABELS].includes(label) && labels[label] !== value;
+  const claims = {
+    name: record.name !== name,
+    zone: !['', labels.zone].includes(record.zone),
+    labels: Object.entries(record.labels).some(isMadeUp),
+    memory: record.capacity.memoryBytes > memoryLimitOf(labels),
+  };
+  return (['name', 'zone', 'labels', 'memory'] as const).filter((claim) => claims[claim]);
+}
+
+/** Returns the part of a worker's record that members believe. A field that is not named here is dropped. */
+export function trustedRecord(record: HostRecord, { name, labels, assignments, subnet }: WorkerFacts): HostRecord {
+  const zone = labels.zone ?? '';
+  const detected = Object.entries(record.labels).filter(([label]) => MACHINE_LABELS.includes(label));
+  const { tasks, inventory, isShuttingDown, network, paths, volumePlugins } = record;
+  return {
+    hostId: record.hostId,
+    name,
+    zone,
+    labels: { ...Object.fromEntries(detected), host: name, zone },
+    addresses: record.addresses,
+    agentVersion: record.agentVersion,
+    protocolVersion: record.protocolVersion,
+    engine: record.engine,
+    capacity: trustedCapacity(record.capacity, memoryLimitOf(labels)),
+    containers: trustedContainers(record.containers, assignments, {
+      hostId: record.hostId,
+      hostName: name,
+      labels: record.labels,
+      subnet,
+    }),
+    unmanaged: record.unmanaged,
+    images: record.images,
+    ...(tasks && { tasks }),
+    ...(inventory && { inventory }),
+    ...(isShuttingDown && { isShuttingDown }),
+    ...(network && { network }),
+    ...(paths && { paths }),
+    ...(volumePlugins && { volumePlugins }),
+  };
+}
+
+/** The schema of a timestamp accepts any text, and formatting an invalid one throws. */
+const isTime = (text: string): boolean => new Date(text).toJSON() === text;
+
+function trustedContainers(
+  reported: readonly ContainerState[],
+  assignments: readonly WorkerAssignment[],
+  host: Parameters<typeof withTrustedNetwork>[2],
+): ContainerState[] {
+  const left = new Map(assignments.map((assignment) => [assignment.containerId, assignment]));
+  return reported.flatMap((container) => {
+    const assignment = left.get(container.id);
+    if (assignment === undefined) return [];
+    left.delete(container.id);
+    const { resolvedImage: _image, startedAt, lastCrash, ...state } = withTrustedNetwork(container, assignment, host);
+    const valid = (time: string) => (isTime(time) ? time : assignment.awardedAt);
+    const times = {
+      createdAt: valid(container.createdAt),
+      ...(startedAt !== undefined && { startedAt: valid(startedAt) }),
+      ...(lastCrash && { lastCrash: { ...lastCrash, at: valid(lastCrash.at) } }),
+    };
+    const hasEnded = container.phase === 'completed' || container.phase === 'failed';
+    return { ...state, ...times, ...assignedFields(assignment), ...(hasEnded && { memoryBytes: 0, cpuMilli: 0 }) };
+  });
+}
+
+function trustedCapacity(capacity: Capacity, limitBytes: number): Capacity {
+  const memoryBytes = Math.min(capacity.memoryBytes, limitBytes);
+  return { ...capacity, memoryBytes, allocatableBytes: Math.min(capacity.allocatableBytes, memoryBytes) };
+}
+
+function assignedFields(assignment: WorkerAssignment) {
+  const { containerId: id, name, group, app, appUid, cluster, version, specHash, replica, operationId } = assignment;
+  const { image, resolvedImage, memoryReservationBytes: memoryBytes, cpuMilli } = assignment;
+  const identity = { id, name, group, app, appUid, cluster, version, specHash, replica, operationId };
+  return { ...identity, image, ...(resolvedImage && { resolvedImage }), memoryBytes, cpuMilli };
+}
+
+/** Returns the container that a worker is taken to run while no member has its record. */
+export function assumedContainer(assignment: WorkerAssignment): ContainerState[] {
+  if (assignment.endsAt !== undefined) return [];
+  const state = { phase: 'running', wanted: 'running', health: 'none', ready: false, restarts: 0 } as const;
+  return [{ ...assignedFields(assignment), ...state, ports: [], createdAt: assignment.awardedAt }];
+}

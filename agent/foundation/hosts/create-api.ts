@@ -1,0 +1,108 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId, MeshId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { Member } from '../../../protocol/schemas/foundation/host.ts';
+import type { MemberRecord } from '../../../protocol/schemas/foundation/member.ts';
+import { revisioned } from '../catalog/api.ts';
+import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
+import type { MeshServices } from '../mesh/index.ts';
+import type { HostsApi } from './api.ts';
+import { outsidePauseOf } from './core/outside-pause.ts';
+import { tokenView } from './core/tokens.ts';
+import type { FeatureGate } from './feature-gate.ts';
+import { hostItem } from './host-item.ts';
+import type { HostView, MeshView } from './mesh-view.ts';
+import { Readiness } from './readiness.ts';
+import { clusterRecords, memberRecords, tokenRecords } from './records.ts';
+
+export interface HostsApiDeps {
+  readonly features: FeatureGate;
+  readonly hostId: HostId;
+  /** The name of this host. */
+  readonly name: string;
+  readonly meshId: MeshId;
+  readonly agentVersion: string;
+  readonly catalog: Catalog;
+  readonly mesh: MeshServices['mesh'];
+  readonly view: MeshView;
+}
+
+/** Implements `HostsApi` on this member's view of the mesh. */
+export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['checkControllers']): HostsApi {
+  const { hostId, name, meshId, agentVersion, catalog, mesh, view } = deps;
+  const readiness = new Readiness(deps);
+  const pauseFields = () => {
+    const pause = outsidePauseOf(catalogViewOf(catalog));
+    return pause && { pausedAt: pause.pausedAt };
+  };
+  const itemOf = (host: HostView) => {
+    const [api, { ipv4 = [], ipv6 = [] }] = [view.apiAddressOf(host.hostId), view.publicAddressesOf(host.hostId)];
+    return {
+      ...hostItem(host, hostId),
+      ...(api !== undefined && { api }),
+      ...(view.isBehindNat(host.hostId) && { isBehindNat: true }),
+      publicAddresses: view.isWorker(host.hostId) ? [] : [ipv4, ipv6].flat(),
+    };
+  };
+  return {
+    hostId,
+    hostName: name,
+    meshId,
+    agentVersion,
+    checkControllers,
+    readiness: () => readiness.now(),
+    view: () => ({
+      alive: view.aliveIds().length,
+      members: view.memberIds().length,
+      isolated: view.conditions().isolated,
+      evicted: view.isEvicted(hostId),
+      ...pauseFields(),
+      catalogFullness: Math.floor(deps.catalog.fullness() * 100) / 100,
+    }),
+    hosts: () => view.hosts().map((host) => itemOf(host)),
+    host(idOrName) {
+      const host = view.hosts().find((each) => each.hostId === idOrName || each.name === idOrName);
+      if (host === undefined) return undefined;
+      const { images = [], inventory } = host.record ?? {};
+      return {
+        ...itemOf(host),
+        images,
+        features: [...deps.features.supportedBy(host.hostId)],
+        ...(inventory && { inventory }),
+        ...(host.record?.paths && { natPaths: view.pathsOf(host.hostId) }),
+      };
+    },
+    members: () => catalog.list(memberRecords.prefix()).map(({ value }) => memberItem(view, value)),
+    clusters: () => catalog.list(clusterRecords.prefix()).map(revisioned),
+    tokens: () => catalog.list(tokenRecords.prefix()).map(({ value }) => tokenView(value)),
+    containers: ({ group, app, host } = {}) =>
+      view
+        .containers()
+        .filter(
+          (container) =>
+            (group === undefined || container.group === group) &&
+            (app === undefined || container.app === app) &&
+            (host === undefined || container.hostId === host || container.hostName === host),
+        ),
+    container(idOrName) {
+      const container = view.container(idOrName);
+      // Clients stop reconnecting a shell or a log stream after a 404, so an incomplete view must not return one.
+      if (container !== undefined || (mesh.isCaughtUp() && mesh.hasEveryRecord())) return container;
+      throw new ShoalError('not-ready', msg('hosts.view-incomplete', { host: name }));
+    },
+  };
+}
+
+function memberItem(view: MeshView, { name, joinedAt, joinedWith, ...member }: MemberRecord): Member {
+  const hostId = member.hostId as HostId;
+  const host = view.host(hostId);
+  return {
+    hostId,
+    name: host?.name ?? name,
+    addresses: [...view.addressesOf(hostId)],
+    status: view.isEvicted(hostId) ? 'evicted' : (host?.status ?? 'dead'),
+    joinedAt,
+    joinedWith,
+    ...(member.worker && { worker: member.worker }),
+  };
+}

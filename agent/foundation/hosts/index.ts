@@ -1,0 +1,180 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { FEATURES, GRACEFUL_SHUTDOWN, NAT_TRAVERSAL } from '../../../protocol/features.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { formatBytesRoundedDown } from '../../../protocol/units.ts';
+import type { CommandTable } from '../catalog/core/command.ts';
+import type { AnyRecordKind } from '../catalog/core/record-kind.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { EventsServices } from '../events/index.ts';
+import { idleControllers } from '../lib/controllers/controller.ts';
+import { gauge } from '../lib/module.ts';
+import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
+import type { Store } from '../mesh/store.ts';
+import { WorkerMesh } from '../mesh/worker/worker-mesh.ts';
+import { hostCommands } from './commands.ts';
+import { controllerMetrics, serveControllerChecks } from './controller-health.ts';
+import { createHostsApi, type HostsApiDeps } from './create-api.ts';
+import { createControllers } from './create-controllers.ts';
+import { defineClockCheck } from './define-clock-check.ts';
+import { FeatureGate } from './feature-gate.ts';
+import { HostChanges } from './host-changes.ts';
+import { HostLoss } from './host-loss.ts';
+import { JoinService } from './join-service.ts';
+import { recordMeshTimeline } from './mesh-timeline.ts';
+import { MeshView, type MeshViewDeps } from './mesh-view.ts';
+import { NatDetector, type NatDetectorDeps } from './nat-detector.ts';
+import {
+  activeFeatureRecords,
+  assignmentRecords,
+  clusterRecords,
+  evictionRecords,
+  hostIntentRecords,
+  memberRecords,
+  networkSettingsRecord,
+  pastAssignmentRecords,
+  reachabilityRecords,
+  rebalanceRecord,
+  restartRecords,
+  supportedFeatureRecords,
+  tokenRecords,
+} from './records.ts';
+import { RecoveryService } from './recovery-service.ts';
+import { clusterRoutes } from './routes/clusters.ts';
+import { hostRoutes } from './routes/hosts.ts';
+import { memberRoutes } from './routes/members.ts';
+import { meshRoutes } from './routes/mesh.ts';
+import { tokenRoutes } from './routes/tokens.ts';
+import { TokenIssuer } from './token-issuer.ts';
+
+export const hostsModule = {
+  records: [
+    networkSettingsRecord,
+    memberRecords,
+    evictionRecords,
+    tokenRecords,
+    hostIntentRecords,
+    clusterRecords,
+    rebalanceRecord,
+    restartRecords,
+    reachabilityRecords,
+    supportedFeatureRecords,
+    activeFeatureRecords,
+    assignmentRecords,
+    pastAssignmentRecords,
+  ],
+  commands: hostCommands,
+  routes: [meshRoutes, hostRoutes, clusterRoutes, memberRoutes, tokenRoutes],
+};
+
+export type HostsAdapters = Pick<NatDetectorDeps, 'natSettings'>;
+export type HostsUpcalls = Required<Pick<MeshViewDeps, 'tunnelAddressOf'>>;
+
+export type HostsModuleDeps = MeshModuleDeps &
+  HostsAdapters &
+  HostsUpcalls &
+  MeshServices &
+  CatalogServices &
+  EventsServices &
+  Omit<HostsApiDeps, 'view' | 'catalog' | 'features'> & {
+    readonly recordKinds: readonly AnyRecordKind[];
+    readonly store: Store;
+    readonly commandTable: CommandTable;
+    /** The key that encrypts the catalog's secrets. It is sent to hosts that join. */
+    readonly meshKey: Uint8Array | undefined;
+  };
+
+/** Creates this member's view of all hosts, and the services that admit new ones. */
+export function createHostsModule(base: HostsModuleDeps) {
+  const { mesh, catalog, runner, transport, disk } = base;
+  const view = new MeshView({ ...base, liveness: mesh });
+  const features = new FeatureGate({ ...base, view });
+  const deps = { ...base, view, features };
+  const hostChanges = new HostChanges(deps);
+  const join = new JoinService(deps);
+  const tokens = new TokenIssuer({ ...deps, addresses: () => transport.addresses() });
+  const controllers = createControllers({ ...deps, hostChanges });
+  const api = createHostsApi(deps, serveControllerChecks(controllers, deps.calls, view));
+  const memberControllers = base.isWorkerHost ? idleControllers : controllers;
+  const checkClock = defineClockCheck(memberControllers, deps);
+  if (!base.isWorkerHost) recordMeshTimeline({ ...deps, hostChanges });
+  const natDetector = new NatDetector({ ...deps, hostChanges, controllers: memberControllers });
+
+  runner.handle('token.create', (command, context) => tokens.create(command, context));
+  runner.handle('host.remove', (command, context) => {
+    checkNoImagesLeft(view, command);
+    return runner.submit(command, context);
+  });
+
+  /** An evicted host that connects is sent its own eviction, so that it stops acting for the mesh. */
+  const evictionNotice = (hostId: HostId) => {
+    const eviction = catalog.record(evictionRecords.key(hostId));
+    return eviction && { type: 'catalog-records' as const, records: [eviction] };
+  };
+  const membersByStatus = () => [
+    ...['alive', 'suspect', 'dead', 'left'].map((status) => [{ status }, 0] as const),
+    ...view.hosts().map(({ status }) => [{ status }, 1] as const),
+  ];
+
+  return {
+    services: {
+      view,
+      hostChanges,
+      controllers,
+      hostsApi: api,
+      checkOwnAddresses: () => natDetector.checkAddresses(),
+      /** Checks whether a member may forward the traffic of other hosts, which it can then read. An older one would drop it. */
+      canRelay: (hostId: HostId): boolean =>
+        !view.isWorker(hostId) && features.supportedBy(hostId).includes(NAT_TRAVERSAL),
+      /** Reports this host as shut down when the agent stops. While a member is too old for that, the host is found dead instead. */
+      announceShutdown(): void {
+        if (view.memberIds().every((hostId) => features.supportedBy(hostId).includes(GRACEFUL_SHUTDOWN)))
+          mesh.leaveOnStop();
+      },
+      joinTokens: tokens,
+      joinAttempts: join.attempts,
+      recovery: new RecoveryService(deps),
+      losses: new HostLoss(base.watchers, view),
+    },
+    api,
+    metrics: [
+      ...controllerMetrics(controllers),
+      gauge('shoal_members', 'Members by status, as seen by this member', membersByStatus, ['status']),
+    ],
+    start: () => (base.isWorkerHost ? undefined : checkClock().then(() => features.publish())),
+    async init() {
+      if (mesh instanceof WorkerMesh) {
+        hostChanges.applyMembers();
+        return transport.start(mesh.admission);
+      }
+      features.checkAgent(base.name, FEATURES);
+      hostChanges.applyMembers();
+      await transport.start({
+        isMember: (peer) => view.isMember(peer),
+        isJoinOpen: () => join.isOpen(),
+        addressesOf: (peer) =>
+          view.dialAddressesOf(peer, [...new Set([...disk.addresses.of(peer), ...view.addressesOf(peer)])]),
+        isBehindNat: (peer) => view.isBehindNat(peer),
+        evictionNotice,
+        workers: {
+          stateOf: (peer) => (view.isWorker(peer) ? (view.isEvicted(peer) ? 'evicted' : 'admitted') : undefined),
+          onRefused: (peer, method) => base.relay.refused.emit(peer, method),
+        },
+      });
+    },
+  };
+}
+
+export type HostsServices = ReturnType<typeof createHostsModule>['services'];
+
+/** Refuses to remove a host that has the only copy of some image data, which can happen if its drain reached the deadline. */
+function checkNoImagesLeft(view: MeshView, { hostId, force }: CommandOf<'host.remove'>): void {
+  const host = view.host(hostId);
+  const leftBytes = host?.record?.blobs?.leftBytes ?? 0;
+  if (force === true || host?.drainedAt === undefined || leftBytes === 0) return;
+  throw new ShoalError(
+    'conflict',
+    msg('hosts.images-not-copied', { host: host.name, size: formatBytesRoundedDown(leftBytes) }),
+  );
+}

@@ -1,0 +1,111 @@
+import type { FastifyRequest } from 'fastify';
+import type { AccessAction } from '../../../protocol/actions.ts';
+import { namespaceOf } from '../../../protocol/image-reference.ts';
+import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
+import type { Actor, Resource, ResourceType } from '../catalog/core/permission.ts';
+import { actorOf } from './command.ts';
+import type { Api } from './typed.ts';
+
+/** What a caller needs in order to use a route. `public` routes need no API token. */
+export type RoutePermission = { readonly action: AccessAction; readonly resource: ResourceType } | 'public';
+
+/** Decides what an actor may do and see. The `access` module provides it. */
+export interface AccessPolicy {
+  may(actor: Actor, action: AccessAction, resource: Resource): boolean;
+  /** @throws ShoalError forbidden, not-found */
+  authorize(actor: Actor, action: AccessAction, resource: Resource): void;
+  tenantOf(actor: Actor): Tenant;
+  /** Hides the fields of a body that the actor may not see. `resource` is what the request is about. */
+  visibleTo(actor: Actor, body: unknown, resource: Resource): unknown;
+}
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Checks a permission of the sender. Lists and streams filter their items with it. */
+    may(action: AccessAction, resource: Resource): boolean;
+    /** Requires a permission besides the route's own. @throws ShoalError forbidden, not-found */
+    authorize(action: AccessAction, resource: Resource): void;
+    /** Checks that the sender still has the route's permission. A transfer can take it away while a stream is open. */
+    isPermitted(): boolean;
+    /** Returns whose shares of a host's pools the request uses. */
+    tenant(): Tenant;
+    /** Returns a response body or a stream event as the sender may see it. */
+    redact(body: unknown): unknown;
+  }
+  interface FastifyContextConfig {
+    /** Required on every route: the server does not start otherwise. */
+    permission?: RoutePermission;
+  }
+}
+
+/** Returns the `config` of a route that needs permission for `action` on a resource of the given type. */
+export const requires = (action: AccessAction, resource: ResourceType) => ({ permission: { action, resource } });
+
+/** The `config` of a route that needs no API token. */
+export const publicRoute = { permission: 'public' } as const;
+
+/** Checks the permission of every route before its input is validated, and redacts every JSON response. */
+export function registerPermissions(app: Api, policy: AccessPolicy): void {
+  app.decorateRequest('may', function (action, resource) {
+    return this.actor !== undefined && policy.may(this.actor, action, resource);
+  });
+  app.decorateRequest('authorize', function (action, resource) {
+    policy.authorize(actorOf(this), action, resource);
+  });
+  app.decorateRequest('isPermitted', function () {
+    const needed = permissionOf(this);
+    return needed === undefined || this.may(needed.action, needed.resource);
+  });
+  app.decorateRequest('tenant', function () {
+    return policy.tenantOf(actorOf(this));
+  });
+  app.decorateRequest('redact', function (body) {
+    if (this.actor === undefined) return body;
+    return policy.visibleTo(this.actor, body, permissionOf(this)?.resource ?? { type: 'mesh' });
+  });
+  app.addHook('onRoute', ({ method, url, config }) => {
+    if (config?.permission === undefined) throw new Error(`${method} ${url} states no permission`);
+  });
+  app.addHook('preValidation', async (request) => {
+    const needed = permissionOf(request);
+    if (needed !== undefined) request.authorize(needed.action, needed.resource);
+  });
+  app.addHook('preSerialization', async (request, _reply, body) => request.redact(body));
+}
+
+/** Returns the items that belong to groups that the sender may read. */
+export const inReadableGroups = <T extends { readonly group: string }>(
+  request: FastifyRequest,
+  items: readonly T[],
+): T[] => items.filter(({ group }) => request.may('read', { type: 'group', group }));
+
+/** Returns the permission that a request needs, or undefined for a public route or an unknown path. */
+export function permissionOf(
+  request: FastifyRequest,
+): { readonly action: AccessAction; readonly resource: Resource } | undefined {
+  const { permission } = request.routeOptions.config;
+  if (permission === undefined || permission === 'public') return undefined;
+  return { action: permission.action, resource: resourceOf(permission.resource, request) };
+}
+
+/** Identifies the resource of a request from its path parameters, or from its query filters. */
+function resourceOf(type: ResourceType, request: FastifyRequest): Resource {
+  // A repeated query parameter is an array here. Validation refuses it afterwards.
+  const given = Object.entries({ ...Object(request.query), ...Object(request.params) });
+  const ids: Readonly<Record<string, string | undefined>> = Object.fromEntries(
+    given.map(([name, value]) => [name, String(value)]),
+  );
+  switch (type) {
+    case 'mesh':
+    case 'self':
+      return { type };
+    case 'app':
+      return { type, group: ids.group, app: ids.app };
+    case 'host':
+      return { type, host: ids.host ?? ids.member };
+    case 'namespace':
+      return { type, namespace: ids.repository === undefined ? ids.namespace : namespaceOf(ids.repository) };
+    default:
+      return { type, [type]: ids[type] };
+  }
+}

@@ -1,0 +1,38 @@
+import { pipeline } from 'node:stream';
+import { constants, createGunzip, createGzip } from 'node:zlib';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { ByteReader } from './byte-reader.ts';
+
+export type Archive = AsyncIterable<Uint8Array>;
+
+const chunkSize = 256 * 1024;
+/** The position of `ustar` in a tar header (POSIX.1-1988). */
+const MAGIC_AT = 257;
+/** A pipeline's error also destroys its last stream, whose reader reports it. */
+const ignore = () => {};
+
+/** Turns a tar archive into a .tar.gz file. If the archive fails, the file gets no checksum, so it cannot be imported. */
+export const toArchiveFile = (archive: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> =>
+  pipeline(archive, createGzip({ level: constants.Z_BEST_SPEED, chunkSize }), ignore);
+
+/** Yields the tar archive in a .tar.gz file. @throws ShoalError invalid-request if it is damaged, truncated or another format */
+export async function* fromArchiveFile(file: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  await using reader = new ByteReader(pipeline(file, createGunzip({ chunkSize }), ignore));
+  const read = () => reader.read(chunkSize).catch((cause: unknown) => Promise.reject(invalid(cause)));
+  let chunk = await read();
+  if (chunk.toString('latin1', MAGIC_AT, MAGIC_AT + 5) !== 'ustar') throw invalid();
+  for (; chunk.length > 0; chunk = await read()) yield chunk;
+}
+
+const invalid = (cause?: unknown) => new ShoalError('invalid-request', msg('snapshots.invalid-file'), { cause });
+
+/** Passes an archive on, and reports how many bytes have been read so far. */
+export async function* counted(archive: Archive, onProgress: (bytes: number) => void): Archive {
+  let bytes = 0;
+  for await (const chunk of archive) {
+    bytes += chunk.length;
+    onProgress(bytes);
+    yield chunk;
+  }
+}

@@ -1,0 +1,118 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostPoolName } from '../../../protocol/messages/host-pools.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
+import { shareOf } from './core/share.ts';
+
+const NAMED_USERS_MAX = 3;
+/** Stands for the agent itself, and for members of an older release, which send no tenant. */
+const unknownTenant: Tenant = { teams: [], isAdmin: false, teamCount: 0 };
+
+interface PoolOptions {
+  /** A limit for each user, which also applies to mesh admins and in a mesh with one team. */
+  readonly perUser?: number;
+  /** Something else limits the total, so the pool enforces only shares. */
+  readonly hasOuterLimit?: boolean;
+  /** Slots for mesh admins beyond the capacity, in a pool that is too small for a reserve. */
+  readonly adminSlots?: number;
+}
+
+/** One unit of a pool. Releasing it again has no effect. */
+export interface PoolSlot extends Disposable {
+  readonly release: () => void;
+}
+
+interface Holder {
+  readonly user: string | undefined;
+  /** Undefined for a mesh admin and for the agent, and empty for a user without a team. */
+  readonly team: string | undefined;
+}
+
+/** Counts something that the users of one host share, and limits each team and user to a share of it (see `shareOf`). */
+export class SharedPool {
+  readonly #name: HostPoolName;
+  readonly #capacity: number;
+  readonly #options: PoolOptions;
+  readonly #holders = new Set<Holder>();
+  readonly #counts = { user: new Map<string, number>(), team: new Map<string, number>() };
+
+  constructor(name: HostPoolName, capacity: number, options: PoolOptions = {}) {
+    this.#name = name;
+    this.#capacity = capacity;
+    this.#options = options;
+  }
+
+  hasRoomFor(tenant = unknownTenant): boolean {
+    return this.#reachedLimit(tenant) === undefined;
+  }
+
+  /** Takes a slot. @throws ShoalError rate-limited */
+  take(tenant = unknownTenant): PoolSlot {
+    if (!this.hasRoomFor(tenant)) throw new ShoalError('rate-limited', this.refusalOf(tenant));
+    const holder = this.#holderOf(tenant);
+    this.#holders.add(holder);
+    this.#count(holder, 1);
+    const release = () => {
+      if (this.#holders.delete(holder)) this.#count(holder, -1);
+    };
+    return { release, [Symbol.dispose]: release };
+  }
+
+  /** Explains why there is no room. Only a mesh admin learns the names of users outside their own team. */
+  refusalOf(tenant = unknownTenant): Message {
+    const limit = this.#reachedLimit(tenant);
+    const { user = '', team = '' } = this.#holderOf(tenant);
+    const visible = [...this.#holders].filter(
+      (each) =>
+        each.user !== undefined && (tenant.isAdmin || each.user === user || (team !== '' && each.team === team)),
+    );
+    const named = [...Map.groupBy(visible, (each) => each.user)]
+      .sort(([, a], [, b]) => b.length - a.length)
+      .slice(0, NAMED_USERS_MAX)
+      .map(([name, slots]) => `${name} (${slots.length})`);
+    const users = named.length === 0 ? msg('host-pools.others') : named;
+    const [pool, total] = [msg(`host-pools.name-${this.#name}`), this.#holders.size];
+    const used = limit === 'user' ? this.#usedBy('user', user) : this.#usedBy('team', team);
+    if (limit === 'total' || used === 0) return msg('host-pools.full', { pool, used: total, users });
+    const numbers = { pool, used, capacity: this.#capacity, others: total - used };
+    if (limit === 'user') return msg('host-pools.user-share', { ...numbers, user });
+    const name = team === '' ? msg('host-pools.no-team') : msg('host-pools.team', { team });
+    if (named.length === 0) return msg('host-pools.team-work', { ...numbers, team: name });
+    return msg('host-pools.team-share', { ...numbers, team: name, users });
+  }
+
+  #reachedLimit(tenant: Tenant): 'total' | 'team' | 'user' | undefined {
+    const { perUser = Infinity, hasOuterLimit = false, adminSlots = 0 } = this.#options;
+    const { isAdmin, teamCount, user } = tenant;
+    const [capacity, total] = [this.#capacity, this.#holders.size];
+    if (total >= capacity + (isAdmin && teamCount > 1 ? adminSlots : 0) && !hasOuterLimit) return 'total';
+    if (user !== undefined && this.#usedBy('user', user) >= perUser) return 'user';
+    if (isAdmin || teamCount <= 1) return undefined;
+    const names = this.#holderOf(tenant);
+    return (['team', 'user'] as const).find((holder) => {
+      const name = names[holder];
+      if (name === undefined) return false;
+      const used = this.#usedBy(holder, name);
+      return used >= shareOf({ capacity, usedByOthers: total - used, holder, teamCount });
+    });
+  }
+
+  #holderOf({ user, teams, isAdmin, teamCount }: Tenant): Holder {
+    const [team = ''] = teams.toSorted((a, b) => this.#usedBy('team', a) - this.#usedBy('team', b));
+    return { user, team: isAdmin || teamCount === 0 ? undefined : team };
+  }
+
+  #usedBy(kind: keyof Holder, name: string): number {
+    return this.#counts[kind].get(name) ?? 0;
+  }
+
+  #count(holder: Holder, change: number): void {
+    for (const kind of ['team', 'user'] as const) {
+      const name = holder[kind];
+      if (name === undefined) continue;
+      const count = this.#usedBy(kind, name) + change;
+      if (count === 0) this.#counts[kind].delete(name);
+      else this.#counts[kind].set(name, count);
+    }
+  }
+}

@@ -1,0 +1,183 @@
+import type { Duplex } from 'node:stream';
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { Clock } from '../lib/clock.ts';
+import { Emitter } from '../lib/emitter.ts';
+import type { CallDefinition, Method, StreamDefinition } from './define-call.ts';
+import type { CallOptions, Transport } from './transport.ts';
+
+/** Handles a valid request. The signal aborts when the caller stops waiting. A thrown ShoalError reaches the caller. */
+type Handler<Request, Response> = (
+  request: Request,
+  context: { readonly from: HostId; readonly signal: AbortSignal },
+) => Response | Promise<Response>;
+
+/** Without `allowWorker`, a handler refuses all workers. */
+interface ServeOptions<Request> {
+  /** Checks whether a worker may make this request. */
+  readonly allowWorker?: (request: Request, from: HostId) => boolean;
+}
+
+export interface CallsDeps {
+  readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle' | 'openStream' | 'handleStream'>;
+  readonly clock: Clock;
+  readonly hostName: (hostId: HostId) => string;
+  readonly isWorker?: (hostId: HostId) => boolean;
+  /** Checks whether a host is in another zone. */
+  readonly isFar?: (hostId: HostId) => boolean;
+  /** Calls `onLost` once, when a host is dead or gone. Returns the unsubscribe function. */
+  readonly watchHostLoss: (hostId: HostId, onLost: (error: ShoalError) => void) => () => void;
+}
+
+/**
+ * The shortest default timeout of a call to another zone. A call without an open connection takes about seven round trips, which is
+ * 1.4 s if the zones are 100 ms apart.
+ */
+const FAR_CALL_MS = 3_000;
+
+/** Returns the extra time that a call gets to send a large body: 250 ms per 128 KiB, which is 4 Mbit/s. */
+const transferMs = (body: Uint8Array): number => Math.floor(body.length / (128 * 1_024)) * 250;
+const either = (own: AbortSignal, other: AbortSignal | undefined) => (other ? AbortSignal.any([own, other]) : own);
+
+/** Makes and serves all calls and streams between agents. It validates every request and response that it receives. */
+export class Calls {
+  readonly hostId: HostId;
+  /** A worker made a call or opened a stream that it may not. */
+  readonly workerRefused = new Emitter<[from: HostId, method: Method]>();
+  readonly #deps: CallsDeps;
+  readonly #handlers = new Map<Method, unknown>();
+
+  constructor(deps: CallsDeps) {
+    this.hostId = deps.transport.hostId;
+    this.#deps = deps;
+  }
+
+  serve<Q, R>(
+    call: CallDefinition<Q, R>,
+    handle: NoInfer<Handler<Q, R>>,
+    options: NoInfer<ServeOptions<Q>> = {},
+  ): void {
+    const { method, response } = call;
+    if (this.#handlers.has(method)) throw new Error(`${method} already has a handler`);
+    this.#handlers.set(method, handle);
+    this.#deps.transport.handle(method, async (from, body, signal) =>
+      response.encode(await handle(this.#admit(from, call, body, options), { from, signal })),
+    );
+  }
+
+  /**
+   * Calls any member. A call to this host goes directly to the handler, and its timeout only aborts the handler's signal.
+   *
+   * @throws ShoalError host-unreachable, timeout, cancelled, invalid-request for an invalid response, or the handler's error
+   */
+  async call<Q, R>(
+    to: HostId,
+    call: CallDefinition<Q, R>,
+    request: NoInfer<Q>,
+    options: Partial<CallOptions> = {},
+  ): Promise<R> {
+    const { transport, clock, watchHostLoss } = this.#deps;
+    const { method, transfers = 0, isEndedByHostLoss } = call;
+    let { timeoutMs = Math.max(call.timeoutMs, this.#deps.isFar?.(to) ? FAR_CALL_MS : 0), signal } = options;
+    const end = new AbortController();
+    using cleanup = new DisposableStack();
+    if (to === this.hostId) {
+      cleanup.defer(clock.after(timeoutMs, () => end.abort(this.#timeout(to, method, timeoutMs))));
+      const handle = this.#handlers.get(method) as Handler<Q, R>;
+      return await handle(request, { from: to, signal: either(end.signal, signal) });
+    }
+    this.#checkTarget(to, call);
+    if (isEndedByHostLoss) {
+      cleanup.defer(watchHostLoss(to, (error) => end.abort(error)));
+      signal = either(end.signal, signal);
+    }
+    const body = call.request.encode(request);
+    timeoutMs += transfers * transferMs(body);
+    try {
+      return call.response.decode(await transport.call(to, method, body, { timeoutMs, signal }));
+    } catch (error) {
+      throw end.signal.reason ?? this.#explain(error, to, method, timeoutMs);
+    }
+  }
+
+  /** Like `call`, but returns undefined if another host does not respond, refuses or does not know the call. */
+  async tryCall<Q, R>(to: HostId, call: CallDefinition<Q, R>, request: NoInfer<Q>, options?: Partial<CallOptions>) {
+    try {
+      return await this.call(to, call, request, options);
+    } catch (error) {
+      if (error instanceof ShoalError && to !== this.hostId) return undefined;
+      throw error;
+    }
+  }
+
+  /** `accept` throws to refuse, or returns the function that receives the stream. Its signal aborts when the stream closes. */
+  serveStream<Q>(
+    definition: StreamDefinition<Q>,
+    accept: NoInfer<Handler<Q, (stream: Duplex) => void>>,
+    options: NoInfer<ServeOptions<Q>> = {},
+  ): void {
+    this.#deps.transport.handleStream(definition.method, async (from, header, signal) =>
+      accept(this.#admit(from, definition, header, options), { from, signal }),
+    );
+  }
+
+  /**
+   * Opens a stream to another member. It fails as soon as that host is lost, so the caller must listen for its `error` event.
+   *
+   * @throws ShoalError the same errors as `call`
+   */
+  async open<Q>(
+    to: HostId,
+    definition: StreamDefinition<Q>,
+    request: NoInfer<Q>,
+    signal?: AbortSignal,
+  ): Promise<Duplex> {
+    const { transport, watchHostLoss } = this.#deps;
+    const { method, timeoutMs } = definition;
+    this.#checkTarget(to, definition);
+    try {
+      const stream = await transport.openStream(to, method, definition.request.encode(request), { timeoutMs, signal });
+      const unwatch = watchHostLoss(to, (error) => stream.destroy(error));
+      return stream.once('close', unwatch);
+    } catch (error) {
+      throw this.#explain(error, to, method, timeoutMs);
+    }
+  }
+
+  /** Decodes a request. @throws ShoalError forbidden if it is from a worker that may not make it */
+  #admit<Q>(from: HostId, call: StreamDefinition<Q>, body: Uint8Array, { allowWorker }: ServeOptions<Q>): Q {
+    if (!this.#deps.isWorker?.(from)) return call.request.decode(body);
+    if (allowWorker !== undefined) {
+      const request = call.request.decode(body);
+      if (allowWorker(request, from)) return request;
+    }
+    this.workerRefused.emit(from, call.method);
+    throw new ShoalError('forbidden', msg('workers.call-refused', { activity: msg(`calls.${call.method}`) }));
+  }
+
+  #checkTarget<Q>(to: HostId, { method, toWorkers }: StreamDefinition<Q>): void {
+    if (toWorkers || !this.#deps.isWorker?.(to)) return;
+    const [host, activity] = [this.#deps.hostName(to), msg(`calls.${method}`)];
+    throw new ShoalError('forbidden', msg('workers.call-unsupported', { host, activity }));
+  }
+
+  /** Names the host and the call if the host itself failed, or in the transport's timeout. A timeout that the host reports is about something else. */
+  #explain(error: unknown, to: HostId, method: Method, timeoutMs: number): unknown {
+    if (!(error instanceof ShoalError)) return error;
+    const reason = error.codedMessage;
+    // A client that got this code would discard its login.
+    const code = error.code === 'unauthenticated' && this.#deps.isWorker?.(to) ? 'internal' : error.code;
+    if (code === 'internal' || code === 'not-stored') {
+      const [host, activity] = [this.#deps.hostName(to), msg(`calls.${method}`)];
+      return new ShoalError(code, msg('mesh.host-failed', { host, activity, reason }));
+    }
+    const isOwn = reason.code === 'mesh.call-timed-out' && reason.params.timeoutMs === timeoutMs;
+    return isOwn ? this.#timeout(to, method, timeoutMs) : error;
+  }
+
+  #timeout(to: HostId, method: Method, timeoutMs: number): ShoalError {
+    const [host, seconds] = [this.#deps.hostName(to), Math.round(timeoutMs / 100) / 10];
+    return new ShoalError('timeout', msg('mesh.host-timed-out', { host, seconds, activity: msg(`calls.${method}`) }));
+  }
+}

@@ -1,0 +1,88 @@
+import { limits } from '../../../../../protocol/limits.ts';
+import { hlcMs } from './hlc.ts';
+import { HISTORY_PREFIX } from './keys.ts';
+import type { CatalogRecord, Deletion } from './record.ts';
+
+/** How long, and how many, records of one kind are kept. Without a rule, a record is kept until it is deleted. */
+export interface Retention {
+  /** Records expire this long after their last write. */
+  readonly maxAgeMs?: number;
+  /** The oldest records are dropped when there are more than this. */
+  readonly maxCount?: number;
+  /**
+   * Records expire this long after their last write, but only once they are finished. They leave a tombstone: a member that was
+   * offline still has the unfinished version and would bring it back.
+   */
+  readonly finished?: { readonly maxAgeMs: number; isFinished(value: object): boolean };
+  /** Records of this kind can fill the catalog, so new ones are refused before it is completely full. */
+  readonly isBulk?: boolean;
+  /** Hosts need records of this kind to join or leave, so they may use the catalog's reserve. */
+  readonly isEssential?: boolean;
+  /** Values are read from the disk when needed, instead of staying in memory. Such records cannot expire. */
+  readonly isOnDisk?: boolean;
+}
+
+/** The retention of all keys that start with `prefix`. */
+export interface RetentionRule extends Retention {
+  readonly prefix: string;
+}
+
+/** The part of the catalog's state that decides what has expired. */
+export interface RetentionState {
+  /** The first rule that matches a key applies. */
+  readonly retention: readonly RetentionRule[];
+  /** Tombstones older than this were dropped because there were too many. Milliseconds since the Unix epoch. */
+  tombstoneFloorMs: number;
+}
+
+/**
+ * Records expire in steps of this size, at the same instants on every member. Between two steps all members agree on what has
+ * expired, so clock skew makes their hash trees differ only briefly once an hour.
+ */
+export const RETENTION_STEP_MS = 3_600_000;
+
+const historyRule: RetentionRule = { prefix: HISTORY_PREFIX, maxAgeMs: limits.tombstoneMs };
+
+/** Returns the number of the retention step that contains `nowMs`. */
+export const retentionStep = (nowMs: number): number => Math.floor(nowMs / RETENTION_STEP_MS);
+
+/** Returns the time before which a timestamp is older than `keepMs`. */
+const cutoffMs = (keepMs: number, nowMs: number): number => retentionStep(nowMs) * RETENTION_STEP_MS - keepMs;
+
+/** Returns the retention rule that applies to a key, if any. */
+export const retentionOf = ({ retention }: RetentionState, key: string): RetentionRule | undefined =>
+  key.startsWith(HISTORY_PREFIX) ? historyRule : retention.find(({ prefix }) => key.startsWith(prefix));
+
+/**
+ * Returns the time before which tombstones must be dropped to keep at most `max`. It is rounded to whole steps, so that members with
+ * slightly different clocks agree. Tombstones of the last step always stay, or a lagging member would revive what was just deleted.
+ *
+ * @param stampsMs the time of each tombstone, in any order
+ */
+export function floorOfTombstones(stampsMs: readonly number[], max: number, nowMs: number): number {
+  const newestSurplusMs = Float64Array.from(stampsMs).sort().reverse()[max];
+  if (newestSurplusMs === undefined) return 0;
+  return Math.min((retentionStep(newestSurplusMs) + 1) * RETENTION_STEP_MS, cutoffMs(RETENTION_STEP_MS, nowMs));
+}
+
+/** Checks whether any record with this key that was written at `ms` has expired, regardless of its value. */
+export function isKeyExpired(state: RetentionState, key: string, ms: number, nowMs: number): boolean {
+  const maxAgeMs = retentionOf(state, key)?.maxAgeMs;
+  return maxAgeMs !== undefined && ms < cutoffMs(maxAgeMs, nowMs);
+}
+
+/** Checks whether a tombstone has expired. */
+export const isDeletionExpired = (state: RetentionState, { key, ms }: Deletion, nowMs: number): boolean =>
+  isKeyExpired(state, key, ms, nowMs) || ms < Math.max(cutoffMs(limits.tombstoneMs, nowMs), state.tombstoneFloorMs);
+
+/** Checks whether a record has expired. Every member reaches the same result from the record, the time and the number of tombstones. */
+export function isExpired(state: RetentionState, record: CatalogRecord, nowMs: number): boolean {
+  const ms = hlcMs(record.hlc);
+  if (record.deleted) return isDeletionExpired(state, { key: record.key, ms }, nowMs);
+  if (isKeyExpired(state, record.key, ms, nowMs)) return true;
+  const finished = retentionOf(state, record.key)?.finished;
+  // The value was validated as a JSON object when it arrived.
+  return (
+    finished !== undefined && ms < cutoffMs(finished.maxAgeMs, nowMs) && finished.isFinished(JSON.parse(record.value))
+  );
+}

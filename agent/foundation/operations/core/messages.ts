@@ -1,0 +1,79 @@
+import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
+import {
+  type AppOperationRecord,
+  type BackupOperationRecord,
+  isMoveOperation,
+  type OperationRecord,
+} from '../../../../protocol/schemas/foundation/operation.ts';
+
+const nameCodes = {
+  deploy: 'apps.kind-deploy',
+  upgrade: 'apps.kind-upgrade',
+  restart: 'apps.kind-restart',
+  rollback: 'apps.kind-rollback',
+  scale: 'apps.kind-scale',
+  undeploy: 'apps.kind-undeploy',
+  'delete-app': 'apps.kind-delete-app',
+  drain: 'apps.kind-drain',
+  rebalance: 'apps.kind-rebalance',
+  reboot: 'reboots.operation',
+  verify: 'images.operation-verify',
+  collect: 'images.operation-gc',
+  'volume-create': 'volumes.operation-create',
+  'volume-move': 'volumes.operation-move',
+  'volume-failover': 'standbys.operation-failover',
+  'volume-reset': 'volumes.operation-reset',
+  'volume-snapshot': 'volumes.operation-snapshot',
+  'volume-restore': 'volumes.operation-restore',
+  'backup-run': 'offsite.operation-run',
+  'backup-prune': 'offsite.operation-prune',
+  'backup-check': 'offsite.operation-check',
+  'database-import': 'databases.operation-import',
+  'database-upgrade': 'databases.operation-upgrade',
+  'database-remove': 'databases.operation-remove',
+  'snapshot-stack': 'stack-snapshots.operation-snapshot',
+  'restore-stack': 'stack-snapshots.operation-restore',
+  'stack-deploy': 'stacks.operation-deploy',
+  'stack-rollback': 'stacks.operation-rollback',
+  'stack-fork': 'forks.operation',
+  'stack-remove': 'stacks.operation-remove',
+} as const;
+
+const stateCodes = {
+  succeeded: 'apps.operation-succeeded',
+  failed: 'apps.operation-failed',
+  cancelled: 'apps.operation-cancelled',
+} as const;
+
+export const operationKindName = (kind: (AppOperationRecord | BackupOperationRecord)['kind']): Message =>
+  msg(nameCodes[kind]);
+
+/** Names an operation, for example "upgrade of team/web". */
+export function operationName(record: Exclude<OperationRecord, { kind: 'mesh-upgrade' }>): Message {
+  if ('database' in record) return msg(nameCodes[record.kind], { database: `${record.group}/${record.database}` });
+  if ('volumes' in record) return msg(nameCodes[record.kind], { volume: `${record.group}/${record.volumes[0]}` });
+  if ('services' in record || 'parts' in record) return msg(nameCodes[record.kind], { stack: record.group });
+  if (record.kind === 'preheat') return msg('images.operation-preheat', { image: record.image?.reference ?? '' });
+  const kind = msg(nameCodes[record.kind]);
+  const subject = 'app' in record ? `${record.group}/${record.app}` : isMoveOperation(record) && record.hostName;
+  return subject ? msg('apps.operation-of', { kind, subject }) : kind;
+}
+
+/** Returns the event for the end of an operation. An upgrade of the mesh has events of its own. */
+export function endEvent(record: OperationRecord) {
+  if (record.state === 'running' || record.kind === 'mesh-upgrade') return undefined;
+  const move = isMoveOperation(record) ? record : undefined;
+  const label = msg(stateCodes[record.state], { operation: operationName(record) });
+  const text = record.problem
+    ? fromDetail(record.problem)
+    : move &&
+      msg('apps.containers-moved', { count: move.moves.length - move.unmoved.length, total: move.moves.length });
+  return {
+    kind: `operation.${record.state}`,
+    message: text === undefined ? label : msg('common.labelled', { label, text }),
+    operation: record.id,
+    ...('group' in record && { group: record.group }),
+    ...('app' in record && { app: record.app }),
+    ...(move?.hostId && { host: move.hostId }),
+  };
+}

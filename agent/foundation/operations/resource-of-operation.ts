@@ -1,0 +1,22 @@
+import { namespaceOf } from '../../../protocol/image-reference.ts';
+import {
+  isBackupOperation,
+  isImageOperation,
+  isMoveOperation,
+  type Operation,
+} from '../../../protocol/schemas/foundation/operation.ts';
+import type { Resource } from '../catalog/core/permission.ts';
+
+/** Returns what an operation belongs to. The operation has the same read permission. */
+export function resourceOfOperation(operation: Operation): Resource {
+  if (
+    isMoveOperation(operation) ||
+    isBackupOperation(operation) ||
+    operation.kind === 'mesh-upgrade' ||
+    operation.kind === 'reboot'
+  )
+    return { type: 'mesh' };
+  if (!isImageOperation(operation)) return { type: 'group', group: operation.group };
+  const namespace = operation.image && namespaceOf(operation.image.repository);
+  return namespace === undefined ? { type: 'mesh' } : { type: 'namespace', namespace };
+}

@@ -1,0 +1,48 @@
+import { endedOf } from '../../../../../protocol/ended-replicas.ts';
+import { isJob } from '../../../../../protocol/run-state.ts';
+import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
+import { isAsleep } from '../../../../../protocol/sleep.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { isGone, isReachable, isSettled, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
+import { linkRecords } from '../../../../traffic/network/records.ts';
+import { standbySetsOf } from '../../../../storage/standbys/core/sets.ts';
+import { isCurrent } from '../../../../storage/volumes/core/copies.ts';
+import { usesOfAll } from '../../../../storage/volumes/core/mounts.ts';
+import { finishedStandbys, isFinishedStandby } from '../../../../storage/volumes/core/standby-copies.ts';
+import { copyRecords } from '../../../../storage/volumes/records.ts';
+import type { AppFacts, VolumeFacts } from './situation.ts';
+
+/** Lists the copies on a host that matter when it is down. Without a majority, nothing fails over automatically. */
+export function volumesOn(view: CatalogView, hostId: string, hasMajority: boolean): VolumeFacts[] {
+  const copies = view.list(copyRecords.prefix()).flatMap(({ value }) => (value.hostId === hostId ? value : []));
+  return [...Map.groupBy(copies, ({ group }) => group)].flatMap(([group, own]) => {
+    const sets = standbySetsOf(view, group);
+    const links = view.list(linkRecords.prefix()).filter(({ value }) => value.database.group === group);
+    const clientGroups = [group, ...links.map(({ value }) => value.group)];
+    return own.flatMap((copy): VolumeFacts[] => {
+      const { volume: name, failedOverAt } = copy;
+      const newest = finishedStandbys(view, group, name).find((each) => each.hostId !== hostId);
+      const standby = newest && { hostName: newest.hostName, takenAt: newest.standby.finished.takenAt };
+      const apps = usesOfAll(view, group, [name]).map(({ app }) => `${group}/${app.name}`);
+      const facts = { group, name, failedOverAt, standby, apps, clientGroups };
+      if (isFinishedStandby(copy)) return [{ ...facts, role: 'standby' }];
+      if (!isCurrent(view, copy)) return failedOverAt === undefined ? [] : [{ ...facts, role: 'replaced' }];
+      if (copy.isDisposable) return [];
+      return [{ ...facts, role: hasMajority && standby && sets.get(name)?.isAutomatic ? 'failing-over' : 'current' }];
+    });
+  });
+}
+
+export function factsOfApp(
+  app: App,
+  containers: readonly PlacedContainer[],
+  nameOf: (hostId: PlacedContainer['hostId']) => string,
+): AppFacts | undefined {
+  if (app.state === 'deleting' || isAsleep(app) || app.mode === 'global' || isJob(app)) return undefined;
+  const replicas = containers.filter((each) => each.appUid === app.uid && isReachable(each) && !isGone(each));
+  return {
+    desired: app.deployments.reduce((sum, each) => sum + Math.max(0, each.replicas - endedOf(each).finished.length), 0),
+    ready: replicas.filter(isSettled).map(({ hostId, createdAt }) => ({ hostId, hostName: nameOf(hostId), createdAt })),
+    isStarting: !replicas.every(isSettled),
+  };
+}

@@ -1,0 +1,89 @@
+import type { TrackedAlert } from '../../../../../protocol/schemas/health/delivery.ts';
+import { covers } from '../../silences/core/silences.ts';
+import { hasEnded, isFailure, isVisible, partsOfApp, type Situation, type VolumeFacts } from './situation.ts';
+
+/** A host is found dead some seconds after its loss, and Shoal may act before the sender has noticed. */
+export const DETECTION_MS = 30_000;
+/** After the message about a host, an alert of its apps counts as its effect only if it begins and ends within these times of the loss. */
+const EFFECT_BEGINS_MS = 180_000;
+const EFFECT_ENDS_MS = 480_000;
+
+const appEffects = /^(app\.(down|degraded|crash-loop)|route\.errors)$/;
+const volumeEffects = /^(standby\.|snapshot\.overdue$)/;
+
+/** A host that is or was down, with what the channel may know of its loss. */
+export interface Loss {
+  readonly alert: TrackedAlert;
+  readonly hostId: string;
+  readonly name: string;
+  readonly apps: readonly string[];
+  readonly volumes: readonly VolumeFacts[];
+  /** True if it is silenced, or concerns nothing of the channel's team. */
+  readonly isMuted: boolean;
+}
+
+export function lossOf(alert: TrackedAlert, situation: Situation): Loss | undefined {
+  const { incident, host, sinceMs } = alert;
+  const { hostId, kind } = incident;
+  if (host === undefined || hostId === undefined) return undefined;
+  const { team, silences } = situation;
+  const facts = situation.hostOf(hostId);
+  const volumes = facts.volumes.filter(
+    ({ group, role, failedOverAt = '' }) =>
+      isVisible(situation, group) && (role !== 'replaced' || Date.parse(failedOverAt) >= sinceMs - DETECTION_MS),
+  );
+  const apps = [
+    ...new Set([...host.apps, ...facts.apps, ...volumes.flatMap(({ role, apps }) => (role === 'standby' ? [] : apps))]),
+  ].filter((app) => isVisible(situation, partsOfApp(app).group));
+  // A team's channel is told about a host for the sake of its apps and volumes, so their silences count.
+  const ofVolumes = volumes.flatMap(({ group, apps }) => (apps.length === 0 ? [{ group }] : apps.map(partsOfApp)));
+  const subjects = team === undefined ? [{}] : [...apps.map(partsOfApp), ...ofVolumes];
+  const isMuted = subjects.every((subject) =>
+    silences.some((each) => covers(each, { ...subject, kind, hostId }, team)),
+  );
+  return { alert, hostId, name: host.name, apps, volumes, isMuted };
+}
+
+/**
+ * Checks whether an alert is an effect of a loss. Before the message about the loss, a wrong guess only lists the alert there.
+ * Afterwards it would withhold the alert, so the rules are stricter.
+ */
+export function explains(loss: Loss, alert: TrackedAlert, { ageMs }: Situation): boolean {
+  const { kind, id, group = '', app, hostId } = alert.incident;
+  const isReported = loss.alert.state === 'sent';
+  const hadApp = loss.apps.includes(`${group}/${app}`);
+  const data = loss.volumes.filter(({ role }) => role !== 'standby');
+  if (kind === 'volume.fenced') return true;
+  // A failover that happens later loses data, which must not wait for the host to return.
+  if (isFailure(alert))
+    return !isReported && (kind === 'job.failed' ? hadApp : /^volume\.fail/.test(kind) && data.some(isIn(group)));
+  if (kind === 'host.unhealthy') return hostId === loss.hostId;
+  const isEarly =
+    Math.abs(alert.sinceMs - loss.alert.sinceMs) < EFFECT_BEGINS_MS &&
+    (!isReported || ageMs(loss.alert.sinceMs) < EFFECT_ENDS_MS);
+  if (volumeEffects.test(kind))
+    return (
+      hostId === loss.hostId || (isEarly && loss.volumes.some((each) => id.endsWith(`/${each.group}/${each.name}`)))
+    );
+  if (!isEarly || !appEffects.test(kind)) return false;
+  // An app that goes down only after Shoal's reaction has settled has another problem.
+  if (isReported && kind === 'app.down') return false;
+  return hadApp || data.some(({ clientGroups }) => clientGroups.includes(group));
+}
+
+const isIn = (group: string) => (volume: VolumeFacts) => volume.group === group;
+
+/** Checks whether Shoal is still failing over volumes or starting replicas. */
+export function isReacting(losses: readonly Loss[], effects: readonly TrackedAlert[], situation: Situation): boolean {
+  const isBlocked = (group: string) =>
+    effects.some(({ incident }) => incident.kind === 'volume.failover-blocked' && incident.group === group);
+  return losses.some(({ alert, apps, volumes }) => {
+    const mayFailOver = alert.incident.kind === 'host.lost' && !hasEnded(alert);
+    if (mayFailOver && volumes.some(({ role, group }) => role === 'failing-over' && !isBlocked(group))) return true;
+    return apps.some((app) => {
+      const facts = situation.appOf(app);
+      if (facts === undefined || facts.ready.length >= facts.desired) return false;
+      return facts.isStarting || volumes.some(({ role, apps }) => role === 'replaced' && apps.includes(app));
+    });
+  });
+}

@@ -1,0 +1,60 @@
+import type { HostId } from '../../../../protocol/ids.ts';
+import { ownerRecords } from '../../../foundation/access/records.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
+import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';
+import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
+import type { Clock } from '../../../foundation/lib/clock.ts';
+import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
+import type { Incident } from '../core/incidents.ts';
+import { activeSilences } from '../silences/core/silences.ts';
+import { factsOfApp, volumesOn } from './core/facts.ts';
+import { partsOfApp, type Situation, type VolumeFacts } from './core/situation.ts';
+
+/** Listing a host's volumes reads all copies, so the channels share the result for this long. */
+const VOLUMES_CACHED_MS = 4_000;
+
+interface SituationDeps {
+  readonly hostId: HostId;
+  readonly catalog: Catalog;
+  readonly view: MeshView;
+  readonly clock: Clock;
+  readonly incidents: () => readonly Incident[];
+}
+
+/** Returns a function that reads the part of a situation that is the same for all channels. */
+export function readSituations(deps: SituationDeps): () => Omit<Situation, 'lastLookMs' | 'team' | 'alreadySent'> {
+  const { catalog, view, clock } = deps;
+  const records = catalogViewOf(catalog);
+  let cache = { sinceMs: clock.monotonicMs(), volumes: new Map<string, VolumeFacts[]>() };
+  return () => {
+    if (clock.monotonicMs() - cache.sinceMs > VOLUMES_CACHED_MS)
+      cache = { sinceMs: clock.monotonicMs(), volumes: new Map() };
+    const { majority } = view.conditions();
+    const nowMs = clock.nowMs();
+    return {
+      nowMs,
+      incidents: deps.incidents(),
+      silences: activeSilences(records, nowMs),
+      minoritySender: majority ? undefined : view.nameOf(deps.hostId),
+      // A predecessor whose clock was ahead must not delay an alert.
+      ageMs: (atMs) => Math.abs(elapsedMs(clock, atMs)),
+      teamOf(group, at) {
+        const owner = records.get(ownerRecords.key('group', group));
+        return owner !== undefined && (at === undefined || at >= owner.createdAt) ? owner.team : undefined;
+      },
+      hostOf(id) {
+        const hostId = id as HostId;
+        const volumes = cache.volumes.get(id) ?? volumesOn(records, id, majority);
+        cache.volumes.set(id, volumes);
+        const isUp = isReachable(view.effectiveStatusOf(hostId));
+        return { name: view.host(hostId)?.name, isUp, apps: view.appsOn(hostId), volumes };
+      },
+      appOf(key) {
+        const { group, app: name } = partsOfApp(key);
+        const app = records.get(appRecords.key(group, name));
+        return app && factsOfApp(app, view.containersOf(group, name), (hostId) => view.nameOf(hostId));
+      },
+    };
+  };
+}

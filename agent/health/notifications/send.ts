@@ -1,0 +1,78 @@
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import type { ChannelRecord } from '../../../protocol/schemas/health/notification.ts';
+import { allowListOf } from '../../foundation/access/core/allow-lists.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { CatalogServices } from '../../foundation/catalog/index.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import type { Mailer } from './channels/mailer.ts';
+import { webhookFormats } from './channels/webhook-formats.ts';
+import { isOrphan } from './core/channels.ts';
+import type { Notification } from './core/incidents.ts';
+import { headlineOf, type Origin, textOf } from './core/layout.ts';
+import { readResponse } from './core/read-response.ts';
+import type { PostWebhook } from './post-webhook.ts';
+import { channelIdOf } from './records.ts';
+
+const MAIL_LENGTH_MAX = 50_000;
+
+interface SendFailure {
+  /** Names the channel, the reason and what to change. It contains no secret. */
+  readonly message: Message;
+  /** The receiver or a rate limit asks for this pause before the next attempt. At most an hour. */
+  readonly retryAfterMs?: number;
+  /** Some recipients of an e-mail have it and the others were refused. Report this, and do not send it again. */
+  readonly isPartial?: boolean;
+  /** The receiver is up and has refused for good, possibly because of the text. */
+  readonly isRejected?: boolean;
+}
+
+/**
+ * Makes one attempt to deliver a notification in the channel's format, and returns undefined on success.
+ * A JSON webhook gets `{id, state, title, notes, incidents}`. In a resolved message, `incidents` is empty and `resolved` lists them,
+ * because a receiver that was written for 0.2.0 takes each item of `incidents` for a new failure.
+ */
+export type Send = (channel: ChannelRecord, notification: Notification) => Promise<SendFailure | undefined>;
+
+export interface SendDeps extends Pick<CatalogServices, 'catalog' | 'cipher'> {
+  readonly clock: Clock;
+  readonly postWebhook: PostWebhook;
+}
+
+/** Returns the purpose for which the URL and the secret of a channel are encrypted. */
+export const channelPurpose = (channelId: string): string => `notification channel ${channelId}`;
+
+export function createSend(
+  { catalog, cipher, clock, postWebhook }: SendDeps,
+  mailer: Mailer,
+  originOf: () => Origin,
+): Send {
+  const view = catalogViewOf(catalog);
+
+  async function attempt(channel: ChannelRecord, notification: Notification): ReturnType<Mailer> {
+    const { team, format, recipients = [], encryptedUrl, encryptedSecret } = channel;
+    if (isOrphan(view, channel)) return { reason: msg('access.not-found', { kind: 'team', name: team ?? '' }) };
+    const allowList = allowListOf(view, 'team', team);
+    const origin = originOf();
+    if (format === 'email') {
+      const text = textOf(notification, origin, { max: MAIL_LENGTH_MAX });
+      return await mailer({ to: recipients, subject: headlineOf(notification, origin), text, allowList }, team);
+    }
+    const decrypt = (encrypted: string) => cipher.decrypt(encrypted, channelPurpose(channelIdOf(channel)));
+    const [url, secret] = [decrypt(encryptedUrl), encryptedSecret && decrypt(encryptedSecret)];
+    const nowMs = clock.nowMs();
+    const request = webhookFormats[format].request({ ...channel, url, secret, notification, origin, nowMs });
+    const response = await postWebhook({ ...request, ...(team !== undefined && { team: { allowList } }) });
+    return 'reason' in response ? response : readResponse(webhookFormats[format], { ...response, url, secret, nowMs });
+  }
+
+  return async (channel, notification) => {
+    const failure = await attempt(channel, notification);
+    if (failure === undefined) return undefined;
+    const { reason, ...rest } = failure;
+    const params = { name: channelIdOf(channel), reason };
+    return {
+      ...rest,
+      message: rest.isPartial ? msg('channels.partly-delivered', params) : msg('channels.failed', params),
+    };
+  };
+}

@@ -1,0 +1,106 @@
+import type { FastifyRequest } from 'fastify';
+import Type from 'typebox';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { NewSilence, Silence, SilenceId } from '../../../../protocol/schemas/health/silence.ts';
+import type { CatalogApi } from '../../../foundation/catalog/api.ts';
+import type { HostsApi } from '../../../foundation/hosts/api.ts';
+import { actorOf, run } from '../../../foundation/http/command.ts';
+import { pageOfItems } from '../../../foundation/http/pages.ts';
+import { requires } from '../../../foundation/http/permission.ts';
+import type { Routes } from '../../../foundation/http/route-context.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../../../foundation/http/schemas.ts';
+import type { SilencesApi } from './api.ts';
+import { ownerResource } from './commands.ts';
+
+const tags = ['events'];
+
+/** Returns the team that owns a silence whose request names none. A mesh admin's silence then belongs to the mesh. */
+function defaultTeamOf(request: FastifyRequest): string | undefined {
+  const { role, teams = [], chosenTeam } = actorOf(request);
+  if (chosenTeam !== undefined || role === 'admin') return chosenTeam;
+  const own = teams.map(({ team }) => team).filter((team) => request.may('silence.create', { type: 'team', team }));
+  if (own.length <= 1) return own[0];
+  const detail = msg('silences.team-required', { teams: own });
+  throw new ShoalError('invalid-request', detail, { fieldErrors: [{ pointer: '/team', detail }] });
+}
+
+/** Registers the routes that manage silences. */
+export const silenceRoutes: Routes<SilencesApi & Pick<CatalogApi, 'run'> & Pick<HostsApi, 'host'>> = (
+  app,
+  { platform },
+) => {
+  /** A team also sees what mesh admins have silenced of its groups. */
+  const visibleTo = (request: FastifyRequest) =>
+    platform.silences
+      .list()
+      .filter(
+        (silence) =>
+          request.may('read', ownerResource(silence)) ||
+          (!silence.team && silence.group && request.may('read', { type: 'group', group: silence.group })),
+      );
+
+  app.get(
+    '/v1/silences',
+    {
+      config: requires('read', 'team'),
+      schema: {
+        operationId: 'listSilences',
+        summary: 'List the silences that have not ended',
+        tags,
+        querystring: query(pageQuery),
+        response: responses({ 200: pageOf(Silence) }),
+      },
+    },
+    async (request) => pageOfItems(visibleTo(request), ({ id }) => id, request.query),
+  );
+
+  app.post(
+    '/v1/silences',
+    {
+      config: requires('silence.create', 'team'),
+      schema: {
+        operationId: 'createSilence',
+        summary: 'Silence alerts for a time',
+        tags,
+        body: ref(NewSilence),
+        response: responses({ 201: ref(Silence) }),
+      },
+    },
+    async (request, reply) => {
+      const { host: hostName, team = defaultTeamOf(request), ...scope } = request.body;
+      const host = hostName === undefined ? undefined : platform.host(hostName);
+      if (hostName !== undefined && !(host && request.may('read', { type: 'host', host: host.id })))
+        throw new ShoalError('not-found', msg('access.not-found', { kind: 'host', name: hostName }));
+      const { body } = await run(platform, request, reply, {
+        kind: 'silence.create',
+        ...scope,
+        ...(team && { team }),
+        ...(host && { host: { id: host.id, name: host.name } }),
+      });
+      return reply.code(201).send(body);
+    },
+  );
+
+  app.delete(
+    '/v1/silences/:silence',
+    {
+      config: requires('silence.delete', 'team'),
+      schema: {
+        operationId: 'deleteSilence',
+        summary: 'End a silence',
+        tags,
+        params: Type.Object({ silence: SilenceId }),
+        response: responses({ 204: Type.Null() }),
+      },
+    },
+    async (request, reply) => {
+      const { silence: id } = request.params;
+      const silence = visibleTo(request).find((each) => each.id === id);
+      if (silence === undefined) throw new ShoalError('not-found', msg('silences.not-found', { id }));
+      const { team } = silence;
+      await run(platform, request, reply, { kind: 'silence.delete', silence: id, ...(team && { team }) });
+      return reply.code(204).removeHeader('etag').send();
+    },
+  );
+};

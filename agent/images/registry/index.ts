@@ -1,0 +1,125 @@
+import { isImageOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { AccessServices } from '../../foundation/access/index.ts';
+import type { AuditServices } from '../../foundation/audit/index.ts';
+import type { BlobsServices } from '../blobs/index.ts';
+import type { CommandTable } from '../../foundation/catalog/core/command.ts';
+import type { CatalogServices } from '../../foundation/catalog/index.ts';
+import type { EventsServices } from '../../foundation/events/index.ts';
+import type { HostsServices } from '../../foundation/hosts/index.ts';
+import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
+import type { OperationsServices } from '../../foundation/operations/index.ts';
+import type { RuntimeServices } from '../../workloads/runtime/index.ts';
+import type { UsersServices } from '../../foundation/users/index.ts';
+import type { ImagesApi } from './api.ts';
+import { imageCommands } from './commands.ts';
+import { composeImageOperation } from './core/image-operation-view.ts';
+import { defineImageOperations } from './image-operations.ts';
+import { Images, type ImagesDeps } from './images.ts';
+import {
+  bucketObjectRecords,
+  bucketRecords,
+  imageSettingsRecord,
+  manifestRecords,
+  namespaceRecords,
+  replicatedTagRecords,
+  replicationRecords,
+  repositoryRecords,
+  tagRecords,
+  upstreamRecords,
+} from './records.ts';
+import type { RegistryAccounts } from './registry-gate.ts';
+import { bucketRoutes } from './routes/bucket.ts';
+import { imageOperationRoutes } from './routes/image-operations.ts';
+import { imageSettingsRoutes } from './routes/image-settings.ts';
+import { imageRoutes } from './routes/images.ts';
+import { namespaceRoutes } from './routes/namespaces.ts';
+import { replicationRoutes } from './routes/replications.ts';
+import { repositoryRoutes } from './routes/repositories.ts';
+import { transferRoutes } from './routes/transfers.ts';
+import { upstreamRoutes } from './routes/upstreams.ts';
+import { defineTagConflictResolver } from './tag-conflict-resolver.ts';
+
+export const imagesModule = {
+  records: [
+    repositoryRecords,
+    namespaceRecords,
+    tagRecords,
+    manifestRecords,
+    upstreamRecords,
+    imageSettingsRecord,
+    bucketRecords,
+    bucketObjectRecords,
+    replicationRecords,
+    replicatedTagRecords,
+  ],
+  commands: imageCommands,
+  routes: [
+    repositoryRoutes,
+    imageRoutes,
+    imageOperationRoutes,
+    transferRoutes,
+    imageSettingsRoutes,
+    namespaceRoutes,
+    upstreamRoutes,
+    bucketRoutes,
+    replicationRoutes,
+  ],
+};
+
+/** What the images module needs from the machine and from the agent's configuration. */
+export type ImagesAdapters = Pick<
+  ImagesDeps,
+  'blobs' | 'upstream' | 'pusher' | 'buckets' | 'meshId' | 'engine' | 'registryHost'
+>;
+
+export type ImagesModuleDeps = ImagesAdapters &
+  MeshModuleDeps &
+  MeshServices &
+  CatalogServices &
+  AccessServices &
+  UsersServices &
+  EventsServices &
+  HostsServices &
+  OperationsServices &
+  AuditServices &
+  BlobsServices &
+  Pick<ImagesDeps, 'versionsOnWorker'> &
+  RuntimeServices & { readonly commandTable: CommandTable; readonly acquireNamespace: RegistryAccounts['acquire'] };
+
+/** Creates the registry's backend, the cache of upstream registries, and garbage collection. */
+export function createImagesModule(deps: ImagesModuleDeps) {
+  const { mesh, view, credentials } = deps;
+  const images = new Images({
+    ...deps,
+    isInMajority: () => {
+      const { isolated, majority, unseenMs } = view.conditions();
+      return majority && !isolated && unseenMs === undefined && mesh.hasEveryRecord();
+    },
+    accounts: {
+      actorOf: (token) => credentials.authenticate(token),
+      signIn: async (...login) => (await deps.signIn.toRegistry(...login)).token,
+      isPasswordEnough: (user) => deps.signIn.isPasswordEnough(user),
+      acquire: deps.acquireNamespace,
+    },
+    changed: deps.hostRecordChanged,
+  });
+  defineImageOperations(deps);
+  defineTagConflictResolver(deps);
+  deps.presentOperations((record, hasSteps) => {
+    if (!isImageOperation(record)) return undefined;
+    const operation = composeImageOperation(
+      record,
+      (hostId) => view.host(hostId),
+      view.stewardOf(imageSettingsRecord.key()),
+    );
+    return hasSteps ? operation : { ...operation, steps: [] };
+  });
+  const api: ImagesApi = { images: images.platform, imageBucket: images.bucketViews, replications: images.replicator };
+
+  return {
+    services: { images },
+    api,
+    init: () => images.registry.start(),
+    stop: () => images.stop(),
+  };
+}

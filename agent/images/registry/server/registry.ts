@@ -1,0 +1,178 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
+import type { Clock } from '../../../foundation/lib/clock.ts';
+import { assertNever } from '../../../foundation/lib/core/context.ts';
+import type { Log } from '../../../foundation/lib/log.ts';
+import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import type { RegistryAction, RegistryBackend, RegistryClient } from '../registry-backend.ts';
+import { serveBlob } from './blobs.ts';
+import { serveCatalog } from './catalog.ts';
+import type { HandlerDeps } from './handler-deps.ts';
+import { type Binding, CONNECTIONS_MAX, type ListenAddress, type Listener, openListener } from './listener.ts';
+import { challenge, checkOrigin, isTls, serveToken, tokenOf } from './login.ts';
+import { serveManifest } from './manifests.ts';
+import { servePing } from './ping.ts';
+import { serveReferrers } from './referrers.ts';
+import { asRegistryError, notAllowed, RegistryError } from './registry-error.ts';
+import { RequestContext } from './request-context.ts';
+import { type Name, parseTarget, type Role, type Route, type Target } from './route.ts';
+import { SentBlobs } from './sent-blobs.ts';
+import { serveTags } from './tags.ts';
+import { UploadSessions } from './upload-sessions.ts';
+import { serveUpload, serveUploads } from './uploads.ts';
+
+/** The limit on concurrent requests across all listeners. With pipelining, one connection can have many. */
+const REQUESTS_MAX = 2_048;
+
+export interface RegistryOptions {
+  readonly backend: RegistryBackend;
+  readonly store: BlobStore;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+export interface ListenOptions {
+  readonly address: string;
+  /** Port 0 selects a free port. */
+  readonly port: number;
+  readonly role: Role;
+  readonly tls?: Binding['tls'];
+}
+
+/** The OCI distribution API of one member. */
+export interface Registry {
+  /** Opens a listener. @throws ShoalError conflict if the port is in use, invalid-request */
+  listen(options: ListenOptions): Promise<ListenAddress>;
+  addresses(): readonly ListenAddress[];
+  /** Closes all listeners and connections, and aborts the requests in progress. */
+  close(): Promise<void>;
+}
+
+/** Creates a registry that serves the mesh's images on any number of listeners, following the OCI distribution spec 1.1. */
+export function createRegistry({ backend, store, clock, log }: RegistryOptions): Registry {
+  const deps: HandlerDeps = {
+    backend,
+    store,
+    uploads: new UploadSessions(store, clock),
+    requests: new SharedPool('registry-requests', CONNECTIONS_MAX, { hasOuterLimit: true }),
+    sent: new SentBlobs(store, clock),
+    clock,
+  };
+  const listeners: Listener[] = [];
+  let inFlight = 0;
+
+  const handle = async (context: RequestContext, role: Role): Promise<void> => {
+    let routeKind: Route['kind'] = 'ping';
+    inFlight++;
+    try {
+      if (inFlight > REQUESTS_MAX)
+        throw new RegistryError(503, 'UNKNOWN', 'Too many concurrent requests. Try again later.');
+      checkOrigin(context.request);
+      const target = parseTarget(context.request.url ?? '', role);
+      routeKind = target.route.kind;
+      if (role === 'hub-mirror' && !context.isRead) throw notAllowed('GET, HEAD');
+      await serve(context, target, role, deps);
+    } catch (error) {
+      sendError(context, error, routeKind, log);
+    } finally {
+      inFlight--;
+      log.debug({ routeKind, method: context.request.method, status: context.status }, 'Handled a registry request');
+    }
+  };
+
+  return {
+    async listen({ address, port, role, tls }) {
+      const onRequest = (request: IncomingMessage, response: ServerResponse): void =>
+        void handle(new RequestContext(request, response, clock), role);
+      const listener = await openListener({ address, port, tls }, onRequest, log);
+      listeners.push(listener);
+      return listener.at;
+    },
+    addresses: () => listeners.map((listener) => listener.at),
+    async close() {
+      await Promise.all(listeners.splice(0).map((listener) => listener.close()));
+    },
+  };
+}
+
+async function serve(context: RequestContext, { route, query }: Target, role: Role, deps: HandlerDeps): Promise<void> {
+  const { request } = context;
+  const isHubMirror = role === 'hub-mirror';
+  const client: RegistryClient = {
+    // Docker may send its Docker Hub login to a mirror.
+    token: isHubMirror ? undefined : await tokenOf(request, deps.backend),
+    address: request.socket.remoteAddress ?? '',
+    isMirrored: isHubMirror || (query.has('ns') && !isTls(request)),
+  };
+  switch (route.kind) {
+    case 'token':
+      return serveToken(context, client.token);
+    case 'ping':
+      if (!isHubMirror) await deps.backend.authenticate(client);
+      return servePing(context);
+    case 'catalog':
+      return await serveCatalog(context, query, await deps.backend.authenticate(client), deps);
+    default:
+      return await serveRepository(context, route, query, client, deps);
+  }
+}
+
+function actionOf({ isRead, request }: RequestContext, { kind }: Route): RegistryAction {
+  if (kind === 'uploads' || kind === 'upload') return 'image.push';
+  if (isRead) return 'image.pull';
+  return request.method === 'DELETE' ? 'image.delete' : 'image.push';
+}
+
+async function serveRepository(
+  context: RequestContext,
+  requested: Extract<Route, { readonly name: Name }>,
+  query: URLSearchParams,
+  client: RegistryClient,
+  deps: HandlerDeps,
+): Promise<void> {
+  const action = actionOf(context, requested);
+  const { repository, tenant, ...caller } = await deps.backend.authorize(client, action, requested.name.repository);
+  using _slot = deps.requests.take(tenant);
+  const route = { ...requested, name: { ...requested.name, repository } };
+  switch (route.kind) {
+    case 'tags':
+      return await serveTags(context, route.name, query, deps);
+    case 'manifest':
+      return await serveManifest(context, { ...route, caller }, deps);
+    case 'blob':
+      return await serveBlob(context, route, deps);
+    case 'uploads':
+      return await serveUploads(context, route.name, query, { client, tenant }, deps);
+    case 'upload':
+      return await serveUpload(context, route, query, deps);
+    case 'referrers':
+      return await serveReferrers(context, route, query, deps);
+    default:
+      return assertNever(route);
+  }
+}
+
+function sendError(context: RequestContext, thrown: unknown, routeKind: Route['kind'], log: Log): void {
+  const needsLogin = thrown instanceof ShoalError && thrown.code === 'unauthenticated';
+  const known = needsLogin ? challenge(context.request, thrown.message) : asRegistryError(thrown, routeKind);
+  // A disconnected client needs no response, and an error caused by the disconnect is not a bug.
+  if (known === undefined && context.isGone) {
+    if (context.hasStalled) log.warn({ routeKind }, 'Aborted a stalled registry request');
+    context.destroy();
+    return;
+  }
+  if (known === undefined) log.error({ error: thrown, routeKind }, 'A registry request failed unexpectedly');
+  // Log it so that the host's operator sees it too, not only the client.
+  else if (thrown instanceof ShoalError && known.status >= 500)
+    log.warn({ error: thrown, routeKind }, 'A registry request failed with a temporary error');
+  context.fail(known ?? unexpected());
+}
+
+/** The cause is not sent to the client, because it may contain paths or secrets. */
+const unexpected = (): RegistryError =>
+  new RegistryError(
+    500,
+    'UNKNOWN',
+    'Internal error in the agent. To see the cause, run on its host: journalctl -u shoal',
+  );

@@ -1,0 +1,211 @@
+import { existsSync } from 'node:fs';
+import { MessageChannel, Worker } from 'node:worker_threads';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { Blobs } from '../../blobs/blobs.ts';
+import type { Log } from '../../../foundation/lib/log.ts';
+import type { TlsSource } from '../../../foundation/lib/tls-source.ts';
+import type { Outbound } from '../outbound/outbound.ts';
+import type { RegistryBackend } from '../registry-backend.ts';
+import type { Upstream } from '../upstream/upstream.ts';
+import { outboundMethods, upstreamMethods } from './blob-calls.ts';
+import { callerOf } from './caller.ts';
+import {
+  backendMethods,
+  type ImageThreadAddresses,
+  type ImageThreadControl,
+  type ImageThreadData,
+  type ImageThreadPorts,
+  type ImageThreadSettings,
+  threadMethods,
+} from './image-thread-contract.ts';
+import { remoteBlobs } from './remote-blobs.ts';
+import { serve } from './serve.ts';
+import { receiveLog } from './thread-log.ts';
+
+/** The time limit for a graceful stop. After it, the thread is terminated. */
+const STOP_MS = 10_000;
+const CRASHED = 1;
+/** Six missed pings take 30 s, the same timeout as the main thread's watchdog. */
+const PING_MS = 5_000;
+const MISSED_PINGS_MAX = 6;
+
+/** The entry point is TypeScript in a checkout. In the bundle, this code is either next to it or in a chunk directory. */
+const ENTRY_PATHS = ['./image-thread.ts', './image-thread.js', '../image-thread.js'];
+
+/**
+ * Piece buffers are allocated outside this heap. The young generation is small because few objects outlive a request, and an
+ * idle agent should use little memory.
+ */
+const HEAP = { maxOldGenerationSizeMb: 128, maxYoungGenerationSizeMb: 3 };
+
+export interface ImageThreadOptions extends ImageThreadSettings {
+  readonly log: Log;
+  /** Called if the thread exits unexpectedly. By default the process exits, and its service manager restarts it. */
+  readonly onCrash?: (error: Error) => void;
+  /** An alternative entry point, for tests. */
+  readonly entry?: URL;
+}
+
+export interface ImageThread {
+  readonly blobs: Blobs;
+  readonly upstream: Upstream;
+  readonly outbound: Outbound;
+  readonly piecePort: number;
+  readonly registryAddress: ImageThreadAddresses['registry'];
+  /** Connects the registry to its backend. Registry requests wait until then. Call it only once. */
+  serveBackend(backend: RegistryBackend): void;
+  /** Supplies the certificates of the TLS listener. Handshakes wait until then. Call it only once. */
+  serveTls(source: TlsSource): void;
+  /** Stops accepting registry requests. */
+  stopServing(): Promise<void>;
+  /** Stops the registry, the transfers, the store and the thread, in that order. */
+  stop(): Promise<void>;
+}
+
+/**
+ * Starts the worker thread that handles all blob data.
+ *
+ * @throws ShoalError conflict or invalid-request (naming the setting) if it cannot listen, not-stored if the directory cannot
+ * be used
+ */
+export async function startImageThread(options: ImageThreadOptions): Promise<ImageThread> {
+  const { log, onCrash, entry = ownEntry(), ...settings } = options;
+  const { here, there } = makePorts();
+  const worker = startWorker(entry, { settings, ports: there });
+  const ended = Promise.withResolvers<never>();
+  let crashed: (error: Error) => void = ended.reject;
+  let cause: unknown;
+  worker.once('error', (error) => {
+    cause = error;
+  });
+  worker.once('exit', (code) => crashed(new Error(`the image thread exited with code ${code}`, { cause })));
+  const finishLog = receiveLog(here.log, log);
+  const control = callerOf<ImageThreadControl>(here.control, threadMethods);
+  let stopWatching = () => {};
+  const end = async () => {
+    stopWatching();
+    crashed = () => {};
+    finishLog();
+    for (const port of Object.values(here)) port.close();
+    await worker.terminate();
+  };
+  let stopping: Promise<void> | undefined;
+  let addresses: ImageThreadAddresses;
+  try {
+    // A thread's ports close shortly before its exit event, which has the real cause.
+    const start = control.start().catch((error) => (isClosed(error) ? ended.promise : Promise.reject(error)));
+    addresses = await Promise.race([start, ended.promise]);
+  } catch (error) {
+    await end();
+    throw error;
+  }
+  crashed = onCrash ?? ((error) => endProcess(error, log));
+  stopWatching = watch(control, () => crashed(new Error('the image thread is not responding')));
+  return {
+    blobs: remoteBlobs({ ...here, piecePort: addresses.piecePort }),
+    upstream: callerOf<Upstream>(here.upstream, upstreamMethods),
+    outbound: callerOf<Outbound>(here.outbound, outboundMethods),
+    piecePort: addresses.piecePort,
+    registryAddress: addresses.registry,
+    serveBackend: (backend) => serve(here.backend, backend, backendMethods, log),
+    serveTls: (source) => serve(here.tls, source, ['certificates'], log),
+    stopServing: () => control.stopServing(),
+    stop: () => {
+      stopping ??= within(STOP_MS, control.stop())
+        .catch((error) => log.warn({ error }, 'The image thread did not stop cleanly'))
+        .then(end);
+      return stopping;
+    },
+  };
+}
+
+function makePorts(): { readonly here: ImageThreadPorts; readonly there: ImageThreadPorts } {
+  const channel = () => new MessageChannel();
+  const pairs = {
+    control: channel(),
+    blobs: channel(),
+    upstream: channel(),
+    outbound: channel(),
+    backend: channel(),
+    tls: channel(),
+    log: channel(),
+  };
+  const { control, blobs, upstream, outbound, backend, tls, log } = pairs;
+  return {
+    here: {
+      control: control.port1,
+      blobs: blobs.port1,
+      upstream: upstream.port1,
+      outbound: outbound.port1,
+      backend: backend.port1,
+      tls: tls.port1,
+      log: log.port1,
+    },
+    there: {
+      control: control.port2,
+      blobs: blobs.port2,
+      upstream: upstream.port2,
+      outbound: outbound.port2,
+      backend: backend.port2,
+      tls: tls.port2,
+      log: log.port2,
+    },
+  };
+}
+
+function ownEntry(): URL {
+  const entry = ENTRY_PATHS.map((path) => new URL(path, import.meta.url)).find((path) => existsSync(path));
+  if (entry === undefined) throw new Error('the entry point of the image thread is missing');
+  return entry;
+}
+
+function startWorker(entry: URL, data: ImageThreadData): Worker {
+  return new Worker(entry, {
+    name: 'images',
+    // Do not inherit the process's flags, because some are invalid for a worker.
+    execArgv: [],
+    workerData: data,
+    transferList: Object.values(data.ports),
+    resourceLimits: HEAP,
+  });
+}
+
+/** Counts missed pings instead of time, so that a host that was suspended does not mistake the pause for a hang. */
+function watch(control: Pick<ImageThreadControl, 'ping'>, onHang: () => void): () => void {
+  let missedPings = 0;
+  const timer = setInterval(() => {
+    if (missedPings >= MISSED_PINGS_MAX) return onHang();
+    missedPings += 1;
+    control.ping().then(
+      () => {
+        missedPings = 0;
+      },
+      // A ping fails only when the thread exits, which is handled separately.
+      () => {},
+    );
+  }, PING_MS);
+  timer.unref();
+  return () => clearInterval(timer);
+}
+
+const isClosed = (error: unknown): boolean => error instanceof ShoalError && error.code === 'not-ready';
+
+/** The agent cannot work without the thread, so it exits. Running containers are not affected. */
+function endProcess(error: Error, log: Log): void {
+  log.error({ error }, 'The image thread crashed, so the agent is exiting');
+  process.exit(CRASHED);
+}
+
+async function within(timeoutMs: number, promise: Promise<void>): Promise<void> {
+  const late = Promise.withResolvers<never>();
+  const timer = setTimeout(
+    () => late.reject(new ShoalError('timeout', msg('registry.thread-timeout', { timeoutMs }))),
+    timeoutMs,
+  );
+  try {
+    await Promise.race([promise, late.promise]);
+  } finally {
+    clearTimeout(timer);
+  }
+}

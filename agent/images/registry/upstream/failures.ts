@@ -1,0 +1,38 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
+
+/** Maps a registry's HTTP status to an error. @param resource the registry host and the requested name */
+export function statusFailure(status: number, resource: string): ShoalError {
+  const detail = msg('registry.upstream-status', { resource, status });
+  if (status === 404) return new ShoalError('not-found', detail);
+  if (status === 401 || status === 403) return new ShoalError('upstream-denied', detail);
+  return new ShoalError('upstream-unavailable', detail);
+}
+
+/** Maps the HTTP status of a registry's token service to an error. */
+export function tokenFailure(status: number, resource: string): ShoalError {
+  const isDenied = status === 401 || status === 403;
+  const detail = msg('registry.upstream-token-status', { resource, status });
+  return new ShoalError(isDenied ? 'upstream-denied' : 'upstream-unavailable', detail);
+}
+
+export const invalidResponse = (message: Message): ShoalError => new ShoalError('upstream-unavailable', message);
+
+export const cancelled = (resource: string): ShoalError =>
+  new ShoalError('cancelled', msg('registry.upstream-cancelled', { resource }));
+
+export const timedOut = (resource: string, timeoutMs: number): ShoalError =>
+  new ShoalError('timeout', msg('registry.upstream-timeout', { resource, seconds: Math.round(timeoutMs / 1_000) }));
+
+/** Wraps a failed or interrupted connection. Only the cause's code is shown, because its text is untrusted. */
+export function connectionFailure(error: unknown, resource: string): ShoalError {
+  if (error instanceof ShoalError) return error;
+  const reason = error instanceof Error && 'code' in error ? String(error.code) : msg('registry.no-connection');
+  if (error instanceof Error && /wrong version number/.test(error.message)) {
+    const detail = msg('registry.upstream-no-tls', { resource });
+    return new ShoalError('upstream-unavailable', detail, { cause: error });
+  }
+  return new ShoalError('upstream-unavailable', msg('registry.upstream-unreachable', { resource, reason }), {
+    cause: error,
+  });
+}

@@ -1,0 +1,290 @@
+import { createHash } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import { type Digest, digestParts, isDigest } from '../../../../protocol/digest.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { isRepository, isTag } from '../../../../protocol/image-reference.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { hashLike } from '../../blobs/blob-store/digests.ts';
+import type { UpstreamAccess } from '../../blobs/blobs.ts';
+import type { Clock } from '../../../foundation/lib/clock.ts';
+import type { SizedBlob } from '../core/sizes.ts';
+import { AuthCache } from './auth-cache.ts';
+import { connectionFailure, invalidResponse, statusFailure, timedOut } from './failures.ts';
+import { HttpClient, readBody } from './http-client.ts';
+import type { ListPath, Upstream, UpstreamList, UpstreamManifest } from './upstream.ts';
+
+/** On a cache miss, a caching proxy responds only after its own download. */
+const HEADERS_MS = 60_000;
+const MANIFEST_MS = 60_000;
+const PROOF_MS = 30 * 60_000;
+const MEDIA_TYPE = /^[a-z0-9][a-z0-9.+-]{0,126}\/[a-z0-9][a-z0-9.+-]{0,126}$/;
+export const MANIFEST_TYPES = [
+  'application/vnd.oci.image.index.v1+json',
+  'application/vnd.oci.image.manifest.v1+json',
+  'application/vnd.docker.distribution.manifest.list.v2+json',
+  'application/vnd.docker.distribution.manifest.v2+json',
+].join(', ');
+
+/** The response body of a blob request. */
+export interface BlobBody {
+  /** The blob offset of the body's first byte. */
+  readonly startsAt: number;
+  readonly body: IncomingMessage;
+}
+
+/** The byte range `[start, end)` of a blob. */
+export interface BlobRange {
+  readonly digest: Digest;
+  readonly sizeBytes: number;
+  readonly start: number;
+  readonly end: number;
+}
+
+interface RegistryRequest {
+  readonly method: 'GET' | 'HEAD';
+  readonly kind: 'manifests' | 'blobs' | 'tags' | 'referrers';
+  readonly reference: string;
+  readonly query?: string;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+interface Connections {
+  readonly http: HttpClient;
+  readonly auth: AuthCache;
+}
+
+export interface UpstreamClientOptions {
+  readonly clock: Clock;
+  /** Certificate authorities (PEM) that replace the system's. */
+  readonly ca?: string;
+  /** Proxy settings: HTTP_PROXY, HTTPS_PROXY, NO_PROXY. */
+  readonly proxies?: Readonly<Record<string, string>>;
+}
+
+/** Implements `Upstream` over HTTP, following the OCI distribution spec and the Docker registry token spec. */
+export class UpstreamClient implements Upstream {
+  readonly #clock: Clock;
+  readonly #trusted: Connections;
+  /** Separate, so that an untrusted registry can neither reuse nor exhaust the connections of the others. */
+  readonly #untrusted: Connections;
+
+  constructor({ clock, ...connectOptions }: UpstreamClientOptions) {
+    this.#clock = clock;
+    const connect = (): Connections => {
+      const http = new HttpClient(clock, connectOptions);
+      return { http, auth: new AuthCache(http, clock) };
+    };
+    this.#trusted = connect();
+    this.#untrusted = connect();
+  }
+
+  close(): void {
+    this.#trusted.http.close();
+    this.#untrusted.http.close();
+  }
+
+  async resolve(access: UpstreamAccess, repository: string, reference: string, signal: AbortSignal): Promise<Digest> {
+    const headers = { accept: MANIFEST_TYPES };
+    const wanted: RegistryRequest = { method: 'HEAD', kind: 'manifests', reference, headers };
+    const response = await this.#request(access, repository, wanted, signal);
+    response.resume();
+    const digest = digestIn(response);
+    if (response.statusCode === 200 && digest !== undefined && !isOther(digest, reference)) return digest;
+    // Like Docker, trust only GET for errors: some registries return 403, 404 or 500 for every HEAD. A rate limit is the exception.
+    if (response.statusCode === 429) throw statusFailure(429, resourceOf(access, repository, reference));
+    return (await this.manifest(access, repository, reference, signal)).digest;
+  }
+
+  async manifest(
+    access: UpstreamAccess,
+    repository: string,
+    reference: string,
+    signal: AbortSignal,
+  ): Promise<UpstreamManifest> {
+    const resource = resourceOf(access, repository, reference);
+    const wanted: RegistryRequest = {
+      method: 'GET',
+      kind: 'manifests',
+      reference,
+      headers: { accept: MANIFEST_TYPES },
+    };
+    const response = await this.#ok(access, repository, wanted, [200], signal);
+    const readLimits = { maxBytes: limits.manifestBytes, timeoutMs: MANIFEST_MS, resource };
+    const bytes = await readBody(response, readLimits, this.#clock, signal);
+    const mediaType = (response.headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase() ?? '';
+    if (!MEDIA_TYPE.test(mediaType)) throw invalidResponse(msg('registry.upstream-no-media-type', { resource }));
+    const declared = [reference, response.headers['docker-content-digest']].filter(isDigestText);
+    if (declared.some((digest) => hashLike(digest, bytes) !== digest))
+      throw invalidResponse(msg('registry.upstream-manifest-mismatch', { resource }));
+    return { digest: declared[0] ?? hashLike(undefined, bytes), mediaType, bytes };
+  }
+
+  async proveBlob(access: UpstreamAccess, repository: string, blob: SizedBlob, signal: AbortSignal): Promise<void> {
+    const resource = resourceOf(access, repository, blob.digest);
+    const { algorithm } = digestParts(blob.digest);
+    const { body } = await this.openBlob(access, repository, { ...blob, start: 0, end: blob.sizeBytes }, signal);
+    const cancel = this.#clock.after(PROOF_MS, () => body.destroy(timedOut(resource, PROOF_MS)));
+    const hash = createHash(algorithm);
+    let leftBytes = blob.sizeBytes;
+    try {
+      for await (const chunk of body as AsyncIterable<Buffer>) {
+        hash.update(chunk);
+        leftBytes -= chunk.length;
+        if (leftBytes < 0) break;
+      }
+    } catch (error) {
+      throw connectionFailure(error, resource);
+    } finally {
+      cancel();
+    }
+    if (`${algorithm}:${hash.digest('hex')}` !== blob.digest)
+      throw invalidResponse(msg('image-access.blob-not-proven', { resource }));
+  }
+
+  async list(
+    access: UpstreamAccess,
+    repository: string,
+    path: ListPath,
+    query: string,
+    signal: AbortSignal,
+  ): Promise<UpstreamList> {
+    const reference = path.slice(path.indexOf('/') + 1);
+    const kind = path === 'tags/list' ? 'tags' : 'referrers';
+    const response = await this.#ok(
+      access,
+      repository,
+      { method: 'GET', kind, reference, query, headers: {} },
+      [200],
+      signal,
+    );
+    const readLimits = {
+      maxBytes: limits.manifestBytes,
+      timeoutMs: MANIFEST_MS,
+      resource: resourceOf(access, repository, reference),
+    };
+    return { bytes: await readBody(response, readLimits, this.#clock, signal), next: nextIn(response) };
+  }
+
+  /**
+   * Requests a range of a blob. The caller must apply a timeout to the body and close it.
+   *
+   * @returns the data from `start` up to at most `end`, or the whole blob if the registry does not support ranges
+   */
+  async openBlob(
+    access: UpstreamAccess,
+    repository: string,
+    { digest, sizeBytes, start, end }: BlobRange,
+    signal: AbortSignal,
+  ): Promise<BlobBody> {
+    const isWhole = start === 0 && end === sizeBytes;
+    const headers: Record<string, string> = isWhole ? {} : { range: `bytes=${start}-${end - 1}` };
+    const wanted: RegistryRequest = { method: 'GET', kind: 'blobs', reference: digest, headers };
+    const body = await this.#ok(access, repository, wanted, [200, 206], signal);
+    const startsAt = body.statusCode === 206 ? start : 0;
+    if (matchesRange(body, { digest, sizeBytes, start, end })) return { startsAt, body };
+    body.destroy();
+    throw invalidResponse(msg('registry.upstream-blob-size', { resource: resourceOf(access, repository, digest) }));
+  }
+
+  async #ok(
+    access: UpstreamAccess,
+    repository: string,
+    wanted: RegistryRequest,
+    statuses: readonly number[],
+    signal: AbortSignal,
+  ): Promise<IncomingMessage> {
+    const response = await this.#request(access, repository, wanted, signal);
+    const status = response.statusCode ?? 0;
+    if (statuses.includes(status)) return response;
+    response.destroy();
+    throw statusFailure(status, resourceOf(access, repository, wanted.reference));
+  }
+
+  /** Sends a request. If the registry requires it, authenticates and retries once. */
+  async #request(
+    access: UpstreamAccess,
+    repository: string,
+    { method, kind, reference, query = '', headers }: RegistryRequest,
+    signal: AbortSignal,
+  ): Promise<IncomingMessage> {
+    const resource = resourceOf(access, repository, reference);
+    if (access.blobUrl !== undefined) {
+      const request = { method, url: new URL(access.blobUrl), access, headers, resource, timeoutMs: HEADERS_MS };
+      return this.#trusted.http.send({ ...request, authorization: undefined }, signal);
+    }
+    if (!isRepository(repository) || (!isTag(reference) && !isDigest(reference)))
+      throw new ShoalError('invalid-request', msg('registry.upstream-invalid-name', { resource }));
+    const root = `${access.url.replace(/\/+$/, '')}/v2/`;
+    const url = URL.parse(`${root}${repository}/${kind}/${reference}`);
+    if (url === null || !/^https?:$/.test(url.protocol))
+      throw new ShoalError('invalid-request', msg('registry.upstream-invalid-url', { resource }));
+    url.search = query;
+    const scope = `repository:${repository}:pull`;
+    const { http, auth } = access.isUntrusted ? this.#untrusted : this.#trusted;
+    const send = (authorization: string | undefined) =>
+      http.send({ method, url, access, headers, authorization, resource, timeoutMs: HEADERS_MS }, signal);
+    const cached = auth.cached(access, scope);
+    const response = await send(cached);
+    const status = response.statusCode;
+    // Some registries hide private repositories from anonymous clients instead of challenging them.
+    const canBeHidden = (status === 403 || status === 404) && cached === undefined && access.login !== undefined;
+    if (status !== 401 && !canBeHidden) return response;
+    response.destroy();
+    const own = status === 401 ? response.headers['www-authenticate'] : undefined;
+    const challenge = own ?? (await this.#challengeAt(http, access, new URL(root), resource, signal));
+    if (challenge === undefined) return response;
+    return send(await auth.obtain(access, scope, challenge, resource, signal));
+  }
+
+  /** Returns the challenge of `/v2/`. Docker reads it only there, so some registries send it nowhere else. */
+  async #challengeAt(
+    http: HttpClient,
+    access: UpstreamAccess,
+    url: URL,
+    resource: string,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const request = {
+      method: 'GET',
+      url,
+      access,
+      headers: {},
+      authorization: undefined,
+      resource,
+      timeoutMs: HEADERS_MS,
+    } as const;
+    const response = await http.send(request, signal);
+    response.destroy();
+    return response.statusCode === 401 ? response.headers['www-authenticate'] : undefined;
+  }
+}
+
+const resourceOf = (access: UpstreamAccess, repository: string, reference: string): string =>
+  `${URL.parse(access.url)?.host ?? 'registry'}/${repository}${reference.includes(':') ? '@' : ':'}${reference}`;
+
+const isDigestText = (text: string | string[] | undefined): text is Digest =>
+  typeof text === 'string' && isDigest(text);
+
+const digestIn = ({ headers }: IncomingMessage): Digest | undefined =>
+  isDigestText(headers['docker-content-digest']) ? headers['docker-content-digest'] : undefined;
+
+/** Returns the query string of the next page's link (RFC 8288). The link's host and path are not trusted, so they are ignored. */
+function nextIn({ headers }: IncomingMessage): string | undefined {
+  const link = /<([^>]*)>\s*;\s*rel="?next"?/.exec(String(headers.link ?? ''))?.[1];
+  return link === undefined ? undefined : URL.parse(link, 'http://registry')?.search.slice(1) || undefined;
+}
+
+const isOther = (digest: Digest, reference: string): boolean => isDigest(reference) && digest !== reference;
+
+/** Returns whether the response headers match the requested range and the blob's size. */
+function matchesRange({ statusCode, headers }: IncomingMessage, { sizeBytes, start, end }: BlobRange): boolean {
+  const encoding = headers['content-encoding'];
+  if (encoding !== undefined && encoding !== 'identity') return false;
+  const length = headers['content-length'];
+  if (statusCode === 200) return length === undefined || length === String(sizeBytes);
+  const [, first, last, total] =
+    /^bytes (\d{1,16})-(\d{1,16})\/(\d{1,16}|\*)$/.exec(headers['content-range'] ?? '') ?? [];
+  const isRange = Number(first) === start && Number(last) < end && Number(last) >= start;
+  return isRange && (total === '*' || Number(total) === sizeBytes);
+}

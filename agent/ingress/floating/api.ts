@@ -1,7 +1,0 @@
-import type { FloatingAddresses } from '../../../protocol/schemas/floating.ts';
-
-/** What the HTTP API uses of floating addresses. */
-export interface FloatingApi {
-  /** Returns the pool and the addresses in use. If there are any, it asks all hosts what they hold. */
-  floatingAddresses(): Promise<FloatingAddresses>;
-}

@@ -1,0 +1,100 @@
+import { createHash } from 'node:crypto';
+import { pipeline } from 'node:stream/promises';
+import { createGunzip } from 'node:zlib';
+import type { Digest } from '../../../protocol/digest.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { CommitResult } from '../../../protocol/schemas/inspection/container-files.ts';
+import type { Blobs } from '../../images/blobs/blobs.ts';
+import type { ContainerExport } from '../../foundation/docker/engine.ts';
+import type { Permit, RegistryBackend } from '../../images/registry/registry-backend.ts';
+import { toArchiveFile } from '../../foundation/lib/archive-file.ts';
+import { ByteReader } from '../../foundation/lib/byte-reader.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import { decodeJson, encodeJson } from '../../foundation/mesh/codec/json.ts';
+import { framed } from '../../foundation/mesh/frame-stream.ts';
+import { committedConfig } from './core/committed-config.ts';
+
+const CHUNK_BYTES = 256 * 1024;
+const CONFIG_BYTES_MAX = 1024 ** 2;
+const QUOTA_CHECK_BYTES = 16 * 1024 ** 2;
+const OCI = 'application/vnd.oci.image';
+
+interface CommitDeps {
+  readonly blobs: Blobs;
+  readonly registry: RegistryBackend;
+  readonly clock: Clock;
+}
+
+/** Yields the length-prefixed image config, and then the gzipped layer. */
+export async function* encodeExport({ archive, ...source }: ContainerExport): AsyncGenerator<Uint8Array> {
+  yield framed(encodeJson(committedConfig(source)));
+  yield* toArchiveFile(archive);
+}
+
+/** Pushes the output of `encodeExport` as an image with one layer. @throws the errors of `RegistryBackend` */
+export async function commitImage(
+  deps: CommitDeps,
+  source: AsyncIterable<Uint8Array>,
+  { repository, tag, ...caller }: Permit & { readonly tag: string },
+  onProgress: (sizeBytes: number) => void,
+): Promise<CommitResult> {
+  const { blobs, registry, clock } = deps;
+  const reader = new ByteReader(source);
+  const length = (await reader.read(4)).readUInt32BE();
+  if (length > CONFIG_BYTES_MAX) throw new ShoalError('too-large', msg('files.config-too-large'));
+  const base = decodeJson<object>(await reader.read(length), (value) => typeof value === 'object', 'image config');
+  const { diffId, ...layer } = await storeLayer(deps, repository, reader, onProgress);
+  const created = new Date(clock.nowMs()).toISOString();
+  const config = encodeJson({
+    ...base,
+    created,
+    rootfs: { type: 'layers', diff_ids: [diffId] },
+    history: [{ created, created_by: 'shoal container commit' }],
+  });
+  const configDigest = await blobs.write(config);
+  await registry.uploaded(repository, configDigest, config.length);
+  const mediaType = `${OCI}.manifest.v1+json`;
+  const bytes = encodeJson({
+    schemaVersion: 2,
+    mediaType,
+    config: { mediaType: `${OCI}.config.v1+json`, digest: configDigest, size: config.length },
+    layers: [{ mediaType: `${OCI}.layer.v1.tar+gzip`, ...layer }],
+  });
+  const { digest } = await registry.putManifest({ repository, tag, digest: undefined, mediaType, bytes }, caller);
+  return { repository, tag, digest, sizeBytes: layer.size };
+}
+
+async function storeLayer(
+  { blobs, registry }: CommitDeps,
+  repository: string,
+  reader: ByteReader,
+  onProgress: (sizeBytes: number) => void,
+) {
+  const [compressed, plain] = [createHash('sha256'), createHash('sha256')];
+  const { id } = await blobs.beginUpload();
+  let size = 0;
+  async function* store() {
+    for (let chunk = await reader.read(CHUNK_BYTES); chunk.length > 0; chunk = await reader.read(CHUNK_BYTES)) {
+      if (size % QUOTA_CHECK_BYTES === 0) await registry.admitUpload(repository, size + chunk.length);
+      size += chunk.length;
+      compressed.update(chunk);
+      await blobs.append(id, chunk);
+      onProgress(size);
+      yield chunk;
+    }
+  }
+  try {
+    // Decompressing also proves that the export is complete.
+    await pipeline(store, createGunzip({ chunkSize: CHUNK_BYTES }), async (chunks) => {
+      for await (const chunk of chunks) plain.update(chunk);
+    });
+    await registry.admitUpload(repository, size);
+    const digest = `sha256:${compressed.digest('hex')}` as Digest;
+    await blobs.finishUpload(id, digest);
+    await registry.uploaded(repository, digest, size);
+    return { digest, size, diffId: `sha256:${plain.digest('hex')}` };
+  } finally {
+    await blobs.cancelUpload(id);
+  }
+}

@@ -1,0 +1,40 @@
+import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
+import { problemOf } from '../../../../protocol/problem.ts';
+import { isActive } from '../../../../protocol/run-state.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
+import { activeApp } from '../../../workloads/apps/core/apps.ts';
+import { runningOperation } from '../../../workloads/apps/core/operations.ts';
+import { cancelRun, runWrite } from '../../../workloads/apps/core/runs.ts';
+import { runRecords } from '../../../workloads/apps/records.ts';
+import { type CatalogView, refuse, type Verdict, type Write } from '../../../foundation/catalog/core/verdict.ts';
+import type { Context } from '../../../foundation/lib/core/context.ts';
+import { endOperation, operationWrite } from '../../../foundation/operations/core/lifecycle.ts';
+
+/** Requests the cancellation of a run. A run that has already finished is returned unchanged. */
+export function stopRun({ group, app, run: id }: CommandOf<'job.stop'>, view: CatalogView): Verdict {
+  const found = activeApp(view, group, app);
+  if (!found.ok) return found;
+  const primaryKey = runRecords.key(group, app, id);
+  const before = view.get(primaryKey);
+  if (before?.appUid !== found.app.uid) return refuse('not-found', msg('jobs.run-not-found', { group, app, id }));
+  const run = cancelRun(before);
+  const isChanged = run.cancelRequested !== before.cancelRequested;
+  return { ok: true, writes: isChanged ? [runWrite(run)] : [], body: run, primaryKey };
+}
+
+/** Returns the writes for a changed run: the run itself and the end of its operation. */
+export const writesOf = (run: Run, view: CatalogView, context: Context): Write[] => [
+  runWrite(run),
+  ...operationEnd(run, view, context),
+];
+
+/** The operation of a deploy succeeds when its run has started, and fails if the run ends before that. */
+function operationEnd(run: Run, view: CatalogView, context: Context): Write[] {
+  const operation = runningOperation(view, run);
+  const hasStarted = run.attempts.some(({ startedAt }) => startedAt !== undefined);
+  if (operation === undefined || (isActive(run) && !hasStarted)) return [];
+  const code = run.state === 'cancelled' ? 'cancelled' : run.attempts.length === 0 ? 'unplaceable' : 'create-failed';
+  const problem = hasStarted ? undefined : problemOf(code, fromDetail({ detail: '', ...run }), operation.id);
+  return [operationWrite(endOperation(operation, problem, context.nowMs))];
+}

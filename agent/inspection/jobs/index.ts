@@ -1,0 +1,53 @@
+import { isJob } from '../../../protocol/run-state.ts';
+import { definePerApp } from '../../workloads/apps/controller/define-per-app.ts';
+import { OperationWriter } from '../../workloads/apps/controller/operation-writer.ts';
+import type { AppsModuleDeps, AppsServices } from '../../workloads/apps/index.ts';
+import { appRecords, runRecords } from '../../workloads/apps/records.ts';
+import { RecordIndex } from '../../foundation/catalog/record-index.ts';
+import type { LogsApi } from '../logs/api.ts';
+import type { JobsApi } from './api.ts';
+import { jobCommands } from './commands.ts';
+import { JobController } from './job-controller.ts';
+import { runRoutes } from './routes.ts';
+import { RunLogs } from './run-logs.ts';
+import { RunOwnership } from './run-ownership.ts';
+import { RunWriter } from './run-writer.ts';
+
+export const jobsModule = { commands: jobCommands, routes: [runRoutes] };
+
+/** Creates the controllers that execute the runs of the jobs that this member is the steward of. */
+export function createJobsModule(
+  deps: AppsModuleDeps & Pick<AppsServices, 'tickVotes' | 'isAppPaused' | 'auctioneer'> & { readonly logs: LogsApi },
+) {
+  const { catalog, hostChanges } = deps;
+  const ownership = new RunOwnership(deps);
+  const shared = {
+    ownership,
+    hosts: deps.hostCalls,
+    writer: new RunWriter(deps),
+    operations: new OperationWriter(deps),
+  };
+  catalog.onChange((keys) => {
+    for (const key of keys) if (runRecords.owns(key)) ownership.runChanged(key, catalog.get(key)?.value);
+  });
+  hostChanges.liveness.on((_hostId, status, previous) => {
+    if (status !== previous) ownership.membersChanged();
+  });
+  const jobs = new RecordIndex(catalog, appRecords.prefix(), (app) => (isJob(app) ? [`${app.group}/${app.name}`] : []));
+  definePerApp(deps, {
+    name: 'jobs',
+    includes: (app) => jobs.get(app).length > 0,
+    create: (group, app, own) => new JobController(group, app, { ...deps, ...shared, ...own }),
+  });
+  const logs = new RunLogs(deps);
+  const api: JobsApi = {
+    runs: ({ group, app }) =>
+      catalog
+        .list(runRecords.prefix(...(group === undefined ? [] : app === undefined ? [group] : [group, app])))
+        .map(({ value }) => value)
+        .filter((run) => app === undefined || run.app === app),
+    runLogs: (run, options, signal) => logs.read(run, options, signal),
+  };
+
+  return { api };
+}

@@ -1,0 +1,127 @@
+import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { runOrder } from '../../../protocol/run-state.ts';
+import { AppName, Name } from '../../../protocol/schemas/foundation/common.ts';
+import { logQuery } from '../../../protocol/schemas/inspection/logs.ts';
+import type { AppOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
+import { Run, RunId } from '../../../protocol/schemas/workloads/run.ts';
+import { RunRequest } from '../../../protocol/schemas/workloads/run-request.ts';
+import { actorOf, run as runCommand } from '../../foundation/http/command.ts';
+import { pageOfItems } from '../../foundation/http/pages.ts';
+import { inReadableGroups, requires } from '../../foundation/http/permission.ts';
+import type { Routes } from '../../foundation/http/route-context.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
+import { logResponse, sendLogs } from '../logs/routes/logs.ts';
+import type { JobsPlatform } from './api.ts';
+import { startCommand } from './start-command.ts';
+
+const ofJob = Type.Object({ group: Name, app: AppName });
+const params = Type.Object({ ...ofJob.properties, run: RunId });
+const tags = ['jobs'];
+const path = '/v1/groups/:group/apps/:app/runs';
+const { previous: _previous, history: _history, ...runLogQuery } = logQuery;
+
+export const runRoutes: Routes<JobsPlatform> = (app, { platform, streams }) => {
+  const find = ({ group, app: name, run: id }: Type.Static<typeof params>): Run => {
+    const found = platform.runs({ group, app: name }).find((run) => run.id === id);
+    if (found === undefined) throw new ShoalError('not-found', msg('jobs.run-not-found', { group, app: name, id }));
+    return found;
+  };
+
+  app.get(
+    '/v1/runs',
+    {
+      config: requires('read', 'app'),
+      schema: {
+        operationId: 'listRuns',
+        description: 'Lists the active and kept runs of jobs and cron jobs, newest first.',
+        tags,
+        querystring: query({ ...pageQuery, group: Type.Optional(Name), app: Type.Optional(AppName) }),
+        response: responses({ 200: pageOf(Run) }),
+      },
+    },
+    (request) => {
+      const keyOf = (run: Run) => `${runOrder(run)} ${run.appUid}`;
+      return pageOfItems(inReadableGroups(request, platform.runs(request.query)), keyOf, request.query, 'descending');
+    },
+  );
+
+  app.post(
+    path,
+    {
+      config: requires('app.deploy', 'app'),
+      bodyLimit: limits.apiSpecBodyBytes,
+      schema: {
+        operationId: 'startRun',
+        summary: 'Run a job',
+        description:
+          'Starts a run of a job or cron job, and creates the job if it does not exist. Unlike `deploy`, every request starts a ' +
+          'new run, so send an `Idempotency-Key` if you retry it.',
+        tags,
+        params: ofJob,
+        body: ref(RunRequest),
+        response: responses({ 201: ref(Run) }),
+      },
+    },
+    async (request, reply) => {
+      const command = await startCommand(platform, request.params, request.body, actorOf(request), request.signal);
+      const { body } = await runCommand(platform, request, reply, command);
+      const run = find({ ...request.params, run: (body as AppOperationRecord).runId ?? '' });
+      reply.removeHeader('etag');
+      return reply.code(201).header('location', `/v1/groups/${run.group}/apps/${run.app}/runs/${run.id}`).send(run);
+    },
+  );
+
+  app.get(
+    `${path}/:run`,
+    {
+      config: requires('read', 'app'),
+      schema: { operationId: 'getRun', tags, params, response: responses({ 200: ref(Run) }) },
+    },
+    (request) => find(request.params),
+  );
+
+  app.post(
+    `${path}/:run/stop`,
+    {
+      config: requires('job.stop', 'app'),
+      schema: {
+        operationId: 'stopRun',
+        description:
+          'Cancels a run. Its container gets the stop signal and the grace period, and is not retried. Has no effect on a finished run.',
+        tags,
+        params,
+        body: ref(NoRequest),
+        response: responses({ 200: ref(Run) }),
+      },
+    },
+    async (request, reply) => {
+      await runCommand(platform, request, reply, { kind: 'job.stop', ...request.params });
+      return find(request.params);
+    },
+  );
+
+  app.get(
+    `${path}/:run/logs`,
+    {
+      config: requires('read', 'app'),
+      schema: {
+        operationId: 'readRunLogs',
+        description:
+          "Returns the output of a run's attempts in the format of `readContainerLogs`. With `follow=true`, the stream waits for " +
+          'the run to start, and sends `end` when it has finished.',
+        tags,
+        params,
+        querystring: query(runLogQuery),
+        response: logResponse,
+      },
+    },
+    (request, reply) => {
+      const run = find(request.params);
+      return sendLogs(streams, reply, request.query, (options, signal) => platform.runLogs(run, options, signal));
+    },
+  );
+};

@@ -1,0 +1,103 @@
+import type { Duplex } from 'node:stream';
+import Type from 'typebox';
+import { Check } from 'typebox/value';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
+import { joinStreams } from '../../../../protocol/join-streams.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { ContainerIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
+import { Tenant } from '../../../../protocol/schemas/foundation/tenant.ts';
+import type { AccessControl } from '../../../foundation/access/access-control.ts';
+import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
+import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import type { Calls } from '../../../foundation/mesh/calls.ts';
+import { defineStream } from '../../../foundation/mesh/define-call.ts';
+import type { RuntimeServices } from '../../../workloads/runtime/index.ts';
+import type { Caller, ContainerGate } from '../container-gate.ts';
+import type { PortDialer } from './port-dialer.ts';
+
+const OPEN_MS = 15_000;
+/** The connections to the containers of one host, which is what its network service relays. */
+const RELAYS_MAX = 512;
+/** The connections of the clients of one member. */
+const CONNECTIONS_MAX = 128;
+const PER_ACTOR_MAX = CONNECTIONS_MAX / 2;
+const loopbackNames: readonly string[] = ['localhost', '127.0.0.1', '::1'];
+
+const Request = Type.Object({
+  containerId: ContainerIdSchema,
+  port: Type.Integer({ minimum: 1, maximum: 65_535 }),
+  tenant: Type.Optional(Tenant),
+});
+type Request = Type.Static<typeof Request>;
+const portStream = defineStream('port.connect', { request: Request, timeoutMs: OPEN_MS, toWorkers: true });
+
+export interface PortForwardsDeps extends Pick<RuntimeServices, 'findLocalContainer'> {
+  readonly calls: Calls;
+  readonly portDialer: PortDialer;
+  readonly gate: ContainerGate;
+  readonly access: Pick<AccessControl, 'tenantOf'>;
+}
+
+/** Connects clients to the TCP ports of containers on any host. */
+export class PortForwards {
+  readonly #deps: PortForwardsDeps;
+  readonly #open = new SharedPool('port-forwards', CONNECTIONS_MAX, { perUser: PER_ACTOR_MAX });
+  readonly #relays = new SharedPool('port-forwards', RELAYS_MAX);
+
+  constructor(deps: PortForwardsDeps) {
+    this.#deps = deps;
+    deps.calls.serveStream(portStream, async (request, { signal }) => {
+      const socket = await this.#dial(request);
+      const abandon = () => socket.destroy();
+      if (signal.aborted) abandon();
+      signal.addEventListener('abort', abandon);
+      return (stream) => {
+        signal.removeEventListener('abort', abandon);
+        joinStreams(stream, socket);
+      };
+    });
+  }
+
+  /**
+   * Opens a connection, which is closed if the caller loses its permission.
+   *
+   * @throws ShoalError conflict if nothing listens, forbidden if `host` is not the container's loopback, rate-limited
+   */
+  connect(caller: Caller, port: number, host = 'localhost'): Promise<Duplex> {
+    const { gate, access } = this.#deps;
+    return gate.enter(caller, 'forwardPort', [`host=${host}`, `port=${port}`], async ({ container }) => {
+      const request = { containerId: container.id, port, tenant: access.tenantOf(caller.actor, container.group) };
+      if (!loopbackNames.includes(host) || !Check(Request, request))
+        throw new ShoalError('forbidden', msg('ssh.own-ports-only'));
+      const { release } = this.#open.take(request.tenant);
+      try {
+        const stream = await this.#openOn(container.hostId, request);
+        const unwatch = gate.watch(caller.actor, [container.group], () => stream.destroy());
+        return stream
+          .on('error', () => {})
+          .once('close', unwatch)
+          .once('close', release);
+      } catch (error) {
+        release();
+        throw error;
+      }
+    });
+  }
+
+  async #openOn(hostId: HostId, request: Request): Promise<Duplex> {
+    const { calls } = this.#deps;
+    return hostId === calls.hostId ? this.#dial(request) : calls.open(hostId, portStream, request);
+  }
+
+  async #dial({ containerId, port, tenant }: Request): Promise<Duplex> {
+    const { findLocalContainer, portDialer } = this.#deps;
+    const { engineId, name = containerId } = findLocalContainer(containerId) ?? {};
+    using dialing = new DisposableStack();
+    const { release } = dialing.use(this.#relays.take(tenant));
+    const socket = engineId && (await portDialer.dial(engineId, port, deadlineAfter(OPEN_MS)));
+    if (!socket) throw new ShoalError('conflict', msg('ssh.port-closed', { container: name, port: String(port) }));
+    if (!socket.destroyed) dialing.move();
+    return socket.once('close', release);
+  }
+}

@@ -1,0 +1,48 @@
+import type { Duplex } from 'node:stream';
+import type { Recording, ShellSettings } from '../../../protocol/schemas/inspection/recording.ts';
+import type { ShellRequest, ShellSession, ShellTicket } from '../../../protocol/schemas/inspection/shell.ts';
+import type { CatalogApi } from '../../foundation/catalog/api.ts';
+import type { Actor } from '../../foundation/catalog/core/permission.ts';
+import type { MissingHost } from '../../foundation/hosts/query-all-hosts.ts';
+
+export interface ShellContext {
+  readonly actor: Actor;
+  readonly signal: AbortSignal;
+}
+
+/** A request to connect to a shell session. */
+export interface ShellAttach {
+  readonly ticket: string;
+  /** The first byte of output that the client has not seen. */
+  readonly offset: number;
+  /** Identifies a client that reconnects. */
+  readonly client?: string;
+}
+
+/** Opens shells in any container of the mesh. Methods throw ShoalError not-found, conflict, forbidden, rate-limited, host-unreachable. */
+export interface ShellPlatform {
+  open(container: string, request: ShellRequest, context: ShellContext): Promise<ShellTicket>;
+  ticket(container: string, sessionId: string, actor: Actor): Promise<ShellTicket>;
+  list(container: string, actor: Actor): Promise<readonly ShellSession[]>;
+  close(container: string, sessionId: string, actor: Actor): Promise<ShellSession>;
+  /** Returns a stream of length-prefixed frames (`protocol/shell-frames.ts`). The ticket is the only credential. */
+  attach(container: string, sessionId: string, attach: ShellAttach): Promise<Duplex>;
+}
+
+/** Reads shell recordings from all hosts that respond. Methods throw ShoalError not-found, conflict, forbidden, host-unreachable. */
+export interface RecordingPlatform {
+  list(actor: Actor): Promise<{ readonly items: readonly Recording[]; readonly missing: readonly MissingHost[] }>;
+  /** Streams a recording in asciicast v2 format. */
+  read(id: string, actor: Actor, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
+  remove(id: string, actor: Actor): Promise<void>;
+}
+
+/** What routes use of the terminal module. */
+export interface TerminalApi {
+  readonly shells: ShellPlatform;
+  readonly recordings: RecordingPlatform;
+  shellSettings(): ShellSettings;
+}
+
+/** What the routes of this module need. */
+export type TerminalPlatform = TerminalApi & CatalogApi;

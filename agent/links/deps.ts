@@ -1,8 +1,0 @@
-import type { CatalogView } from '../catalog/core/verdict.ts';
-import type { DatabasesServices } from '../databases/index.ts';
-import type { SecretsPlatform } from '../secrets/api.ts';
-import type { StacksModuleDeps } from '../stacks/deps.ts';
-
-export type LinksModuleDeps = StacksModuleDeps & DatabasesServices & { readonly platform: SecretsPlatform };
-
-export type LinksDeps = LinksModuleDeps & { readonly records: CatalogView };

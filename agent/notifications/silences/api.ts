@@ -1,9 +1,0 @@
-import type { Silence } from '../../../protocol/schemas/silence.ts';
-
-/** What routes use of silences. */
-export interface SilencesApi {
-  readonly silences: {
-    /** Lists the silences that have not ended, oldest first. */
-    list(): readonly Silence[];
-  };
-}

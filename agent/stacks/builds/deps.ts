@@ -1,0 +1,36 @@
+import type { AccessServices } from '../../foundation/access/index.ts';
+import type { AppsModuleDeps } from '../../workloads/apps/index.ts';
+import type { Blobs } from '../../images/blobs/blobs.ts';
+import type { BlobsServices } from '../../images/blobs/index.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import type { Engine } from '../../foundation/docker/engine.ts';
+import type { ImagesModuleDeps } from '../../images/registry/index.ts';
+import type { OpenFolder } from '../../foundation/lib/folder.ts';
+import type { SecretsServices } from '../../workloads/secrets/index.ts';
+import type { BuildImageDeps } from './builder/build-image.ts';
+import type { ImageBuilder } from './builder/image-builder.ts';
+import type { Git } from './source/git.ts';
+import type { UploadedContexts, UploadedContextsDeps } from './source/uploaded-contexts.ts';
+
+/** What the builds module needs from the machine. */
+export interface BuildsAdapters {
+  readonly git: Git;
+  readonly engine: Engine;
+  readonly imageBuilder: ImageBuilder;
+  readonly openFolder: OpenFolder;
+}
+
+export type BuildsModuleDeps = BuildsAdapters &
+  AppsModuleDeps &
+  AccessServices &
+  BlobsServices &
+  SecretsServices &
+  BuildImageDeps &
+  Pick<ImagesModuleDeps, 'acquireNamespace'> &
+  UploadedContextsDeps & {
+    readonly blobs: Blobs;
+    /** Checks for the grant `unconfined-builds`, which belongs to the later `teams` module. */
+    readonly mayBuildUnconfined: (view: CatalogView, team: string, cluster: string) => boolean;
+  };
+
+export type BuildsDeps = BuildsModuleDeps & { readonly records: CatalogView; readonly uploads: UploadedContexts };

@@ -1,0 +1,91 @@
+import type { Digest } from '../../../../../protocol/digest.ts';
+import type { Build } from '../../../../../protocol/schemas/stacks/build.ts';
+import type { BuildRecipe } from '../../../../../protocol/schemas/stacks/build-definition.ts';
+import type { BuiltImage } from '../../../../../protocol/schemas/stacks/stack-source.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { manifestRecords } from '../../../../images/registry/records.ts';
+import type { PushBuild } from '../../../deploys/git-records.ts';
+import { isActive } from '../../core/progress.ts';
+import { buildsOf } from '../../core/queue.ts';
+import { buildRecords } from '../../records.ts';
+
+type Image = NonNullable<PushBuild['image']>;
+
+/** An image that one or more services of a commit build. */
+export interface WantedImage {
+  /** Identifies it within a commit. */
+  readonly key: string;
+  readonly services: string[];
+  readonly recipe: BuildRecipe;
+  readonly repository: string;
+  /** An image with one of these input hashes is up to date. */
+  readonly hashes: readonly string[];
+  readonly noCache: boolean;
+  readonly hasDockerfile: boolean;
+}
+
+/** It has an image for each service, a build that is under way, or neither. */
+export interface ImageChoice extends WantedImage {
+  readonly images: readonly BuiltImage[];
+  readonly build?: PushBuild;
+}
+
+interface Known {
+  readonly group: string;
+  /** Those of the stack's source, and then those of its parent's. */
+  readonly deployed: readonly BuiltImage[];
+  /** The builds that the stack's pushes have started. */
+  readonly started: readonly PushBuild[];
+  /** Whether `started` belongs to the push that is being planned. */
+  readonly isSamePush: boolean;
+}
+
+const readBuild = (view: CatalogView, group: string, { buildId: id }: PushBuild): Build | undefined =>
+  view.get(buildRecords.key({ group, id }));
+
+export function isUnderWay(view: CatalogView, group: string, started: PushBuild): boolean {
+  const build = readBuild(view, group, started);
+  return build !== undefined && isActive(build);
+}
+
+function imageOf(build: Build | undefined): Image | undefined {
+  if (build?.state !== 'succeeded' || build.result?.commit === undefined) return undefined;
+  const { digest, commit, inputHash } = build.result;
+  return { image: `${build.repository}@${digest}`, commit, ...(inputHash && { inputsHash: inputHash }) };
+}
+
+/** Checks that an image has reached this member's catalog, and that the registry has not deleted it. */
+export function isStored(view: CatalogView, { image }: Image): boolean {
+  const [repository = '', digest] = image.split('@');
+  return view.get(manifestRecords.key(repository, digest as Digest)) !== undefined;
+}
+
+/** Decides where an image comes from. A service prefers the image that it runs, because any other would restart it. */
+export function chooseImage(
+  view: CatalogView,
+  wanted: WantedImage,
+  { group, deployed, started, isSamePush }: Known,
+): ImageChoice {
+  const { key, services, hashes } = wanted;
+  const forServices = (pick: (service: string) => Image) =>
+    services.map((service): BuiltImage => {
+      const { image, commit, inputsHash } = pick(service);
+      return { service, image, ...(commit && { commit }), ...(inputsHash && { inputsHash }) };
+    });
+  const own = isSamePush ? started.find((each) => each.key === key) : undefined;
+  const built = own && (own.image ?? imageOf(readBuild(view, group, own)));
+  if (own && built) return { ...wanted, images: forServices(() => built), build: { ...own, image: built } };
+  const isCurrent = (image: Image) => hashes.includes(image.inputsHash ?? '') && isStored(view, image);
+  const kept = deployed.filter(isCurrent);
+  const earlier =
+    kept[0] ??
+    buildsOf(view, { group })
+      .flatMap((build) => imageOf(build) ?? [])
+      .findLast(isCurrent);
+  if (earlier)
+    return { ...wanted, images: forServices((name) => kept.find(({ service }) => service === name) ?? earlier) };
+  const running = started.find(
+    (each) => (each === own || hashes.includes(each.hash ?? '')) && isUnderWay(view, group, each),
+  );
+  return { ...wanted, images: [], ...(running && { build: { ...running, key } }) };
+}

@@ -1,0 +1,100 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import { type GitHead, GitSettings, PushOptions } from '../../../../protocol/schemas/stacks/git-stack.ts';
+import type { GitStackRequest } from '../../../../protocol/schemas/stacks/git-stack-requests.ts';
+import { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import type { PlanContext } from '../../../workloads/apps/api.ts';
+import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { generatedKeyOf } from '../../deploys/core/push-states.ts';
+import { gitStackRecords, readPushState } from '../../deploys/git-records.ts';
+import { settingsCommand } from '../../deploys/source/load-stack.ts';
+import { currentSource } from '../../deploys/source/stored-source.ts';
+import { ownedNow } from '../core/rights.ts';
+import { needsDeployKey } from '../deploy-keys.ts';
+import type { GitStacksApi } from './api.ts';
+import { mergeSettings } from './core/connections.ts';
+import type { GitStacksDeps } from './deps.ts';
+import { type Connection, connectedStack, findHead } from './repository.ts';
+import { withPlan } from './with-plan.ts';
+
+/** Returns the fields of a request that a schema has. */
+const fieldsOf = <T extends object, P extends object>(request: T, { properties }: { readonly properties: P }) =>
+  Object.fromEntries(Object.entries(request).filter(([name]) => name in properties)) as Pick<T, keyof P & keyof T>;
+
+/** Answers the requests about a stack's repository, on any member. */
+export const createGitStacks = (deps: GitStacksDeps): GitStacksApi['gitStacks'] => ({
+  get(group) {
+    const stack = connectedStack(deps.records, group);
+    const { head, problem, pushes } = readPushState(deps.records, stack);
+    const { settings, allowed } = stack;
+    return { name: group, settings, allowed, pushes, ...(head && { head }), ...(problem && { problem }) };
+  },
+
+  async connectCommands(group, request, context) {
+    const { stack, changes, options } = readRequest(deps, group, request, context);
+    const { settings, pin } = stack;
+    const put = { kind: 'git-stack.put', group, settings, ...(pin && { pin }) } as const;
+    const saves: Command[] = Object.keys(changes).length > 0 ? [await settingsCommand(deps, group, changes)] : [];
+    if (request.deploy === false) return [...saves, put];
+    const head = await headOf(deps, stack, request, context);
+    if (request.keepCommit)
+      return [...saves, put, { kind: 'git-stack.push', group, trigger: 'variables', ...head, options }];
+    return [...saves, { ...put, head, options }];
+  },
+
+  async plan(group, request, context) {
+    const { stack, ...given } = readRequest(deps, group, request, context);
+    const push = { ...(await headOf(deps, stack, request, context)), ...given };
+    return withPlan(deps, stack, push, context.signal, async ({ shown }) => shown);
+  },
+
+  async planPush(group, id, { signal }) {
+    const stack = connectedStack(deps.records, group);
+    const push = readPushState(deps.records, stack).pushes.find((each) => each.id === id);
+    if (push === undefined) throw new ShoalError('not-found', msg('pushes.not-waiting', { stack: group }));
+    return withPlan(deps, stack, push, signal, async ({ shown }) => shown);
+  },
+});
+
+/** Splits a request into the stack as it would be saved, the changes of its source, and the options of one push. */
+function readRequest({ records }: GitStacksDeps, group: string, request: GitStackRequest, { actor }: PlanContext) {
+  const before = records.get(gitStackRecords.key(group));
+  const edits = fieldsOf(request, GitSettings);
+  const owned = ownedNow(records, group);
+  // It would send its parent's login to another server.
+  if (before?.pin && Object.keys(edits).length > 0)
+    throw new ShoalError('conflict', msg('pushes.pinned', { stack: group, parent: before.pin.parent }));
+  // A new owner who only changes a variable has not decided to trust the repository.
+  if (before?.team !== undefined && before.team !== owned.team && request.url === undefined)
+    throw new ShoalError('conflict', msg('pushes.owner-changed', { stack: group }));
+  const merged = mergeSettings(group, before?.settings, edits);
+  const key = needsDeployKey(merged.auth) ? generatedKeyOf(before) : undefined;
+  const ownTeam = actor.role === 'admin' ? undefined : actor.teams?.find(({ role }) => role !== 'guest')?.team;
+  const stack: Connection = {
+    ...owned,
+    settings: { ...merged, ...(key && { auth: key }) },
+    ...(before?.pin && { pin: before.pin }),
+    allowed: before?.settings.url === merged.url ? before.allowed : [],
+    futureTeam: owned.team || readGroup(records, group) ? undefined : (actor.chosenTeam ?? ownTeam),
+  };
+  const { composeFiles: _inSettings, ...rest } = request;
+  const changes: StackSettings = fieldsOf(rest, StackSettings);
+  return { stack, changes, options: fieldsOf(request, PushOptions) };
+}
+
+async function headOf(
+  deps: GitStacksDeps,
+  stack: Connection,
+  { keepCommit }: GitStackRequest,
+  { signal }: PlanContext,
+): Promise<GitHead> {
+  const { group, settings } = stack;
+  if (needsDeployKey(settings.auth)) throw new ShoalError('invalid-request', msg('pushes.key-first'));
+  const head = await findHead(deps, stack, signal);
+  if (!keepCommit) return head;
+  // The new push supersedes one that is under way, whose commit must not get lost.
+  const [latest] = readPushState(deps.records, connectedStack(deps.records, group)).pushes;
+  const commit = latest && !latest.finishedAt ? latest.commit : currentSource(deps, group).commit;
+  return { ...head, commit: commit ?? head.commit };
+}

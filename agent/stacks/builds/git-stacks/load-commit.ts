@@ -1,0 +1,125 @@
+import { posix } from 'node:path';
+import {
+  type FileTree,
+  LINK_BYTES_MAX,
+  memoryFile,
+  readText,
+  resolvePath,
+} from '../../../../protocol/build-context/file-tree.ts';
+import { FILE_NAMES } from '../../../../protocol/compose/loader/discover-project.ts';
+import { DEFAULT_ROOT } from '../../../../protocol/compose/memory-files.ts';
+import { generateCompose } from '../../../../protocol/detect/generate-compose.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import type { SeedItem } from '../../../../protocol/seed-archive.ts';
+import { formatBytes } from '../../../../protocol/units.ts';
+import { notice } from '../../deploys/core/draft.ts';
+import { stackLoader } from '../../deploys/source/load-stack.ts';
+import type { PlanRequest } from '../../deploys/source/plan-request.ts';
+import type { LoadedStack } from '../../deploys/source/stack-loader.ts';
+import type { Commit } from '../source/git.ts';
+import { withProjectFiles } from '../source/with-project-files.ts';
+import type { GitStacksDeps } from './deps.ts';
+import type { Connection } from './repository.ts';
+
+/** Git compresses and shares content, so a small repository can hold far more. */
+const DIRECTORY_BYTES_MAX = 2 ** 30;
+
+export interface LoadedCommit extends LoadedStack {
+  /** Plans these files. It is valid only while the commit can be read. */
+  readonly request: PlanRequest;
+  readonly generatedCompose: string | undefined;
+}
+
+/** Loads the Compose files of a commit with the stack's variables. It reads no path on this host. @throws ShoalError */
+export async function loadCommit(
+  deps: GitStacksDeps,
+  stack: Connection,
+  { tree, commit }: Commit,
+  changes: StackSettings = {},
+): Promise<LoadedCommit> {
+  const { composeFiles = [], compose, dockerfiles = {} } = stack.settings;
+  const found = await Promise.all(FILE_NAMES.map((name) => tree.stat(name)));
+  const generatedCompose =
+    composeFiles.length > 0 || found.some(Boolean)
+      ? undefined
+      : (compose ??
+        (await generateCompose(tree, {
+          dockerfileInline: (await tree.stat('Dockerfile')) ? undefined : Object.values(dockerfiles)[0],
+        })));
+  const project = generatedCompose === undefined ? tree : withComposeFile(tree, generatedCompose);
+  const logins = [stack.settings.auth?.secret, deps.hooks.forgeSecretOf?.(stack.group)];
+  const load = await stackLoader(deps, stack.group);
+  const sizes: DirectorySizes = new Map();
+  return withProjectFiles(project, DEFAULT_ROOT, (files) => {
+    const request: PlanRequest = {
+      tree: files,
+      commit,
+      compose: { ...changes, composeFiles },
+      itemsOf: (path) => directoryItems(tree, path, sizes),
+    };
+    const loaded = load(request);
+    return { ...loaded, request, generatedCompose, notices: [...loaded.notices, ...checkReach(logins, loaded)] };
+  });
+}
+
+const withComposeFile = (tree: FileTree, text: string): FileTree => ({
+  list: (directory) => tree.list(directory),
+  stat: async (path) => (path === FILE_NAMES[0] ? memoryFile(text) : tree.stat(path)),
+});
+
+/** Refuses a mount from above the repository, which would be an empty volume, and any use of the repository's own login. */
+function checkReach(logins: readonly (string | undefined)[], { document, project }: LoadedStack): StackNotice[] {
+  if (document === undefined || project === undefined) return [];
+  const isOutside = (path: string) => !`${posix.resolve(project.directory, path)}/`.startsWith(`${DEFAULT_ROOT}/`);
+  return document.services.flatMap(({ spec, localMounts = [], at }) => [
+    ...localMounts.flatMap(({ path, ...mount }) =>
+      isOutside(path) ? notice('error', msg('pushes.mount-outside', { path }), mount.at) : [],
+    ),
+    ...fromAllContainers(spec, ({ secrets }) => secrets).flatMap(({ name }) =>
+      logins.includes(name) ? notice('error', msg('pushes.login-used', { name }), at) : [],
+    ),
+  ]);
+}
+
+/** The directories of a commit that have been read. They share the limits. */
+type DirectorySizes = Map<string, { readonly count: number; readonly sizeBytes: number }>;
+
+/** Streams a mounted directory. The links in it are copied, not followed. */
+async function* directoryItems(tree: FileTree, directory: string, sizes: DirectorySizes): AsyncGenerator<SeedItem> {
+  const root = await resolvePath(tree, directory);
+  if (root === undefined) return;
+  const queue = ['.'];
+  sizes.delete(directory);
+  const countLeft = sizes.values().reduce((left: number, { count }) => left - count, limits.seedEntries);
+  const bytesLeft = sizes.values().reduce((left, { sizeBytes }) => left - sizeBytes, DIRECTORY_BYTES_MAX);
+  let totalBytes = 0;
+  for (const path of queue) {
+    const full = posix.join(root.path, path);
+    const found = await tree.stat(full);
+    if (found === undefined) continue;
+    const { type: kind, mode } = found;
+    if (kind === 'directory') for (const name of await tree.list(full)) queue.push(posix.join(path, name));
+    const sizeBytes = kind === 'file' ? found.sizeBytes : 0;
+    totalBytes += sizeBytes;
+    if (totalBytes > bytesLeft || queue.length > countLeft)
+      throw new ShoalError(
+        'too-large',
+        msg('pushes.directory-too-large', {
+          path: directory,
+          size: formatBytes(DIRECTORY_BYTES_MAX),
+          count: limits.seedEntries,
+        }),
+      );
+    const content = kind === 'symlink' ? await readText(full, found, LINK_BYTES_MAX) : '';
+    yield {
+      entry: { path, kind, mode, sizeBytes, content, uid: 0, gid: 0 },
+      body: kind === 'file' ? found.read() : [],
+    };
+  }
+  sizes.set(directory, { count: queue.length, sizeBytes: totalBytes });
+}

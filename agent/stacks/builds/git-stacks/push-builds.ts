@@ -1,0 +1,64 @@
+import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
+import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
+import { type GitStackRecord, type PushBuild, pushRecords } from '../../deploys/git-records.ts';
+import { type ImageChoice, isUnderWay } from './core/images.ts';
+import { pushActor } from './core/push-rights.ts';
+import type { GitStacksDeps } from './deps.ts';
+
+/** Half of a group's queue. The other builds start when these have ended. */
+const BUILDS_AT_ONCE = 16;
+
+/** Starts the missing builds of a push, and cancels those that only an earlier push needed. Returns all builds that it uses. */
+export async function startBuilds(
+  deps: GitStacksDeps,
+  stack: GitStackRecord,
+  push: Push,
+  choices: readonly ImageChoice[],
+  signal: AbortSignal,
+) {
+  const { group, pin } = stack;
+  const { url, auth, submodules = false, buildLimits: limits, buildCluster: cluster } = stack.settings;
+  const { ref, commit } = push;
+  const source = { url, ref, commit, submodules, ...(auth && { auth }), ...(pin && { parentGroup: pin.parent }) };
+  const common = { group, source, ...(limits && { limits }), ...(cluster && { cluster }) };
+  const trigger = push.trigger === 'variables' ? 'manual' : push.trigger;
+  const used = choices.flatMap(({ services, build }) => (build ? { services, build } : []));
+  await cancelBuilds(
+    deps,
+    group,
+    used.map(({ build }) => build),
+    signal,
+  );
+  const missing = choices.filter(({ images, build }) => images.length === 0 && build === undefined);
+  for (const { key, services, recipe, repository, noCache, hashes } of missing.slice(0, BUILDS_AT_ONCE)) {
+    const replaced = deps.records.get(pushRecords.key(group))?.work?.builds.find((each) => each.key === key)?.buildId;
+    const { body } = await deps.runner.run(
+      { kind: 'build.commit', ...common, trigger, recipe, repository, noCache },
+      // A new steward gets the build that the old one has started.
+      {
+        actor: pushActor(deps.records, stack),
+        idempotencyKey: `${push.id} ${key} ${replaced ?? ''}`,
+        originalRequest: key,
+        signal,
+      },
+    );
+    // Which hash applies is known only after the build, and the last one covers the most.
+    const hash = hashes.at(-1);
+    used.push({ services, build: { key, buildId: (body as Build).id, ...(hash && { hash }) } });
+  }
+  return used;
+}
+
+/** Cancels the builds that a stack's pushes have started, except some. */
+export async function cancelBuilds(
+  { records, runner }: GitStacksDeps,
+  group: string,
+  kept: readonly PushBuild[],
+  signal: AbortSignal,
+): Promise<void> {
+  for (const build of records.get(pushRecords.key(group))?.work?.builds ?? []) {
+    const { buildId: id } = build;
+    if (isUnderWay(records, group, build) && kept.every(({ buildId }) => buildId !== id))
+      await runner.run({ kind: 'build.cancel', group, id }, { actor: pushActor(records, { group }), signal });
+  }
+}

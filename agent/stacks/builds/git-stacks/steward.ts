@@ -1,0 +1,41 @@
+import { limits } from '../../../../protocol/limits.ts';
+import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
+import {
+  type GitStackRecord,
+  gitStackRecords,
+  type PushState,
+  pushStateWrite,
+  readPushState,
+} from '../../deploys/git-records.ts';
+import { stackRecords } from '../../deploys/records.ts';
+import type { GitStacksDeps } from './deps.ts';
+
+export const RETRY = { firstMs: 2_000, maxMs: 30_000 } as const;
+
+/** A slow forge must not hold up other stacks. The git port limits how many requests run, and lets teams take turns. */
+export const onStackSteward = {
+  stewardKey: stackRecords.key,
+  requires: ['synced', 'connected', 'resumed'],
+  concurrency: limits.groups,
+  debounceMs: 10,
+} as const;
+
+/** Returns the group in the key of a record, as a list of controller keys. */
+export const groupIn = (key: string): string[] => key.split('/').slice(1, 2);
+
+/** Stores a stack's pushes, and returns whether they differ. Nothing is stored if the settings are no longer those of `stack`. */
+export async function changePushes(
+  { records, steward }: GitStacksDeps,
+  stack: GitStackRecord,
+  change: (state: PushState) => PushState,
+): Promise<boolean> {
+  let isChanged = false;
+  await steward.change(stackRecords.key(stack.group), () => {
+    if (records.get(gitStackRecords.key(stack.group))?.updatedAt !== stack.updatedAt) return [];
+    const state = readPushState(records, stack);
+    const changed = change(state);
+    isChanged = canonicalJson(changed) !== canonicalJson(state);
+    return isChanged ? [pushStateWrite(changed)] : [];
+  });
+  return isChanged;
+}

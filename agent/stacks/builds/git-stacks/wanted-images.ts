@@ -1,0 +1,85 @@
+import { posix } from 'node:path';
+import { resolvePath } from '../../../../protocol/build-context/file-tree.ts';
+import { DEFAULT_ROOT } from '../../../../protocol/compose/memory-files.ts';
+import { readHead } from '../../../../protocol/detect/source-files.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { BuildRecipe } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { notice } from '../../deploys/core/draft.ts';
+import { keyedHash } from '../../deploys/resolve-document.ts';
+import { inputHashes } from '../input-hashes.ts';
+import { composeRecipe } from '../source/compose-recipe.ts';
+import type { Commit } from '../source/git.ts';
+import { selectSource } from '../source/select-source.ts';
+import type { WantedImage } from './core/images.ts';
+import type { GitStacksDeps } from './deps.ts';
+import type { LoadedCommit } from './load-commit.ts';
+import type { Connection } from './repository.ts';
+
+type DockerfileRecipe = Extract<BuildRecipe, { type: 'dockerfile' }>;
+
+const dockerfilePathOf = ({
+  repositoryDockerfile,
+  context = '.',
+  dockerfile = 'Dockerfile',
+}: DockerfileRecipe): string => repositoryDockerfile ?? posix.join(context, dockerfile);
+
+/** Returns the start of a build's Dockerfile, or an empty text if it has none. */
+export async function dockerfileOf({ tree }: Commit, recipe: BuildRecipe): Promise<string> {
+  if (recipe.type !== 'dockerfile') return '';
+  if (recipe.dockerfileInline !== undefined) return recipe.dockerfileInline;
+  const entry = (await resolvePath(tree, dockerfilePathOf(recipe)))?.entry;
+  return (entry?.type === 'file' && (await readHead(entry))) || '';
+}
+
+/** Lists the distinct images that a commit builds, with the hashes of their inputs. What cannot be built is an error notice. */
+export async function wantedImages(
+  deps: GitStacksDeps,
+  stack: Connection,
+  commit: Commit,
+  { builds, project }: LoadedCommit,
+  signal: AbortSignal,
+) {
+  const { group, settings } = stack;
+  const edits = new Map(Object.entries(settings.dockerfiles ?? {}));
+  const [wanted, notices]: [WantedImage[], StackNotice[]] = [[], []];
+  const shared = Map.groupBy(builds, ({ service: _service, image: _image, ...rest }) => keyedHash(deps, rest));
+  for (const [build, ...others] of shared.values()) {
+    if (build === undefined) continue;
+    signal.throwIfAborted();
+    const services = [build, ...others].map(({ service }) => service);
+    try {
+      const declared = composeRecipe(build, DEFAULT_ROOT);
+      const { dockerfile: _, repositoryDockerfile: __, ...common } = declared;
+      const path = dockerfilePathOf(declared);
+      const hasDockerfile =
+        declared.dockerfileInline !== undefined || (await resolvePath(commit.tree, path)) !== undefined;
+      const edited = hasDockerfile ? undefined : services.find((service) => edits.has(service));
+      const recipe = edited === undefined ? declared : { ...common, dockerfileInline: edits.get(edited) ?? '' };
+      edits.delete(edited ?? '');
+      const { noCache = false } = build;
+      // In the dry run of a new stack, no team's rights would apply to the base images.
+      const canReuse = !noCache && readGroup(deps.records, group) !== undefined;
+      const hashes = canReuse ? await inputHashes(deps, { group, recipe }, commit, signal) : [];
+      const key = keyedHash(deps, [recipe, noCache]);
+      wanted.push({ key, services, recipe, hashes, noCache, hasDockerfile, repository: build.image });
+    } catch (error) {
+      if (!(error instanceof ShoalError) || signal.aborted) throw error;
+      notices.push(notice('error', error.codedMessage, project?.locate(['services', build.service, 'build'])));
+    }
+  }
+  if (edits.size > 0) notices.push(notice('warning', msg('pushes.dockerfile-unused', { services: [...edits.keys()] })));
+  return { wanted, notices };
+}
+
+/** Returns the Dockerfile that Shoal would generate for a build, if it recognizes the source. */
+export const generatedDockerfileOf = (
+  { tree }: Commit,
+  { context = '.', args = {}, secrets = [] }: BuildRecipe,
+): Promise<string | undefined> =>
+  selectSource(tree, { type: 'dockerfile', context, args, secrets }).then(
+    ({ detection }) => detection?.dockerfile,
+    (error: unknown) => (error instanceof ShoalError ? undefined : Promise.reject(error)),
+  );

@@ -1,0 +1,87 @@
+import { STACK_POLL_MS } from '../../../../protocol/build-summary.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
+import { restoreRecord } from '../../../workloads/apps/records.ts';
+import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
+import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
+import { type GitStackRecord, gitStackRecords, pushRecords, readPushState } from '../../deploys/git-records.ts';
+import { hasHalf } from '../../deploys/stack-controllers.ts';
+import { isPending } from '../triggers/core/deliveries.ts';
+import { withHead, withProblem } from './core/heads.ts';
+import type { GitStacksDeps } from './deps.ts';
+import { findHead } from './repository.ts';
+import { changePushes, groupIn, onStackSteward, RETRY } from './steward.ts';
+
+/** One failed request is not worth an alert. */
+const FAILURES_BEFORE_PROBLEM = 3;
+
+interface Schedule {
+  readonly updatedAt: string;
+  /** On the monotonic clock. */
+  checkedMs: number;
+  failures: number;
+}
+
+/** Turns webhook deliveries and polls into pushes. Both only ask the repository for its head. */
+export function watchHeads(deps: GitStacksDeps): void {
+  const { controllers, catalog, records, clock } = deps;
+  const schedules = new Map<string, Schedule>();
+  controllers.define({
+    ...onStackSteward,
+    name: 'stack-heads',
+    watches: [watchRecords(catalog, [gitStackRecords, pushRecords], groupIn), watchRecords(catalog, [restoreRecord])],
+    keys: () => catalog.keys(gitStackRecords.prefix()).flatMap(groupIn),
+    forget: (group) => schedules.delete(group),
+    async reconcile(group, signal) {
+      const stack = records.get(gitStackRecords.key(group));
+      if (stack === undefined || stack.pin || isRestoreWaiting(records)) return void schedules.delete(group);
+      const known = schedules.get(group);
+      const { updatedAt } = stack;
+      const schedule = known?.updatedAt === updatedAt ? known : { updatedAt, checkedMs: -Infinity, failures: 0 };
+      schedules.set(group, schedule);
+      const pauseMs = pauseOf(deps, stack, schedule);
+      if (pauseMs === undefined) return;
+      const leftMs = schedule.checkedMs + pauseMs - clock.monotonicMs();
+      if (leftMs > 0) return { requeueAfterMs: leftMs };
+      // The majority may have removed the stack, and deploys the same commits.
+      if (!hasHalf(deps)) return { requeueAfterMs: RETRY.maxMs };
+      await checkHead(deps, stack, schedule, signal);
+      return { requeueAfterMs: 0 };
+    },
+  });
+}
+
+/** Returns the time between two checks, or undefined if none is needed. Polling begins with the first deploy. */
+function pauseOf({ records }: GitStacksDeps, stack: GitStackRecord, { failures }: Schedule): number | undefined {
+  const { deliveries, pushes, problem, head } = readPushState(records, stack);
+  if (deliveries.some(isPending) || (failures > 0 && problem === undefined))
+    return failures === 0 ? 0 : backoffMs(failures, RETRY.firstMs, RETRY.maxMs);
+  if (pushes.length === 0) return undefined;
+  // Even without polling, a commit that was missed is deployed when the repository responds again.
+  return (stack.settings.pollIntervalMs ?? STACK_POLL_MS) || (problem || !head ? STACK_POLL_MS : undefined);
+}
+
+async function checkHead(deps: GitStacksDeps, stack: GitStackRecord, schedule: Schedule, signal: AbortSignal) {
+  const { records, clock, events } = deps;
+  const { group } = stack;
+  const before = readPushState(records, stack);
+  const head = await findHead(deps, stack, signal).catch((error: unknown) =>
+    error instanceof ShoalError && !signal.aborted ? error : Promise.reject(error),
+  );
+  schedule.checkedMs = clock.monotonicMs();
+  if (!(head instanceof ShoalError)) {
+    schedule.failures = 0;
+    const context = { nowMs: clock.nowMs(), rng: () => clock.random() };
+    await changePushes(deps, stack, (state) => withHead(state, before, head, context));
+  } else if (++schedule.failures >= FAILURES_BEFORE_PROBLEM) {
+    const reason = head.codedMessage;
+    const isChanged = await changePushes(deps, stack, (state) => withProblem(state, reason));
+    if (isChanged && before.problem === undefined)
+      events.record({
+        kind: 'git-stack.unreadable',
+        message: msg('pushes.event-unreadable', { stack: group, reason }),
+        group,
+      });
+  }
+}

@@ -1,0 +1,113 @@
+import { createHash } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { ContextEntries } from '../../../protocol/build-context/pack-context.ts';
+import type { ResolvedRecipe } from '../../../protocol/detect/detect-recipe.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { Build } from '../../../protocol/schemas/stacks/build.ts';
+import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
+import { baseResolver, type ResolveBase } from './builder/build-image.ts';
+import { IMAGES_MAX } from './builder/prepare-dockerfile.ts';
+import { COMMIT_VARIABLE } from './core/confine-dockerfile.ts';
+import { type DockerfileInputs, dockerfileInputs, useOf } from './core/dockerfile-inputs.ts';
+import { buildActor, ownedNow } from './core/rights.ts';
+import { scriptDockerfile } from './core/script-dockerfile.ts';
+import type { BuildsDeps } from './deps.ts';
+import type { Commit } from './source/git.ts';
+import { type SelectedSource, selectSource } from './source/select-source.ts';
+
+const ENTRIES_PER_TURN = 500;
+const PLATFORM = `linux/${process.arch === 'x64' ? 'amd64' : process.arch}`;
+
+type Deps = Pick<BuildsDeps, 'records' | 'images' | 'engine' | 'secretValues'>;
+
+/**
+ * The hash of what the Dockerfile reads, and that of the whole context with all arguments. A build records the second if a base image
+ * has `ONBUILD` triggers, which only the builder sees. Both include the digests of the bases, so a match with either is enough.
+ * The list is empty if the inputs are unknown.
+ */
+type InputHashes = readonly string[];
+
+interface Job extends SelectedSource {
+  readonly commit?: string;
+  readonly secretIds: readonly (string | undefined)[];
+  readonly resolveBase: ResolveBase;
+}
+
+/**
+ * Hashes the inputs of a build without running it. An image is up to date if the list includes the `inputHash` of its build.
+ *
+ * @throws ShoalError if the context, the Dockerfile or a secret is missing
+ */
+export async function inputHashes(
+  deps: Deps,
+  { group, recipe }: Pick<Build, 'group' | 'recipe'>,
+  { tree, commit }: Commit,
+  signal: AbortSignal,
+): Promise<InputHashes> {
+  const { records, images, secretValues } = deps;
+  const { secrets = [] } = recipe;
+  const versions = secrets.length === 0 ? undefined : await secretValues.current(group, secrets, signal);
+  const secretIds = secrets.map((name) => versions?.get(name)?.id);
+  const resolveBase = baseResolver(images, { actor: buildActor(records, ownedNow(records, group)), group, signal });
+  return hashSource(deps.engine, { ...(await selectSource(tree, recipe)), commit, secretIds, resolveBase }, signal);
+}
+
+/** Like `inputHashes`, for a build that has already chosen its files, secrets and base images. */
+export async function hashSource(
+  engine: Pick<Deps['engine'], 'findImage'>,
+  job: Job,
+  signal: AbortSignal,
+): Promise<InputHashes> {
+  const { recipe, entries, secretIds, resolveBase } = job;
+  try {
+    const inputs = inputsOf(recipe, job.commit);
+    if (inputs === undefined || inputs.images.length > IMAGES_MAX) return [];
+    const bases: (string | undefined)[] = [];
+    for (const image of inputs.images)
+      bases.push((await resolveBase(image))?.digest ?? (await engine.findImage(image, signal))?.id);
+    if (bases.includes(undefined)) return [];
+    const common = [
+      inputs.steps,
+      'target' in recipe && recipe.target,
+      inputs.args,
+      bases,
+      recipe.secrets ?? [],
+      secretIds,
+    ];
+    const { read, all } = await hashFiles(entries, inputs);
+    return [[read], [all, recipe.args ?? {}]].map((own) =>
+      createHash('sha256')
+        .update(canonicalJson([common, own]))
+        .digest('hex'),
+    );
+  } catch (error) {
+    if (signal.aborted || !(error instanceof ShoalError)) throw error;
+    // The build reports what is wrong with the Dockerfile or a base image.
+    return [];
+  }
+}
+
+function inputsOf(recipe: ResolvedRecipe, commit: string | undefined): DockerfileInputs | undefined {
+  const settings = { args: { ...recipe.args, ...(commit && { [COMMIT_VARIABLE]: commit }) }, platform: PLATFORM };
+  if (recipe.type !== 'script')
+    return dockerfileInputs(recipe.dockerfileInline ?? '', { ...settings, target: recipe.target });
+  // A script has no ARG instructions. It declares the commit by naming it.
+  const declared = recipe.buildScript?.includes(COMMIT_VARIABLE) ? { ...recipe, args: settings.args } : recipe;
+  return dockerfileInputs(scriptDockerfile(declared, ''), { ...settings, target: undefined });
+}
+
+async function hashFiles(entries: ContextEntries, { sources }: DockerfileInputs) {
+  const [read, all] = [createHash('sha256'), createHash('sha256')];
+  let isLinkFollowed = false;
+  let count = 0;
+  for (const [path, { type, mode, id, sizeBytes }] of entries) {
+    if (++count % ENTRIES_PER_TURN === 0) await nextTurn();
+    const line = JSON.stringify([path, type, mode, id, sizeBytes]);
+    const use = useOf(sources, path, type);
+    all.update(line);
+    if (use === 'read') read.update(line);
+    isLinkFollowed ||= use === 'followed';
+  }
+  const whole = all.digest('hex');
+  return { read: isLinkFollowed ? whole : read.digest('hex'), all: whole };
+}

@@ -1,0 +1,94 @@
+import type { ReservationId } from '../../../protocol/ids.ts';
+import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
+import type { Build } from '../../../protocol/schemas/stacks/build.ts';
+import type { Constraint } from '../../../protocol/schemas/foundation/common.ts';
+import { teamCountOf } from '../../foundation/access/core/tenants.ts';
+import { timestamp } from '../../foundation/catalog/core/verdict.ts';
+import { readCluster } from '../../foundation/hosts/core/clusters.ts';
+import { match } from '../../foundation/hosts/core/constraints.ts';
+import { mayRunOn } from '../../foundation/hosts/core/worker-rules.ts';
+import { Auctioneer } from '../../workloads/placement/auctioneer.ts';
+import { BUILDS_APP_UID } from '../../workloads/placement/core/share-limits.ts';
+import type { Requirement } from '../../workloads/placement/core/types.ts';
+import { fitLimits } from './core/fit-limits.ts';
+import { mustYield } from './core/must-yield.ts';
+import { type Attempt, currentAttempt } from './core/progress.ts';
+import { buildWrite, cacheSourceOf } from './core/queue.ts';
+import type { BuildsDeps } from './deps.ts';
+import { buildRecords } from './records.ts';
+
+const BUILDS_PER_HOST_MAX = 4;
+/** For one team on one member. A worker may accept any number, and each takes a checkout on the member. */
+const COORDINATED_MAX = 8;
+const REASONS_MAX = 3;
+const allowsBuilds: Constraint = { label: 'builds', op: '!=', values: ['off'] };
+
+export type BuildPlacement =
+  | {
+      readonly ok: true;
+      readonly attempt: Attempt;
+      readonly reservationId: ReservationId;
+      readonly limits: Build['limits'];
+    }
+  | { readonly ok: false; readonly reasons: readonly Message[] };
+
+/** Reserves a build's memory and CPU on a host. The host of the last build is asked first, because it has the cache. */
+export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSignal): Promise<BuildPlacement> {
+  const { records, view, clock } = deps;
+  const { group, cluster } = build;
+  const selector = cluster === 'default' ? [] : readCluster(records, cluster)?.selector;
+  if (selector === undefined) return { ok: false, reasons: [msg('apps.cluster-not-found', { cluster })] };
+  const refusal = deps.steward.refusalOf([buildWrite({ ...build, state: 'running' })]);
+  if (refusal !== undefined) return { ok: false, reasons: [refusal.codedDetail] };
+  const isDivided = teamCountOf(records) > 1;
+  const all = isDivided ? records.list(buildRecords.prefix()).map(({ value }) => value) : [];
+  if (mustYield(build, all, clock.nowMs())) return { ok: false, reasons: [msg('builds.other-first')] };
+  const constraints = [...selector, allowsBuilds];
+  const eligible = view
+    .hosts()
+    .filter((host) => match(host.labels, constraints).ok && mayRunOn(records, host.hostId, build));
+  if (eligible.some(({ worker }) => worker) && coordinatedCount(deps, build) >= COORDINATED_MAX)
+    return { ok: false, reasons: [msg('builds.worker-builds-full', { count: COORDINATED_MAX })] };
+  const limits = fitLimits(
+    build,
+    eligible.map(({ record }) => record?.capacity.memoryBytes ?? 0),
+  );
+  const requirement: Requirement = {
+    group,
+    app: 'shoal-builds',
+    appUid: BUILDS_APP_UID,
+    // One more slot is the reserve of the mesh admins.
+    maxPerHost: BUILDS_PER_HOST_MAX + Number(isDivided && build.team === undefined),
+    cluster,
+    image: `shoal-build:${build.id}`,
+    memoryReservationBytes: limits.memoryBytes,
+    cpuMilli: limits.cpuMilli,
+    ports: [],
+    constraints,
+    ...(build.allowWorkers && { allowWorkers: true }),
+  };
+  const auctioneer = new Auctioneer({ ...deps, hosts: deps.hostCalls });
+  const cacheHost = cacheSourceOf(records, build)?.attempts.at(-1)?.hostId;
+  const preferred =
+    cacheHost && build.attempts.length === 0
+      ? await auctioneer.reserve({ requirement, selector, hosts: [cacheHost] }, signal)
+      : undefined;
+  const outcome = preferred?.ok ? preferred : await auctioneer.reserve({ requirement, selector }, signal);
+  if (!outcome.ok) {
+    // The reasons are shown to the team, which must not learn about the hosts of other clusters.
+    const refusals = outcome.refusals.filter(({ rule }) => rule !== 'not-in-cluster').slice(0, REASONS_MAX);
+    return {
+      ok: false,
+      reasons: refusals.map((each) => msg('common.labelled', { label: each.hostName, text: fromDetail(each) })),
+    };
+  }
+  const { hostId, containerId: claimId, reservationId } = outcome;
+  const attempt = { claimId, hostId, hostName: view.nameOf(hostId), startedAt: timestamp({ nowMs: clock.nowMs() }) };
+  const coordinator = view.isWorker(hostId) && { coordinatorId: deps.hostId };
+  return { ok: true, reservationId, limits, attempt: { ...attempt, ...coordinator } };
+}
+
+const coordinatedCount = ({ records, hostId }: BuildsDeps, { team }: Build): number =>
+  records
+    .list(buildRecords.prefix())
+    .filter(({ value }) => value.team === team && currentAttempt(value)?.coordinatorId === hostId).length;

@@ -1,0 +1,49 @@
+import { posix } from 'node:path';
+import { Check } from 'typebox/value';
+import type { Build } from '../../../../protocol/compose/map-project.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { BuildRecipe } from '../../../../protocol/schemas/stacks/build-definition.ts';
+
+/**
+ * Converts the `build` of a Compose service, whose repository is at the absolute path `root`. The caller applies `noCache`.
+ *
+ * @throws ShoalError invalid-request if it leaves the repository, or has a setting that the mesh cannot build
+ */
+export function composeRecipe(build: Build, root: string): Extract<BuildRecipe, { type: 'dockerfile' }> {
+  const { service, args, target, dockerfileInline } = build;
+  const inRepository = (field: string, absolute: string) => {
+    const path = posix.isAbsolute(absolute) ? posix.relative(root, absolute) : '..';
+    if (path.split('/')[0] !== '..') return path || '.';
+    throw new ShoalError('invalid-request', msg('build-source.outside-repository', { service, field }));
+  };
+  const context = inRepository('build.context', build.context);
+  const absolute = posix.resolve(build.context, build.dockerfile ?? 'Dockerfile');
+  const [repositoryDockerfile, dockerfile] = [
+    inRepository('build.dockerfile', absolute),
+    posix.relative(build.context, absolute),
+  ];
+  const file = dockerfile.startsWith('../') ? { repositoryDockerfile } : { dockerfile };
+  const unsupported = {
+    platform: build.platform,
+    'build.labels': Object.keys(build.labels ?? {}).length,
+    'build.network': build.network !== 'default' && build.network,
+    'build.extra_hosts': build.extraHosts?.length,
+    'build.shm_size': build.shmSizeBytes,
+  };
+  for (const [field, value] of Object.entries(unsupported))
+    if (value) throw new ShoalError('invalid-request', msg('build-source.unsupported-setting', { service, field }));
+  const checked = <T extends object>(field: string, part: T): T => {
+    if (Check(BuildRecipe, { type: 'dockerfile', ...part })) return part;
+    throw new ShoalError('invalid-request', msg('build-source.invalid-setting', { service, field }));
+  };
+  return {
+    type: 'dockerfile',
+    ...checked('build.context', { context }),
+    ...checked('build.args', { args }),
+    ...(target && checked('build.target', { target })),
+    ...(dockerfileInline === undefined
+      ? checked('build.dockerfile', file)
+      : checked('build.dockerfile_inline', { dockerfileInline })),
+  };
+}

@@ -1,0 +1,51 @@
+import { createHash } from 'node:crypto';
+import { posix } from 'node:path';
+import { Readable } from 'node:stream';
+import { memoryFile, type TreeEntry } from '../../../../protocol/build-context/file-tree.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import { PATH_CHARACTERS_TOTAL_MAX } from './indexed-tree.ts';
+import { DOCKERFILE_BYTES_MAX, type SelectedSource } from './select-source.ts';
+
+const normalize = (path: string) => posix.resolve('/', path).slice(1);
+
+/**
+ * Lists an uploaded context for `hashSource`. Each entry gets the hash of its content as its id, and cannot be read.
+ * Returns undefined for an archive that the CLI would not write, such as one with hard links.
+ */
+export async function indexUpload(
+  context: AsyncIterable<Uint8Array>,
+  recipe: SelectedSource['recipe'],
+): Promise<SelectedSource | undefined> {
+  if (recipe.type === 'script') return undefined;
+  const dockerfile = normalize(recipe.repositoryDockerfile ?? recipe.dockerfile ?? 'Dockerfile');
+  const archive = (await import('tar-stream')).default.extract();
+  await using input = Readable.from(context).on('error', (error) => archive.destroy(error));
+  input.pipe(archive as unknown as NodeJS.WritableStream);
+  const entries = new Map<string, TreeEntry>();
+  const empty = memoryFile('');
+  let { dockerfileInline } = recipe;
+  let pathCharacters = 0;
+  for await (const entry of archive) {
+    const { name, type, mode, size: sizeBytes, linkname } = entry.header;
+    const path = normalize(name);
+    pathCharacters += name.length;
+    if (entries.has(path) || entries.size > limits.buildFiles || pathCharacters > PATH_CHARACTERS_TOTAL_MAX)
+      return undefined;
+    if (type !== 'file' && type !== 'directory' && type !== 'symlink') return undefined;
+    const { id, text } = await digest(
+      entry as AsyncIterable<Uint8Array>,
+      linkname,
+      path === dockerfile && sizeBytes <= DOCKERFILE_BYTES_MAX,
+    );
+    dockerfileInline ??= text;
+    entries.set(path, { ...empty, type, mode, sizeBytes, id });
+  }
+  return { entries, recipe: { ...recipe, dockerfileInline: dockerfileInline ?? '' } };
+}
+
+async function digest(chunks: AsyncIterable<Uint8Array>, link: string | null | undefined, isKept: boolean) {
+  const kept = isKept ? await Array.fromAsync(chunks) : undefined;
+  const hash = createHash('sha256').update(link ?? '');
+  for await (const chunk of kept ?? chunks) hash.update(chunk);
+  return { id: hash.digest('hex'), text: kept && Buffer.concat(kept).toString() };
+}

@@ -1,0 +1,63 @@
+import { type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
+import type { BuildDefinition } from '../../../../../protocol/schemas/stacks/build-definition.ts';
+import type { WebhookDelivery, WebhookReceipt } from '../../../../../protocol/schemas/stacks/build-trigger.ts';
+import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../../../foundation/catalog/core/verdict.ts';
+import { matchesRef } from '../../core/refs.ts';
+import { readState, type TriggerState, triggerRecords } from '../records.ts';
+
+const PENDING_MAX = 32;
+/** An older delivery can be repeated, but has no effect: a trigger never builds the same head twice. */
+const HISTORY_MAX = 20;
+export const REASON_LENGTH = 512;
+
+export const isPending = ({ state }: WebhookDelivery): boolean => state === 'pending';
+
+/** Returns a delivery with its outcome. */
+export const settled = (
+  { id, refs, receivedAt }: WebhookDelivery,
+  state: WebhookDelivery['state'],
+  reason?: Message,
+): WebhookDelivery => ({ id, refs, receivedAt, state, ...(reason && toDetail(reason, REASON_LENGTH)) });
+
+export function acceptDelivery(
+  definition: BuildDefinition,
+  command: CommandOf<'build-webhook.deliver'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const log = { key: triggerRecords.key(definition.group, definition.name), value: readState(view, definition) };
+  return decideDelivery(log, command, (ref) => matchesRef(definition.spec.git, ref), context);
+}
+
+/** Adds a delivery to the record of a definition or a stack, unless it repeats one that has not failed. */
+export function decideDelivery(
+  { key: primaryKey, value: state }: { readonly key: string; readonly value: Pick<TriggerState, 'deliveries'> },
+  { id, refs }: Pick<WebhookDelivery, 'id' | 'refs'>,
+  isFollowed: (ref: string) => boolean,
+  context: DecideContext,
+): Verdict {
+  if (state.deliveries.some((each) => each.id === id && each.state !== 'failed'))
+    return { ok: true, writes: [], primaryKey, body: { status: 'duplicate' } satisfies WebhookReceipt };
+  if (state.deliveries.filter(isPending).length >= PENDING_MAX)
+    return refuse('rate-limited', msg('triggers.too-many-deliveries'));
+  const isWanted = refs.some(isFollowed);
+  const reason = refs.length === 0 ? msg('triggers.not-a-push') : msg('triggers.other-ref');
+  const delivery: WebhookDelivery = {
+    id,
+    refs,
+    receivedAt: timestamp(context),
+    ...(isWanted ? { state: 'pending' } : { state: 'ignored', ...toDetail(reason) }),
+  };
+  const deliveries = [...state.deliveries.filter((each) => each.id !== id), delivery].filter(
+    (each, index, all) => isPending(each) || index >= all.length - HISTORY_MAX,
+  );
+  const body: WebhookReceipt = { status: isWanted ? 'accepted' : 'ignored' };
+  return { ok: true, writes: [{ key: primaryKey, value: { ...state, deliveries } }], primaryKey, body };
+}

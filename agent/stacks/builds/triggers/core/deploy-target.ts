@@ -1,0 +1,90 @@
+import { deployedApps, deploysOf } from '../../../../../protocol/build-summary.ts';
+import { resolvedImage } from '../../../../../protocol/image-reference.ts';
+import { fromDetail, type Message, msg } from '../../../../../protocol/messages/message.ts';
+import type { BuildDeploy } from '../../../../../protocol/schemas/stacks/build.ts';
+import type { BuildDefinition } from '../../../../../protocol/schemas/stacks/build-definition.ts';
+import { readApp } from '../../../../workloads/apps/core/apps.ts';
+import { readAppOperation, runningOperation } from '../../../../workloads/apps/core/operations.ts';
+import { readVersion } from '../../../../workloads/apps/core/versions.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { buildRecords, definitionRecords, queueKey } from '../../records.ts';
+import { type BuiltCommit, readState } from '../records.ts';
+import { type GitBuild, historyOf, isGitBuild } from './build-history.ts';
+
+/** The next state of a build's deploy. */
+export type DeployStep = Pick<BuildDeploy, 'state' | 'operationId'> & { readonly reason?: Message };
+
+export const commitOf = ({ source, result, createdAt }: GitBuild): BuiltCommit => ({
+  commit: source.commit,
+  committedAt: result?.committedAt ?? createdAt,
+  requestedAt: createdAt,
+});
+
+/** Returns the cluster that a definition deploys to and the image that is deployed there, if there is one such deployment. */
+export function deployTarget(view: CatalogView, { group, spec: { deploy } }: BuildDefinition, name: string) {
+  const app = readApp(view, group, name);
+  const [deployment, another] =
+    app?.deployments.filter(({ cluster }) => cluster === (deploy?.cluster ?? cluster)) ?? [];
+  if (app === undefined || deployment === undefined || another !== undefined) return undefined;
+  return {
+    cluster: deployment.cluster,
+    image: readVersion(view, app, deployment.version)?.resolvedImage,
+    operationId: runningOperation(view, deployment)?.id,
+  };
+}
+
+/** Lists the git builds of a definition's group, except those that are deployed to another cluster. */
+export function competingBuilds(view: CatalogView, { group, spec }: BuildDefinition): GitBuild[] {
+  const cluster = spec.deploy?.cluster;
+  return view
+    .list(buildRecords.prefix(group))
+    .map(({ value }) => value)
+    .filter(isGitBuild)
+    .filter(
+      (build) => cluster === undefined || cluster === (view.get(queueKey(build))?.spec.deploy?.cluster ?? cluster),
+    );
+}
+
+/** Checks whether a definition has deployed to an app since it was last saved. If that app is missing, a user has deleted it. */
+export const hasDeployedTo = (view: CatalogView, definition: BuildDefinition, name: string): boolean =>
+  historyOf(view, definition)
+    .filter(({ finishedAt = '' }) => finishedAt > definition.updatedAt)
+    .flatMap(deploysOf)
+    .some(
+      ({ app, state, codedDetail }) =>
+        app === name && (state === 'succeeded' || codedDetail?.code === 'triggers.app-deleted'),
+    );
+
+/** Returns the commit that an image was built from by any definition of the group, or else the one that this definition last deployed. */
+export function deployedCommit(
+  view: CatalogView,
+  definition: BuildDefinition,
+  image: string | undefined,
+): BuiltCommit | undefined {
+  const builds = view
+    .list(buildRecords.prefix(definition.group))
+    .map(({ value }) => value)
+    .filter(isGitBuild)
+    .filter(({ repository, result }) => result && resolvedImage(repository, result.digest) === image);
+  // Several commits can produce the same image.
+  const build =
+    builds.findLast((each) => deploysOf(each).some(({ state, operationId }) => operationId || state === 'succeeded')) ??
+    builds[0];
+  return build ? commitOf(build) : readState(view, definition).deployed;
+}
+
+/** Returns the result of a build's rollout once it has ended. */
+export function rolloutResult(view: CatalogView, deploy: BuildDeploy): DeployStep | undefined {
+  const operation = deploy.state === 'deploying' ? readAppOperation(view, deploy.operationId ?? '') : undefined;
+  if (operation === undefined || operation.state === 'running') return undefined;
+  const { id: operationId, state, problem } = operation;
+  if (state === 'succeeded') return { state, operationId };
+  const reason = problem ? fromDetail(problem) : msg('triggers.rollout-cancelled');
+  return { state: problem?.code === 'superseded' ? 'skipped' : 'failed', operationId, reason };
+}
+
+/** Checks whether a definition deploys images of this one's repository to an app. */
+export const isDeployedByBuild = (view: CatalogView, group: string, app: string, image: string): boolean =>
+  view
+    .list(definitionRecords.prefix(group))
+    .some(({ value: { spec } }) => deployedApps(spec.deploy).includes(app) && image.startsWith(`${spec.repository}@`));

@@ -1,0 +1,114 @@
+import Type from 'typebox';
+import { limits } from '../../../../protocol/limits.ts';
+import { BuildWebhook, WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
+import { Name } from '../../../../protocol/schemas/foundation/common.ts';
+import type { CatalogApi } from '../../../foundation/catalog/api.ts';
+import { run } from '../../../foundation/http/command.ts';
+import { publicRoute, requires } from '../../../foundation/http/permission.ts';
+import type { Routes } from '../../../foundation/http/route-context.ts';
+import { ref, responses } from '../../../foundation/http/schemas.ts';
+import type { Api } from '../../../foundation/http/typed.ts';
+import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
+import type { BuildTriggersApi } from './api.ts';
+import type { WebhookRequest } from './webhook-request.ts';
+
+const tags = ['builds'];
+const path = '/v1/groups/:group/build-definitions/:definition/webhook';
+const params = Type.Object({ group: Name, definition: Name });
+
+/** Registers the routes that manage a definition's webhook. */
+export const webhookRoutes: Routes<BuildTriggersApi & CatalogApi> = (app, { platform }) => {
+  app.get(
+    path,
+    {
+      config: requires('read', 'group'),
+      schema: {
+        operationId: 'getBuildWebhook',
+        summary: "Get a build definition's webhook and its latest deliveries",
+        tags,
+        params,
+        response: responses({ 200: ref(BuildWebhook) }),
+      },
+    },
+    ({ params: { group, definition } }) => platform.webhooks.get(group, definition),
+  );
+
+  app.put(
+    path,
+    {
+      config: requires('build-webhook.set', 'group'),
+      schema: {
+        operationId: 'setBuildWebhook',
+        summary: 'Enable a webhook, or replace its secret',
+        description: 'Generates a secret, which only this response contains. The previous secret stops working.',
+        tags,
+        params,
+        response: responses({ 200: ref(BuildWebhook) }),
+      },
+    },
+    async (request, reply) => {
+      const { group, definition } = request.params;
+      const { secret, command } = platform.webhooks.generate(group, definition);
+      await run(platform, request, reply, command);
+      return reply.header('cache-control', 'no-store').send({ ...platform.webhooks.get(group, definition), secret });
+    },
+  );
+
+  app.delete(
+    path,
+    {
+      config: requires('build-webhook.delete', 'group'),
+      schema: {
+        operationId: 'deleteBuildWebhook',
+        summary: 'Disable a webhook',
+        tags,
+        params,
+        response: responses({ 204: Type.Null() }),
+      },
+    },
+    async (request, reply) => {
+      const { group, definition: name } = request.params;
+      await run(platform, request, reply, { kind: 'build-webhook.delete', group, name });
+      return reply.code(204).removeHeader('etag').send();
+    },
+  );
+};
+
+export const deliveryRoutes: Routes<BuildTriggersApi> = (app, { platform }) =>
+  addDeliveryRoute(app, { operationId: 'deliverBuildWebhook', tags }, ['group', 'definition'], (names, ...delivery) =>
+    platform.webhooks.receive(names.group, names.definition, ...delivery),
+  );
+
+/** Registers a route that forges call. It has its own scope, in which bodies are not parsed. */
+export function addDeliveryRoute<Param extends string>(
+  app: Api,
+  schema: { readonly operationId: string; readonly tags: string[] },
+  names: readonly Param[],
+  receive: (names: Record<Param, string>, request: WebhookRequest, signal: AbortSignal) => Promise<WebhookReceipt>,
+): void {
+  app.register(async (scope: Api) => {
+    scope.removeAllContentTypeParsers();
+    scope.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
+    scope.post(
+      `/v1/webhooks/:${names.join('/:')}`,
+      {
+        config: { ...publicRoute, isNoCommand: true },
+        schema: {
+          ...schema,
+          summary: 'Report a git push',
+          description:
+            "GitHub, GitLab, Gitea, Gitee and Bitbucket call this. The webhook's secret authenticates the request.",
+          security: [],
+          params: Type.Object(Object.fromEntries(names.map((name) => [name, Name]))),
+          response: responses({ 200: WebhookReceipt }),
+        },
+      },
+      ({ params: given, headers, body }) =>
+        receive(
+          given as Record<Param, string>,
+          { headers, body: Buffer.isBuffer(body) ? body : Buffer.alloc(0) },
+          deadlineAfter(limits.apiCommandMs),
+        ),
+    );
+  });
+}

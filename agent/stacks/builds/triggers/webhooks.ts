@@ -1,0 +1,54 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
+import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
+import { definitionNotFound } from '../core/queue.ts';
+import { matchesRef } from '../core/refs.ts';
+import { buildActor } from '../core/rights.ts';
+import { definitionRecords } from '../records.ts';
+import type { BuildTriggersApi } from './api.ts';
+import type { TriggersDeps } from './deps.ts';
+import { readOwned, readState, webhookRecords } from './records.ts';
+import { deliveryOf, isSigned, newWebhookSecret } from './webhook-request.ts';
+
+const purposeOf = (group: string, name: string) => `webhook ${group}/${name}`;
+
+/** Manages webhooks and receives their deliveries, on any member. */
+export const createWebhooks = ({ records, cipher, runner, clock }: TriggersDeps): BuildTriggersApi['webhooks'] => ({
+  get(group, name) {
+    const definition = records.get(definitionRecords.key(group, name));
+    if (definition === undefined) throw new ShoalError('not-found', definitionNotFound({ group, definition: name }));
+    const { deliveries, pollProblem } = readState(records, definition);
+    return {
+      path: `/v1/webhooks/${group}/${name}`,
+      isEnabled: readOwned(records, webhookRecords, definition) !== undefined,
+      deliveries: deliveries.toReversed(),
+      ...(pollProblem && { pollProblem }),
+    };
+  },
+
+  generate(group, name) {
+    const secret = newWebhookSecret();
+    const encrypted = cipher.encrypt(secret, purposeOf(group, name));
+    return { secret, command: { kind: 'build-webhook.set', group, name, encrypted } };
+  },
+
+  async receive(group, name, request, signal) {
+    const definition = records.get(definitionRecords.key(group, name));
+    const webhook = definition && readOwned(records, webhookRecords, definition);
+    // One error for all cases, so that the response does not reveal which definitions exist.
+    if (
+      !definition ||
+      !webhook ||
+      !isSigned(request, cipher.decrypt(webhook.encrypted, purposeOf(group, name)), clock.nowMs())
+    )
+      throw new ShoalError('unauthenticated', msg('triggers.wrong-signature', { definition: `${group}/${name}` }));
+    checkResumed(records);
+    const delivery = deliveryOf(request, (ref) => matchesRef(definition.spec.git, ref));
+    const { body } = await runner.submit(
+      { kind: 'build-webhook.deliver', group, name, ...delivery },
+      { actor: buildActor(records, definition), signal },
+    );
+    return body as WebhookReceipt;
+  },
+});

@@ -1,0 +1,77 @@
+import Type from 'typebox';
+import type { ResolvedRecipe } from '../../../../protocol/detect/detect-recipe.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { BuildLimits } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import { Bytes, ContainerIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
+import { DigestSchema, RepositoryName } from '../../../../protocol/schemas/images/image.ts';
+import type { ByteReader } from '../../../foundation/lib/byte-reader.ts';
+import { encodeJson, jsonCodec } from '../../../foundation/mesh/codec/json.ts';
+import { defineStream } from '../../../foundation/mesh/define-call.ts';
+import { framed } from '../../../foundation/mesh/frame-stream.ts';
+import { reservationId } from '../../../workloads/placement/auction-codec.ts';
+
+const MESSAGE_BYTES_MAX = 4 * 2 ** 20;
+
+/** Claims a worker's reservation until the stream closes. The member sends a `WorkerJob` and the context, and gets `Report`s. */
+export const runStream = defineStream('builds.worker-run', {
+  request: Type.Object({ claimId: ContainerIdSchema, reservationId }),
+  timeoutMs: 10_000,
+  toWorkers: true,
+});
+
+/** Reads a layer or the config of an image that a worker has built. */
+export const layerStream = defineStream('builds.worker-layer', {
+  request: Type.Object({ digest: DigestSchema, sizeBytes: Bytes }),
+  timeoutMs: 10_000,
+  toWorkers: true,
+});
+
+const Base = Type.Object({
+  image: Type.String(),
+  /** Absent for an image that only Docker engines have. */
+  found: Type.Optional(Type.Object({ repository: RepositoryName, digest: DigestSchema, ticket: Type.String() })),
+});
+
+/** All that a worker learns about a build, apart from the files of its context. */
+const WorkerJob = Type.Object({
+  // A resolved recipe may exceed the limits of a stored one.
+  recipe: Type.Unsafe<ResolvedRecipe>(Type.Object({ type: Type.Enum(['dockerfile', 'script']) })),
+  repository: RepositoryName,
+  cacheScope: Type.String(),
+  commit: Type.Optional(Type.String()),
+  noCache: Type.Boolean(),
+  limits: Type.Omit(BuildLimits, ['timeoutMs']),
+  isUnconfined: Type.Boolean(),
+  allowList: Type.Optional(Type.Array(Type.String())),
+  annotations: Type.Record(Type.String(), Type.String()),
+  /** In base64, by name. */
+  secrets: Type.Record(Type.String(), Type.String()),
+  bases: Type.Array(Base),
+  frontend: Type.Optional(Base),
+});
+export type WorkerJob = Type.Static<typeof WorkerJob>;
+
+/** A part of the log, or at the end the image's manifest in base64. */
+const Report = Type.Union([
+  Type.Object({ log: Type.String() }),
+  Type.Object({ manifest: Type.String(), mediaType: Type.String({ maxLength: 255 }), hasBaseTrigger: Type.Boolean() }),
+]);
+export type Report = Type.Static<typeof Report>;
+
+export const encodeMessage = (message: WorkerJob | Report): Buffer => framed(encodeJson(message));
+
+function messageReader<Schema extends Type.TSchema>(schema: Schema, what: string) {
+  const codec = jsonCodec(schema, what);
+  return async (reader: ByteReader): Promise<Type.Static<Schema>> => {
+    const prefix = await reader.read(4);
+    if (prefix.length < 4) throw new ShoalError('host-unreachable', msg('mesh.broken-off'));
+    const length = prefix.readUInt32BE();
+    if (length > MESSAGE_BYTES_MAX)
+      throw new ShoalError('too-large', msg('catalog.payload-invalid', { payload: what }));
+    return codec.decode(await reader.read(length)) as Type.Static<Schema>;
+  };
+}
+
+export const readJob = messageReader(WorkerJob, 'build job');
+export const readReport = messageReader(Report, 'build report');

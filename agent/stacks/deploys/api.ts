@@ -1,0 +1,38 @@
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { Stack, StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
+import type { FieldChange, RevisionDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
+import type { StackExport, StackSettings } from '../../../protocol/schemas/stacks/stack-source.ts';
+import type { PlanContext } from '../../workloads/apps/api.ts';
+import type { OperationsPlatform } from '../../foundation/operations/api.ts';
+
+/** What routes use of the stacks module. */
+export interface StacksApi {
+  readonly stacks: {
+    list(): readonly Stack[];
+    /** Computes what a deploy would do, and changes nothing. Problems of the stack are returned as notices. */
+    plan(name: string, request: StackRequest, context: PlanContext): Promise<StackPlan>;
+    /** Plans a deploy and returns its command. @throws ShoalError invalid-request with all errors of the plan */
+    deployCommand(name: string, request: StackRequest, context: PlanContext): Promise<CommandOf<'stack.deploy'>>;
+    /** Returns a stack's source, with as much content as the level allows, and never a secret. @throws ShoalError not-found */
+    source(name: string, level: 'names' | 'files' | 'values'): Promise<StackExport>;
+    /** Returns the command that saves variables and options for the next deploy. @throws ShoalError invalid-request */
+    settingsCommand(name: string, settings: StackSettings): Promise<CommandOf<'stack.save'>>;
+    /** Lists the changes that were made outside a stack's source, with secrets masked. */
+    overrides(name: string): FieldChange[];
+    /** Lists the differences between what two stacks run, with secrets masked. @throws ShoalError not-found */
+    compare(from: string, to: string): FieldChange[];
+    /** Lists what a revision has changed, with secrets masked. @throws ShoalError not-found, not-ready */
+    diffRevision(name: string, number: number): RevisionDiff;
+    /** Computes what a rollback would do. @throws ShoalError not-found */
+    planRollback(name: string, to: number | undefined, context: PlanContext): Promise<StackPlan>;
+    /** Returns the command that deploys an earlier revision. @throws ShoalError not-found, invalid-request */
+    rollbackCommand(
+      name: string,
+      to: number | undefined,
+      context: PlanContext,
+      options?: Pick<StackRequest, 'healthyDeadlineMs' | 'acceptedRisks'>,
+    ): Promise<CommandOf<'stack.deploy'>>;
+  };
+}
+
+export type StacksPlatform = StacksApi & OperationsPlatform;

@@ -1,0 +1,38 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { readApp } from '../../workloads/apps/core/apps.ts';
+import { readVersion } from '../../workloads/apps/core/versions.ts';
+import type { Deploy } from './core/change-set.ts';
+import { inventoryOf } from './core/inventory.ts';
+import type { StacksDeps } from './deps.ts';
+import { deployedServices } from './stored-changes.ts';
+
+/**
+ * Refuses a new image for a service with a release command, and for those that share its image, such as its workers. An image that
+ * one of them has run before is not new.
+ *
+ * @throws ShoalError conflict
+ */
+export function checkReleaseNotSkipped(deps: StacksDeps, command: Deploy): void {
+  const { records } = deps;
+  const { group, app: name, version } = command;
+  if (command.skipRelease || !inventoryOf(records, group).releases?.length) return;
+  const imageOf = (service: string, number: number) => {
+    const app = readApp(records, group, service);
+    const found = app && readVersion(records, app, number);
+    return found?.resolvedImage ?? found?.spec.image;
+  };
+  const image =
+    version === undefined ? (command.resolvedImage ?? command.image ?? command.spec?.image) : imageOf(name, version);
+  const hasRunIt = (service: string) =>
+    readApp(records, group, service)
+      ?.deployments.flatMap((each) => [each.version, ...(each.reached ?? [])])
+      .some((number) => imageOf(service, number) === image);
+  if (image === undefined || hasRunIt(name)) return;
+  const services = deployedServices(deps, group);
+  const own = services.find((service) => service.name === name);
+  const owner = services.find(
+    (service) => service.release && service.spec.image === own?.spec.image && !hasRunIt(service.name),
+  );
+  if (owner) throw new ShoalError('conflict', msg('release-commands.would-skip', { group, name, service: owner.name }));
+}

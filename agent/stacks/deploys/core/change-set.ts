@@ -1,0 +1,105 @@
+import type { StackSource } from '../../../../protocol/compose/source/stack-source.ts';
+import type { Command, CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { StackInventory } from '../../../../protocol/schemas/stacks/stack.ts';
+import type { StackDocument, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { ForkChanges } from './fork-changes.ts';
+import type { Change, Fields } from './overrides/fields.ts';
+import type { Promoted } from './promoted.ts';
+import type { ReleaseTurn } from './release-order.ts';
+import type { TemplateState } from './template-state.ts';
+
+export type Deploy = CommandOf<'app.deploy'>;
+type PinnedImages = Pick<Deploy, 'resolvedImage' | 'platforms' | 'extraImages' | 'extraPlatforms'>;
+
+/** A document whose images are resolved to digests. */
+export type PinnedDocument = Omit<StackDocument, 'services'> & { readonly services: readonly PinnedService[] };
+export type PinnedService = StackService & {
+  readonly images: PinnedImages;
+  /** Present if the spec has the image of a build in place of this one. */
+  readonly imageInFile?: string;
+};
+
+export type Put = CommandOf<'route.put'>;
+
+/** What a deploy knew about one service. The next deploy finds the overrides with it. */
+export interface Baseline {
+  readonly name: string;
+  /** What the source said. */
+  readonly declared: Fields;
+  /** What Shoal added to that. */
+  readonly implied: readonly Change[];
+  /** What the deploy leaves behind if it fails, and what earlier failures had left. */
+  readonly applied: readonly Change[];
+  /** The names of the overrides that it kept. */
+  readonly kept: readonly string[];
+  /** The number of the version that it deployed. */
+  readonly version: number;
+  /** Whether each route redirects to HTTPS automatically by default. Routes from 0.2.0 do not. */
+  readonly autoRedirects: Readonly<Record<string, boolean>>;
+}
+
+/** The alternatives for one route, best first. A later one is used if another stack has taken the address since the plan. */
+export type RouteChoices = readonly Put[];
+
+export interface ServiceChanges {
+  readonly name: string;
+  /** The deploy command without its spec, which is in the document. */
+  readonly deploy: Omit<Deploy, 'spec'>;
+  /** The active runs of a job that changes. They are stopped first, because a server would never end. */
+  readonly replacedRuns: readonly string[];
+  readonly routes: readonly RouteChoices[];
+  readonly undo: readonly Command[];
+}
+
+export interface ReleaseChanges extends ReleaseTurn {
+  /** Starts the command's job. */
+  readonly deploy: Deploy & Required<Pick<Deploy, 'spec'>>;
+  /** Present if the stack is snapshotted first. */
+  readonly snapshotsKept?: number;
+}
+
+type Objects = Pick<StackInventory, 'services' | 'networks' | 'secrets'>;
+
+export type StoredSource = StackSource & {
+  readonly promoted?: Promoted | undefined;
+  readonly template?: TemplateState | undefined;
+};
+
+/** Everything that a deploy does, and how to undo it. Any steward can perform it without planning again. */
+export interface ChangeSet {
+  readonly document: PinnedDocument;
+  /** What the document was loaded from. Absent in the revisions of 0.2.0. */
+  readonly source?: StoredSource;
+  /** Present in the first deploy of a fork. */
+  readonly fork?: ForkChanges;
+  /** Runs in order, before any service is deployed. */
+  readonly setup: readonly Command[];
+  readonly services: readonly ServiceChanges[];
+  /** The release commands to run, in order. */
+  readonly releases?: readonly ReleaseChanges[];
+  /** The jobs of release commands that the stack no longer has. */
+  readonly staleJobs?: readonly string[];
+  /** The services that have overrides in `document`, as their source has them. */
+  readonly declared?: readonly PinnedService[];
+  /** Absent in the revisions of 0.2.0. */
+  readonly baselines?: readonly Baseline[];
+  /** The digests of `editableStateOf` when the deploy was planned. Absent in the revisions of 0.2.0. */
+  readonly plannedOn?: Readonly<Record<string, string>>;
+  readonly rollsBack: boolean;
+  /** Run before and after the services are reverted. */
+  readonly undoFirst: readonly Command[];
+  readonly undoLast: readonly Command[];
+  /** What the stack consisted of before. */
+  readonly before: Objects;
+  /** The names of the group's volumes before the deploy. Absent in the revisions of 0.2.0. */
+  readonly existingVolumes?: readonly string[];
+}
+
+/** Returns the document of a deploy without its overrides. */
+export const declaredDocumentOf = ({
+  document,
+  declared = [],
+}: Pick<ChangeSet, 'document' | 'declared'>): PinnedDocument => ({
+  ...document,
+  services: document.services.map((service) => declared.find(({ name }) => name === service.name) ?? service),
+});

@@ -1,0 +1,108 @@
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { routeIdOf } from '../../../traffic/ingress/core/route-decisions.ts';
+import type { ChangeSet } from './change-set.ts';
+import { union } from './inventory.ts';
+import { filterFields } from './overrides/fields.ts';
+import { readService } from './overrides/service-fields.ts';
+import { currentSecret } from './plan-objects.ts';
+
+/** Returns a digest of what users can edit, by the name of the app or secret. The autoscaler's changes do not affect it. */
+export function editableStateOf(
+  view: CatalogView,
+  group: string,
+  { before, services, setup }: ChangeSet,
+  hash: (value: unknown) => string,
+): Record<string, string> {
+  const names = union(
+    before.services,
+    services.map(({ name }) => name),
+  );
+  const ofServices = names.map((name) => {
+    const { fields = {} } = readService(view, group, name) ?? {};
+    const keepsCount = services.some((each) => each.name === name && each.deploy.replicas === undefined);
+    const isCountIgnored = keepsCount || (fields.autoscale !== undefined && fields.replicas !== '0');
+    const isCount = (key: string) => key.startsWith('clusters.') || (key === 'replicas' && isCountIgnored);
+    return [`${group}/${name}`, hash(filterFields(fields, (key) => !isCount(key)))];
+  });
+  const ofSecrets = setup.flatMap((command) =>
+    command.kind === 'secret.set' ? [[command.secret, hash(currentSecret(view, group, command.secret) ?? '')]] : [],
+  );
+  return Object.fromEntries([...ofServices, ...ofSecrets]);
+}
+
+/** Lists what a command sets, as paths. A path includes everything below it. */
+export function targetsOf(command: Command): string[] {
+  switch (command.kind) {
+    case 'app.deploy': {
+      const { app, cluster, startsRun, spec, replicas, autoscale, schedule, timeZone, alerts, metrics, sleepAfterMs } =
+        command;
+      if (startsRun && spec === undefined) return [];
+      return [
+        `apps/${app}/clusters/${cluster}/version/`,
+        ...givenOf({ replicas, autoscale }, `apps/${app}/clusters/${cluster}`),
+        ...givenOf({ schedule, timeZone, alerts, metrics, sleepAfterMs }, `apps/${app}`),
+      ];
+    }
+    case 'app.put': {
+      const { kind: _kind, group: _group, app, ...settings } = command;
+      return givenOf(settings, `apps/${app}`);
+    }
+    case 'app.rollback':
+      return [`apps/${command.app}/clusters/${command.cluster}/version/`];
+    case 'app.scale':
+      return [`apps/${command.app}/clusters/${command.cluster}/replicas/`];
+    case 'autoscale.set':
+    case 'autoscale.delete':
+      return [`apps/${command.app}/clusters/${command.cluster}/autoscale/`];
+    case 'app.undeploy':
+      return [`apps/${command.app}/clusters/${command.cluster}/`];
+    case 'app.delete':
+      return [`apps/${command.app}/`];
+    case 'route.put':
+      return [`apps/${command.app}/routes/${routeIdOf(command, command)}/`];
+    case 'route.delete':
+      return [`apps/${command.app}/routes/${command.route}/`];
+    case 'secret.set':
+      return [`secrets/${command.secret}/`];
+    default:
+      return [];
+  }
+}
+
+const givenOf = (settings: object, parent: string): string[] =>
+  Object.entries(settings).flatMap(([name, value]) => (value === undefined ? [] : `${parent}/${name}/`));
+
+/** Lists the commands that a running deploy may still send, including those that undo it after a failure. */
+function pendingCommands({ group, phase, services: steps }: StackOperationRecord, changes: ChangeSet): Command[] {
+  const stepOf = (service: string) => steps.find(({ name }) => name === service);
+  const deletionOf = (app: string): Command => ({ kind: 'app.delete', group, app });
+  const removals = steps.flatMap(({ name, change }) => (change === 'remove' ? deletionOf(name) : []));
+  if (phase === 'removing') return removals;
+  const undo = [
+    ...changes.undoFirst,
+    ...changes.services.flatMap(({ name, undo }) => (stepOf(name)?.state === 'reverted' ? [] : undo)),
+    ...changes.undoLast,
+  ];
+  if (phase === 'reverting') return undo;
+  const ofServices = changes.services.flatMap(({ name, deploy, routes }): Command[] => {
+    const { state, change } = stepOf(name) ?? {};
+    const own = change === 'recreate' ? deletionOf(name) : deploy;
+    return [...(state === 'done' || state === 'failed' ? [] : [own]), ...routes.flat()];
+  });
+  return [
+    ...(phase === 'preparing' || phase === 'copying' ? changes.setup : []),
+    ...ofServices,
+    ...removals,
+    ...(changes.rollsBack ? undo : []),
+  ];
+}
+
+/** Checks whether a running deploy could overwrite an edit. */
+export function mayOverwrite(operation: StackOperationRecord, changes: ChangeSet, edit: Command): boolean {
+  const edited = targetsOf(edit);
+  return pendingCommands(operation, changes)
+    .flatMap(targetsOf)
+    .some((pending) => edited.some((target) => target.startsWith(pending) || pending.startsWith(target)));
+}

@@ -1,0 +1,65 @@
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { StackInventory } from '../../../../protocol/schemas/stacks/stack.ts';
+import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { databaseOperationOf } from '../../../storage/volumes/core/database-owners.ts';
+import { databaseRecords } from '../../../storage/volumes/records.ts';
+import type { PinnedDocument } from './change-set.ts';
+import { notice } from './draft.ts';
+import { releaseJobOf } from './release-jobs.ts';
+
+type Part = 'app' | 'volume' | 'secret';
+
+/** Returns the database that an app, volume or secret of a group belongs to, as `group/name`. */
+function databaseOf(view: CatalogView, group: string, part: Part, name: string): string | undefined {
+  const found = view.list(databaseRecords.prefix(group)).find(({ value: database }) => {
+    if (part !== 'volume') return name === (part === 'app' ? database.name : database.passwordSecret);
+    return [database, ...database.keptVolumes, databaseOperationOf(view, database)?.to].some(
+      (data) => data?.volume === name,
+    );
+  });
+  return found && `${group}/${found.value.name}`;
+}
+
+/** Drops the names that a database has taken since a user deleted the stack's own service, volume or secret. */
+export function withoutDatabases(view: CatalogView, group: string, inventory: StackInventory): StackInventory {
+  const own = (part: Part, names: readonly string[]) => names.filter((name) => !databaseOf(view, group, part, name));
+  const { services, volumes, secrets } = inventory;
+  return {
+    ...inventory,
+    services: own('app', services),
+    volumes: own('volume', volumes),
+    secrets: own('secret', secrets),
+  };
+}
+
+/** Refuses a document that would replace a part of a database, or make it the stack's own. */
+export function checkDatabaseNames(
+  view: CatalogView,
+  group: string,
+  { services, volumes = [], secrets = [] }: PinnedDocument,
+): StackNotice[] {
+  const check = (part: Part, { name, at }: { readonly name: string; readonly at?: StackNotice['at'] }) => {
+    const database = databaseOf(view, group, part, name);
+    return database ? notice('error', msg('links.name-of-database', { name, database, stack: group }), at) : [];
+  };
+  return [
+    ...services.flatMap((service) => check('app', service)),
+    ...services.flatMap(({ name, release, at }) => (release ? check('app', { name: releaseJobOf(name), at }) : [])),
+    ...volumes.flatMap((volume) => (volume.external && !volume.seed ? [] : check('volume', volume))),
+    ...secrets.flatMap((secret) => (secret.valueBase64 === undefined ? [] : check('secret', secret))),
+  ];
+}
+
+/** Returns the part of a database that a stack's command would change. The database was then created after the plan. */
+export function databasePartOf(view: CatalogView, group: string, command: Command) {
+  const [part, name] =
+    'app' in command
+      ? ['app' as const, command.app]
+      : 'volume' in command
+        ? ['volume' as const, command.volume]
+        : ['secret' as const, 'secret' in command ? command.secret : undefined];
+  const database = name && databaseOf(view, group, part, name);
+  return database ? { name, database } : undefined;
+}

@@ -1,0 +1,173 @@
+import { msg } from '../../../../protocol/messages/message.ts';
+import { describeRemovedRules } from '../../../../protocol/route-policies.ts';
+import { formatRoute } from '../../../../protocol/route-syntax.ts';
+import { ROUTE_POLICIES, type RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
+import { hasAccessRule } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
+import { findBypasses } from '../../../traffic/ingress/core/bypasses.ts';
+import type { UsedPorts } from '../../../traffic/ingress/core/route-decisions.ts';
+import { readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
+import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
+import { routeRecords } from '../../../traffic/ingress/records.ts';
+import type { Put, RouteChoices } from './change-set.ts';
+import type { Draft } from './draft.ts';
+import { valueAt } from './overrides/fields.ts';
+import type { Drifts } from './overrides/find-overrides.ts';
+import { isAddedIn, mergeRoute, staysRemoved } from './overrides/merge-route.ts';
+import { routeKeyOf } from './overrides/route-fields.ts';
+import {
+  choicesOf,
+  deletionOf,
+  draftRoute,
+  hasChanged,
+  inventoryIdOf,
+  isProtected,
+  readRoute,
+  type WantedRoute,
+  wantedRoutes,
+} from './plan-routes.ts';
+import { restorationOf } from './route-changes.ts';
+
+export interface RoutesInput {
+  readonly group: string;
+  readonly usedPorts: UsedPorts;
+  readonly autoPorts?: boolean | undefined;
+}
+
+const idOf = ({ app, id }: RouteRecord): string => `${app}/${id}`;
+
+/** Checks whether a new route gets the requests of an old one, as after a service was renamed or its port has changed. */
+function replaces(put: Put, old: RouteRecord): boolean {
+  const { protocol, host, path, internal } = normalizeAddress(put);
+  const isSameKind = protocol === old.protocol && host === old.host && path === old.path && internal === old.internal;
+  return isSameKind && (host !== undefined || put.app === old.app || (put.default === true && old.default === true));
+}
+
+/** Lists the routes of a service's source, without those that stay removed. */
+function routesOf(group: string, service: StackService, drifts: Drifts): WantedRoute[] {
+  const [all, drift] = [wantedRoutes(group, service), drifts.get(service.name)];
+  // A port extends the route of `x-shoal` with the same address. Alone, that route would turn off what the port has set.
+  const complete = (put: Put) =>
+    valueAt(drift?.baseline.declared ?? {}, [routeKeyOf(put), 'default']) === undefined
+      ? put
+      : all.findLast(({ first }) => first && routeKeyOf(first) === routeKeyOf(put))?.first;
+  return all
+    .map((wanted) => ({ ...wanted, first: wanted.first && complete(wanted.first) }))
+    .filter((wanted) => !choicesOf(wanted).some((put) => staysRemoved(put, drift)));
+}
+
+/** Returns the command for a route of the source. It keeps the overrides, even if the route is created again. */
+function commandOf(draft: Draft, put: Put, drifts: Drifts, leaving: readonly RouteRecord[]): Put {
+  const stored = readRoute(draft.before, put);
+  const old = stored ?? leaving.find((each) => each.protocol === 'http' && replaces(put, each));
+  const command = old ? mergeRoute(put, old, drifts.get(old.app)) : put;
+  if (stored === undefined) return command;
+  if (stored.appUid === readApp(draft.view, put.group, put.app)?.uid) return command;
+  const restored = restorationOf(stored, undefined, isFeatureUsable(draft.before, ROUTE_POLICIES));
+  const setsRedirect = command.options?.redirectHttps !== undefined && restored.options?.autoRedirectHttps;
+  const options = { ...restored.options, ...(setsRedirect && { autoRedirectHttps: false }), ...command.options };
+  return { ...restored, ...command, ...(restored.options && { options }) };
+}
+
+/**
+ * Returns the command that protects an existing route before anything else changes. Otherwise it would be open while a new version
+ * rolls out, or after the protected route that it takes over is deleted. A policy that loses a rule waits for the new version.
+ */
+function earlyProtectionOf({ before }: Draft, put: Put): Put[] {
+  const stored = readRoute(before, put);
+  const { policies = [] } = put.options ?? {};
+  const isActive = (app: string, group = put.group) => readApp(before, group, app)?.state === 'active';
+  const isEarly =
+    isProtected(put) &&
+    isActive(put.app) &&
+    policies.every(({ forwardAuth }) => forwardAuth === undefined || isActive(forwardAuth.app, forwardAuth.group)) &&
+    describeRemovedRules('', stored?.options?.policies, policies).length === 0;
+  if (stored === undefined || !isEarly) return [];
+  return [{ kind: 'route.put', group: put.group, app: put.app, ...normalizeAddress(stored), options: { policies } }];
+}
+
+/** Protected routes go first, so that an open route never serves their paths meanwhile. */
+const protectedFirst = (a: Put | undefined, b: Put | undefined) => Number(isProtected(b)) - Number(isProtected(a));
+
+/** Warns of the policies that the deploy removes, and of the ways around those that remain. */
+function reportAccess(draft: Draft, group: string, old: readonly RouteRecord[], puts: readonly Put[]): void {
+  const { all, served } = readRouteTable(draft.view);
+  for (const route of old) {
+    const { policies = [] } = route.options ?? {};
+    const successor = puts.find((put) => readRoute(draft.before, put) === undefined && replaces(put, route));
+    const after = all.find(({ id }) => id === route.id) ?? (successor && readRoute(draft.view, successor));
+    if (after !== undefined)
+      for (const message of describeRemovedRules(formatRoute(route), policies, after.options?.policies))
+        draft.report('warning', message);
+    else if (policies.some(hasAccessRule))
+      draft.report('warning', msg('stacks.protected-route-removed', { route: formatRoute(route), app: route.app }));
+  }
+  const own = served.filter((route) => route.group === group);
+  for (const { message } of findBypasses(own, draft.view)) draft.report('warning', message);
+}
+
+/**
+ * Deletes the routes that the stack no longer wants, which frees their addresses, and then adds the others.
+ *
+ * @param owned the routes in the stack's inventory
+ */
+export function draftRoutes(
+  draft: Draft,
+  { group, usedPorts, autoPorts = false, drifts }: RoutesInput & { readonly drifts: Drifts },
+  services: readonly StackService[],
+  owned: readonly string[],
+  pruned: readonly string[],
+) {
+  const inFile = services.flatMap((service) => routesOf(group, service, drifts));
+  const possible = new Set(inFile.flatMap(choicesOf).map(inventoryIdOf));
+  const managed = [...pruned, ...services.map(({ name }) => name)];
+  const old = draft.before
+    .list(routeRecords.prefix(group))
+    .map(({ value }) => value)
+    .filter(({ app }) => managed.includes(app));
+  const isKept = (route: RouteRecord) => !pruned.includes(route.app) && isAddedIn(drifts.get(route.app)?.wanted, route);
+  const isOwned = (route: RouteRecord) =>
+    owned.includes(idOf(route)) || (isAddedIn(drifts.get(route.app)?.overrides, route) && !isKept(route));
+  const ownedBut = (ids: ReadonlySet<string>) => old.filter((route) => isOwned(route) && !ids.has(idOf(route)));
+  const current = ({ app, id }: RouteRecord) => draft.view.get(routeRecords.key(group, app, id));
+  const deleteAll = (routes: readonly RouteRecord[]) =>
+    routes
+      .filter(current)
+      .map(({ app, id: route }) => ({ kind: 'route.delete', group, app, route }) as const)
+      .filter((command) => draft.apply(command));
+  const leaving = ownedBut(possible);
+  const unwanted = deleteAll(leaving);
+  const all: RouteChoices[] = inFile.map((wanted) => {
+    const first = wanted.first && commandOf(draft, wanted.first, drifts, leaving);
+    const policies = first && (first.options?.policies ?? readRoute(draft.before, first)?.options?.policies);
+    // A free port has no policy, so it must not stand in for a protected route.
+    const others = policies?.some(hasAccessRule) ? [] : wanted.others;
+    return draftRoute(draft, { ...wanted, first, others }, usedPorts, autoPorts);
+  });
+  const chosen = all.flatMap((choices) => choices.slice(0, 1));
+  const deletions = [...unwanted, ...deleteAll(ownedBut(new Set(chosen.map(inventoryIdOf))))];
+  const canUseNewFields = isFeatureUsable(draft.before, ROUTE_POLICIES);
+  // An app that is created again loses its routes, also those that were added by hand.
+  const carried = old
+    .filter(
+      (route) =>
+        isKept(route) && !isOwned(route) && current(route)?.appUid !== readApp(draft.view, group, route.app)?.uid,
+    )
+    .map((route) => restorationOf(route, undefined, canUseNewFields))
+    .filter((put) => draft.apply(put));
+  reportAccess(draft, group, old, chosen);
+  const changed = [...all, ...carried.map((put) => [put])]
+    .filter(([put]) => put !== undefined && hasChanged(draft, put))
+    .sort(([a], [b]) => protectedFirst(a, b));
+  const added = changed.flat().filter((put) => !old.map(idOf).includes(inventoryIdOf(put)));
+  const restorations = old.map((route) => restorationOf(route, current(route), canUseNewFields)).sort(protectedFirst);
+  return {
+    changed,
+    protections: changed.flatMap(([put]) => (put ? earlyProtectionOf(draft, put) : [])),
+    deletions,
+    undo: [...added.map(deletionOf), ...restorations.filter((put) => hasChanged(draft, put))],
+    ids: all.flat().map(inventoryIdOf),
+  };
+}

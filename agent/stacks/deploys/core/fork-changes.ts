@@ -1,0 +1,26 @@
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { RestoreTarget } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
+
+/** Where stored data is, such as that of a volume in a backup. */
+export type StoredData = Pick<RestoreTarget, 'source' | 'sizeBytes'>;
+
+/** A volume of a fork, and the host that gets it. */
+export interface ForkVolume extends Pick<RestoreTarget, 'group' | 'volume' | 'hostId' | 'settings'> {
+  /** The volume of the source, as `GROUP/VOLUME`. */
+  readonly from: string;
+  /** Absent if the data comes from a snapshot that the fork takes of its source. */
+  readonly data?: StoredData;
+}
+
+/** What the first deploy of a fork does besides deploying its services, in this order. */
+export interface ForkChanges {
+  /** Creates the secrets that no file defines, and the records of databases. */
+  readonly objects: readonly Command[];
+  readonly volumes: readonly ForkVolume[];
+  /** Starts and links the databases. */
+  readonly databases: readonly Command[];
+  /** Without it, a database may take any time to start. */
+  readonly healthyDeadlineMs?: number;
+  /** Runs after the services are deployed. */
+  readonly settings: readonly Command[];
+}

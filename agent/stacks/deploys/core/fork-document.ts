@@ -1,0 +1,122 @@
+import { fromAllContainers, mapExtras } from '../../../../protocol/extra-containers.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import type { StackDocument, StackNotice, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { ExtraSpec, VersionSpec, VolumeSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { hostAccessFields, isDefaultCapability } from '../../../workloads/apps/core/capabilities.ts';
+import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { ingressSettingsRecord } from '../../../traffic/ingress/records.ts';
+import { hashHex } from '../../../foundation/lib/core/hash.ts';
+import { notice } from './draft.ts';
+import { ownObjectsOf, withoutCritical } from './preview-document.ts';
+import { previewNetworkOf } from './preview-names.ts';
+import { previewRoutes } from './preview-routes.ts';
+
+type Container = VersionSpec | ExtraSpec;
+
+/** Checks for a mount of the host's time zone, which holds no data of a stack and gives no access to the host. */
+export const isHarmlessBind = (bind: string): boolean => /^\/etc\/(localtime|timezone):[^:]+:(.*,)?ro(,|$)/.test(bind);
+
+/** Lists the host paths that a container shares with its host. */
+export const hostPathsOf = ({ binds = [] }: Pick<Container, 'binds'>): string[] =>
+  binds.flatMap((bind) => (isHarmlessBind(bind) ? [] : bind.split(':', 1)));
+
+/** Returns the empty volume that stands in for a host path. A socket or a read-only path may be a file, and gets none. */
+function standInOf(bind: string): VolumeSpec[] {
+  const [path = '', target = path, options = ''] = bind.split(':');
+  if (options.split(',').includes('ro') || /\.sock$|^\/(dev|proc|sys|run|var\/run)(\/|$)/.test(path)) return [];
+  return [{ name: `host-path-${hashHex(path).slice(0, 8)}`, target, sharing: 'shared' }];
+}
+
+const accessFieldsOf = (container: Container): string[] => [
+  ...hostAccessFields(container),
+  ...(container.devices?.length ? ['devices'] : []),
+];
+
+/** Removes what would let a container leave its fork through its host. */
+export function withoutHostAccess<T extends Container>(container: T): T {
+  const { binds = [], volumes = [], capAdd = [], securityOpt = [], ulimits = [] } = container;
+  const result = { ...container };
+  const lists = {
+    binds: binds.filter(isHarmlessBind),
+    volumes: [...volumes, ...binds.flatMap(standInOf)],
+    capAdd: capAdd.filter(isDefaultCapability),
+    securityOpt: securityOpt.filter((option) => option.startsWith('no-new-privileges')),
+    ulimits: ulimits.filter((limit) => !limit.startsWith('rtprio=')),
+  };
+  for (const field of [...accessFieldsOf(container), ...(binds.length > 0 ? ['binds'] : [])])
+    Reflect.deleteProperty(result, field);
+  return Object.assign(result, Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)));
+}
+
+/** A fork asks its own authentication app. A route that asks one of another group is for team members instead, and never open. */
+function ownPolicyOf({ forwardAuth, ...rules }: RoutePolicy, groups: readonly string[]): RoutePolicy {
+  if (forwardAuth === undefined) return rules;
+  const { group, ...target } = forwardAuth;
+  return group === undefined || groups.includes(group)
+    ? { ...rules, forwardAuth: target }
+    : { ...rules, teamOnly: true };
+}
+
+function confine({ dataPaths: _, ...service }: StackService, group: string, source: string): StackService {
+  const { affinity, networks, ...spec } = withoutHostAccess(service.spec);
+  // A rule about an app of another group would also restrict where that app may run.
+  const rules = affinity
+    ?.map((rule) => ({ ...rule, app: rule.app.replace(new RegExp(`^(${source}|${group})/`), '') }))
+    .filter(({ app }) => !app.includes('/'));
+  const routes = service.routes?.map((route) => {
+    const policies = route.options?.policies?.map((policy) => ownPolicyOf(policy, [group, source]));
+    return policies ? { ...route, options: { ...route.options, policies } } : route;
+  });
+  return {
+    ...service,
+    ...(routes && { routes }),
+    spec: {
+      ...spec,
+      ...mapExtras(spec, withoutHostAccess),
+      ...(rules?.length ? { affinity: rules } : {}),
+      ...(networks && { networks: networks.map((each) => ({ ...each, name: previewNetworkOf(group, each.name) })) }),
+    },
+  };
+}
+
+function reportLeftOut({ name, spec, ports = [], at }: StackService): StackNotice[] {
+  const [fields, paths] = [accessFieldsOf, hostPathsOf].map((select) => [
+    ...new Set(fromAllContainers<VersionSpec, ExtraSpec, string>(spec, select)),
+  ]);
+  return [
+    ...(fields?.length ? [notice('warning', msg('forks.access-left-out', { name, fields }), at)] : []),
+    ...(paths?.length ? [notice('warning', msg('forks.paths-replaced', { name, paths }), at)] : []),
+    ...(ports.length > 0 || spec.ports?.length ? [notice('note', msg('forks.ports-left-out', { name }), at)] : []),
+  ];
+}
+
+/**
+ * Adapts a document that was written for production to a fork, so that it shares nothing with it and takes nothing from it.
+ * Any other group's document is returned as it is. The fork's limits do not depend on this.
+ */
+export function adaptToFork(
+  view: CatalogView,
+  group: string,
+  document: StackDocument,
+): { document: StackDocument; notices: StackNotice[] } {
+  const { fork, preview } = readGroup(view, group) ?? {};
+  if (fork === undefined) return { document, notices: [] };
+  const notices = document.services.flatMap(reportLeftOut);
+  const confined = document.services.map((service) => confine(withoutCritical(service, notices), group, fork.source));
+  // A preview that started as a fork gets its names, networks and volumes as any other preview does.
+  if (preview !== undefined) return { document: { ...document, services: confined }, notices };
+  const domain = view.get(ingressSettingsRecord.key())?.domain;
+  const { routesOf, notices: ofRoutes } = previewRoutes(confined, [], { group, domain: domain ?? '', isFork: true });
+  const isServed = ({ internal }: { readonly internal?: boolean }) => domain !== undefined || internal === true;
+  const services = confined.map(({ ports: _, spec: { ports: __, ...spec }, ...service }) => ({
+    ...service,
+    spec,
+    routes: routesOf(service.name).filter(isServed),
+  }));
+  if (confined.some(({ name }) => !routesOf(name).every(isServed)))
+    notices.push(notice('warning', msg('forks.no-domain')));
+  const { notices: ofObjects, ...objects } = ownObjectsOf(document, group, 'forks.own-copy');
+  return { document: { ...document, ...objects, services }, notices: [...notices, ...ofRoutes, ...ofObjects] };
+}

@@ -1,0 +1,76 @@
+import { noticeOf } from '../../../../protocol/compose/notices.ts';
+import type { LoadedSource } from '../../../../protocol/compose/source/load-source.ts';
+import { fromAllContainers, mapExtras } from '../../../../protocol/extra-containers.ts';
+import { linkPlaceholderOf, placeholdersIn } from '../../../../protocol/link-variables.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { StackDocument, StackNotice, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { covers, databaseKeyOf, linksOf } from '../../../traffic/network/core/database-links.ts';
+import { notice } from './draft.ts';
+
+type Container = Pick<VersionSpec, 'env' | 'secrets'>;
+type Spec = Container & { readonly sidecars?: readonly Container[]; readonly initContainers?: readonly Container[] };
+
+/** Lists the values that a spec gives a variable itself. `NAME: ${NAME}` gives none, and was empty before the link. */
+export const ownValuesOf = (spec: Spec, variable: string): string[] =>
+  fromAllContainers<Spec, Container, string>(spec, ({ env = {}, secrets = [] }) => [
+    ...(Object.hasOwn(env, variable) && env[variable] && !env[variable].includes(linkPlaceholderOf(variable))
+      ? [env[variable]]
+      : []),
+    ...secrets.flatMap((secret) => (secret.env === variable ? secret.name : [])),
+  ]);
+
+/** Warns of the values of a stack's variables that links hide. */
+export function checkLinkedSource(
+  stack: string,
+  linked: readonly string[],
+  { source }: Pick<LoadedSource, 'source'>,
+): StackNotice[] {
+  const hidden = source.variables.flatMap(({ name, value }) => (value && linked.includes(name) ? name : []));
+  return noticeOf('warning', hidden, (names) => msg('links.variable-hidden', { names, stack }));
+}
+
+const misplaced = (text: string, at?: StackService['at']): StackNotice[] =>
+  [...new Set(placeholdersIn(text))].map((env) => notice('error', msg('links.only-in-environment', { env }), at));
+
+/** Refuses a linked variable in a build, which would put it in the image. */
+export const checkLinkedBuilds = (builds: LoadedSource['builds']): StackNotice[] => misplaced(JSON.stringify(builds));
+
+const decode = (base64 = ''): string => Buffer.from(base64, 'base64').toString();
+
+/** Returns the text of a service in which no host replaces a placeholder. */
+function otherTextOf({ spec, ...service }: StackService): string {
+  const withoutEnv = <T extends Container>({ env: _, ...rest }: T) => rest;
+  const files = fromAllContainers(spec, ({ files }) => files).map(({ contentBase64 }) => decode(contentBase64));
+  return JSON.stringify([service, { ...withoutEnv(spec), ...mapExtras(spec, withoutEnv) }, files]);
+}
+
+/** Reports the services whose own value a link replaces, and the uses of linked variables that would get no value. */
+export function checkLinkedDocument(
+  view: CatalogView,
+  { group, isRollback }: { readonly group: string; readonly isRollback?: boolean },
+  { services, secrets = [] }: { readonly services: readonly StackService[] } & Pick<StackDocument, 'secrets'>,
+): StackNotice[] {
+  const all = linksOf(view, group);
+  const ofServices = services.flatMap((service) => {
+    const { name, spec, at } = service;
+    const links = all.filter((link) => covers(link, name));
+    const used = fromAllContainers(spec, ({ env = {} }) => Object.values(env)).flatMap(placeholdersIn);
+    return [
+      ...(all.length > 0 ? misplaced(otherTextOf(service), at) : []),
+      ...links
+        .filter(({ env }) => ownValuesOf(spec, env).length > 0)
+        .map((link) =>
+          notice('warning', msg('links.value-replaced', { name, env: link.env, database: databaseKeyOf(link) }), at),
+        ),
+      ...[...new Set(used)]
+        .filter((env) => links.every((link) => link.env !== env))
+        // A rollback may be urgent, and its files cannot be changed.
+        .map((env) =>
+          notice(isRollback ? 'warning' : 'error', msg('links.not-linked', { name, env, stack: group }), at),
+        ),
+    ];
+  });
+  return [...ofServices, ...secrets.flatMap(({ valueBase64, at }) => misplaced(decode(valueBase64), at))];
+}

@@ -1,0 +1,88 @@
+import type { StackDocument, StackService } from '../../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StoredSpec } from '../../../../../protocol/schemas/workloads/version.ts';
+import { storeSpec } from '../../../../workloads/apps/core/extra-containers.ts';
+import { readGroup } from '../../../../workloads/apps/core/groups.ts';
+import { quotaOfOwner, withQuotaLimits } from '../../../../workloads/apps/core/team-quota.ts';
+import type { CatalogView, DecideContext } from '../../../../foundation/catalog/core/verdict.ts';
+import type { Baseline, ChangeSet, Put } from '../change-set.ts';
+import { choicesOf, readRoute, wantedRoutes } from '../plan-routes.ts';
+import { type Change, changesBetween, type Fields, fieldsOf } from './fields.ts';
+import { routeFields, routeKeyOf } from './route-fields.ts';
+import { declaredFields } from './service-fields.ts';
+import { specFields } from './spec-fields.ts';
+
+/** Stands in for the name of a service where a setting belongs to the whole stack: the values of its secrets. */
+export const STACK = '';
+
+export interface Scope {
+  readonly group: string;
+  readonly context: DecideContext;
+}
+
+export const storedSpecOf = (view: CatalogView, { group, context }: Scope, { name, spec }: StackService): StoredSpec =>
+  storeSpec(view, { group, name }, spec, context).stored;
+
+/** Lists the limits that the team's quota adds to a spec. */
+export function quotaChanges(view: CatalogView, group: string, spec: StoredSpec): Change[] {
+  const limited = withQuotaLimits(spec, readGroup(view, group), quotaOfOwner(view, 'group', group));
+  return limited === spec ? [] : changesBetween(specFields(spec), specFields(limited as StoredSpec));
+}
+
+/**
+ * Records what a source says about a service.
+ *
+ * @param isChosen says which of a route's possible addresses it has got
+ */
+export function baselineOf(
+  view: CatalogView,
+  scope: Scope,
+  service: StackService,
+  isChosen: (put: Put) => boolean,
+): Baseline {
+  const spec = storedSpecOf(view, scope, service);
+  const routes = wantedRoutes(scope.group, service).flatMap((wanted) => {
+    const choices = choicesOf(wanted);
+    // A port shares its first choice with a route of `x-shoal`, and names share their free ports.
+    const chosen = wanted.first?.host ? choices.find(isChosen) : choices.findLast(isChosen);
+    return chosen ?? (wanted.isOptional ? [] : choices.slice(0, 1));
+  });
+  return {
+    ...emptyBaseline(service.name),
+    declared: {
+      ...declaredFields(service, spec),
+      ...Object.fromEntries(routes.map((put) => [routeKeyOf(put), routeFields(put)])),
+    },
+    implied: quotaChanges(view, scope.group, spec),
+  };
+}
+
+export const emptyBaseline = (name: string): Baseline => ({
+  name,
+  declared: {},
+  implied: [],
+  applied: [],
+  kept: [],
+  version: 0,
+  autoRedirects: {},
+});
+
+export const secretFields = ({ context }: Scope, secrets: StackDocument['secrets'] = []): Fields =>
+  fieldsOf(
+    Object.fromEntries(secrets.map(({ name, valueBase64: value }) => [name, value && context.hash(value)])),
+    'secret.',
+  );
+
+/** Returns the baselines of a deploy. Those of 0.2.0 come from its own document, so a newer mapping makes no overrides. */
+export function baselinesOf(
+  view: CatalogView,
+  scope: Scope,
+  { baselines, document, services }: ChangeSet,
+): readonly Baseline[] {
+  if (baselines !== undefined) return baselines;
+  const ofServices = document.services.map((service, index) => {
+    const [undo] = services[index]?.undo ?? [];
+    const version = 1 + ((undo?.kind === 'app.deploy' && undo.version) || 0);
+    return { ...baselineOf(view, scope, service, (put) => readRoute(view, put) !== undefined), version };
+  });
+  return [...ofServices, { ...emptyBaseline(STACK), declared: secretFields(scope, document.secrets) }];
+}

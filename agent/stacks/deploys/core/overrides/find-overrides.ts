@@ -1,0 +1,125 @@
+import { defaultRouteOptions, NO_TIMEOUT_MS } from '../../../../../protocol/schemas/traffic/route.ts';
+import type { OverrideSelector } from '../../../../../protocol/schemas/stacks/stack-review.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import type { Baseline } from '../change-set.ts';
+import { inventoryOf } from '../inventory.ts';
+import { currentSecret, type SecretCodec } from '../plan-objects.ts';
+import { quotaChanges, type Scope, STACK, secretFields } from './baselines.ts';
+import { type Change, changesBetween, type Fields, fieldNameOf, isSame, splitKey, valueAt } from './fields.ts';
+import { isRouteKey, isUserWithoutPassword } from './route-fields.ts';
+import { type LiveService, readService } from './service-fields.ts';
+import { isSpecKey, specOf } from './spec-fields.ts';
+
+/** What earlier deploys have set. */
+export interface History {
+  /** Of the latest revision. */
+  readonly baselines: readonly Baseline[];
+  /** Of a later deploy that is running or has failed. */
+  readonly attempted: readonly Baseline[];
+  /** Whether that deploy was undone. Only jobs then keep its version. */
+  readonly isUndone: boolean;
+  /** Whether this member lacks one of the two. There are no baselines then. */
+  readonly isUnreadable: boolean;
+}
+
+export interface OverridesInput extends Scope {
+  readonly history: History;
+  readonly secrets: SecretCodec;
+  readonly reset?: OverrideSelector;
+}
+
+/** How a service differs from its previous source. */
+export interface Drift {
+  readonly baseline: Baseline;
+  /** Absent for the stack's secrets. */
+  readonly live: LiveService | undefined;
+  readonly overrides: readonly Change[];
+  /** The overrides that the request does not reset. */
+  readonly wanted: readonly Change[];
+  /** What failed deploys have left behind. */
+  readonly leftovers: readonly Change[];
+}
+/** By service. */
+export type Drifts = ReadonlyMap<string, Drift>;
+
+const NEVER_OVERRIDDEN = /^(image|mode|compose|description|labels\.stack\.shoal\..*)$/;
+
+/** Checks for a Compose port that 0.2.0 has created. It has kept the default timeout. */
+export const isLegacyTimeout = ({ path, from, to }: Change): boolean =>
+  path.at(-1) === 'timeoutMs' && from === String(NO_TIMEOUT_MS) && to === String(defaultRouteOptions.timeoutMs);
+
+function isByUser(change: Change, fields: Fields, pinnedHosts: readonly string[]): boolean {
+  const { path, from, to } = change;
+  const key = path.at(-1) ?? '';
+  if (key === 'replicas') return fields.autoscale === undefined || to === '0' || from === '0';
+  if (key === 'cluster' || key === 'stopFirst' || key.startsWith('secret.')) return to !== undefined;
+  // Without its pin, a service could start on a host that lacks its data.
+  if (key === 'constraints.host' && to === undefined)
+    return !pinnedHosts.some((host) => String(from).includes(`"${host}"`));
+  if (isUserWithoutPassword(key, from)) return to === undefined;
+  return !NEVER_OVERRIDDEN.test(key) && !isLegacyTimeout(change);
+}
+
+/** Checks whether one of `causes` has set the value that a field has. */
+const isExplained = ({ path, to }: Change, causes: readonly Change[]): boolean =>
+  causes.some(
+    (cause) =>
+      cause.path.every((key, depth) => key === path[depth]) &&
+      isSame(valueAt(cause.to === undefined ? {} : { to: cause.to }, ['to', ...path.slice(cause.path.length)]), to),
+  );
+
+/** A rollback of one app brings back an earlier source's settings with its image. Like the image, they hold until the next deploy. */
+const isRolledBack = ({ app, version }: LiveService, baseline: Baseline): boolean =>
+  (version.restartOf ?? version.number) < baseline.version && baseline.version <= app.latestVersion;
+
+/** Returns the current values of the secrets that a source declares. */
+export function liveSecretFields(view: CatalogView, input: Omit<OverridesInput, 'history'>, declared: Fields): Fields {
+  const values = Object.keys(declared).flatMap((key) => {
+    const [, name = ''] = splitKey(key);
+    const encrypted = currentSecret(view, input.group, name);
+    return encrypted === undefined ? [] : { name, valueBase64: input.secrets.decrypt(name, encrypted) };
+  });
+  return secretFields(input, values);
+}
+
+function driftOf(view: CatalogView, input: OverridesInput, name: string): Drift | undefined {
+  const { group, history, reset } = input;
+  const [deployed, attempted] = [history.baselines, history.attempted].map((all) =>
+    all.find((each) => each.name === name),
+  );
+  const baseline = deployed ?? (history.isUndone || name === STACK ? undefined : attempted);
+  const live = name === STACK ? undefined : readService(view, group, name, baseline);
+  if (baseline === undefined || (name !== STACK && live === undefined)) return undefined;
+  // The failed deploy did not get as far as this app, which existed before.
+  if (deployed === undefined && (live?.app.latestVersion ?? 0) < baseline.version) return undefined;
+  const { declared } = baseline;
+  const fields = live?.fields ?? liveSecretFields(view, input, declared);
+  const changes = changesBetween(declared, fields);
+  const attempts = history.isUndone && live?.app.mode !== 'job' ? [] : (attempted?.applied ?? []);
+  const leftovers = changes.filter((change) => isExplained(change, attempts));
+  const implied = [...baseline.implied, ...leftovers, ...quotaChanges(view, group, specOf(declared))];
+  const pinnedHosts = Object.values(inventoryOf(view, group).pins);
+  const overrides = changes.filter((change) => {
+    const [key] = change.path;
+    const wasKept = baseline.kept.includes(fieldNameOf(change));
+    if (live && isSpecKey(key) && isRolledBack(live, baseline) && !wasKept) return false;
+    // A spec that was written from scratch, as by `shoal deploy --image`, lacks fields that the user did not mean to remove.
+    if (declared.compose && !fields.compose && isSpecKey(key) && change.to === undefined && !wasKept) return false;
+    if (fields.mode !== declared.mode && !isSpecKey(key) && !isRouteKey(key)) return false;
+    return isByUser(change, fields, pinnedHosts) && !isExplained(change, implied);
+  });
+  const isReset = (change: Change) =>
+    reset !== undefined &&
+    (reset.service ?? name) === name &&
+    [undefined, fieldNameOf(change), fieldNameOf({ path: change.path.slice(0, 1) })].includes(reset.field);
+  return { baseline, live, overrides, wanted: overrides.filter((change) => !isReset(change)), leftovers };
+}
+
+/** Compares each service of a stack, and its secrets, with the source that was deployed last. */
+export const findOverrides = (view: CatalogView, input: OverridesInput): Drifts =>
+  new Map(
+    [...inventoryOf(view, input.group).services, STACK].flatMap((name) => {
+      const drift = driftOf(view, input, name);
+      return drift === undefined ? [] : [[name, drift] as const];
+    }),
+  );

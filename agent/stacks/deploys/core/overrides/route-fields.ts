@@ -1,0 +1,110 @@
+import { effectiveOptions } from '../../../../../protocol/route-options.ts';
+import { policyPathOf } from '../../../../../protocol/route-policies.ts';
+import { defaultRouteOptions, type RouteRecord, type RouteRequest } from '../../../../../protocol/schemas/traffic/route.ts';
+import type { BasicAuthUser, RoutePolicy } from '../../../../../protocol/schemas/traffic/route-policy.ts';
+import { normalizeAddress } from '../../../../traffic/ingress/core/route-validation.ts';
+import { type Fields, fieldsOf, filterFields, parseValue } from './fields.ts';
+
+type Options = NonNullable<RouteRequest['options']>;
+
+/** The value that turns each option off. `route.put` keeps an option that it is not given. */
+export const RESETS: Required<Options> = {
+  ...defaultRouteOptions,
+  fallback: null,
+  breakerStatuses: [],
+  breakerTimeouts: false,
+  breakerSlowMs: 0,
+  breakerErrorPercent: 0,
+  autoRedirectHttps: false,
+  accessLog: 'on',
+  policies: [],
+};
+
+/** Matches `policy.teamOnly` and `policy[/admin].allow.10.0.0.1`. */
+const POLICY_KEY = /^policy(?:\[([^\]]*)\])?\.(\w+)(?:\.(.+))?$/;
+
+/** Returns the values of a route that sets nothing. Routes from 0.2.0 have no automatic redirect. */
+export const routeDefaults = (hasAutoRedirect: boolean): Fields =>
+  fieldsOf({ ...RESETS, default: false, proxyProtocol: false, role: null, redirectHttps: hasAutoRedirect && 'auto' });
+
+/** Identifies a route among the fields of its service, as `routeIdOf` does in the catalog. */
+export function routeKeyOf(route: RouteRequest): string {
+  const { protocol, host, path = '', port, targetPort } = normalizeAddress(route);
+  if (protocol !== 'http') return `routes.${protocol}/${host ?? port}`;
+  return `routes.${host === undefined ? `${port === undefined ? 'http' : 'internal'}/${port ?? targetPort}` : host + path}`;
+}
+
+export const isRouteKey = (key = ''): boolean => key.startsWith('routes.');
+export const isPolicyKey = (key: string): boolean => key.startsWith('policy');
+
+function policyFields(policy: RoutePolicy): Fields {
+  const {
+    path: _,
+    allow = [],
+    deny = [],
+    basicAuth = [],
+    requestHeaders = {},
+    responseHeaders = {},
+    ...rules
+  } = policy;
+  const headers = Object.entries({ requestHeaders, responseHeaders }).flatMap(([rule, all]) =>
+    Object.entries(all).map((header) => [`${rule}.${header[0].toLowerCase()}`, header]),
+  );
+  const entries = [
+    ...allow.map((range) => [`allow.${range}`, range]),
+    ...deny.map((range) => [`deny.${range}`, range]),
+    ...basicAuth.map((user) => [`basicAuth.${user.name}`, user]),
+    ...headers,
+    ...Object.entries(rules).filter(([, value]) => value),
+  ];
+  return fieldsOf(Object.fromEntries(entries), policyPathOf(policy) ? `policy[${policyPathOf(policy)}].` : 'policy.');
+}
+
+/** Returns all that a request says about a route, also where that is the default. */
+export function routeFields({
+  targetPort,
+  default: isDefault,
+  proxyProtocol,
+  role,
+  options = {},
+}: RouteRequest): Fields {
+  const { policies = [], autoRedirectHttps: isAuto, redirectHttps = isAuto, ...rest } = options;
+  const settings = { targetPort, default: isDefault, proxyProtocol, role, ...rest };
+  return Object.assign(
+    fieldsOf({ ...settings, redirectHttps: isAuto ? 'auto' : redirectHttps }),
+    ...policies.map(policyFields),
+  );
+}
+
+/** Returns the settings of a stored route that differ from the defaults, or that its source names. */
+export function liveRouteFields(route: RouteRecord, hasAutoRedirect: boolean, declared: Fields = {}): Fields {
+  const defaults = routeDefaults(hasAutoRedirect);
+  const { isMaxBodyChosen: _, ...options } = route.options ?? { isMaxBodyChosen: false };
+  // 0.2.0 stored its default limit in every route.
+  const limit = route.options &&
+    !declared.maxBodyBytes && { maxBodyBytes: effectiveOptions(route.options).maxBodyBytes };
+  const all = { ...defaults, ...routeFields({ ...route, options: { ...options, ...limit } }) };
+  return filterFields(all, (key, value) => key in declared || value !== defaults[key]);
+}
+
+/** Checks for a user whom the source lists without a password, so that it can be set by hand. */
+export const isUserWithoutPassword = (key: string, value: Fields[string] | undefined): boolean =>
+  POLICY_KEY.exec(key)?.[2] === 'basicAuth' &&
+  value !== undefined &&
+  !(parseValue(value) as BasicAuthUser).passwordHash;
+
+/** Returns the policies among the fields of a route. */
+export function policiesOf(fields: Fields): RoutePolicy[] {
+  const entries = Object.entries(filterFields(fields, isPolicyKey)).map(([key, value]) => {
+    const [, path = '', rule = '', entry] = POLICY_KEY.exec(key) ?? [];
+    return { path, rule, entry, value: parseValue(value) };
+  });
+  return [...Map.groupBy(entries, ({ path }) => path)].map(([path, ofPath]) => {
+    const rules = [...Map.groupBy(ofPath, ({ rule }) => rule)].map(([rule, ofRule]) => {
+      const values = ofRule.map(({ value }) => value);
+      if (rule.endsWith('Headers')) return [rule, Object.fromEntries(values as [string, string][])];
+      return [rule, ofRule[0]?.entry === undefined ? values[0] : values];
+    });
+    return { ...(path && { path }), ...Object.fromEntries(rules) };
+  });
+}

@@ -1,0 +1,100 @@
+import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
+import type { RolloutPolicy } from '../../../../../protocol/schemas/workloads/rollout.ts';
+import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
+import type { StackService } from '../../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StoredSpec, Version } from '../../../../../protocol/schemas/workloads/version.ts';
+import { readApp } from '../../../../workloads/apps/core/apps.ts';
+import { withDefaultTarget } from '../../../../workloads/apps/core/autoscale-policy.ts';
+import { modeOf } from '../../../../workloads/apps/core/modes.ts';
+import { runningOperation } from '../../../../workloads/apps/core/operations.ts';
+import { latestVersion, readVersion } from '../../../../workloads/apps/core/versions.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { routeRecords } from '../../../../traffic/ingress/records.ts';
+import type { Baseline } from '../change-set.ts';
+import { type Fields, fieldsOf, filterFields, partOf } from './fields.ts';
+import { liveRouteFields, routeKeyOf } from './route-fields.ts';
+import { specFields } from './spec-fields.ts';
+
+/** The settings that only a stack's deploy uses. The catalog does not store them. */
+const SOURCE_ONLY = /^(rollout\.|release)/;
+
+/** The health deadline is left out, because it can also be an option of one deploy. */
+const rolloutFields = ({ healthyDeadlineMs: _, ...policy }: RolloutPolicy = {}) => fieldsOf(policy, 'rollout.');
+
+/** Returns what a source says about a service, apart from its routes. */
+export function declaredFields(service: StackService, spec: StoredSpec): Fields {
+  const { cluster = 'default', schedule, timeZone = 'UTC', replicas = 1, autoscale, release } = service;
+  const { mode = schedule === undefined ? 'replicated' : 'cron' } = service;
+  return {
+    ...specFields(spec),
+    ...fieldsOf({ mode, cluster, ...(mode === 'replicated' && { replicas }), ...(schedule && { schedule, timeZone }) }),
+    ...(autoscale && { autoscale: fieldsOf(withDefaultTarget(autoscale)) }),
+    ...fieldsOf({ metrics: service.metrics, sleepAfterMs: service.sleepAfterMs || undefined }),
+    ...rolloutFields(service.rollout),
+    ...fieldsOf(service.alerts ?? {}, 'alerts.'),
+    ...fieldsOf({ release: release?.command, releaseTimeoutMs: release?.timeoutMs }),
+  };
+}
+
+/** Returns the app's own rollout policy. It cannot make containers overlap that the source keeps apart, as two databases. */
+export const ownRolloutFields = ({ rollout }: App, declared: Fields): Fields =>
+  filterFields(rolloutFields(rollout), (key) => declared['rollout.maxSurge'] !== '0' || !key.startsWith('rollout.max'));
+
+/** A service as it is in the catalog or in a draft. */
+export interface LiveService {
+  readonly app: App;
+  readonly version: Version;
+  readonly routes: readonly RouteRecord[];
+  readonly fields: Fields;
+}
+
+/** Checks whether a route redirects to HTTPS automatically if its source says nothing about that. */
+export const hasAutoRedirect = (route: RouteRecord, baseline: Baseline | undefined): boolean =>
+  baseline?.autoRedirects[routeKeyOf(route)] ?? route.options?.autoRedirectHttps === true;
+
+export function readService(
+  view: CatalogView,
+  group: string,
+  name: string,
+  baseline?: Baseline,
+): LiveService | undefined {
+  const app = readApp(view, group, name);
+  if (app?.state !== 'active') return undefined;
+  const { declared = {} } = baseline ?? {};
+  const deployments = app.deployments.filter((each) => runningOperation(view, each)?.kind !== 'undeploy');
+  const main = deployments.find(({ cluster }) => JSON.stringify(cluster) === declared.cluster) ?? deployments[0];
+  const number = main?.rollout?.paused?.by === 'failure' ? main.rollout.from.version : main?.version;
+  const version = number === undefined ? latestVersion(view, app) : readVersion(view, app, number);
+  if (version === undefined) return undefined;
+  const routes = view
+    .list(routeRecords.prefix(group, name))
+    .flatMap(({ value }) => (value.appUid === app.uid ? value : []));
+  const { schedule, timeZone, overlap, suspended } = app.cron ?? {};
+  const others = deployments.filter((each) => each !== main);
+  const fields = {
+    ...specFields(version.spec),
+    ...fieldsOf({
+      mode: modeOf(app),
+      cluster: main?.cluster,
+      replicas: modeOf(app) === 'replicated' ? (main?.replicas ?? 0) : undefined,
+      schedule,
+      timeZone,
+      overlap: overlap === 'skip' ? undefined : overlap,
+      suspended: suspended || undefined,
+      metrics: app.metrics,
+      sleepAfterMs: app.sleepAfterMs,
+    }),
+    ...(main?.autoscale && { autoscale: fieldsOf(main.autoscale) }),
+    ...filterFields(declared, (key) => SOURCE_ONLY.test(key)),
+    ...ownRolloutFields(app, declared),
+    ...fieldsOf(app.alerts ?? {}, 'alerts.'),
+    ...Object.fromEntries(others.map(({ cluster, replicas }) => [`clusters.${cluster}`, fieldsOf({ replicas })])),
+    ...Object.fromEntries(
+      routes.map((route) => {
+        const key = routeKeyOf(route);
+        return [key, liveRouteFields(route, hasAutoRedirect(route, baseline), partOf(declared[key]))];
+      }),
+    ),
+  };
+  return { app, version, routes, fields };
+}

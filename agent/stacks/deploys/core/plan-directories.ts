@@ -1,0 +1,142 @@
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import { pathParts } from '../../../workloads/apps/core/file-paths.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { seedsOf } from '../../../storage/snapshots/core/snapshots.ts';
+import { currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
+import type { PinnedDocument } from './change-set.ts';
+import { withDirectoryLabels } from './directory-labels.ts';
+import type { Draft } from './draft.ts';
+import { nestMounts } from './nest-mounts.ts';
+import type { WrittenFiles } from './written-files.ts';
+
+type Volume = NonNullable<PinnedDocument['volumes']>[number];
+type Restore = CommandOf<'snapshot.restore'>;
+
+/** What the host of a volume says that an update would do, or why it could not say. */
+export type Comparison = Readonly<Record<'conflicts' | 'written' | 'removed', string[]>> | { readonly reason: Message };
+
+export interface DirectoriesInput {
+  readonly group: string;
+  readonly document: PinnedDocument;
+  readonly overwrite?: readonly string[];
+  readonly isRollback?: boolean;
+  /** By volume, for each of the `pendingUpdates`. */
+  readonly comparisons: ReadonlyMap<string, Comparison>;
+}
+
+const plain = (path: string): string => pathParts(path).join('/');
+
+const storedSeed = (view: CatalogView, group: string, { name, source }: Volume): string | undefined =>
+  seedsOf(view, group, name).find(({ digest }) => digest === source?.listing?.digest)?.id;
+
+/** Lists the existing volumes whose directory the user has changed, or wants to overwrite. */
+export const pendingUpdates = (
+  view: CatalogView,
+  { group, document, overwrite = [], isRollback }: Omit<DirectoriesInput, 'comparisons'>,
+) =>
+  (document.volumes ?? []).flatMap((volume) => {
+    const { name, seed, at, source: { path = '', listing } = {} } = volume;
+    const copy = currentCopy(view, group, name);
+    const [base] = seedsOf(view, group, name);
+    const overwrites = overwrite.map(plain).includes(plain(path));
+    if (listing === undefined || copy === undefined || (base?.digest === listing.digest && !overwrites)) return [];
+    // The digest does not cover owners, which an overwrite sets.
+    const stored = overwrites ? undefined : storedSeed(view, group, volume);
+    return {
+      name,
+      path,
+      at,
+      listing,
+      base,
+      overwrites,
+      stored,
+      snapshot: isRollback ? stored : (seed?.snapshot ?? stored),
+      hostId: copy.hostId,
+    };
+  });
+type Update = ReturnType<typeof pendingUpdates>[number];
+
+/** Decides whether a directory is copied, and reports what that does or what prevents it. */
+function review(draft: Draft, { group, comparisons, isRollback }: DirectoriesInput, update: Update): boolean {
+  const { name, path, at, base, overwrites, listing } = update;
+  const refuse = (message: Message) => {
+    draft.report('warning', message, at);
+    return false;
+  };
+  if (isRollback && update.snapshot === undefined) return refuse(msg('stacks.directory-expired', { path }));
+  const comparison = comparisons.get(name) ?? { reason: msg('catalog.not-synced') };
+  if ('reason' in comparison) return overwrites || refuse(msg('stacks.directory-unchecked', { path, ...comparison }));
+  const { conflicts, written, removed } = comparison;
+  const names = listing.isComplete || update.stored ? written : [...written, '...'];
+  const { isAutomatic, plannedHostId } = readVolume(draft.view, group, name) ?? {};
+  const beganEmpty = isAutomatic === true || plannedHostId !== undefined;
+  if (!overwrites && base === undefined && !beganEmpty && names.length > 0)
+    return refuse(msg('stacks.directory-untracked', { path, names }));
+  if (!overwrites && conflicts.length > 0) return refuse(msg('stacks.directory-conflict', { path, names: conflicts }));
+  if (conflicts.length > 0)
+    draft.report('warning', msg('stacks.directory-overwritten', { path, names: conflicts }), at);
+  if (removed.length > 0) draft.report('warning', msg('stacks.directory-removals', { path, names: removed }), at);
+  if (names.length > 0) draft.report('note', msg('stacks.directory-updated', { path, names }), at);
+  return true;
+}
+
+/** Plans what a deploy copies to existing volumes. The returned document says what each volume holds afterwards. */
+export function draftDirectories(draft: Draft, input: DirectoriesInput, written: WrittenFiles) {
+  const { group, overwrite = [] } = input;
+  const [commands, undo, seeds]: [Restore[], Restore[], string[]] = [[], [], []];
+  const outdated = new Set(
+    (input.document.volumes ?? []).flatMap(({ name, source }) =>
+      !source?.listing && currentCopy(draft.view, group, name) ? name : [],
+    ),
+  );
+  for (const { name: volume, seed, source, at } of input.document.volumes ?? [])
+    if (seed && !source?.listing && outdated.has(volume))
+      draft.report('note', msg('stacks.seeded-before', { volume }), at);
+  for (const update of pendingUpdates(draft.view, input)) {
+    const { name: volume, snapshot, listing, base, overwrites, hostId: toHostId, at } = update;
+    if (!review(draft, input, update)) outdated.add(volume);
+    else if (snapshot === undefined) seeds.push(volume);
+    else {
+      const command: Restore = {
+        kind: 'snapshot.restore',
+        group,
+        volume,
+        snapshot,
+        toHostId,
+        seed: { digest: listing.digest, mode: overwrites ? 'overwrite' : 'update' },
+      };
+      if (draft.apply(command, { at })) commands.push(command);
+      if (base) undo.push({ ...command, snapshot: base.id, seed: { digest: base.digest, mode: 'update' } });
+    }
+  }
+  const nested = nestMounts(draft, group, input.document, outdated, written);
+  for (const path of overwrite) {
+    if (!nested.volumes?.some(({ source }) => source?.listing && plain(source.path) === plain(path)))
+      draft.report('error', msg('stacks.directory-unknown', { path }));
+  }
+  const volumes = nested.volumes?.map((volume) => resultOf(draft.view, input, volume, outdated.has(volume.name)));
+  const services = nested.services.map((service) =>
+    withDirectoryLabels(draft.before, { ...input, volumes, outdated }, service),
+  );
+  return { document: { ...nested, services, ...(volumes && { volumes }) }, commands, undo, seeds, outdated };
+}
+
+function resultOf(
+  view: CatalogView,
+  { group, isRollback }: DirectoriesInput,
+  volume: Volume,
+  isOutdated: boolean,
+): Volume {
+  const { name, source, seed } = volume;
+  if (source === undefined) return volume;
+  const { path } = source;
+  const digest = isOutdated ? seedsOf(view, group, name)[0]?.digest : source.listing?.digest;
+  if (digest === undefined) return { ...volume, source: { path } };
+  const snapshot = isRollback ? storedSeed(view, group, volume) : seed?.snapshot;
+  return {
+    ...volume,
+    source: { path, listing: { digest, entries: [], isComplete: false } },
+    seed: { directory: path, ...(snapshot && { snapshot }) },
+  };
+}

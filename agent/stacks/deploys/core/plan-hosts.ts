@@ -1,0 +1,278 @@
+import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
+import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
+import { isJob } from '../../../../protocol/run-state.ts';
+import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
+import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
+import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { ownerOf } from '../../../foundation/access/core/access.ts';
+import type { ReplicaVolumes, VolumePlacement } from '../../../workloads/apps/core/deploy/version-volumes.ts';
+import { previewParentOf } from '../../../workloads/apps/core/groups.ts';
+import { readCluster } from '../../../foundation/hosts/core/clusters.ts';
+import { type HostLimits, type HostView, refuseHost } from '../../../workloads/placement/core/filter.ts';
+import { portKey } from '../../../workloads/placement/core/ports.ts';
+import { outrankedAmong } from '../../../workloads/placement/core/preemption.ts';
+import { requirementOf } from '../../../workloads/placement/core/requirement.ts';
+import type { Requirement } from '../../../workloads/placement/core/types.ts';
+import { readVolume } from '../../../storage/volumes/core/copies.ts';
+import { pluginsOf } from '../../../storage/volumes/core/mounts.ts';
+import type { Draft } from './draft.ts';
+import type { DraftedService } from './plan-services.ts';
+
+const HOSTS_NAMED_MAX = 8;
+
+/** The hosts as this member sees them. */
+export interface Fleet {
+  readonly hosts: readonly Host[];
+  readonly containers: readonly Container[];
+  readonly volumesOf: VolumePlacement['ofVersion'];
+  /** Returns the hosts that machine pools could still add. */
+  readonly newMachines?: (() => readonly HostView[]) | undefined;
+  readonly nowMs: number;
+}
+
+interface Replica extends ReplicaVolumes {
+  readonly of: DraftedService;
+  readonly number: number;
+  readonly requirement: Requirement;
+  readonly selector: HostLimits['selector'];
+}
+
+/** What is left on a host. Memory and CPU are negative once a replica has displaced others. */
+interface Free<H extends HostView = Host> {
+  readonly host: H;
+  readonly freeBytes: number;
+  readonly cpuMilli: number;
+  readonly usedPorts: readonly string[];
+  readonly apps: readonly string[];
+}
+
+/** Checks whether one path is, or contains, the other. */
+export const overlaps = (a: string, b: string): boolean => `${a}/`.startsWith(`${b}/`) || `${b}/`.startsWith(`${a}/`);
+
+/** Lists the local volumes that all replicas of a service share. */
+export const sharedVolumesOf = ({ view }: Draft, { app, service }: DraftedService): string[] =>
+  fromAllContainers(service.spec, ({ volumes }) => volumes)
+    .filter(({ name, sharing }) => sharing !== 'per-replica' && !isRemote(readVolume(view, app.group, name)))
+    .map(({ name }) => name);
+
+/** Groups the replicas that must run on one host, because they share a volume or a path, directly or through other services. */
+function unitsOf(draft: Draft, services: readonly DraftedService[], { volumesOf }: Fleet): Replica[][] {
+  const single: Replica[][] = [];
+  let linked: { links: string[]; replicas: Replica[] }[] = [];
+  for (const of of services) {
+    const { app, deployment, version, service } = of;
+    const selector = readCluster(draft.view, deployment.cluster)?.selector ?? [];
+    const requirement = requirementOf(app, deployment, version, selector, pluginsOf(draft.view, app, version));
+    const volumes = volumesOf(app, deployment.cluster, version);
+    const links = app.mode === 'global' ? [] : [...sharedVolumesOf(draft, of), ...(service.dataPaths ?? [])];
+    const length = app.mode === undefined ? Math.max(deployment.replicas, Math.min(1, links.length)) : 1;
+    const replicas = Array.from({ length }, (_, number) => ({
+      of,
+      number,
+      requirement,
+      selector,
+      ...volumes.of(number),
+    }));
+    if (links.length === 0) {
+      single.push(...replicas.map((replica) => [replica]));
+      continue;
+    }
+    const joined = [
+      ...linked.filter((unit) => unit.links.some((a) => links.some((b) => overlaps(a, b)))),
+      { links, replicas },
+    ];
+    linked = [
+      ...linked.filter((unit) => !joined.includes(unit)),
+      { links: joined.flatMap((unit) => unit.links), replicas: joined.flatMap((unit) => unit.replicas) },
+    ];
+  }
+  return [...linked.map(({ replicas }) => replicas), ...single];
+}
+
+/** Estimates the memory and CPU that a replica could take from others on a host. The auction finds out which of them can be stopped. */
+type DisplaceableOn = (
+  host: HostView,
+  requirement: Requirement,
+) => { readonly bytes: number; readonly cpuMilli: number };
+
+function displaceableIn(
+  { view }: Draft,
+  byHost: ReadonlyMap<HostId, readonly Container[]>,
+  isLeaving: (container: Container) => boolean,
+): DisplaceableOn {
+  const teamOf = (group: string) => ownerOf(view, 'group', group);
+  return (host, { group, priority }) => {
+    const others = previewParentOf(view, group) === undefined ? (byHost.get(host.id) ?? []) : [];
+    const victims = outrankedAmong(others, { priority, team: teamOf(group) }, teamOf).filter(
+      (each) => !isLeaving(each),
+    );
+    return {
+      bytes: victims.reduce((sum, each) => sum + each.memoryBytes, 0),
+      cpuMilli: victims.reduce((sum, each) => sum + each.cpuMilli, 0),
+    };
+  };
+}
+
+/** Returns what is left on a host after it has taken some replicas, or why it cannot. A job needs its share only for a while. */
+function take<H extends HostView>(
+  free: Free<H>,
+  unit: readonly Replica[],
+  displaceableOn?: DisplaceableOn,
+): Free<H> | { readonly reason: Message } {
+  let left = free;
+  for (const { of, requirement, selector, volumeHost, volumeRefusal } of unit) {
+    const refusal =
+      volumeRefusal?.hostId === free.host.id
+        ? volumeRefusal
+        : refuseHost(free.host, requirement, { selector, volumeHost });
+    if (refusal !== undefined) return { reason: fromDetail(refusal) };
+    if (of.change === 'unchanged' || of.deploy.replicas === 0) continue;
+    const { app, memoryReservationBytes, cpuMilli, maxPerHost = Number.POSITIVE_INFINITY } = requirement;
+    const ports = requirement.ports.flatMap(({ host, protocol = 'tcp' }) =>
+      host === undefined ? [] : `${protocol}/${host}`,
+    );
+    const port = ports.find((each) => left.usedPorts.includes(each));
+    if (port !== undefined) return { reason: msg('stacks.no-port', { port }) };
+    const displaceable = displaceableOn?.(free.host, requirement) ?? { bytes: 0, cpuMilli: 0 };
+    if (memoryReservationBytes > left.freeBytes + displaceable.bytes)
+      return {
+        reason: msg('stacks.no-memory', {
+          app,
+          needed: formatBytesRoundedDown(memoryReservationBytes),
+          left: formatBytesRoundedDown(Math.max(0, left.freeBytes)),
+        }),
+      };
+    if (cpuMilli > Math.max(0, left.cpuMilli + displaceable.cpuMilli))
+      return { reason: msg('stacks.no-cpu', { app, needed: cpuMilli / 1_000, left: left.cpuMilli / 1_000 }) };
+    if (left.apps.filter((other) => other === app).length >= maxPerHost)
+      return { reason: msg('stacks.max-per-host', { app, max: maxPerHost }) };
+    if (isJob(of.app)) continue;
+    left = {
+      host: free.host,
+      freeBytes: left.freeBytes - memoryReservationBytes,
+      cpuMilli: left.cpuMilli - cpuMilli,
+      usedPorts: [...left.usedPorts, ...ports],
+      apps: [...left.apps, app],
+    };
+  }
+  return left;
+}
+
+function freeOn<H extends HostView>(
+  host: H,
+  containers: readonly Container[],
+  isLeaving: (container: Container) => boolean,
+): Free<H> {
+  const { allocatableBytes, promisedBytes, cpuMilli, promisedCpuMilli } = host.capacity;
+  const { leaving = [], staying = [] } = Object.groupBy(containers, (container) =>
+    isLeaving(container) ? 'leaving' : 'staying',
+  );
+  return {
+    host,
+    freeBytes: leaving.reduce((sum, container) => sum + container.memoryBytes, allocatableBytes - promisedBytes),
+    cpuMilli: leaving.reduce((sum, container) => sum + container.cpuMilli, cpuMilli - promisedCpuMilli),
+    usedPorts: staying.flatMap(({ ports }) => ports.map(portKey)),
+    apps: [],
+  };
+}
+
+/**
+ * Returns a function that puts replicas on a machine that a pool could add. It fails for those whose host the plan must name:
+ * they have a data directory, share a volume, or have a volume that exists or is filled from files.
+ */
+function newMachineTaker(
+  draft: Draft,
+  fleet: Fleet,
+  seeded: readonly string[],
+): (of: DraftedService, unit: readonly Replica[]) => boolean {
+  let machines: Free<HostView>[] | undefined;
+  const reported = new Set<DraftedService>();
+  return (of, unit) => {
+    const { app, service } = of;
+    const isFixed = unit.some(({ volumeHost, volumeRefusal }) => (volumeHost ?? volumeRefusal) !== undefined);
+    const isSeeded = sharedVolumesOf(draft, of).some((name) => seeded.includes(name));
+    if (app.mode === 'global' || unit.length > 1 || isFixed || isSeeded || service.dataPaths?.length) return false;
+    machines ??= (fleet.newMachines?.() ?? []).map((host) => freeOn(host, [], () => false));
+    for (const [index, machine] of machines.entries()) {
+      const left = take(machine, unit);
+      if ('reason' in left) continue;
+      machines[index] = left;
+      if (!reported.has(of)) draft.report('warning', msg('machine-pools.plan-waits', { name: app.name }), service.at);
+      reported.add(of);
+      return true;
+    }
+    return false;
+  };
+}
+
+/**
+ * Checks that all services fit at once, and reports those that do not. The most restricted and the largest go first, each to the
+ * host with the most free memory. Auctions make the real choice, except for services with shared data.
+ *
+ * @param isLeaving whether a container is replaced or removed, so that its resources count as free
+ * @param seeded the volumes that are filled before their service starts
+ * @returns a host for each service, and for each replica as `SERVICE@NUMBER`. One that is not in the group of the first is `GROUP/APP`
+ */
+export function planHosts(
+  draft: Draft,
+  services: readonly DraftedService[],
+  fleet: Fleet,
+  isLeaving: (container: Container) => boolean,
+  seeded: readonly string[] = [],
+): ReadonlyMap<string, Host> {
+  const byHost = Map.groupBy(fleet.containers, ({ hostId }) => hostId);
+  const free = new Map<HostId, Free>(
+    fleet.hosts.map((host) => [host.id, freeOn(host, byHost.get(host.id) ?? [], isLeaving)]),
+  );
+  const sizeOf = (unit: Replica[]) =>
+    unit.reduce((sum, { requirement }) => sum + requirement.memoryReservationBytes, 0);
+  const isRestricted = (unit: Replica[]) =>
+    Number(
+      unit.some(
+        ({ volumeHost, requirement }) =>
+          volumeHost !== undefined || requirement.constraints.length > 0 || requirement.volumePlugins !== undefined,
+      ),
+    );
+  const nameOf = ({ app }: DraftedService) =>
+    app.group === services[0]?.app.group ? app.name : `${app.group}/${app.name}`;
+  const chosen = new Map<string, Host>();
+  const reported = new Set<DraftedService>();
+  const displacing = new Set<DraftedService>();
+  const takeNewMachine = newMachineTaker(draft, fleet, seeded);
+  for (const unit of unitsOf(draft, services, fleet).sort(
+    (a, b) => isRestricted(b) - isRestricted(a) || sizeOf(b) - sizeOf(a),
+  )) {
+    const changed = unit.find(({ of }) => of.change !== 'unchanged')?.of;
+    if (changed !== undefined && reported.has(changed)) continue;
+    const tryAll = (displaceable?: DisplaceableOn) =>
+      [...free.values()].map((each) => ({ name: each.host.name, ...take(each, unit, displaceable) }));
+    const withoutPreemption = tryAll();
+    const displaces = withoutPreemption.every((result) => 'reason' in result);
+    const results = displaces ? tryAll(displaceableIn(draft, byHost, isLeaving)) : withoutPreemption;
+    const fits = results
+      .flatMap((result) => ('reason' in result ? [] : result))
+      .sort((a, b) => b.freeBytes - a.freeBytes);
+    for (const fit of changed?.app.mode === 'global' ? fits : fits.slice(0, 1)) {
+      free.set(fit.host.id, fit);
+      for (const { of, number } of unit) chosen.set(nameOf(of), fit.host).set(`${nameOf(of)}@${number}`, fit.host);
+    }
+    if (displaces && fits.length > 0 && changed !== undefined && !displacing.has(changed)) {
+      displacing.add(changed);
+      draft.report('warning', msg('priorities.plan-displaces', { name: changed.app.name }), changed.service.at);
+    }
+    if (fits.length > 0 || changed === undefined || takeNewMachine(changed, unit)) continue;
+    reported.add(changed);
+    const names = [...new Set(unit.map(({ of }) => of.app.name))];
+    const reasons = results.flatMap((result) =>
+      'reason' in result ? msg('common.labelled', { label: result.name, text: result.reason }) : [],
+    );
+    const lost = unit.flatMap(({ volumeRefusal }) => (volumeRefusal ? fromDetail(volumeRefusal) : []));
+    draft.report(
+      'error',
+      lost[0] ?? msg('stacks.no-fit', { names, reasons: reasons.slice(0, HOSTS_NAMED_MAX) }),
+      changed.service.at,
+    );
+  }
+  return chosen;
+}

@@ -1,0 +1,140 @@
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
+import type { PluginRequest, StoredPlugin } from '../../../../protocol/schemas/storage/volume-plugin.ts';
+import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
+import { networkRecords } from '../../../traffic/network/records.ts';
+import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
+import { secretVersionRecords } from '../../../workloads/secrets/records.ts';
+import { currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
+import type { PinnedDocument } from './change-set.ts';
+import type { Draft, Origin } from './draft.ts';
+import { sharedVolumesOf } from './plan-hosts.ts';
+import type { DraftedService } from './plan-services.ts';
+
+/** Encrypts and decrypts the base64 values of the stack's secrets. */
+export interface SecretCodec {
+  encrypt(name: string, valueBase64: string): string;
+  decrypt(name: string, encrypted: string): string;
+}
+
+export type PluginEncryptor = (volume: string, plugin: PluginRequest) => StoredPlugin;
+
+const applied = (draft: Draft, command: Command, origin?: Origin): Command[] =>
+  draft.apply(command, origin) ? [command] : [];
+
+/** Creates the group, the networks and the NFS and plugin volumes that are missing, and checks that the others are as the file says. */
+export function draftObjects(
+  draft: Draft,
+  group: string,
+  { networks = [], volumes = [] }: PinnedDocument,
+  encryptPlugin: PluginEncryptor,
+): Command[] {
+  const commands = readGroup(draft.view, group) === undefined ? applied(draft, { kind: 'group.put', group }) : [];
+  for (const { name, external, at, ...options } of networks) {
+    const old = draft.view.get(networkRecords.key(name));
+    const settingsOf = ({ internal = false, macvlan }: typeof options) => canonicalJson([internal, macvlan ?? null]);
+    if (old === undefined && external) draft.report('error', msg('stacks.no-network', { name }), at);
+    if (old === undefined)
+      commands.push(...applied(draft, { kind: 'network.create', network: name, ...options }, { at }));
+    else if (!external && settingsOf(old) !== settingsOf(options))
+      draft.report('error', msg('stacks.differs', { name }), at);
+  }
+  for (const { name, external, nfs, plugin: given, at } of volumes) {
+    const plugin = given && encryptPlugin(name, given);
+    const old = readVolume(draft.view, group, name);
+    if (old === undefined && external)
+      draft.report('error', msg('stacks.no-volume', { volume: `${group}/${name}` }), at);
+    else if (old === undefined && (nfs || plugin))
+      commands.push(
+        ...applied(
+          draft,
+          { kind: 'volume.create', group, volume: name, ...(nfs && { nfs }), ...(plugin && { plugin }) },
+          { at },
+        ),
+      );
+    else if (old && !external && old.plugin?.dockerName !== plugin?.dockerName)
+      draft.report('error', msg('volumes.plugin-differs', { volume: `${group}/${name}` }), at);
+    else if (old && !external && canonicalJson(old.nfs ?? null) !== canonicalJson(nfs ?? null))
+      draft.report('error', msg('stacks.differs', { name }), at);
+  }
+  return commands;
+}
+
+/** Returns the encrypted value of a secret. */
+export const currentSecret = (view: CatalogView, group: string, secret: string): string | undefined =>
+  liveSecret(view, group, secret) && view.list(secretVersionRecords.prefix(group, secret)).at(-1)?.value.encrypted;
+
+/** Sets the secrets whose values are new. Returns those commands, and the ones that set the old values again. */
+export function draftSecrets(draft: Draft, group: string, { secrets = [] }: PinnedDocument, codec: SecretCodec) {
+  const [commands, undo]: [Command[], Command[]] = [[], []];
+  for (const { name: secret, valueBase64, at } of secrets) {
+    const old = currentSecret(draft.view, group, secret);
+    if (valueBase64 === undefined || (old !== undefined && codec.decrypt(secret, old) === valueBase64)) continue;
+    commands.push(
+      ...applied(draft, { kind: 'secret.set', group, secret, encrypted: codec.encrypt(secret, valueBase64) }, { at }),
+    );
+    if (old !== undefined) undo.push({ kind: 'secret.set', group, secret, encrypted: old });
+  }
+  return { commands, undo };
+}
+
+/** Puts new volumes on the hosts of their services, if they are seeded or shared. Also lists the seeds that are still needed. */
+export function draftVolumes(
+  draft: Draft,
+  group: string,
+  { volumes = [] }: PinnedDocument,
+  services: readonly DraftedService[],
+  hosts: ReadonlyMap<string, Host>,
+) {
+  const [commands, seeds]: [Command[], string[]] = [[], []];
+  const mounts = services.flatMap((service) =>
+    [...new Set(sharedVolumesOf(draft, service))].map((name) => ({ name, service })),
+  );
+  const byVolume = Map.groupBy(mounts, ({ name }) => name);
+  for (const { name, seed, at } of volumes)
+    if (seed && !byVolume.has(name)) draft.report('error', msg('stacks.seed-not-shared', { name }), at);
+  for (const [volume, users] of byVolume) {
+    const { seed, source, at } = volumes.find(({ name }) => name === volume) ?? {};
+    const names = users.map(({ service }) => service.app.name);
+    const host = hosts.get(names[0] ?? '');
+    if (host === undefined) continue;
+    if (names.length > 1) draft.report('note', msg('stacks.together', { names, host: host.name, volume }), at);
+    if (currentCopy(draft.view, group, volume) !== undefined) continue;
+    if (seed?.snapshot !== undefined) {
+      const tracked = source?.listing && { seed: { digest: source.listing.digest, mode: 'create' as const } };
+      commands.push(
+        ...applied(
+          draft,
+          { kind: 'snapshot.restore', group, volume, snapshot: seed.snapshot, toHostId: host.id, ...tracked },
+          { at },
+        ),
+      );
+    } else if (seed) seeds.push(volume);
+    else if (
+      readVolume(draft.view, group, volume) === undefined &&
+      (names.length > 1 || users.some(({ service }) => service.deployment.replicas > 1))
+    )
+      commands.push(...applied(draft, { kind: 'volume.create', group, volume, plannedHostId: host.id }, { at }));
+  }
+  return { commands: [...commands, ...volumes.flatMap((volume) => draftStandby(draft, group, volume))], seeds };
+}
+
+/** Applies the standby settings that a file states. One that it omits keeps its value, so a redeploy never drops a standby. */
+function draftStandby(
+  draft: Draft,
+  group: string,
+  declared: NonNullable<PinnedDocument['volumes']>[number],
+): Command[] {
+  const { name: volume, standbyIntervalMs, autoFailover, at } = declared;
+  const old = readVolume(draft.view, group, volume);
+  const settings = {
+    ...(standbyIntervalMs !== undefined &&
+      standbyIntervalMs !== (old?.standbyIntervalMs ?? 0) && { standbyIntervalMs }),
+    ...(autoFailover !== undefined && autoFailover !== (old?.autoFailover ?? false) && { autoFailover }),
+  };
+  if (Object.keys(settings).length === 0) return [];
+  return applied(draft, { kind: old ? 'volume.update' : 'volume.create', group, volume, ...settings }, { at });
+}

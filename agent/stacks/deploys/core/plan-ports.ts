@@ -1,0 +1,25 @@
+import { awaitedPortsField, portsToAwait, routesOfApp } from '../../../traffic/ingress/core/awaited-ports.ts';
+import { routeIdOf } from '../../../traffic/ingress/core/route-decisions.ts';
+import type { PinnedService, ServiceChanges } from './change-set.ts';
+import type { Draft } from './draft.ts';
+
+/**
+ * Makes the deploy of a service wait for the ports of the routes that it will have, because they are changed only afterwards. Its
+ * undo waits for none: the routes are still the new ones then.
+ */
+export function withAwaitedPorts(
+  { before, view }: Draft,
+  service: PinnedService,
+  changes: ServiceChanges,
+): ServiceChanges {
+  const { group, app } = changes.deploy;
+  const namedIds = (service.routes ?? []).map((route) => routeIdOf({ group, app }, route));
+  const ports = portsToAwait(routesOfApp(view, group, app), namedIds);
+  const field = awaitedPortsField(before, routesOfApp(before, group, app), ports);
+  if (!('awaitedPorts' in field)) return changes;
+  return {
+    ...changes,
+    deploy: { ...changes.deploy, ...field },
+    undo: changes.undo.map((command) => (command.kind === 'app.deploy' ? { ...command, awaitedPorts: [] } : command)),
+  };
+}

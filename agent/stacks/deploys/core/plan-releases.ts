@@ -1,0 +1,172 @@
+import { extrasOf } from '../../../../protocol/extra-containers.ts';
+import { POINT_IN_TIME, STACK_SOURCES } from '../../../../protocol/features.ts';
+import { parseImageReference, upstreamOf } from '../../../../protocol/image-reference.ts';
+import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
+import { isJob } from '../../../../protocol/run-state.ts';
+import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { previewParentOf } from '../../../workloads/apps/core/groups.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
+import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
+import { containerMounts } from '../../../storage/volumes/core/mounts.ts';
+import type { Deploy, PinnedService } from './change-set.ts';
+import { isServing } from './dependencies.ts';
+import type { Draft } from './draft.ts';
+import { inventoryOf, union } from './inventory.ts';
+import type { Fleet } from './plan-hosts.ts';
+import type { DraftedService, FileReader } from './plan-services.ts';
+import { hasReleaseJob, releaseJobOf, releaseJobsOf, releaseSpecOf } from './release-jobs.ts';
+import { orderReleases } from './release-order.ts';
+
+export interface ReleasesInput {
+  readonly group: string;
+  readonly isRollback?: boolean;
+  /** Reads the services of the latest revision. */
+  readonly latestServices: () => readonly PinnedService[];
+  readonly fleet: Fleet;
+  readonly readFile: FileReader;
+}
+
+/** Plans the release commands of the drafted services. Returns what to add to the change set and to the inventory. */
+export function draftReleases(
+  draft: Draft,
+  input: ReleasesInput,
+  services: readonly DraftedService[],
+  pruned: readonly string[],
+) {
+  const { group } = input;
+  const before = inventoryOf(draft.before, group);
+  const byName = new Map(services.map((each) => [each.app.name, each]));
+  const declared = services.filter(({ service }) => service.release && checkRelease(draft, group, service));
+  const known = union(
+    before.releases ?? [],
+    declared.map(({ app }) => app.name),
+  );
+  if (known.length === 0) return {};
+  const due = declared.filter((each) => !input.isRollback && isDue(draft, input, each)).map(({ app }) => app.name);
+  const canStay = (name: string, owner: string) => {
+    const dependency = byName.get(name);
+    if (dependency === undefined || isJob(dependency.app) || dependency.change === 'recreate') return false;
+    const isOptional = dependency.change === 'unchanged' || isRebuilt(draft, dependency, byName.get(owner));
+    return isOptional && isServing(readApp(draft.before, group, name), input.fleet.containers);
+  };
+  const releases = orderReleases(
+    services.map(({ service }) => service),
+    due,
+    canStay,
+  ).flatMap((turn) => {
+    const owner = byName.get(turn.service);
+    const release = owner?.service.release;
+    if (owner === undefined || release === undefined) return [];
+    const deploy = draftJob(draft, owner, releaseSpecOf(borrowedSpec(draft, input, owner), release));
+    const names = turn.needs.filter((name) => byName.get(name)?.change !== 'unchanged');
+    const params = { name: turn.service, job: deploy.app };
+    draft.report(
+      'note',
+      names.length === 0
+        ? msg('release-commands.runs', params)
+        : msg('release-commands.runs-after', { ...params, names }),
+      release.at,
+    );
+    // The data of a preview is disposable.
+    const snapshotsKept = previewParentOf(draft.view, group) === undefined && release.snapshotsKept;
+    if (snapshotsKept && !isFeatureUsable(draft.view, POINT_IN_TIME))
+      draft.report('error', msg('release-commands.snapshot-needs-upgrade'), release.at);
+    else if (snapshotsKept)
+      draft.report('note', msg('release-commands.snapshot-planned', { name: turn.service }), release.at);
+    return { ...turn, deploy, ...(snapshotsKept && { snapshotsKept }) };
+  });
+  // An orphan, or a service of an inactive profile, keeps its job.
+  const stale = known.filter((name) =>
+    byName.has(name) ? !byName.get(name)?.service.release : pruned.includes(name) || !before.services.includes(name),
+  );
+  const staleJobs = releaseJobsOf(draft.before, group, { releases: stale }).filter((job) => !byName.has(job));
+  return { changes: { releases, staleJobs }, inventory: { releases: known } };
+}
+
+function checkRelease(draft: Draft, group: string, { name, release }: PinnedService): boolean {
+  const job = releaseJobOf(name);
+  const isTaken = readApp(draft.view, group, job) !== undefined && !hasReleaseJob(draft.view, group, name);
+  const error = isFeatureUsable(draft.view, STACK_SOURCES)
+    ? isTaken && msg('release-commands.name-taken', { name, job })
+    : msg('release-commands.needs-upgrade');
+  if (error) draft.report('error', error, release?.at);
+  return !error;
+}
+
+const imageOf = ({ resolvedImage, spec }: Version): string => resolvedImage ?? spec.image;
+
+function deployedVersionOf(
+  { before }: Draft,
+  { app: { group, name }, deployment }: DraftedService,
+): Version | undefined {
+  const app = readApp(before, group, name);
+  const old = app?.deployments.find(({ cluster }) => cluster === deployment.cluster);
+  return app && old && readVersion(before, app, old.version);
+}
+
+/** A command runs if its service gets new containers, or if the latest revision had another command or image. */
+function isDue(draft: Draft, { latestServices }: ReleasesInput, drafted: DraftedService): boolean {
+  const { service, version } = drafted;
+  const last = latestServices().find(({ name }) => name === service.name);
+  const keyOf = ({ release, images, spec }: PinnedService) =>
+    canonicalJson([release?.command ?? [], images.resolvedImage ?? spec.image]);
+  return (
+    deployedVersionOf(draft, drafted)?.specHash !== version.specHash ||
+    last === undefined ||
+    keyOf(last) !== keyOf(service)
+  );
+}
+
+/** Checks whether a service gets a new image of the user's own code: one in the mesh's registry, or from the repository of `owner`. */
+function isRebuilt(draft: Draft, service: DraftedService, owner: DraftedService | undefined): boolean {
+  const { version } = service;
+  const old = deployedVersionOf(draft, service);
+  if (old === undefined || owner === undefined || imageOf(old) === imageOf(version)) return false;
+  const [repository = '', other] = [version, owner.version].map((each) => parseImageReference(imageOf(each))?.name);
+  return repository === other || (version.resolvedImage !== undefined && upstreamOf(repository) === undefined);
+}
+
+/** Returns a service's spec with the files and volumes that belong to its app made explicit, so that another app can use them. */
+function borrowedSpec(draft: Draft, { readFile }: ReleasesInput, { app, service }: DraftedService): VersionSpec {
+  const { name, spec, release } = service;
+  const { volumes = [], perHost = [] } = Object.groupBy(
+    containerMounts(draft.view, app, spec, undefined).map(({ isFromImage: _, ...mount }) => mount),
+    ({ sharing }) => (app.mode === 'global' && sharing === 'per-replica' ? 'perHost' : 'volumes'),
+  );
+  const names = [...extrasOf(spec), ...perHost].map((each) => each.name);
+  if (names.length > 0) draft.report('warning', msg('release-commands.runs-without', { name, names }), release?.at);
+  const files = spec.files?.map(({ sha256, ...file }) =>
+    sha256 ? { ...file, contentBase64: readFile(name, sha256) } : file,
+  );
+  return { ...spec, volumes, ...(files && { files }) };
+}
+
+/** Checks the job's deploy on a fork of the draft, because the job needs its share of a quota only while it runs. */
+function draftJob(
+  draft: Draft,
+  { service, deploy }: DraftedService,
+  spec: VersionSpec,
+): Deploy & { spec: VersionSpec } {
+  const { group, cluster, resolvedImage, platforms } = deploy;
+  const images = { ...(resolvedImage && { resolvedImage }), ...(platforms && { platforms }) };
+  const job = {
+    kind: 'app.deploy',
+    group,
+    app: releaseJobOf(service.name),
+    cluster,
+    mode: 'job',
+    spec,
+    ...images,
+  } as const;
+  const trial = draft.fork();
+  trial.apply(job);
+  for (const refusal of trial.notices)
+    draft.report(
+      'error',
+      msg('release-commands.refused', { name: service.name, reason: fromDetail(refusal) }),
+      service.release?.at,
+    );
+  return job;
+}

@@ -1,0 +1,215 @@
+import { mapExtras } from '../../../../protocol/extra-containers.ts';
+import { isActive } from '../../../../protocol/run-state.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
+import { isAppOperation, type ServiceStep } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { modeOf } from '../../../workloads/apps/core/modes.ts';
+import { runningOperation } from '../../../workloads/apps/core/operations.ts';
+import { runsOf } from '../../../workloads/apps/core/runs.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import { appRecords, fileRecords, versionRecords } from '../../../workloads/apps/records.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
+import { checkAttachments } from '../../../traffic/network/core/check-attachments.ts';
+import { checkSecretsExist } from '../../../workloads/secrets/core/usage.ts';
+import { checkSharing } from '../../../storage/volumes/core/sharing.ts';
+import type { Deploy, PinnedService } from './change-set.ts';
+import type { Draft } from './draft.ts';
+
+/** A service whose deploy the draft has accepted. */
+export interface DraftedService {
+  readonly service: PinnedService;
+  readonly deploy: Omit<Deploy, 'spec'>;
+  readonly change: ServiceStep['change'];
+  readonly app: App;
+  readonly deployment: Deployment;
+  readonly version: Version;
+}
+
+/** What the first deploy of a fork has besides its document. */
+export interface CopyInput {
+  /** The services with the overrides of the source. */
+  readonly overridden?: readonly PinnedService[];
+  /** The databases that need room beside the services. */
+  readonly companions?: readonly DraftedService[];
+}
+
+/** Returns the base64 content of one of an app's files. */
+export type FileReader = (app: string, sha256: string) => string;
+
+/** Removes an app from the draft, as its controller does once its containers are gone. */
+export function dropApp(draft: Draft, group: string, name: string): void {
+  const parts = [
+    ...draft.view.list(versionRecords.prefix(group, name)),
+    ...draft.view.list(fileRecords.prefix(group, name)),
+  ];
+  draft.write([appRecords.key(group, name), ...parts.map(({ key }) => key)].map((key) => ({ key, value: undefined })));
+}
+
+/** The stack decides the replica count and the autoscaling policy, so that removing them from the file takes effect. */
+function commandOf(group: string, service: PinnedService, old: App | undefined): Omit<Deploy, 'spec'> {
+  const {
+    name: app,
+    cluster = 'default',
+    schedule,
+    timeZone = 'UTC',
+    rollout,
+    replicas = 1,
+    autoscale = null,
+    alerts = old?.alerts && {},
+    images,
+  } = service;
+  const { mode = schedule === undefined ? 'replicated' : 'cron' } = service;
+  const scaling = (mode === 'replicated' || replicas !== 1 || autoscale !== null) && { replicas, autoscale };
+  return {
+    kind: 'app.deploy',
+    group,
+    app,
+    cluster,
+    mode,
+    ...images,
+    ...scaling,
+    ...(rollout && { rollout }),
+    ...(alerts && { alerts }),
+    ...metricsChange(service.metrics, old?.metrics),
+    ...sleepChange(service.sleepAfterMs, old?.sleepAfterMs),
+    ...(schedule && { schedule, timeZone }),
+  };
+}
+
+/** Returns the command that sets a deployment to what it is now, apart from the version. */
+export function settingsOf(app: App, { cluster, replicas, autoscale }: Deployment): Deploy {
+  const mode = modeOf(app);
+  const cron = app.cron && { schedule: app.cron.schedule, timeZone: app.cron.timeZone };
+  return {
+    kind: 'app.deploy',
+    group: app.group,
+    app: app.name,
+    cluster,
+    mode,
+    ...(mode === 'replicated' && { replicas, autoscale: autoscale ?? null }),
+    ...cron,
+    // A job that counts as changed would be stopped.
+    ...(mode !== 'job' && app.alerts && { alerts: app.alerts }),
+    ...(mode !== 'job' && app.metrics && { metrics: app.metrics }),
+    ...sleepChange(app.sleepAfterMs),
+  };
+}
+
+/** Removes a metrics endpoint only if there is one, because the field needs a feature. */
+const metricsChange = (wanted: App['metrics'], current: App['metrics']) =>
+  (wanted ?? current) && { metrics: wanted ?? null };
+
+const sleepChange = (wantedMs = 0, currentMs = 0) => wantedMs + currentMs > 0 && { sleepAfterMs: wantedMs };
+
+/** Deploys a service in the draft. Returns undefined if that is refused. */
+export function draftService(draft: Draft, group: string, service: PinnedService): DraftedService | undefined {
+  const { name, spec, canary, traffic } = service;
+  const old = readApp(draft.view, group, name);
+  const plain = commandOf(group, service, old);
+  const deploymentOf = (app: App | undefined) => app?.deployments.find(({ cluster }) => cluster === plain.cluster);
+  const oldDeployment = deploymentOf(old);
+  const isRecreated =
+    old !== undefined &&
+    (old.state === 'deleting' || modeOf(old) !== plain.mode || (old.deployments.length > 0 && !oldDeployment));
+  if (isRecreated) dropApp(draft, group, name);
+  const withCanary = { ...plain, ...(canary && { canary }), ...(traffic && { traffic }) };
+  const tried = canary && draft.decide({ ...withCanary, spec });
+  // A canary applies only when there is an older version to compare it with.
+  const deploy = tried?.ok === false && tried.codedDetail.code === 'apps.nothing-to-roll-out' ? plain : withCanary;
+  const command = { ...deploy, spec };
+  const verdict = draft.apply(command, service, (view) => {
+    checkSecretsExist(view, group, spec);
+    checkAttachments(command, view);
+    checkSharing(view, command);
+  });
+  const app = readApp(draft.view, group, name);
+  const deployment = deploymentOf(app);
+  const version = app && deployment && readVersion(draft.view, app, deployment.version);
+  if (verdict === undefined || app === undefined || deployment === undefined || version === undefined) return undefined;
+  const startsRun =
+    app.mode === 'job' &&
+    verdict.operation !== undefined &&
+    isAppOperation(verdict.operation) &&
+    verdict.operation.replicas === 1;
+  const isSame =
+    old &&
+    oldDeployment?.version === version.number &&
+    canonicalJson(settingsOf(old, oldDeployment)) === canonicalJson(settingsOf(app, deployment));
+  const change =
+    old === undefined ? 'create' : isRecreated ? 'recreate' : isSame && !startsRun ? 'unchanged' : 'update';
+  return { service, deploy, change, app, deployment, version };
+}
+
+/** Leaves the replica count and the autoscaling policy out of a command if the deploy changes neither. Users can then scale meanwhile. */
+export function withoutKeptScaling(
+  before: CatalogView,
+  { app, deployment, change }: DraftedService,
+  command: Omit<Deploy, 'spec'>,
+): Omit<Deploy, 'spec'> {
+  const old = readApp(before, app.group, app.name)?.deployments.find(({ cluster }) => cluster === deployment.cluster);
+  const scalingOf = ({ replicas, autoscale }: Deployment) => canonicalJson([replicas, autoscale ?? null]);
+  if (old === undefined || change === 'recreate' || scalingOf(old) !== scalingOf(deployment)) return command;
+  // The deployment may be gone when the command is sent.
+  if (runningOperation(before, old)?.kind === 'undeploy') return command;
+  const { replicas: _replicas, autoscale: _autoscale, ...rest } = command;
+  return rest;
+}
+
+/** Returns the commands that bring back an app after it was deleted. A job is not brought back, because that would run it again. */
+export function recreation(view: CatalogView, group: string, name: string, readFile: FileReader): Command[] {
+  const app = readApp(view, group, name);
+  if (app?.state !== 'active' || app.mode === 'job') return [];
+  const withContents = <T extends { readonly files?: StoredFile[] }>({ files, ...rest }: T) => ({
+    ...rest,
+    ...(files && { files: files.map(({ sha256, ...file }) => ({ ...file, contentBase64: readFile(name, sha256) })) }),
+  });
+  return app.deployments.flatMap((deployment) => {
+    const version = readVersion(view, app, deployment.version);
+    if (version === undefined) return [];
+    const { resolvedImage, extraImages, platforms } = version;
+    const spec = { ...withContents(version.spec), ...mapExtras(version.spec, withContents) };
+    return {
+      ...settingsOf(app, deployment),
+      spec,
+      ...(resolvedImage && { resolvedImage }),
+      ...(extraImages && { extraImages }),
+      ...(platforms && { platforms }),
+    };
+  });
+}
+
+/** Returns the IDs of the runs that the update of a job interrupts. */
+export function replacedRunsOf(before: CatalogView, { app, change }: DraftedService): string[] {
+  if (app.mode !== 'job' || change !== 'update') return [];
+  return runsOf(before, app).flatMap((run) => (isActive(run) ? run.id : []));
+}
+
+/** Returns the commands that put a service back as it is in `before`. A job runs again only if the deploy interrupts it. */
+export function undoOf(before: CatalogView, service: DraftedService, readFile: FileReader): Command[] {
+  const { change } = service;
+  const { group, app, cluster, rollout, alerts } = service.deploy;
+  const stopFirst = rollout?.maxSurge === 0 && {
+    rollout: { maxSurge: 0, maxUnavailable: rollout.maxUnavailable ?? 1 },
+  };
+  const old = readApp(before, group, app);
+  if (old === undefined || change === 'recreate')
+    return [{ kind: 'app.delete', group, app }, ...recreation(before, group, app, readFile)];
+  if (change === 'unchanged' || (old.mode === 'job' && replacedRunsOf(before, service).length === 0)) return [];
+  const deployment = old.deployments.find((each) => each.cluster === cluster);
+  return [
+    deployment
+      ? withoutKeptScaling(before, service, {
+          ...(alerts && { alerts: {} }),
+          ...settingsOf(old, deployment),
+          ...metricsChange(old.metrics, service.app.metrics),
+          ...sleepChange(old.sleepAfterMs, service.app.sleepAfterMs),
+          version: deployment.version,
+          ...stopFirst,
+        })
+      : { kind: 'app.undeploy', group, app, cluster },
+  ];
+}

@@ -1,0 +1,300 @@
+import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
+import type { ServiceStep } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { StackInventory, StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
+import type { StackReview } from '../../../../protocol/schemas/stacks/stack-review.ts';
+import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import { volumeRecords } from '../../../storage/volumes/records.ts';
+import { type ChangeSet, declaredDocumentOf, type PinnedDocument, type PinnedService } from './change-set.ts';
+import { editableStateOf } from './concurrent-edits.ts';
+import { checkDatabaseNames } from './database-parts.ts';
+import { checkDependencies } from './dependencies.ts';
+import type { Draft } from './draft.ts';
+import { draftRoutes, type RoutesInput } from './draft-routes.ts';
+import { firstStartOf, hasData } from './first-starts.ts';
+import { inventoryOf, union } from './inventory.ts';
+import { checkLinkedDocument } from './linked-variables.ts';
+import { STACK } from './overrides/baselines.ts';
+import { fieldNameOf } from './overrides/fields.ts';
+import { type Drifts, findOverrides } from './overrides/find-overrides.ts';
+import { draftAppSettings, mergeService, secretsToSet } from './overrides/merge-service.ts';
+import { type DirectoriesInput, draftDirectories } from './plan-directories.ts';
+import { type Fleet, overlaps, planHosts } from './plan-hosts.ts';
+import { draftObjects, draftSecrets, draftVolumes, type PluginEncryptor } from './plan-objects.ts';
+import { withAwaitedPorts } from './plan-ports.ts';
+import { draftReleases, type ReleasesInput } from './plan-releases.ts';
+import {
+  type CopyInput,
+  type DraftedService,
+  draftService,
+  dropApp,
+  type FileReader,
+  recreation,
+  replacedRunsOf,
+  undoOf,
+  withoutKeptScaling,
+} from './plan-services.ts';
+import { reportDifferences } from './report-differences.ts';
+import { reportFailing } from './report-failing.ts';
+import { type ReviewInput, reviewPlan } from './review/review-plan.ts';
+import { reportDiscardedWrites, writtenFilesOf } from './written-files.ts';
+
+export interface PlanInput
+  extends Pick<StackRequest, 'prune' | 'rollback'>,
+    CopyInput,
+    RoutesInput,
+    DirectoriesInput,
+    ReleasesInput,
+    ReviewInput {
+  readonly document: PinnedDocument;
+  readonly fleet: Fleet;
+  readonly readFile: FileReader;
+  readonly encryptPlugin: PluginEncryptor;
+}
+
+export interface PlannedStack {
+  readonly changes: ChangeSet;
+  readonly review: Required<StackReview>;
+  readonly steps: Pick<ServiceStep, 'name' | 'change'>[];
+  /** Everything that the stack has, or may have once the deploy has begun. */
+  readonly inventory: StackInventory;
+  readonly seeds: string[];
+  /** The volumes that do not get the user's current files. */
+  readonly outdated: ReadonlySet<string>;
+  /** See `planHosts`. */
+  readonly hosts: ReadonlyMap<string, Host>;
+}
+
+/** Plans the deploy of a stack. Errors and notes are reported to the draft. The result must not be used if there are errors. */
+export function planStack(draft: Draft, given: PlanInput): PlannedStack {
+  const written = writtenFilesOf(draft.before, given.group, given.fleet.containers);
+  const directories = draftDirectories(draft, given, written);
+  const drifts = findOverrides(draft.before, given);
+  const input = { ...given, document: directories.document, drifts };
+  const { group, document, readFile } = input;
+  const before = inventoryOf(draft.before, group);
+  draft.notices.push(...checkDependencies(document.services), ...checkDatabaseNames(draft.before, group, document));
+  const objects = draftObjects(draft, group, document, input.encryptPlugin);
+  const secrets = draftSecrets(
+    draft,
+    group,
+    { ...document, secrets: secretsToSet(input, document, drifts.get(STACK)) },
+    input.secrets,
+  );
+  const { pruned, blocking } = draftOrphans(draft, input, before);
+  const { services, declared, hosts, pins } = draftServices(draft, input, before.pins, blocking);
+  const settings = services.flatMap((each) => draftAppSettings(draft, each, drifts.get(each.app.name)));
+  const volumes = draftVolumes(draft, group, document, services, hosts);
+  const routes = draftRoutes(
+    draft,
+    input,
+    services.map(({ service }) => service),
+    before.routes,
+    pruned,
+  );
+  const releases = draftReleases(draft, input, services, pruned);
+  draft.notices.push(
+    ...checkLinkedDocument(draft.before, input, { ...document, services: services.map(({ service }) => service) }),
+  );
+  reportDifferences(draft, services);
+  reportFailing(draft, services, input.fleet);
+  reportDiscardedWrites(draft, given, services, written);
+  const routesOf = (name: string) => routes.changed.filter(([put]) => put?.app === name);
+  const merged = { document: { ...document, services: services.map(({ service }) => service) }, declared };
+  const { review, baselines, restated } = reviewPlan(draft, input, {
+    document: declaredDocumentOf(merged),
+    drifts,
+    pruned,
+    pins,
+  });
+  // Only a change makes a revision, and the next deploy must know what this source has set.
+  const isUpdated = (name: string) => restated.includes(name) || routesOf(name).length > 0;
+  const changes: ChangeSet = {
+    ...merged,
+    setup: [
+      ...objects,
+      ...volumes.commands,
+      ...directories.commands,
+      ...secrets.commands,
+      ...settings.map(({ command }) => command),
+      ...routes.protections,
+      ...routes.deletions,
+      ...blocking.map((app): Command => ({ kind: 'app.delete', group, app })),
+    ],
+    services: services.map((each) =>
+      withAwaitedPorts(draft, each.service, {
+        name: each.app.name,
+        deploy: withoutKeptScaling(draft.before, each, each.deploy),
+        replacedRuns: replacedRunsOf(draft.before, each),
+        routes: routesOf(each.app.name),
+        undo: undoOf(draft.before, each, readFile),
+      }),
+    ),
+    ...releases.changes,
+    baselines,
+    rollsBack: input.rollback ?? true,
+    undoFirst: [...secrets.undo, ...directories.undo, ...settings.map(({ undo }) => undo)],
+    undoLast: [...blocking.flatMap((name) => recreation(draft.before, group, name, readFile)), ...routes.undo],
+    before,
+    existingVolumes: draft.before.list(volumeRecords.prefix(group)).map(({ value }) => value.name),
+  };
+  warnOfInterruptions(draft, input, services);
+  const steps = [
+    ...services.map(({ app: { name }, change }) => ({
+      name,
+      change: change === 'unchanged' && isUpdated(name) ? ('update' as const) : change,
+    })),
+    ...pruned.map((name) => ({ name, change: 'remove' as const })),
+  ];
+  return {
+    changes: { ...changes, plannedOn: editableStateOf(draft.before, group, changes, input.keyedHash) },
+    review,
+    steps,
+    inventory: {
+      ...withDocument(before, document, objects),
+      ...releases.inventory,
+      routes: union(before.routes, routes.ids),
+      pins,
+    },
+    seeds: [...volumes.seeds, ...directories.seeds],
+    outdated: directories.outdated,
+    hosts,
+  };
+}
+
+function warnOfInterruptions(draft: Draft, { group, fleet }: PlanInput, services: readonly DraftedService[]): void {
+  for (const { service, version } of services) {
+    const starting = firstStartOf(draft.before, group, service.name, fleet.containers);
+    if (starting !== undefined && starting.specHash !== version.specHash && hasData(draft.before, group, service))
+      draft.report('warning', msg('stacks.interrupts-first-start', { name: service.name }), service.at);
+  }
+}
+
+const volumeNamesOf = (spec: VersionSpec): string[] =>
+  fromAllContainers(spec, ({ volumes }) => volumes).map(({ name }) => name);
+
+/** Adds what a document declares to an inventory. A network that existed before belongs to its creator. */
+function withDocument(
+  before: StackInventory,
+  { services, networks = [], volumes = [], secrets = [] }: PinnedDocument,
+  objects: readonly Command[],
+) {
+  const without = (names: string[], external: readonly { name: string }[]) =>
+    names.filter((name) => external.every((each) => each.name !== name));
+  const created = objects.flatMap((command) => (command.kind === 'network.create' ? command.network : []));
+  return {
+    services: union(
+      before.services,
+      services.map(({ name }) => name),
+    ),
+    networks: without(
+      union(before.networks, created),
+      networks.filter(({ external }) => external),
+    ),
+    volumes: without(
+      union(
+        before.volumes,
+        services.flatMap(({ spec }) => volumeNamesOf(spec)),
+      ),
+      volumes.filter(({ external }) => external),
+    ),
+    secrets: without(
+      union(
+        before.secrets,
+        secrets.map(({ name }) => name),
+      ),
+      secrets.filter(({ valueBase64 }) => valueBase64 === undefined),
+    ),
+  };
+}
+
+/** Finds the services to prune. They go last, unless they hold a volume or host port that the stack needs, as after a rename. */
+function draftOrphans(draft: Draft, { group, document, prune }: PlanInput, before: StackInventory) {
+  const kept = [...document.services.map(({ name }) => name), ...(document.inactive ?? [])];
+  const orphans = before.services.flatMap((name) =>
+    kept.includes(name) ? [] : (readApp(draft.view, group, name) ?? []),
+  );
+  const names = orphans.map(({ name }) => name);
+  const stale = (document.inactive ?? []).filter((name) => {
+    const app = before.services.includes(name) ? readApp(draft.view, group, name) : undefined;
+    return app !== undefined && app.mode !== 'job';
+  });
+  if (stale.length > 0) draft.report('warning', msg('stacks.inactive', { names: stale, stack: group }));
+  if (prune !== true && names.length > 0) draft.report('warning', msg('stacks.orphans', { names }));
+  if (prune !== true) return { pruned: [], blocking: [] };
+  const exclusiveResourcesOf = (spec: VersionSpec) => [
+    ...volumeNamesOf(spec),
+    ...(spec.ports ?? []).flatMap(({ host }) => host ?? []),
+    ...(spec.binds ?? []).map((bind) => bind.split(':')[0] ?? '').filter((path) => Object.hasOwn(before.pins, path)),
+  ];
+  const needed = new Set(document.services.flatMap(({ spec }) => exclusiveResourcesOf(spec)));
+  const blocking = orphans
+    .filter((app) =>
+      app.deployments
+        .flatMap(({ version }) => readVersion(draft.view, app, version)?.spec ?? [])
+        .flatMap(exclusiveResourcesOf)
+        .some((resource) => needed.has(resource)),
+    )
+    .map(({ name }) => name);
+  for (const name of blocking) dropApp(draft, group, name);
+  return { pruned: names, blocking };
+}
+
+/** Restricts a service to the hosts that hold its data paths. If those are several, it fits nowhere. */
+export function withPins(service: PinnedService, pins: StackInventory['pins']): PinnedService {
+  const { spec, dataPaths = [] } = service;
+  const { constraints = [] } = spec;
+  // A user who has copied the data to another host says so with a constraint.
+  if (constraints.some(({ label, op }) => label === 'host' && op === '==')) return service;
+  const hosts = union(
+    Object.entries(pins).flatMap(([path, host]) => (dataPaths.some((own) => overlaps(own, path)) ? host : [])),
+  );
+  const added = hosts.map((host) => ({ label: 'host', op: '==' as const, values: [host] }));
+  return added.length === 0 ? service : { ...service, spec: { ...spec, constraints: [...constraints, ...added] } };
+}
+
+/** Drafts the services twice: choosing their hosts needs their versions, and a pin to a host becomes part of a version. */
+function draftServices(
+  draft: Draft,
+  input: PlanInput & { readonly drifts: Drifts },
+  known: StackInventory['pins'],
+  removed: readonly string[],
+) {
+  const { group, document, fleet, drifts } = input;
+  const pins = { ...known };
+  const draftAll = (into: Draft) =>
+    document.services.flatMap((service) => {
+      const { name, at } = service;
+      const declared = withPins(service, pins);
+      const merged =
+        input.overridden?.find((each) => each.name === name) ??
+        mergeService(draft.before, input, declared, drifts.get(name));
+      const drafted = draftService(into, group, merged);
+      const fields = drifts.get(name)?.wanted.map(fieldNameOf) ?? [];
+      if (!drafted && merged !== declared && !input.overridden)
+        into.report('error', msg('overrides.may-conflict', { stack: group, name, fields }), at);
+      return drafted ? { ...drafted, declared } : [];
+    });
+  const trial = draftAll(draft.fork());
+  const leaving = [...removed, ...trial.flatMap(({ app, change }) => (change === 'unchanged' ? [] : app.name))];
+  const hosts = planHosts(
+    draft,
+    [...trial, ...(input.companions ?? [])],
+    fleet,
+    (container) => container.group === group && leaving.includes(container.app),
+    (document.volumes ?? []).flatMap(({ name, seed, source }) => (seed || source ? name : [])),
+  );
+  for (const { name, dataPaths: paths = [], mode, at } of document.services) {
+    const host = hosts.get(name)?.name;
+    if (host === undefined || paths.length === 0 || mode === 'global') continue;
+    for (const path of paths) pins[path] = host;
+    draft.report('note', msg('stacks.pinned', { name, host, paths }), at);
+  }
+  const services = draftAll(draft);
+  const declared = services.flatMap((each) => (each.declared === each.service ? [] : each.declared));
+  return { services, declared, hosts, pins };
+}

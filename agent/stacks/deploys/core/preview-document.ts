@@ -1,0 +1,87 @@
+import { SCALE_TO_ZERO } from '../../../../protocol/features.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { StackDocument, StackNotice, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import { SLEEP_AFTER_MS } from '../../../../protocol/sleep.ts';
+import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
+import { ingressSettingsRecord, routeRecords } from '../../../traffic/ingress/records.ts';
+import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
+import { notice } from './draft.ts';
+import { inventoryIdOf, wantedRoutes } from './plan-routes.ts';
+import { previewNetworkOf, previewVariablesOf } from './preview-names.ts';
+import { previewRoutes } from './preview-routes.ts';
+
+/** Gives a preview or a fork its own networks and volumes in place of shared ones. */
+export function ownObjectsOf(
+  { networks = [], volumes = [] }: StackDocument,
+  group: string,
+  code: 'previews.own-copy' | 'forks.own-copy',
+) {
+  const shared = [
+    ...networks.filter(({ external, macvlan }) => external || macvlan),
+    ...volumes.filter(({ external, nfs, plugin }) => external || nfs || plugin),
+  ];
+  return {
+    networks: networks.map(({ external: _, macvlan: __, ...network }) => ({
+      ...network,
+      name: previewNetworkOf(group, network.name),
+    })),
+    volumes: volumes.map(
+      ({ external: _, nfs: __, plugin: ___, standbyIntervalMs: _interval, autoFailover: _auto, ...volume }) => volume,
+    ),
+    notices: shared.map(({ name, at }) => notice('warning', msg(code, { name }), at)),
+  };
+}
+
+/** Lowers the priority of a critical service in a preview or a fork, which must not displace production. */
+export function withoutCritical(service: StackService, notices: StackNotice[]): StackService {
+  const { priority, ...spec } = service.spec;
+  if (priority !== 'critical') return service;
+  notices.push(notice('note', msg('priorities.not-critical', { name: service.name }), service.at));
+  return { ...service, spec };
+}
+
+/**
+ * Adapts a document that was written for production to a preview. Any other group's document is returned as it is.
+ * This only makes ordinary files work: the guard of the `teams` module is what keeps a preview from production.
+ *
+ * @param servicesOf returns the services of a stack's latest revision
+ */
+export function adaptToPreview(
+  view: CatalogView,
+  group: string,
+  document: StackDocument,
+  servicesOf: (stack: string) => readonly StackService[],
+): { document: StackDocument; notices: StackNotice[] } {
+  const origin = readGroup(view, group)?.preview;
+  if (origin === undefined) return { document, notices: [] };
+  const { parent, number } = origin;
+  const domain = view.get(ingressSettingsRecord.key())?.domain;
+  if (domain === undefined) return { document, notices: [notice('error', msg('previews.no-domain'))] };
+  const declared = servicesOf(parent)
+    .flatMap((service) => wantedRoutes(parent, service))
+    .flatMap(({ first, at }) => (first && at ? inventoryIdOf(first) : []));
+  const ofParent = view.list(routeRecords.prefix(parent)).map(({ value }) => value);
+  const added = ofParent.filter(({ app, id }) => !declared.includes(`${app}/${id}`));
+  const { routesOf, notices } = previewRoutes(document.services, added, { group, domain });
+  if (ofParent.length === 0) notices.push(notice('warning', msg('previews.parent-has-no-route', { parent })));
+  const lowered = document.services.map((service) => withoutCritical(service, notices));
+  // A preview deploys unattended, so a canary would never be promoted.
+  const services = lowered.map(({ canary: _, traffic: __, ports = [], ...service }): StackService => {
+    const { ports: onHost = [], ...spec } = service.spec;
+    if (ports.length + onHost.length > 0)
+      notices.push(notice('note', msg('previews.ports-left-out', { name: service.name }), ports[0]?.at ?? service.at));
+    const networks = spec.networks?.map((each) => ({ ...each, name: previewNetworkOf(group, each.name) }));
+    const env = { ...previewVariablesOf(group, number, domain), ...spec.env };
+    const routes = routesOf(service.name);
+    const isSite = routes.length > 0 && (service.mode ?? 'replicated') === 'replicated' && !service.schedule;
+    const sleep = isSite && isFeatureUsable(view, SCALE_TO_ZERO) && { sleepAfterMs: SLEEP_AFTER_MS.ofPreviews };
+    return { ...sleep, ...service, spec: { ...spec, env, ...(networks && { networks }) }, routes };
+  });
+  for (const { name, valueBase64, at } of document.secrets ?? [])
+    if (valueBase64 === undefined && !liveSecret(view, group, name) && liveSecret(view, parent, name))
+      notices.push(notice('error', msg('previews.secret-missing', { name, parent }), at));
+  const { notices: ofObjects, ...objects } = ownObjectsOf(document, group, 'previews.own-copy');
+  return { document: { ...document, ...objects, services }, notices: [...notices, ...ofObjects] };
+}

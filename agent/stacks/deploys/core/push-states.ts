@@ -1,0 +1,91 @@
+import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import type { GitAuth } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
+import type { StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { type CatalogView, type Refused, refuse, type Write } from '../../../foundation/catalog/core/verdict.ts';
+import { type GitStackRecord, gitStackRecords, type PushState, pushStateWrite, readPushState } from '../git-records.ts';
+
+const DETAIL_LENGTH = 2_048;
+
+/** The name of a stack's generated deploy key starts with this. No build definition can have that name. */
+export const DEPLOY_KEY_PREFIX = 'stack.deploy-key-';
+
+/** Returns a stack's deploy key, if Shoal has generated it. */
+export function generatedKeyOf(stack: GitStackRecord | undefined): GitAuth | undefined {
+  const auth = stack?.pin ? undefined : stack?.settings.auth;
+  return auth?.type === 'deploy-key' && auth.secret?.startsWith(DEPLOY_KEY_PREFIX) ? auth : undefined;
+}
+
+/** Checks whether a push may still be deployed. Only the newest one can be open. */
+export const isOpen = ({ state }: Push): boolean => state === 'queued' || state === 'building' || state === 'waiting';
+
+/** Changes one push. Its earlier reason is dropped, and so is its confirmation if it waits again. */
+export function withPush(state: PushState, id: string, change: Partial<Push>, reason?: Message): PushState {
+  const changed = ({ detail: _text, codedDetail: _coded, confirmedBy, ...push }: Push): Push => ({
+    ...push,
+    ...(confirmedBy && change.state !== 'waiting' && { confirmedBy }),
+    ...change,
+    ...(reason && toDetail(reason, DETAIL_LENGTH)),
+  });
+  return { ...state, pushes: state.pushes.map((push) => (push.id === id ? changed(push) : push)) };
+}
+
+/** Returns the write that gives a push its operation. A push that was superseded or disconnected meanwhile is refused. */
+export function startPush(
+  view: CatalogView,
+  id: string,
+  { group, id: operationId }: StackOperationRecord,
+): Write[] | Refused {
+  const stack = view.get(gitStackRecords.key(group));
+  const state = stack && readPushState(view, stack);
+  if (!state?.pushes.some((push) => push.id === id && isOpen(push)))
+    return refuse('conflict', msg('stacks.changed', { stack: group }));
+  return [pushStateWrite(withPush(state, id, { state: 'deploying', operationId }))];
+}
+
+/** Adds its repository to a stack. It is not `running` while its latest commit is not deployed. */
+function withGit(view: CatalogView, stack: Stack): Stack {
+  const record = view.get(gitStackRecords.key(stack.name));
+  if (record === undefined) return stack;
+  const { head, problem, pushes } = readPushState(view, record);
+  const { url, branch = head?.ref.replace(/^refs\/heads\//, '') } = record.settings;
+  const [push] = pushes;
+  const { subject } = pushes.find((one) => one.subject && one.commit === stack.revisions.at(-1)?.commit) ?? {};
+  const git = {
+    url,
+    ...(branch && { branch }),
+    ...(subject && { subject }),
+    ...(problem && { problem }),
+    ...(push && { push }),
+  };
+  if (push?.state === 'queued' || push?.state === 'building' || push?.state === 'deploying')
+    return { ...stack, git, status: 'deploying' };
+  if (stack.status !== 'running') return { ...stack, git };
+  const isEmpty = stack.services.length === 0;
+  if (isEmpty && push?.state === 'failed') return { ...stack, git, status: 'failed' };
+  const isBehind = isEmpty || problem !== undefined || push?.state === 'failed' || push?.state === 'waiting';
+  return { ...stack, git, status: isBehind ? 'degraded' : 'running' };
+}
+
+/** Adds their repositories to the deployed stacks, and the stacks that follow one but have nothing deployed. */
+export function withGitStacks(view: CatalogView, deployed: readonly Stack[]): Stack[] {
+  const names = new Set(deployed.map(({ name }) => name));
+  const others = view
+    .list(gitStackRecords.prefix())
+    .filter(({ value }) => !names.has(value.group))
+    .map(
+      ({ value: { group: name, createdAt } }): Stack => ({
+        name,
+        createdAt,
+        revisions: [],
+        services: [],
+        status: 'running',
+      }),
+    );
+  return [...deployed, ...others].map((stack) => {
+    const { preview, fork } = readGroup(view, stack.name) ?? {};
+    return withGit(view, { ...stack, ...(preview && { preview }), ...(fork && { fork }) });
+  });
+}

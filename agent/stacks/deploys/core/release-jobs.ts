@@ -1,0 +1,67 @@
+import type { StackInventory } from '../../../../protocol/schemas/stacks/stack.ts';
+import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { latestVersion } from '../../../workloads/apps/core/versions.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { hashHex } from '../../../foundation/lib/core/hash.ts';
+
+/** Marks the job of a release command. Its value is the stack's operation, so each deploy has its own version of the job. */
+export const RELEASE_LABEL = 'stack.shoal.release';
+const DEFAULT_TIMEOUT_MS = 30 * 60_000;
+
+/** Returns the name of the job that runs a service's release command. Like any app's name, it has at most 63 characters. */
+export const releaseJobOf = (service: string): string =>
+  `${service.length <= 55 ? service : `${service.slice(0, 47)}${hashHex(service).slice(0, 8)}`}-release`;
+
+export function hasReleaseJob(view: CatalogView, group: string, service: string): boolean {
+  const job = readApp(view, group, releaseJobOf(service));
+  return job?.mode === 'job' && latestVersion(view, job)?.spec.labels?.[RELEASE_LABEL] !== undefined;
+}
+
+/** Lists the existing jobs of a stack's release commands. */
+export const releaseJobsOf = (
+  view: CatalogView,
+  group: string,
+  { releases = [] }: Pick<StackInventory, 'releases'>,
+): string[] => releases.filter((service) => hasReleaseJob(view, group, service)).map(releaseJobOf);
+
+/** The settings that would give the job the service's traffic, or that only a server needs. */
+const SERVICE_FIELDS = [
+  'command',
+  'ports',
+  'hostname',
+  'endpointMode',
+  'zoneRouting',
+  'health',
+  'imageHealth',
+  'roles',
+  'restartRules',
+  'retries',
+  'stopFirst',
+  'maxPerHost',
+  'spread',
+  'affinity',
+  'sidecars',
+  'initContainers',
+] as const;
+
+/** Returns the spec of a release command. It replaces the entrypoint, which might ignore its arguments and start the server. */
+export function releaseSpecOf(
+  service: VersionSpec,
+  { command, timeoutMs = DEFAULT_TIMEOUT_MS }: NonNullable<StackService['release']>,
+): VersionSpec {
+  const spec: VersionSpec = {
+    ...service,
+    entrypoint: command,
+    restart: 'never',
+    timeoutMs,
+    labels: { [RELEASE_LABEL]: '' },
+  };
+  for (const field of SERVICE_FIELDS) delete spec[field];
+  if (spec.networks) spec.networks = spec.networks.map(({ name }) => ({ name }));
+  // The old replicas still have the volumes, as with `docker compose run`.
+  if (spec.volumes)
+    spec.volumes = spec.volumes.map((mount) => (mount.readOnly ? mount : { ...mount, multiWriter: true }));
+  return spec;
+}

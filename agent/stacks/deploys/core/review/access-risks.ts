@@ -1,0 +1,191 @@
+import { MAIN } from '../../../../../protocol/extra-containers.ts';
+import { msg } from '../../../../../protocol/messages/message.ts';
+import { isWithin, policyPathOf } from '../../../../../protocol/route-policies.ts';
+import { formatRoute } from '../../../../../protocol/route-syntax.ts';
+import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
+import { accessRules, hasAccessRule, type RoutePolicy } from '../../../../../protocol/schemas/traffic/route-policy.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { appPathOf } from '../../../../traffic/ingress/core/bypasses.ts';
+import { nameOf } from '../../../../traffic/ingress/core/route-table.ts';
+import { ingressSettingsRecord } from '../../../../traffic/ingress/records.ts';
+import { networkRecords } from '../../../../traffic/network/records.ts';
+import type { Draft } from '../draft.ts';
+import { containerImagesOf } from '../image-pins.ts';
+import { isSame, parseValue } from '../overrides/fields.ts';
+import type { Drifts } from '../overrides/find-overrides.ts';
+import type { LiveService } from '../overrides/service-fields.ts';
+import type { Risk, Sides } from './risk.ts';
+import { weakenedRules } from './weakened-rules.ts';
+
+const loosened = { kind: 'access-loosened', needsConfirmation: false, blocksPush: true } as const;
+
+const policiesOf = (route: RouteRecord): readonly RoutePolicy[] => route.options?.policies ?? [];
+const routesOf = (services: Sides['before']) => [...services.values()].flatMap(({ routes }) => routes);
+const covering = (policies: readonly RoutePolicy[], path: string) =>
+  policies.filter((policy) => isWithin(path.toLowerCase(), policyPathOf(policy)));
+
+/** Finds the URLs that are served with weaker rules than before, by whichever route and service. */
+function* openedUrls(sides: Sides, domain: string): Generator<Risk> {
+  const siteOf = (route: RouteRecord) =>
+    route.internal ? `${route.app}:${route.port}` : (nameOf(route, domain) ?? '');
+  const index = (routes: readonly RouteRecord[]) =>
+    Map.groupBy(
+      routes.toSorted((a, b) => (b.path ?? '').length - (a.path ?? '').length),
+      siteOf,
+    );
+  const [before, after] = [index(routesOf(sides.before)), index(routesOf(sides.after))];
+  const [oldDefault, newDefault] = [sides.before, sides.after].map((side) =>
+    routesOf(side).filter((route) => route.default),
+  );
+  for (const site of new Set([...before.keys(), ...after.keys(), '*'])) {
+    const candidates = (routes: typeof before) =>
+      [site, site.replace(/^[^.]+\./, '*.')].flatMap((name) => routes.get(name) ?? []);
+    const olds = (site === '*' ? oldDefault : candidates(before)) ?? [];
+    if (olds.every((route) => policiesOf(route).length === 0)) continue;
+    const news = [...candidates(after), ...(olds[0]?.internal ? [] : (newDefault ?? []))];
+    if (isSame(olds, news.slice(0, olds.length)) && candidates(after).length <= olds.length) continue;
+    const paths = [...olds, ...news].flatMap((route) => [route.path ?? '', ...policiesOf(route).map(policyPathOf)]);
+    for (const path of new Set(paths)) {
+      const serving = (routes: readonly RouteRecord[]) =>
+        routes.find((route) => route.protocol === 'http' && isWithin(path, route.path ?? ''));
+      const isPassedThrough = (route: RouteRecord) => route.protocol === 'tls';
+      const old = serving(olds);
+      const next = (olds.some(isPassedThrough) ? undefined : news.find(isPassedThrough)) ?? serving(news);
+      if (old === undefined || next === undefined) continue;
+      const terms = covering(policiesOf(next), path);
+      const rules = weakenedRules(covering(policiesOf(old), path), terms);
+      const params = { route: formatRoute(old), path: path || '/', rules };
+      if (rules.length > 0)
+        yield { ...loosened, service: old.app, terms, message: msg('overrides.access-loosened', params) };
+    }
+  }
+}
+
+/** A way from outside the mesh to a service. Its paths are those that the app sees. */
+interface Entrance {
+  readonly app: string;
+  readonly address: string;
+  readonly port?: number | undefined;
+  readonly path: string;
+  readonly policies: readonly RoutePolicy[];
+}
+
+function entrancesOf(view: CatalogView, { app: { name: app }, routes, version }: LiveService): Entrance[] {
+  const { ports = [], networkMode, networks = [] } = version.spec;
+  const direct = [
+    ...ports
+      .filter(({ address }) => !address?.startsWith('127.'))
+      .map(
+        ({ address = '0.0.0.0', host = '', container, protocol = 'tcp' }) =>
+          `${address}:${host}:${container}/${protocol}`,
+      ),
+    ...(networkMode === 'host' ? ['network_mode: host'] : []),
+    ...networks.flatMap(({ name }) => (view.get(networkRecords.key(name))?.macvlan ? `networks: ${name}` : [])),
+  ];
+  const routed = routes.flatMap((route) => {
+    // The clients of an internal route can connect to the container anyway.
+    if (route.internal) return [];
+    const { fallback } = route.options ?? {};
+    const policies = policiesOf(route).map((policy) => ({ ...policy, path: appPathOf(route, policy) }));
+    const entrance = { app, address: formatRoute(route), port: route.targetPort, path: appPathOf(route), policies };
+    return fallback && 'app' in fallback ? [entrance, { ...entrance, ...fallback }] : entrance;
+  });
+  return [...routed, ...direct.map((address) => ({ app, address, path: '', policies: [] }))];
+}
+
+const admitsMore = (next: Entrance, path: string, old: readonly RoutePolicy[]): boolean =>
+  weakenedRules(old, covering(next.policies, path)).some((rule) => accessRules.some((each) => each === rule));
+const redirects = ({ policies }: Entrance, path: string) => covering(policies, path).some(({ redirect }) => redirect);
+
+/** Checks whether an entrance reaches what a policy protects, with weaker rules than that policy and than it had itself. */
+function avoids(next: Entrance, policy: RoutePolicy, earlier: readonly Entrance[]): boolean {
+  const guarded = policyPathOf(policy);
+  const path = guarded.length > next.path.length ? guarded : next.path;
+  if (!isWithin(path, guarded) || !isWithin(path, next.path) || redirects(next, path)) return false;
+  const wasAsOpen = (old: Entrance) =>
+    old.port === next.port &&
+    isWithin(path, old.path) &&
+    !redirects(old, path) &&
+    !admitsMore(next, path, covering(old.policies, path));
+  return !earlier.some(wasAsOpen) && admitsMore(next, path, [policy]);
+}
+
+type Entrances = Readonly<Record<keyof Sides, readonly Entrance[]>>;
+
+/** Finds the new ways to a protected service. If it loses its route, every new service may be the same one under another name. */
+function* openedServices(sides: Sides, { before, after }: Entrances): Generator<Risk> {
+  for (const [app, own] of Map.groupBy(before, (entrance) => entrance.app)) {
+    const guarded = own.filter(({ policies }) => policies.some(hasAccessRule));
+    const remaining = after.filter((next) => next.app === app);
+    const gone = guarded.filter(({ address }) => remaining.every((next) => next.address !== address));
+    const isHeir = (next: Entrance) => gone.length > 0 && !sides.before.has(next.app);
+    for (const next of guarded.length === 0 ? [] : [...remaining, ...after.filter(isHeir)]) {
+      const earlier = own.filter(({ address }) => address === next.address);
+      if (earlier.some((old) => isSame(old, next))) continue;
+      const avoided = guarded.find(({ policies }) => policies.some((policy) => avoids(next, policy, earlier)));
+      if (avoided === undefined) continue;
+      const params = { way: next.address, name: next.app, route: avoided.address };
+      yield { ...loosened, service: app, terms: next.policies, message: msg('overrides.access-bypassed', params) };
+    }
+    // Otherwise one push could remove a protected route, and the next one add it without its policy.
+    for (const { address: route, policies } of sides.after.has(app) ? gone : []) {
+      const livesOn = (policy: RoutePolicy) =>
+        remaining.some((next) => !admitsMore(next, policyPathOf(policy), [policy]));
+      if (!policies.every(livesOn))
+        yield { ...loosened, service: app, message: msg('stacks.protected-route-removed', { route, app }) };
+    }
+  }
+}
+
+/** Returns the names and digests of a service's main image, and optionally those of its sidecars. */
+function imagesOf(service: LiveService | undefined, withSidecars = false): string[] {
+  if (service === undefined) return [];
+  const { app, version } = service;
+  const sidecars = (withSidecars && version.spec.sidecars) || [];
+  return containerImagesOf(app.name, version)
+    .filter(({ container }) => container === MAIN || sidecars.some(({ name }) => name === container))
+    .flatMap(({ image, digest }) => [image, digest ?? image]);
+}
+
+/** Finds the new ways to other services that run the image of a protected one. A copy that was as open before is not new. */
+function* openedCopies(sides: Sides, { before, after }: Entrances, drifts: Drifts): Generator<Risk> {
+  // With the image of the previous source, because an upgrade or a rollback of one app holds only until this deploy.
+  const declaredImageOf = (app: string) => [drifts.get(app)?.baseline.declared.image ?? []].flat().map(parseValue);
+  const oldImagesOf = (app: string, withSidecars?: boolean) => [
+    ...imagesOf(sides.before.get(app), withSidecars),
+    ...declaredImageOf(app),
+  ];
+  const protectedOnes = before.filter(({ policies }) => policies.some(hasAccessRule));
+  for (const [original, guarded] of Map.groupBy(protectedOnes, ({ app }) => app)) {
+    const oldImages = oldImagesOf(original);
+    const images = [...oldImages, ...imagesOf(sides.after.get(original))];
+    const wasCopy = (app: string) => oldImagesOf(app, true).some((image) => oldImages.includes(image));
+    const isCopy = (app: string) => imagesOf(sides.after.get(app), true).some((image) => images.includes(image));
+    for (const next of after.filter(({ app }) => app !== original && isCopy(app))) {
+      const isRenamed = (old: Entrance) => !sides.after.has(old.app) && old.address === next.address;
+      const earlier = before
+        .filter((old) => (old.app === next.app || isRenamed(old)) && wasCopy(old.app))
+        .map((old) => ({ ...old, port: next.port }));
+      const avoided = guarded.find(({ policies }) => policies.some((policy) => avoids(next, policy, earlier)));
+      if (avoided === undefined) continue;
+      const params = { way: next.address, name: next.app, original, route: avoided.address };
+      yield { ...loosened, service: next.app, terms: next.policies, message: msg('overrides.access-copied', params) };
+    }
+  }
+}
+
+/** Lists the ways in which a deploy admits requests that a route's policy refuses now. */
+export function accessRisks(draft: Draft, sides: Sides, drifts: Drifts): Risk[] {
+  const ofUrls = [...openedUrls(sides, draft.before.get(ingressSettingsRecord.key())?.domain ?? 'invalid')];
+  const isRepeated = ({ message: { params } }: Risk) =>
+    params.way === params.route && ofUrls.some(({ message }) => message.params.route === params.route);
+  const entrances = {
+    before: [...sides.before.values()].flatMap((service) => entrancesOf(draft.before, service)),
+    after: [...sides.after.values()].flatMap((service) => entrancesOf(draft.view, service)),
+  };
+  const ofServices = [...openedServices(sides, entrances)];
+  const ofCopies = [...openedCopies(sides, entrances, drifts)].filter(({ message: { params } }) =>
+    ofServices.every(({ message }) => message.params.way !== params.way || message.params.name !== params.name),
+  );
+  return [...ofUrls, ...[...ofServices, ...ofCopies].filter((risk) => !isRepeated(risk))];
+}

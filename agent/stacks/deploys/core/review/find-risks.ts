@@ -1,0 +1,91 @@
+import { msg } from '../../../../../protocol/messages/message.ts';
+import { formatRoute } from '../../../../../protocol/route-syntax.ts';
+import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
+import type { StackInventory } from '../../../../../protocol/schemas/stacks/stack.ts';
+import { appRecords } from '../../../../workloads/apps/records.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import type { Baseline } from '../change-set.ts';
+import type { Draft } from '../draft.ts';
+import type { Drifts } from '../overrides/find-overrides.ts';
+import { isAddedIn } from '../overrides/merge-route.ts';
+import { routeKeyOf } from '../overrides/route-fields.ts';
+import { type LiveService, readService } from '../overrides/service-fields.ts';
+import { accessRisks } from './access-risks.ts';
+import { mountRisks } from './mount-risks.ts';
+import type { Risk, Sides } from './risk.ts';
+
+export interface RisksInput {
+  readonly group: string;
+  readonly pruned: readonly string[];
+  /** Whether the user has asked for the removal of services. That covers their routes and mounts. */
+  readonly isPruneConfirmed: boolean;
+  readonly pins: StackInventory['pins'];
+  readonly drifts: Drifts;
+  /** Those of this deploy. */
+  readonly baselines: readonly Baseline[];
+}
+
+/** Returns where clients find a route. It is not removed if another service takes that over. */
+function addressOf(route: RouteRecord): string {
+  if (route.subdomain === undefined) return `${route.internal ? route.app : ''}${routeKeyOf(route)}`;
+  return route.default ? 'default' : `${route.subdomain} ${route.assignedPort}`;
+}
+
+const publishedPortsOf = ({ app, version }: LiveService) =>
+  (version.spec.ports ?? []).map(({ host, container, protocol = 'tcp' }) => ({
+    address: host === undefined ? `${app.name} ${protocol}/${container}` : `routes.${protocol}/${host}`,
+    port: `${host ?? container}/${protocol}`,
+  }));
+
+function* removals({ before, after }: Sides, { pruned, drifts }: RisksInput): Generator<Risk> {
+  const served = new Set(
+    [...after.values()].flatMap((service) => [
+      ...service.routes.flatMap((route) => [addressOf(route), addressOf({ ...route, default: false })]),
+      ...publishedPortsOf(service).map(({ address }) => address),
+    ]),
+  );
+  for (const [name, service] of before) {
+    const risk = { service: name, kind: 'route-removed', needsConfirmation: true, blocksPush: false } as const;
+    if (pruned.includes(name))
+      yield { ...risk, kind: 'service-removed', message: msg('overrides.service-removed', { name }) };
+    for (const route of service.routes.filter((each) => !served.has(addressOf(each)))) {
+      // A push may remove only what an earlier commit has defined.
+      const blocksPush = isAddedIn(drifts.get(name)?.overrides, route);
+      yield { ...risk, blocksPush, message: msg('overrides.route-removed', { name, route: formatRoute(route) }) };
+    }
+    for (const { address, port } of publishedPortsOf(service))
+      if (!served.has(address)) yield { ...risk, message: msg('overrides.port-removed', { name, port }) };
+  }
+}
+
+/** Lists what a finished draft takes away. It compares the two states, so the cause of a loss does not matter. */
+export function findRisks(draft: Draft, input: RisksInput): Risk[] {
+  const { group, pruned, drifts, baselines } = input;
+  const servicesOf = (view: CatalogView, read: (name: string) => LiveService | undefined) =>
+    new Map(
+      view
+        .list(appRecords.prefix(group))
+        .flatMap(({ value }) => read(value.name) ?? [])
+        .map((service) => [service.app.name, service]),
+    );
+  const sides = {
+    before: servicesOf(draft.before, (name) => drifts.get(name)?.live ?? readService(draft.before, group, name)),
+    after: servicesOf(draft.view, (name) =>
+      pruned.includes(name)
+        ? undefined
+        : readService(
+            draft.view,
+            group,
+            name,
+            baselines.find((each) => each.name === name),
+          ),
+    ),
+  };
+  return [
+    ...removals(sides, input),
+    ...mountRisks(draft, group, sides, input.pins),
+    ...accessRisks(draft, sides, drifts),
+  ].map((risk) =>
+    input.isPruneConfirmed && pruned.includes(risk.service ?? '') ? { ...risk, needsConfirmation: false } : risk,
+  );
+}

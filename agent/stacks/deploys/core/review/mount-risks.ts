@@ -1,0 +1,99 @@
+import { extrasOf } from '../../../../../protocol/extra-containers.ts';
+import { msg } from '../../../../../protocol/messages/message.ts';
+import { isWithin } from '../../../../../protocol/route-policies.ts';
+import type { StackInventory } from '../../../../../protocol/schemas/stacks/stack.ts';
+import { mountPointsOf } from '../../../../workloads/apps/core/file-paths.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { currentCopy } from '../../../../storage/volumes/core/copies.ts';
+import { baseName, containerMounts, normalPath } from '../../../../storage/volumes/core/mounts.ts';
+import { volumeRecords } from '../../../../storage/volumes/records.ts';
+import type { Draft } from '../draft.ts';
+import { inventoryOf } from '../inventory.ts';
+import type { LiveService } from '../overrides/service-fields.ts';
+import type { Risk, Sides } from './risk.ts';
+
+type Pins = StackInventory['pins'];
+
+interface Storage {
+  /** The path in the container, after the name of the sidecar if it is in one. */
+  readonly target: string;
+  /** A volume with its subpath, or a host path with its host. Absent if the mount keeps no data. */
+  readonly source?: string;
+  readonly volume?: string;
+  /** Present if each replica has its own volume. Their names depend on this. */
+  readonly layout?: string;
+}
+
+/** Host paths that hold no data of an app. */
+const SYSTEM_PATH = /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone))(\/|$)|\.sock$/;
+
+function storageOf(view: CatalogView, { app, version, fields }: LiveService, pins: Pins): Storage[] {
+  return [{ ...version.spec, name: undefined }, ...extrasOf(version.spec)].flatMap(({ name: extra, ...spec }) => {
+    const at = (path: string) => `${extra === undefined ? '' : `${extra}:`}${normalPath(path)}`;
+    const volumes = containerMounts(view, app, spec, extra).map(({ name, target, subpath, sharing }) => ({
+      target: at(target),
+      source: subpath ? `${name}/${subpath.path}` : name,
+      volume: name,
+      ...(sharing === 'per-replica' && { layout: `${fields.cluster} ${app.mode === 'global'}` }),
+    }));
+    const binds = (spec.binds ?? []).flatMap((bind) => {
+      const [path = '', target = '', options = ''] = bind.split(':');
+      const isData = path in pins || !(SYSTEM_PATH.test(path) || options.split(',').includes('ro'));
+      const host = app.mode === 'global' ? undefined : pins[path];
+      return isData ? { target: at(target), source: host ? `${host}:${path}` : path } : [];
+    });
+    const lasting = [...volumes, ...binds];
+    const others = mountPointsOf(spec).map(({ path }) => ({ target: at(path) }));
+    return [...lasting, ...others.filter(({ target }) => lasting.every((each) => each.target !== target))];
+  });
+}
+
+/** The first replica in the default cluster keeps a volume that becomes per-replica. */
+const hasSameData = (old: Storage, next: Storage): boolean =>
+  old.source === next.source && (old.layout === next.layout || (!old.layout && next.layout === '"default" false'));
+
+/**
+ * Lists the mounts that lose their volume or data path, or that a new mount partly hides.
+ *
+ * @param pins the hosts of the data paths after the deploy
+ */
+export function* mountRisks({ before, view }: Draft, group: string, sides: Sides, pins: Pins): Generator<Risk> {
+  // A volume that a user has named counts even if it was empty when its host last looked.
+  const withData = before.list(volumeRecords.prefix(group)).flatMap(({ value: { name, nfs, plugin, image } }) => {
+    const copy = currentCopy(before, group, name);
+    return nfs || plugin || (copy && !(image && copy.isDisposable)) ? baseName(name) : [];
+  });
+  const oldPins = { ...pins, ...inventoryOf(before, group).pins };
+  for (const [name, service] of sides.before) {
+    const successor = sides.after.get(name);
+    const [olds, news] = [storageOf(before, service, oldPins), successor ? storageOf(view, successor, pins) : []];
+    for (const old of olds) {
+      const { source, target, volume } = old;
+      if (source === undefined) continue;
+      const hasData = volume === undefined || withData.includes(volume);
+      const risk = { service: name, hasData, blocksPush: hasData, needsConfirmation: true };
+      const params = { name, source, target };
+      const next = news.find((each) => each.target === target);
+      if (next?.source === undefined)
+        yield { ...risk, kind: 'mount-removed', message: msg('overrides.mount-removed', params) };
+      else if (next.source !== source)
+        yield {
+          ...risk,
+          kind: 'mount-replaced',
+          message: msg('overrides.mount-replaced', { ...params, next: next.source }),
+        };
+      else if (!hasSameData(old, next))
+        yield { ...risk, kind: 'mount-replaced', message: msg('overrides.mount-regrouped', params) };
+      for (const { target: path, source: other } of next && hasData ? news : []) {
+        const isNewBelow = isWithin(path, target) && olds.every((each) => each.target !== path);
+        if (isNewBelow && other !== source + path.slice(target.length))
+          yield {
+            ...risk,
+            kind: 'mount-replaced',
+            needsConfirmation: false,
+            message: msg('overrides.mount-hidden', { name, source, path }),
+          };
+      }
+    }
+  }
+}

@@ -1,0 +1,168 @@
+import { msg, toDetail } from '../../../../../protocol/messages/message.ts';
+import { ROUTE_POLICIES } from '../../../../../protocol/schemas/traffic/route.ts';
+import type { StackReview, StackRisk } from '../../../../../protocol/schemas/stacks/stack-review.ts';
+import { isFeatureUsable } from '../../../../foundation/hosts/core/usable-feature.ts';
+import type { Baseline, PinnedDocument, PinnedService, Put } from '../change-set.ts';
+import type { Draft } from '../draft.ts';
+import { baselineOf, emptyBaseline, STACK, secretFields } from '../overrides/baselines.ts';
+import { type Change, changesBetween, type Fields, fieldNameOf, isSame, valueAt } from '../overrides/fields.ts';
+import { type Drift, liveSecretFields, type OverridesInput } from '../overrides/find-overrides.ts';
+import { staysRemoved } from '../overrides/merge-route.ts';
+import { isRouteKey, routeKeyOf } from '../overrides/route-fields.ts';
+import { hasAutoRedirect, readService } from '../overrides/service-fields.ts';
+import { readRoute } from '../plan-routes.ts';
+import { describeChange, visibleChanges } from './describe-changes.ts';
+import { findRisks, type RisksInput } from './find-risks.ts';
+import type { Mask } from './mask.ts';
+import type { Risk } from './risk.ts';
+
+export interface ReviewInput extends OverridesInput {
+  readonly mask: Mask;
+  readonly isRollback?: boolean;
+  /** Those that come from the source, and not from a comparison of states. */
+  readonly sourceRisks?: readonly Risk[] | undefined;
+  readonly keyedHash: (value: unknown) => string;
+}
+
+interface Reviewed {
+  readonly baseline: Baseline;
+  readonly diff: readonly Change[];
+  /** The fields after the deploy, in the form in which the overrides were found. */
+  readonly after: Fields;
+}
+
+function reviewService(draft: Draft, input: ReviewInput, service: PinnedService, drift: Drift | undefined): Reviewed[] {
+  const { group } = input;
+  const { name, at } = service;
+  const isChosen = (put: Put) => readRoute(draft.view, put) !== undefined || staysRemoved(put, drift);
+  const fresh = baselineOf(draft.before, input, service, isChosen);
+  const before = drift?.live ?? readService(draft.before, group, name);
+  const known = Object.fromEntries(
+    before?.routes.map((route) => [routeKeyOf(route), hasAutoRedirect(route, drift?.baseline)]) ?? [],
+  );
+  const oldRoutes = Object.entries(drift?.baseline.declared ?? {}).filter(([key]) => isRouteKey(key));
+  const others = Object.entries(fresh.declared).filter(([key]) => !isRouteKey(key));
+  const declared = Object.fromEntries([...others, ...oldRoutes]);
+  const after = readService(draft.view, group, name, { ...fresh, declared, autoRedirects: known });
+  if (after === undefined) return [];
+  const isUpgraded = isFeatureUsable(draft.before, ROUTE_POLICIES);
+  const autoRedirects = Object.fromEntries(after.routes.map(routeKeyOf).map((key) => [key, known[key] ?? isUpgraded]));
+  // A new app gets its routes last, so a failure can leave it without them.
+  const missing = before?.app.uid === after.app.uid ? [] : after.routes.map((route) => ({ path: [routeKeyOf(route)] }));
+  const changes = before ? changesBetween(before.fields, after.fields) : [];
+  for (const { cluster, version } of after.app.deployments)
+    if (version !== after.version.number && `clusters.${cluster}` in after.fields)
+      draft.report(
+        'warning',
+        msg('overrides.other-cluster', { app: `${group}/${name}`, cluster, version: after.version.number }),
+        at,
+      );
+  const baseline = { ...fresh, autoRedirects, version: after.version.number, applied: [...changes, ...missing] };
+  return [{ baseline, diff: before ? visibleChanges(before, after) : [], after: after.fields }];
+}
+
+function reviewSecrets(
+  draft: Draft,
+  input: ReviewInput,
+  { secrets }: PinnedDocument,
+  drift: Drift | undefined,
+): Reviewed {
+  const declared = secretFields(input, secrets);
+  const after = liveSecretFields(draft.view, input, declared);
+  const diff = changesBetween(liveSecretFields(draft.before, input, declared), after).filter(({ from }) => from);
+  if (drift && drift.wanted.length < drift.overrides.length) draft.report('warning', msg('overrides.secret-reset'));
+  return { baseline: { ...emptyBaseline(STACK), declared, applied: diff }, diff, after };
+}
+
+/** Reads from the draft what became of each override. One that the new source has adopted is no longer listed. */
+function outcomesOf({ baseline, after }: Reviewed, drift: Drift | undefined) {
+  return (drift?.overrides ?? []).flatMap((override) => {
+    const from = valueAt(baseline.declared, override.path);
+    if (isSame(from, override.to)) return [];
+    const isKept = isSame(valueAt(after, override.path), override.to);
+    const outcome = drift?.wanted.includes(override) ? (isKept ? 'kept' : 'replaced') : 'reset';
+    return { ...override, from, outcome } as const;
+  });
+}
+
+function reportOutcomes(
+  draft: Draft,
+  { group, reset }: ReviewInput,
+  overrides: Required<StackReview>['overrides'],
+): void {
+  if ((reset?.service ?? reset?.field) && overrides.every(({ outcome }) => outcome !== 'reset'))
+    draft.report('error', msg('overrides.none-match', { stack: group }));
+  const replaced = overrides.filter(({ outcome }) => outcome === 'replaced');
+  for (const [name, each] of Map.groupBy(replaced, ({ service = group }) => service))
+    draft.report('warning', msg('overrides.replaced', { name, fields: each.map(({ field }) => field) }));
+}
+
+interface Drafted extends Pick<RisksInput, 'drifts' | 'pruned' | 'pins'> {
+  /** The source's, without overrides. */
+  readonly document: PinnedDocument;
+}
+
+/** Losses are also warnings, for clients that show only notices. `draftRoutes` warns of changes to access. */
+function reviewRisks(
+  draft: Draft,
+  { history, keyedHash, sourceRisks = [] }: ReviewInput,
+  found: readonly Risk[],
+): StackRisk[] {
+  const unknown: Risk = {
+    kind: 'overrides-unknown',
+    needsConfirmation: true,
+    blocksPush: true,
+    message: msg('overrides.unknown'),
+  };
+  const risks = [...sourceRisks, ...found, ...(history.isUnreadable ? [unknown] : [])];
+  const byId = new Map(risks.map((risk) => [keyedHash([risk.message, risk.terms]).slice(0, 16), risk]));
+  return [...byId].map(([id, { message, terms: _, ...risk }]) => {
+    if (risk.kind !== 'access-loosened') draft.report('warning', message);
+    return { id, ...risk, ...toDetail(message, 1_024) };
+  });
+}
+
+/** Compares a finished draft with the catalog. Returns what users review, the next baselines, and the services whose source changes. */
+export function reviewPlan(draft: Draft, input: ReviewInput, { document, drifts, pruned, pins }: Drafted) {
+  const all = [
+    ...document.services.flatMap((service) => reviewService(draft, input, service, drifts.get(service.name))),
+    reviewSecrets(draft, input, document, drifts.get(STACK)),
+  ];
+  const review: Required<Pick<StackReview, 'diff' | 'overrides'>> = { diff: [], overrides: [] };
+  const restated: string[] = [];
+  const leftOf = ({ baseline, leftovers }: Drift): Baseline => ({ ...baseline, applied: leftovers });
+  const baselines = new Map([...drifts].map(([name, drift]) => [name, leftOf(drift)]));
+  for (const reviewed of all) {
+    const { baseline, diff } = reviewed;
+    const { name } = baseline;
+    const drift = drifts.get(name);
+    const outcomes = outcomesOf(reviewed, drift);
+    const describe = (change: Change) => describeChange(name, change, input.mask);
+    review.diff.push(...diff.map(describe));
+    review.overrides.push(...outcomes.map((each) => ({ ...describe(each), outcome: each.outcome })));
+    if (
+      diff.length > 0 ||
+      (drift && changesBetween(drift.baseline.declared, baseline.declared).some(({ path }) => path.at(-1) !== 'image'))
+    )
+      restated.push(name);
+    baselines.set(name, {
+      ...baseline,
+      applied: [...baseline.applied, ...(drift?.leftovers ?? [])].map(({ path, to }) => ({ path, to })),
+      kept: outcomes.filter(({ outcome }) => outcome === 'kept').map(fieldNameOf),
+    });
+  }
+  for (const name of pruned)
+    for (const change of drifts.get(name)?.overrides.filter(({ path }) => !isRouteKey(path[0])) ?? [])
+      review.overrides.push({ ...describeChange(name, change, input.mask), outcome: 'replaced' });
+  reportOutcomes(draft, input, review.overrides);
+  const next = [...baselines.values()];
+  const found = findRisks(draft, {
+    group: input.group,
+    drifts,
+    pruned,
+    pins,
+    baselines: next,
+    isPruneConfirmed: !input.isRollback,
+  });
+  return { review: { ...review, risks: reviewRisks(draft, input, found) }, baselines: next, restated };
+}

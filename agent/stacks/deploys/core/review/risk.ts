@@ -1,0 +1,12 @@
+import type { Message } from '../../../../../protocol/messages/message.ts';
+import type { StackRisk } from '../../../../../protocol/schemas/stacks/stack-review.ts';
+import type { LiveService } from '../overrides/service-fields.ts';
+
+export interface Risk extends Omit<StackRisk, 'id' | 'detail' | 'codedDetail'> {
+  readonly message: Message;
+  /** What else a user accepts with it. The id covers this. */
+  readonly terms?: unknown;
+}
+
+/** The apps of a stack's group before and after a deploy, by name. */
+export type Sides = Readonly<Record<'before' | 'after', ReadonlyMap<string, LiveService>>>;

@@ -1,0 +1,255 @@
+import { limits } from '../../../../protocol/limits.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import { isStackOperation, type StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { StackRecord } from '../../../../protocol/schemas/stacks/stack.ts';
+import { forkOf } from '../../../workloads/apps/core/groups.ts';
+import {
+  accept,
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+  type Write,
+} from '../../../foundation/catalog/core/verdict.ts';
+import { operationRecords } from '../../../foundation/catalog/records.ts';
+import {
+  beginOperation,
+  endOperation,
+  operationWrite,
+  readOperation,
+  requestCancel,
+  supersedeOperation,
+} from '../../../foundation/operations/core/lifecycle.ts';
+import { type GitStackRecord, gitStackRecords } from '../git-records.ts';
+import { chunkRecords, settingsRecords, stackRecords } from '../records.ts';
+import { inventoryOf, remainingOf, union } from './inventory.ts';
+import { generatedKeyOf, startPush } from './push-states.ts';
+import { releaseJobsOf } from './release-jobs.ts';
+
+const CHUNK_LENGTH = limits.recordBytes / 2;
+const EPOCH = timestamp({ nowMs: 0 });
+
+export function runningOperationOf(
+  view: CatalogView,
+  stack: StackRecord | undefined,
+): StackOperationRecord | undefined {
+  const operation = stack && view.get(operationRecords.key(stack.operationId));
+  return operation?.state === 'running' && isStackOperation(operation) ? operation : undefined;
+}
+
+function newOperation(
+  fields: Pick<StackOperationRecord, 'kind' | 'group' | 'phase' | 'digest' | 'volumesSince'>,
+  steps: CommandOf<'stack.deploy'>['services'],
+  context: DecideContext,
+): StackOperationRecord {
+  return {
+    ...fields,
+    ...beginOperation(context),
+    actorRole: context.actor.role,
+    services: steps.map((step) => ({ ...step, state: 'waiting', attempts: 0 })),
+  };
+}
+
+const accepted = (operation: StackOperationRecord, writes: readonly Write[]): Verdict => ({
+  ok: true,
+  writes,
+  body: operation,
+  primaryKey: stackRecords.key(operation.group),
+  operation,
+});
+
+/** Stores a planned deploy and starts its operation. A plan is valid only if no other operation has started since. */
+export function deployStack(
+  command: CommandOf<'stack.deploy'>,
+  view: CatalogView,
+  context: DecideContext,
+  start: Pick<StackOperationRecord, 'kind' | 'phase'> = {
+    kind: command.isRollback ? 'stack-rollback' : 'stack-deploy',
+    phase: 'preparing',
+  },
+): Verdict {
+  const { group, digest, content, inventory, ttlMs, source } = command;
+  const key = stackRecords.key(group);
+  const before = view.get(key);
+  const running = runningOperationOf(view, before);
+  if (running?.digest === digest && command.pushId === undefined) return accepted(running, []);
+  if (running !== undefined) return refuse('in-progress', msg('stacks.in-progress', { stack: group, id: running.id }));
+  const savedId = view.get(settingsRecords.key(group))?.id ?? '';
+  const lacksSettings = (source?.settingsId ?? savedId) !== savedId;
+  if (before?.operationId !== command.basedOn || content === '' || lacksSettings)
+    return refuse('conflict', msg('stacks.changed', { stack: group }));
+  const operation = newOperation({ ...start, group, digest }, command.services, context);
+  const pushed = command.pushId === undefined ? [] : startPush(view, command.pushId, operation);
+  if ('ok' in pushed) return pushed;
+  const expiresAt =
+    ttlMs === undefined
+      ? !before?.isRemoved && before?.expiresAt
+      : ttlMs > 0 && timestamp({ nowMs: context.nowMs + ttlMs });
+  const stack: StackRecord = {
+    name: group,
+    revisions: before?.revisions ?? [],
+    createdAt: before && !before.isRemoved ? before.createdAt : operation.createdAt,
+    operationId: operation.id,
+    inventory,
+    ...(before?.sourceDigest && { sourceDigest: before.sourceDigest }),
+    ...(before?.attemptId && { attemptId: before.attemptId }),
+    ...(source && { nextSource: source }),
+    ...(before?.isIncomplete && { isIncomplete: true }),
+    ...(expiresAt && { expiresAt, temporarySince: before?.temporarySince ?? operation.createdAt }),
+  };
+  const count = Math.ceil(content.length / CHUNK_LENGTH);
+  const chunks = Array.from({ length: count }, (_, index) => ({
+    key: chunkRecords.key(group, operation.id, index),
+    value: { text: content.slice(index * CHUNK_LENGTH, (index + 1) * CHUNK_LENGTH), count },
+  }));
+  return accepted(operation, [...chunks, ...pushed, { key, value: stack }, operationWrite(operation)]);
+}
+
+/** Replaces the saved settings, unless another request has changed them since they were read. */
+export function saveSettings({ group, id, encrypted, basedOn }: CommandOf<'stack.save'>, view: CatalogView): Verdict {
+  const key = settingsRecords.key(group);
+  if (![basedOn, id].includes(view.get(key)?.id)) return refuse('conflict', msg('stacks.changed', { stack: group }));
+  return accept({}, { key, value: { id, encrypted } });
+}
+
+/** Starts removing a stack. That supersedes any running operation, and disconnects its repository. */
+export function deleteStack(
+  { group, volumes, isExpiry }: CommandOf<'stack.delete'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const key = stackRecords.key(group);
+  const git = view.get(gitStackRecords.key(group));
+  const saved = view.get(settingsRecords.key(group));
+  const stack = git || saved ? withConnection(view, group, git, context) : view.get(key);
+  if (stack === undefined || (stack.isRemoved && !git && !saved && !stack.attemptId && !volumes && !isExpiry))
+    return refuse('not-found', msg('stacks.not-found', { stack: group }));
+  if (isExpiry && !(timeToLiveMs(view, stack, context.nowSinceMs ?? (() => context.nowMs)) <= 0))
+    return refuse('conflict', msg('stacks.changed', { stack: group }));
+  const { expiresAt: _expiry, nextSource: _source, temporarySince, ...kept } = stack;
+  const volumesSince = isExpiry ? temporarySince : volumes ? EPOCH : undefined;
+  const running = runningOperationOf(view, stack);
+  if (running?.kind === 'stack-remove' && running.volumesSince === volumesSince) return accepted(running, []);
+  const apps = [...inventoryOf(view, group).services, ...releaseJobsOf(view, group, stack.inventory)];
+  const steps = apps.map((name) => ({ name, change: 'remove' as const }));
+  const operation = newOperation(
+    { kind: 'stack-remove', group, phase: 'removing', ...(volumesSince && { volumesSince }) },
+    steps,
+    context,
+  );
+  const superseded = running ? [superseding(running, context.nowMs)] : [];
+  return accepted(operation, [
+    { key, value: { ...kept, operationId: operation.id } },
+    operationWrite(operation),
+    ...superseded,
+    ...(saved ? [{ key: settingsRecords.key(group), value: undefined }] : []),
+    ...(git ? [{ key: gitStackRecords.key(group), value: undefined }] : []),
+  ]);
+}
+
+/** Returns what to remove of a stack that has a repository or saved settings. That includes its deploy key, and it may have no record yet. */
+function withConnection(
+  view: CatalogView,
+  name: string,
+  git: GitStackRecord | undefined,
+  context: DecideContext,
+): StackRecord {
+  const createdAt = git?.createdAt ?? timestamp(context);
+  const stack = view.get(stackRecords.key(name)) ?? {
+    name,
+    createdAt,
+    revisions: [],
+    operationId: beginOperation(context).id,
+  };
+  const inventory = inventoryOf(view, name);
+  const secrets = union(inventory.secrets, [(git && generatedKeyOf(git))?.secret ?? []].flat());
+  return { ...stack, inventory: { ...inventory, secrets } };
+}
+
+/** Returns the write that ends an operation because another one on its stack has replaced it. */
+export const superseding = (running: StackOperationRecord, nowMs: number): Write =>
+  supersedeOperation(running, msg('stacks.superseded'), nowMs);
+
+/** Returns the time until a stack expires, or NaN if it never does. Steps of the clock since its last operation do not count. */
+export const timeToLiveMs = (view: CatalogView, stack: StackRecord, nowSinceMs: (start: string) => number): number =>
+  Date.parse(stack.expiresAt ?? '') - nowSinceMs((readOperation(view, stack.operationId) ?? stack).createdAt);
+
+export function cancelOperation(
+  { group, operationId: id }: CommandOf<'stack-operation.cancel'>,
+  view: CatalogView,
+): Verdict {
+  const running = runningOperationOf(view, view.get(stackRecords.key(group)));
+  if (running?.id !== id || running.phase === 'removing')
+    return refuse('conflict', msg('stacks.cannot-cancel', { id }));
+  return requestCancel(running, stackRecords.key(group));
+}
+
+/** Records which source the next deploy starts from. */
+function withSourceAfter(
+  { nextSource, ...stack }: StackRecord,
+  outcome: 'removed' | 'deployed' | 'attempted' | 'unchanged',
+): StackRecord {
+  if (outcome === 'unchanged') return stack;
+  const { sourceDigest: _digest, attemptId: _id, ...rest } = stack;
+  const sourceDigest = outcome !== 'removed' && nextSource?.sourceDigest;
+  return {
+    ...rest,
+    ...(sourceDigest && { sourceDigest }),
+    ...(outcome === 'attempted' && { attemptId: stack.operationId }),
+  };
+}
+
+/**
+ * Returns the writes that end an operation: its result, the stack's new revision, and the deletion of unneeded change sets.
+ *
+ * @param revertedTo the stack's earlier services, if a failure was fully undone
+ */
+export function finishWrites(
+  view: CatalogView,
+  stack: StackRecord,
+  operation: StackOperationRecord,
+  revertedTo: string[] | undefined,
+  nowMs: number,
+): Write[] {
+  const { id: operationId, kind, problem, group, createdAt, actor: createdBy } = operation;
+  const inventory = { ...remainingOf(view, group, stack.inventory), ...(revertedTo && { services: revertedTo }) };
+  // A fork whose removal has failed stays, so that a user can remove it again.
+  const isDone = kind === 'stack-remove' && !(problem && forkOf(view, group));
+  const isRemoved = inventory.services.length === 0 && (isDone || revertedTo !== undefined);
+  const last = stack.revisions.at(-1);
+  const { sourceDigest, commit, settingsId } = stack.nextSource ?? {};
+  const isNew =
+    last === undefined ||
+    stack.isIncomplete === true ||
+    (sourceDigest !== undefined && sourceDigest !== stack.sourceDigest) ||
+    operation.services.some(({ change }) => change !== 'unchanged');
+  const added =
+    problem === undefined && isNew
+      ? [{ number: (last?.number ?? 0) + 1, operationId, createdAt, createdBy, ...(commit && { commit }) }]
+      : [];
+  const revisions = isRemoved ? [] : [...stack.revisions, ...added].slice(-limits.stackRevisions);
+  const isIncomplete = !isRemoved && (revertedTo === undefined ? problem !== undefined : stack.isIncomplete === true);
+  const hasData =
+    inventory.volumes.length > 0 || (Object.keys(inventory.pins).length > 0 && operation.volumesSince !== EPOCH);
+  const isGone = isRemoved && (kind === 'stack-remove' || !hasData);
+  const isAttempt =
+    problem !== undefined && sourceDigest !== undefined && (revertedTo === undefined || last === undefined);
+  const outcome = isGone ? 'removed' : added.length > 0 ? 'deployed' : isAttempt ? 'attempted' : 'unchanged';
+  const next: StackRecord = { ...withSourceAfter(stack, outcome), inventory, revisions, isIncomplete, isRemoved };
+  const isApplied =
+    settingsId !== undefined &&
+    (problem === undefined || outcome === 'attempted') &&
+    settingsId === view.get(settingsRecords.key(group))?.id;
+  const needed = [...revisions.map((revision) => revision.operationId), ...(next.attemptId ? [next.attemptId] : [])];
+  // The next deploy must tell what a failure has left behind from overrides.
+  if (problem !== undefined && !isRemoved) needed.push(operationId);
+  const unneeded = view.list(chunkRecords.prefix(group)).filter(({ key }) => needed.every((id) => !key.includes(id)));
+  return [
+    { key: stackRecords.key(group), value: isRemoved && !hasData ? undefined : next },
+    operationWrite(endOperation(operation, problem, nowMs)),
+    ...(isApplied ? [{ key: settingsRecords.key(group), value: undefined }] : []),
+    ...unneeded.map(({ key }) => ({ key, value: undefined })),
+  ];
+}

@@ -1,0 +1,28 @@
+import type { StackDocument } from '../../../protocol/schemas/stacks/stack-document.ts';
+import type { AppsPlatform } from '../../workloads/apps/api.ts';
+import type { AppsModuleDeps } from '../../workloads/apps/index.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import type { IngressApi } from '../../traffic/ingress/api.ts';
+import type { IngressServices } from '../../traffic/ingress/index.ts';
+import type { JobsApi } from '../../inspection/jobs/api.ts';
+import type { LogsApi } from '../../inspection/logs/api.ts';
+import type { HostView } from '../../workloads/placement/core/filter.ts';
+import type { SecretsServices } from '../../workloads/secrets/index.ts';
+import type { SnapshotsApi } from '../../storage/snapshots/api.ts';
+import type { Seeds } from '../../storage/snapshots/seeds.ts';
+
+/** A stack does nothing that a user could not do by hand, so it works mostly through the API of the other modules. */
+export type StacksModuleDeps = AppsModuleDeps &
+  IngressServices &
+  SecretsServices & {
+    readonly platform: AppsPlatform & IngressApi & JobsApi & LogsApi & SnapshotsApi;
+    /** Returns the hosts that machine pools could add. That module is created later. */
+    readonly newMachines?: () => readonly HostView[];
+    readonly seeds: Pick<Seeds, 'compare'>;
+    /** Checks whether a resolved image of an app comes from a build definition. The `builds` module provides it. */
+    readonly isDeployedByBuild: (view: CatalogView, group: string, app: string, image: string) => boolean;
+    /** Lists what a stack uses beyond its own group. The later `teams` module provides it. */
+    readonly needsOfStack: (view: CatalogView, group: string, document: StackDocument) => string[];
+  };
+
+export type StacksDeps = StacksModuleDeps & { readonly records: CatalogView };

@@ -1,0 +1,78 @@
+import Type from 'typebox';
+import { BuildIdSchema } from '../../../protocol/schemas/stacks/build.ts';
+import { TriggerProblem, WebhookDelivery } from '../../../protocol/schemas/stacks/build-trigger.ts';
+import { Name, Timestamp } from '../../../protocol/schemas/foundation/common.ts';
+import { GitHead, GitPin, GitSettings, Push } from '../../../protocol/schemas/stacks/git-stack.ts';
+import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+import type { CatalogView, Write } from '../../foundation/catalog/core/verdict.ts';
+
+const ownerFields = {
+  group: Name,
+  /** Differs from that of an earlier connection of the same stack. */
+  uid: Type.String({ maxLength: 32 }),
+};
+
+const perStack = {
+  path: (group: string) => group,
+  idOf: ({ group }: { readonly group: string }) => [group] as const,
+  topics: ['apps'],
+} as const;
+
+const GitStackRecord = Type.Object({
+  ...ownerFields,
+  /** The owner of the group when the settings were saved. */
+  team: Type.Optional(Name),
+  settings: GitSettings,
+  pin: Type.Optional(GitPin),
+  /** Encrypted. */
+  webhookSecret: Type.Optional(Type.String()),
+  allowed: Type.Array(Type.String()),
+  createdAt: Timestamp,
+  updatedAt: Timestamp,
+});
+export type GitStackRecord = Type.Static<typeof GitStackRecord>;
+
+/** The repository that a stack follows. Pushes never write it, so one during a partition cannot connect a stack again. */
+export const gitStackRecords = defineRecordKind({ ...perStack, name: 'gitstacks', schema: GitStackRecord });
+
+const PushBuild = Type.Object({
+  /** Identifies its recipe. */
+  key: Type.String(),
+  buildId: BuildIdSchema,
+  /** The hash of its inputs, by which a later push can take it over. */
+  hash: Type.Optional(Type.String()),
+  /** Its result. It outlives the record of the build. */
+  image: Type.Optional(
+    Type.Object({
+      image: Type.String(),
+      commit: Type.Optional(Type.String()),
+      inputsHash: Type.Optional(Type.String()),
+    }),
+  ),
+});
+export type PushBuild = Type.Static<typeof PushBuild>;
+
+const PushState = Type.Object({
+  ...ownerFields,
+  /** The last head that became a push. It is not compared with what runs, so a rollback holds until the head moves. */
+  head: Type.Optional(GitHead),
+  problem: Type.Optional(TriggerProblem),
+  /** Newest first. */
+  pushes: Type.Array(Push),
+  /** The builds of the last push that was planned. */
+  work: Type.Optional(Type.Object({ pushId: Type.String(), builds: Type.Array(PushBuild) })),
+  /** Oldest first. */
+  deliveries: Type.Array(WebhookDelivery),
+});
+export type PushState = Type.Static<typeof PushState>;
+
+/** What has happened in the repository of each stack. The stack's steward writes it. */
+export const pushRecords = defineRecordKind({ ...perStack, name: 'stackpushes', schema: PushState });
+
+/** Reads a stack's pushes. Those of an earlier connection count as absent. */
+export function readPushState(view: CatalogView, { group, uid }: GitStackRecord): PushState {
+  const state = view.get(pushRecords.key(group));
+  return state?.uid === uid ? state : { group, uid, pushes: [], deliveries: [] };
+}
+
+export const pushStateWrite = (value: PushState): Write => ({ key: pushRecords.key(value.group), value });

@@ -1,0 +1,60 @@
+import { isStackOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { StacksApi } from './api.ts';
+import { checkNotDeploying, checkNotEdited } from './check-edits.ts';
+import { checkReleaseNotSkipped } from './check-release.ts';
+import { stackCommands } from './commands.ts';
+import { withGitStacks } from './core/push-states.ts';
+import type { StacksModuleDeps } from './deps.ts';
+import { unconnectedForkSteps } from './fork-steps.ts';
+import { diffRevision, diffStacks, listOverrides } from './overrides.ts';
+import { dependenciesOf, presentOperation, presentStack } from './present.ts';
+import { chunkRecords, settingsRecords, stackRecords } from './records.ts';
+import { stackRoutes } from './routes.ts';
+import { exportSource, settingsCommand } from './source/load-stack.ts';
+import { sourceRoutes } from './source/routes.ts';
+import { defineStackControllers } from './stack-controllers.ts';
+import { StackPlanner } from './stack-planner.ts';
+
+export const stacksModule = {
+  records: [stackRecords, chunkRecords, settingsRecords],
+  commands: stackCommands,
+  routes: [stackRoutes, sourceRoutes],
+};
+
+/** Creates the services that plan stacks and deploy them in dependency order. */
+export function createStacksModule(base: StacksModuleDeps) {
+  const deps = { ...base, records: catalogViewOf(base.catalog) };
+  const planner = new StackPlanner(deps);
+  const forkSteps = unconnectedForkSteps();
+  defineStackControllers(deps, forkSteps);
+  deps.runner.check('app.deploy', (command) => checkReleaseNotSkipped(deps, command));
+  deps.runner.check('stack.deploy', (command) => checkNotEdited(deps, command));
+  deps.runner.prepare(async (command, context) => checkNotDeploying(deps, command, context));
+  deps.presentOperations((record) => (isStackOperation(record) ? presentOperation(deps, record) : undefined));
+  const api: StacksApi = {
+    stacks: {
+      list: () =>
+        withGitStacks(
+          deps.records,
+          deps.records
+            .list(stackRecords.prefix())
+            .flatMap(({ value }) => (value.isRemoved ? [] : presentStack(deps, value))),
+        ),
+      plan: (...args) => planner.plan(...args),
+      deployCommand: (...args) => planner.deployCommand(...args),
+      source: (...args) => exportSource(deps, ...args),
+      settingsCommand: (...args) => settingsCommand(deps, ...args),
+      overrides: (name) => listOverrides(deps, name),
+      compare: (...args) => diffStacks(deps, ...args),
+      diffRevision: (...args) => diffRevision(deps, ...args),
+      planRollback: (...args) => planner.planRollback(...args),
+      rollbackCommand: (...args) => planner.rollbackCommand(...args),
+    },
+  };
+  const dependenciesOfApp = (group: string, app: string): readonly string[] => {
+    const stack = deps.records.get(stackRecords.key(group));
+    return (stack && dependenciesOf(deps, stack).get(app)) ?? [];
+  };
+  return { services: { forkSteps, dependenciesOfApp, needsOfStack: deps.needsOfStack }, api };
+}

@@ -1,0 +1,51 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { fromDetail, type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
+import type { LogEntry } from '../../../protocol/schemas/inspection/logs.ts';
+import type { Run } from '../../../protocol/schemas/workloads/run.ts';
+import { type Execution, failureOf } from './execution.ts';
+
+const LOG_OPTIONS = { follow: false, tail: 20 };
+const OUTPUT_LENGTH = 2_000;
+
+type Logs = AsyncIterable<readonly LogEntry[]>;
+
+/** Returns the error of a failed job, with its last output. */
+export async function jobFailure({ deps, signal }: Execution, job: Run): Promise<ShoalError> {
+  const reason = job.detail === undefined ? verbatim(job.state) : fromDetail({ ...job, detail: job.detail });
+  const output = await readOutput(
+    () => deps.platform.runLogs(job, LOG_OPTIONS, signal),
+    () => true,
+  );
+  return new ShoalError('container-exited', joined(reason, output));
+}
+
+/** Adds the last output of the container that a failure names. A rollout can give up before the host has reported that output. */
+export async function withLastOutput(
+  { deps: { platform }, group, signal }: Pick<Execution, 'deps' | 'group' | 'signal'>,
+  app: string,
+  failure: ShoalError,
+): Promise<ShoalError> {
+  const { code, codedMessage, message } = failure;
+  if (!code.startsWith('container-') || JSON.stringify(codedMessage).includes('runtime.with-last-output'))
+    return failure;
+  const isNamed = ({ container }: LogEntry) => message.includes(container);
+  const output =
+    (await readOutput(() => platform.logs({ group, app }, LOG_OPTIONS, signal), isNamed)) ||
+    (await readOutput(() => platform.previousLogs({ group, app }, LOG_OPTIONS, signal), isNamed));
+  return new ShoalError(code, joined(codedMessage, output));
+}
+
+const joined = (reason: Message, output: string): Message =>
+  output === '' ? reason : msg('common.lines', { lines: [reason, msg('stacks.last-output', { output })] });
+
+/** Returns the end of the selected lines, or an empty string if the logs cannot be read. */
+async function readOutput(open: () => Logs | Promise<Logs>, isWanted: (entry: LogEntry) => boolean): Promise<string> {
+  let output = '';
+  const read = async () => {
+    for await (const entries of await open())
+      for (const entry of entries)
+        if ('text' in entry && isWanted(entry)) output = `${output}\n${entry.text}`.slice(-OUTPUT_LENGTH);
+  };
+  await failureOf(read());
+  return output.trim();
+}

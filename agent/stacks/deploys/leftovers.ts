@@ -1,0 +1,48 @@
+import { fromAllContainers } from '../../../protocol/extra-containers.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import type { ChangeSet } from './core/change-set.ts';
+import { firstStartOf, hasData, servicesToKeep } from './core/first-starts.ts';
+import { inventoryOf, volumesOf } from './core/inventory.ts';
+import type { Execution } from './execution.ts';
+
+const startingServices = ({ deps: { records, view }, group }: Execution, { services }: ChangeSet): string[] =>
+  services.flatMap(({ name }) => (firstStartOf(records, group, name, view.containersOf(group, name)) ? name : []));
+
+/** Returns the services that a revert leaves as they are. A user who cancels a deploy wants all of it undone. */
+export function keptServices(run: Execution, changes: ChangeSet): ReadonlySet<string> {
+  const { problem, services: steps } = run.operation;
+  const { services } = changes.document;
+  if (problem?.code === 'cancelled') return new Set();
+  const withData = services.flatMap((service) => (hasData(run.deps.records, run.group, service) ? service.name : []));
+  return servicesToKeep(services, steps, startingServices(run, changes), withData);
+}
+
+/** Checks whether a command changes a secret that only kept services use. */
+export function isOfKeptSecret({ document }: ChangeSet, kept: ReadonlySet<string>, command: Command): boolean {
+  const users = document.services.filter(({ spec }) =>
+    fromAllContainers(spec, ({ secrets }) => secrets).some(
+      ({ name }) => 'secret' in command && name === command.secret,
+    ),
+  );
+  return users.length > 0 && users.every(({ name }) => kept.has(name));
+}
+
+/** Tells the user what a failed deploy leaves behind. */
+export function describeLeftovers(
+  run: Execution,
+  changes: ChangeSet,
+  kept: ReadonlySet<string> = new Set(),
+): Message[] {
+  const { group, deps } = run;
+  const names = startingServices(run, changes);
+  const others = [...kept].filter((name) => !names.includes(name) && run.step(name).change !== 'unchanged');
+  const volumes = volumesOf(deps.records, group, inventoryOf(deps.records, group))
+    .filter(({ name }) => changes.existingVolumes?.includes(name) === false)
+    .map(({ name }) => `${group}/${name}`);
+  return [
+    ...(names.length > 0 ? [msg('stacks.left-starting', { names, app: `${group}/${names[0]}` })] : []),
+    ...(others.length > 0 ? [msg('stacks.left-needed', { names: others })] : []),
+    ...(volumes.length > 0 ? [msg('stacks.volumes-kept', { volumes })] : []),
+  ];
+}

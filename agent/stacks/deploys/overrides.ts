@@ -1,0 +1,127 @@
+import { EMPTY_SOURCE, type StackSource } from '../../../protocol/compose/source/stack-source.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { StackRecord } from '../../../protocol/schemas/stacks/stack.ts';
+import type { FieldChange, RevisionDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
+import { localContext } from '../../workloads/apps/local-decisions.ts';
+import { compareText } from '../../foundation/lib/core/order.ts';
+import { declaredDocumentOf } from './core/change-set.ts';
+import { baselinesOf, type Scope } from './core/overrides/baselines.ts';
+import { findOverrides, type History } from './core/overrides/find-overrides.ts';
+import { compareFiles, compareRevisions, type Revision } from './core/review/compare-revisions.ts';
+import { compareStacks } from './core/review/compare-stacks.ts';
+import { describeChange } from './core/review/describe-changes.ts';
+import { createMask, joinMasks, type Mask } from './core/review/mask.ts';
+import type { ReviewInput } from './core/review/review-plan.ts';
+import { runningOperationOf } from './core/stacks.ts';
+import type { StacksDeps } from './deps.ts';
+import { chunkRecords, stackRecords } from './records.ts';
+import { keyedHash } from './resolve-document.ts';
+import { readableSource } from './source/stored-source.ts';
+import { latestChanges, readChanges } from './stored-changes.ts';
+import { existingStack } from './stored-revisions.ts';
+
+type Past = { readonly history: History; readonly mask: Mask };
+
+const NO_HISTORY: History = { baselines: [], attempted: [], isUndone: true, isUnreadable: false };
+
+/** Reading a revision means decrypting it, and the console reloads a stack whenever a container changes. */
+const cache = new WeakMap<StackRecord, Past>();
+
+function maskOf({ files = [], variables = [], composeFiles = [] }: Partial<StackSource> = {}): Mask {
+  const isCompose = (path: string) => composeFiles.includes(path) || /compose[^/]*\.ya?ml$/.test(path);
+  return createMask(
+    variables.flatMap(({ value = '', fileValue = '' }) => [value, fileValue]),
+    files.flatMap(({ path, holds, contentBase64 = '' }) =>
+      holds === undefined && isCompose(path) ? Buffer.from(contentBase64, 'base64').toString() : [],
+    ),
+  );
+}
+
+/** @throws ShoalError not-ready */
+function readPast(deps: StacksDeps, scope: Scope, stack: StackRecord): Past {
+  const { records } = deps;
+  const { name, operationId, revisions, isIncomplete = false } = stack;
+  const latest = latestChanges(deps, name);
+  const isStored =
+    operationId !== revisions.at(-1)?.operationId && records.list(chunkRecords.prefix(name, operationId)).length > 0;
+  const attempt = isStored ? readChanges(deps, name, operationId) : undefined;
+  const mask = joinMasks(maskOf(latest?.source), maskOf(attempt?.source));
+  // 0.2.0 kept no record of a failed deploy, so what it has left cannot be told from overrides.
+  if (isIncomplete && attempt?.baselines === undefined)
+    return { history: { ...NO_HISTORY, isUnreadable: latest !== undefined }, mask };
+  const isRunning = runningOperationOf(records, stack) !== undefined;
+  const history = {
+    baselines: latest ? baselinesOf(records, scope, latest) : [],
+    attempted: attempt?.baselines ?? [],
+    isUndone: !isIncomplete && !isRunning,
+    isUnreadable: false,
+  };
+  // A running operation can end before the stack's record changes on this member.
+  if (!isRunning) cache.set(stack, { history, mask });
+  return { history, mask };
+}
+
+function pastOf(deps: StacksDeps, scope: Scope): Past {
+  const stack = deps.records.get(stackRecords.key(scope.group));
+  if (stack === undefined || stack.isRemoved) return { history: NO_HISTORY, mask: maskOf() };
+  try {
+    return cache.get(stack) ?? readPast(deps, scope, stack);
+  } catch (error) {
+    if (!(error instanceof ShoalError)) throw error;
+    return { history: { ...NO_HISTORY, isUnreadable: true }, mask: maskOf() };
+  }
+}
+
+/** Collects what is needed to find and show a stack's overrides. `source` is the one that is being deployed. */
+export function reviewInputOf(deps: StacksDeps, group: string, source?: StackSource): ReviewInput {
+  const { secretValues } = deps;
+  const scope = { group, context: localContext(deps, { id: 'shoal', role: 'guest' }) };
+  const { history, mask } = pastOf(deps, scope);
+  return {
+    ...scope,
+    history,
+    mask: source ? joinMasks(mask, maskOf(source)) : mask,
+    keyedHash: (value) => keyedHash(deps, [group, value]),
+    secrets: {
+      encrypt: (name, value) => secretValues.encrypt(group, name, Buffer.from(value, 'base64')),
+      decrypt: (name, encrypted) => secretValues.decrypt({ group, name, encrypted }).toString('base64'),
+    },
+  };
+}
+
+export function listOverrides(deps: StacksDeps, group: string): FieldChange[] {
+  const input = reviewInputOf(deps, group);
+  return [...findOverrides(deps.records, input)].flatMap(([name, { overrides }]) =>
+    overrides.map((change) => describeChange(name, change, input.mask)).sort((a, b) => compareText(a.field, b.field)),
+  );
+}
+
+/** @throws ShoalError not-found */
+export function diffStacks(deps: StacksDeps, from: string, to: string): FieldChange[] {
+  for (const stack of [from, to]) existingStack(deps, stack);
+  return compareStacks(deps.records, reviewInputOf(deps, from), reviewInputOf(deps, to));
+}
+
+/** Compares a revision with the one before it. @throws ShoalError not-found, not-ready */
+export function diffRevision(deps: StacksDeps, stack: string, number: number): RevisionDiff {
+  const { revisions } = existingStack(deps, stack);
+  const scope = reviewInputOf(deps, stack);
+  const read = (revision: number): Revision => {
+    const { operationId } = revisions.find((each) => each.number === revision) ?? {};
+    if (operationId === undefined)
+      throw new ShoalError('not-found', msg('stacks.revision-not-stored', { stack, revision }));
+    const changes = readChanges(deps, stack, operationId);
+    const { services } = declaredDocumentOf(changes);
+    return { services, baselines: baselinesOf(deps.records, scope, changes), source: changes.source };
+  };
+  const to = read(number);
+  const from = number === 1 ? { services: [], baselines: [], source: EMPTY_SOURCE } : read(number - 1);
+  const mask = [from, to].map(({ source }) => maskOf(source)).reduce(joinMasks, scope.mask);
+  return {
+    ...(number > 1 && { from: number - 1 }),
+    to: number,
+    changes: compareRevisions(from, to, mask),
+    files: from.source && to.source ? compareFiles(from.source, to.source, readableSource(deps, stack)) : [],
+  };
+}

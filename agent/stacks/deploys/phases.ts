@@ -1,0 +1,274 @@
+import type { ShoalError } from '../../../protocol/errors.ts';
+import { fromAllContainers } from '../../../protocol/extra-containers.ts';
+import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
+import { problemOf } from '../../../protocol/problem.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import type { StackOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import { forkOf, readGroup } from '../../workloads/apps/core/groups.ts';
+import { changeOperation } from '../../foundation/operations/change-operation.ts';
+import { copiesOf } from '../../storage/volumes/core/copies.ts';
+import type { ChangeSet, ServiceChanges } from './core/change-set.ts';
+import { inventoryOf, volumesOf } from './core/inventory.ts';
+import { releaseJobsOf } from './core/release-jobs.ts';
+import { finishWrites } from './core/stacks.ts';
+import { addRoutes, deployService, lateRoutesOf, stopRuns } from './deploy-service.ts';
+import { deleteOldSeeds, deleteSeeds } from './directories.ts';
+import { type Execution, failureOf } from './execution.ts';
+import type { ForkSteps } from './fork-steps.ts';
+import { describeLeftovers, isOfKeptSecret, keptServices } from './leftovers.ts';
+import { stackRecords } from './records.ts';
+import { addReleaseSteps, runRelease, stopReleases } from './run-release.ts';
+import { deleteExpiredSnapshots, restoreAdviceOf } from './snapshots/release-snapshot.ts';
+import { readChanges } from './stored-changes.ts';
+
+/** Performs the current phase of an operation. It ends by moving the operation to its next phase, or by finishing it. */
+export async function performPhase(run: Execution, forks: ForkSteps): Promise<void> {
+  const { id, kind, phase } = run.operation;
+  if (kind === 'stack-remove') return removeStack(run, forks);
+  if (kind === 'stack-fork' && phase === 'reverting') return removeFailedFork(run, forks);
+  const changes = readChanges(run.deps, run.group, id);
+  if (phase === 'copying') return advance(run, changes, forks.copyData(run, changes), 'preparing');
+  return { preparing: prepare, deploying: deploy, removing: prune, reverting: revert }[phase](run, changes);
+}
+
+/** Records the first failure. If the deploy rolls back, this also changes the phase, which interrupts the other services. */
+function fail(run: Execution, rollsBack: boolean, { code, codedMessage }: ShoalError, service?: string): Promise<void> {
+  const releaseOf = service && run.step(service).releaseOf;
+  const failed = releaseOf ? 'release-commands.failed' : 'stacks.service-failed';
+  const message =
+    service === undefined ? codedMessage : msg(failed, { name: releaseOf ?? service, reason: codedMessage });
+  return run.update(({ id, problem = problemOf(code, message, id), services }) => ({
+    problem,
+    services: services.map((step) => (step.name === service ? { ...step, state: 'failed' } : step)),
+    // A user can cancel again, to give up a revert that makes no progress.
+    ...(rollsBack && { phase: 'reverting', cancelRequested: false }),
+  }));
+}
+
+async function advance(
+  run: Execution,
+  changes: ChangeSet,
+  work: Promise<void>,
+  phase: StackOperationRecord['phase'],
+): Promise<void> {
+  const failure = await failureOf(work);
+  if (failure !== undefined) await fail(run, changes.rollsBack, failure);
+  if (run.operation.problem === undefined)
+    return run.update(({ cancelRequested = false }) => ({
+      phase,
+      cancelRequested: cancelRequested && phase !== 'removing',
+    }));
+  await stopReleases(run, changes);
+  await deleteSeeds(run, changes);
+  await finish(run, { notes: describeLeftovers(run, changes) });
+}
+
+async function prepare(run: Execution, changes: ChangeSet): Promise<void> {
+  await addReleaseSteps(run, changes);
+  await advance(run, changes, run.perform('setup', changes.setup), 'deploying');
+}
+
+async function deploy(run: Execution, changes: ChangeSet): Promise<void> {
+  const performStep = async (name: string, work: () => Promise<void>) => {
+    if (['done', 'failed'].includes(run.step(name).state)) return;
+    const failure = await failureOf(work());
+    if (failure !== undefined)
+      await fail(run, changes.rollsBack, failure, run.operation.cancelRequested ? undefined : name);
+  };
+  await run.all([
+    ...changes.document.services.flatMap((service, index) => {
+      const planned = changes.services[index];
+      return planned ? performStep(service.name, () => deployService(run, changes, service, planned)) : [];
+    }),
+    ...(changes.releases ?? []).map((release) =>
+      performStep(release.deploy.app, () => runRelease(run, changes, release)),
+    ),
+  ]);
+  const routes = changes.services.flatMap(lateRoutesOf);
+  const finalize = async () => {
+    await addRoutes(run, 'with fallback', routes);
+    await run.perform('settings', changes.fork?.settings ?? []);
+  };
+  await advance(run, changes, finalize(), 'removing');
+}
+
+/** Deletes the apps of the services to remove. With a stack's dependencies known, those that depend on others go first. */
+function removeServices(run: Execution, order?: ChangeSet): Promise<void> {
+  const left = () =>
+    run.operation.services.filter(({ change, state }) => change === 'remove' && state !== 'done' && state !== 'failed');
+  return run.all(
+    left().map(async ({ name }) => {
+      const dependents =
+        order?.document.services.filter(({ dependsOn = [] }) => dependsOn.some(({ service }) => service === name)) ??
+        [];
+      await run.until(() => left().every((step) => dependents.every((dependent) => dependent.name !== step.name)));
+      await run.updateStep(name, { state: 'running' });
+      const failure = await failureOf(
+        run.perform(`remove ${name}`, [{ kind: 'app.delete', group: run.group, app: name }]),
+      );
+      await (failure ? fail(run, false, failure, name) : run.updateStep(name, { state: 'done' }));
+    }),
+  );
+}
+
+async function prune(run: Execution, changes: ChangeSet): Promise<void> {
+  const { networks = [], secrets = [] } = changes.document;
+  await removeServices(run);
+  await deleteObjects(run, { networks: networks.map(({ name }) => name), secrets: secrets.map(({ name }) => name) });
+  await deleteSeeds(run, changes);
+  await finish(run);
+}
+
+/** Removes all of a fork that could not be created. It has no data that its source lacks. */
+async function removeFailedFork(run: Execution, forks: ForkSteps): Promise<void> {
+  const stack = run.group;
+  const { withheldSecrets: names = [] } = forkOf(run.deps.records, stack) ?? {};
+  const hasStarted = run.operation.services.some(({ state }) => state === 'failed');
+  const notes = hasStarted && names.length > 0 ? [msg('forks.may-need-secrets', { names })] : [];
+  const failure = await failureOf(forks.remove(run));
+  if (failure !== undefined) return finish(run, { notes: [...notes, failure.codedMessage] });
+  await run.update(({ services }) => ({
+    services: services.map((step) =>
+      step.attempts === 0 || step.state === 'failed' ? step : { ...step, state: 'reverted' },
+    ),
+  }));
+  await finish(run, { revertedTo: [], notes: [...notes, msg('forks.cleaned-up', { stack })] });
+}
+
+async function removeStack(run: Execution, forks: ForkSteps): Promise<void> {
+  const { deps, group } = run;
+  const { volumesSince } = run.operation;
+  const latest = deps.records.get(stackRecords.key(group))?.revisions.at(-1);
+  let order: ChangeSet | undefined;
+  await failureOf(
+    (async () => {
+      order = latest && readChanges(deps, group, latest.operationId);
+    })(),
+  );
+  await removeServices(run, order);
+  if (forkOf(deps.records, group)) {
+    const failure = await failureOf(forks.remove(run));
+    if (failure !== undefined) await fail(run, false, failure);
+    return finish(run);
+  }
+  await deleteObjects(run, { networks: [], secrets: [] });
+  for (const { name: volume, createdAt } of volumesOf(deps.records, group, inventoryOf(deps.records, group))) {
+    if (volumesSince === undefined || createdAt < volumesSince) continue;
+    const refusal = await run.deleteIfUnused(volume, { kind: 'volume.delete', group, volume });
+    await (refusal === undefined ? deleteOldSeeds(run, volume, 0) : fail(run, false, refusal));
+  }
+  await deleteExpiredSnapshots(run);
+  await deleteGroup(run);
+  await finish(run);
+}
+
+async function revert(run: Execution, changes: ChangeSet): Promise<void> {
+  const { deps, group } = run;
+  const failures: Message[] = [];
+  const attempt = async (key: string, commands: readonly Command[]) => {
+    const failure = await failureOf(run.perform(`undo ${key}`, commands));
+    if (failure !== undefined) failures.push(failure.codedMessage);
+    return failure;
+  };
+  await stopReleases(run, changes);
+  const kept = keptServices(run, changes);
+  for (const [index, command] of changes.undoFirst.entries())
+    if (!isOfKeptSecret(changes, kept, command)) await attempt(`-first ${index}`, [command]);
+  await run.all(
+    changes.services.map(async (service) => {
+      const { name, attempts, state } = run.step(service.name);
+      if (kept.has(name) && state === 'running')
+        await run.updateStep(name, { state: 'waiting' }, msg('stacks.left-running'));
+      if (kept.has(name) || attempts === 0 || service.undo.length === 0 || state === 'reverted') return;
+      if (state !== 'failed') await run.updateStep(name, { state: 'reverting' });
+      const [undo] = service.undo;
+      if (service.replacedRuns.length > 0 && undo?.kind === 'app.deploy')
+        await failureOf(
+          stopRuns(run, name, ({ id, version }) => version !== undo.version || service.replacedRuns.includes(id)),
+        );
+      const failure = await attempt(name, [
+        ...service.undo,
+        ...(state === 'failed' ? restartForSecrets(changes, service) : []),
+      ]);
+      if (state !== 'failed')
+        await run.updateStep(name, { state: failure ? 'failed' : 'reverted' }, failure?.codedMessage);
+    }),
+  );
+  for (const [index, command] of changes.undoLast.entries()) await attempt(`-last ${index}`, [command]);
+  await deleteObjects(run, changes.before);
+  await deleteSeeds(run, changes);
+  for (const command of changes.setup) {
+    if (command.kind === 'volume.create' && copiesOf(deps.records, group, command.volume).length === 0)
+      await run.deleteIfUnused(command.volume, { kind: 'volume.delete', group, volume: command.volume });
+  }
+  await deleteGroup(run);
+  const [reason] = failures;
+  const notes = describeLeftovers(run, changes, kept);
+  if (reason !== undefined)
+    return finish(run, { code: 'conflict', notes: [msg('stacks.revert-failed', { reason }), ...notes] });
+  // A new stack stays, as failed, for the output of its release command.
+  const hasOnlyJobs =
+    changes.before.services.length === 0 &&
+    releaseJobsOf(deps.records, group, inventoryOf(deps.records, group)).length > 0;
+  await finish(run, { notes, ...(kept.size === 0 && !hasOnlyJobs && { revertedTo: changes.before.services }) });
+}
+
+/** A failed rollout goes back by itself, while the new secrets are still set. Its containers may therefore have the wrong values. */
+function restartForSecrets(
+  { document, undoFirst }: ChangeSet,
+  { name, deploy: { group, cluster, mode }, undo }: ServiceChanges,
+): Command[] {
+  const used = document.services
+    .filter((service) => service.name === name)
+    .flatMap(({ spec }) => fromAllContainers(spec, ({ secrets }) => secrets));
+  const isAffected = undoFirst.some(
+    (command) => 'secret' in command && used.some((secret) => secret.name === command.secret),
+  );
+  return isAffected && mode !== 'cron' && mode !== 'job' && undo[0]?.kind === 'app.deploy'
+    ? [{ kind: 'app.restart', group, app: name, cluster }]
+    : [];
+}
+
+/** Deletes the stack's networks and secrets, except those to keep and those that are still in use. */
+async function deleteObjects(run: Execution, keep: Pick<ChangeSet['before'], 'networks' | 'secrets'>): Promise<void> {
+  const { group } = run;
+  const { networks, secrets } = inventoryOf(run.deps.records, group);
+  for (const network of networks)
+    if (!keep.networks.includes(network)) await run.deleteIfUnused(network, { kind: 'network.delete', network });
+  for (const secret of secrets)
+    if (!keep.secrets.includes(secret)) await run.deleteIfUnused(secret, { kind: 'secret.delete', group, secret });
+}
+
+/** Deletes the stack's group if it is empty and has no settings. */
+async function deleteGroup(run: Execution): Promise<void> {
+  const { group } = run;
+  const hasSettings = Object.keys(readGroup(run.deps.records, group) ?? {}).some(
+    (key) => key !== 'name' && key !== 'createdAt',
+  );
+  if (!hasSettings) await run.deleteIfUnused(group, { kind: 'group.delete', group });
+}
+
+interface Outcome {
+  /** The stack's earlier services, if a failure was fully undone. */
+  readonly revertedTo?: string[];
+  /** Lines to append to the operation's problem. */
+  readonly notes?: readonly Message[];
+  /** Replaces the code of that problem. */
+  readonly code?: 'conflict';
+}
+
+async function finish(run: Execution, { revertedTo, notes: given = [], code }: Outcome = {}): Promise<void> {
+  const notes = [...restoreAdviceOf(run.operation), ...given];
+  const { records, clock } = run.deps;
+  const { id, group, problem: first } = run.operation;
+  const problem =
+    first && notes.length > 0
+      ? problemOf(code ?? first.code, msg('common.lines', { lines: [fromDetail(first), ...notes] }), id)
+      : first;
+  await changeOperation(run.deps, stackRecords.key(group), () => {
+    const stack = records.get(stackRecords.key(group));
+    return stack
+      ? finishWrites(records, stack, { ...run.operation, ...(problem && { problem }) }, revertedTo, clock.nowMs())
+      : [];
+  });
+}

@@ -1,0 +1,141 @@
+import { countFinished } from '../../../protocol/ended-replicas.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { namedFirst } from '../../../protocol/main-url.ts';
+import { fromDetail, type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
+import {
+  isAppOperation,
+  type Operation,
+  type StackOperation,
+  type StackOperationRecord,
+} from '../../../protocol/schemas/foundation/operation.ts';
+import type { Stack, StackRecord } from '../../../protocol/schemas/stacks/stack.ts';
+import { sleepStatusOf } from '../../../protocol/sleep.ts';
+import { readApp } from '../../workloads/apps/core/apps.ts';
+import { modeOf } from '../../workloads/apps/core/modes.ts';
+import { readVersion } from '../../workloads/apps/core/versions.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import { isGone, isReachable } from '../../foundation/hosts/core/placed-container.ts';
+import { routeRecords } from '../../traffic/ingress/records.ts';
+import { hasReleaseJob, releaseJobOf } from './core/release-jobs.ts';
+import { runningOperationOf } from './core/stacks.ts';
+import type { StacksDeps } from './deps.ts';
+import { stackRecords } from './records.ts';
+import { deployedServices } from './stored-changes.ts';
+
+/** Describes a service as it is in the catalog or in a draft. */
+export function describeService({ platform }: StacksDeps, view: CatalogView, group: string, name: string) {
+  const app = readApp(view, group, name);
+  if (app === undefined) return undefined;
+  const { version = app.latestVersion, replicas = 0 } = app.deployments[0] ?? {};
+  const routes = view.list(routeRecords.prefix(group, name)).filter(({ value }) => value.appUid === app.uid);
+  const urls = namedFirst(routes.map(({ value }) => value)).flatMap((route) => platform.ingress.describe(route).urls);
+  return { name, mode: modeOf(app), image: readVersion(view, app, version)?.spec.image ?? '', replicas, urls };
+}
+
+type Dependencies = ReadonlyMap<string, string[] | undefined>;
+
+/** Reading a revision means decrypting it, and the console reloads stacks whenever a container changes. */
+const dependencyCache = new WeakMap<StackRecord, Dependencies>();
+
+/** Returns the dependencies of each service, or none while this member cannot read the latest revision. */
+export function dependenciesOf(deps: StacksDeps, stack: StackRecord): Dependencies {
+  try {
+    const dependencies =
+      dependencyCache.get(stack) ??
+      new Map(
+        deployedServices(deps, stack.name).map(({ name, dependsOn }) => [
+          name,
+          dependsOn?.map(({ service }) => service),
+        ]),
+      );
+    dependencyCache.set(stack, dependencies);
+    return dependencies;
+  } catch (error) {
+    if (error instanceof ShoalError) return new Map();
+    throw error;
+  }
+}
+
+export function presentStack(deps: StacksDeps, stack: StackRecord): Stack {
+  const { records, view, platform } = deps;
+  const { name: group, revisions, operationId, createdAt, expiresAt } = stack;
+  const dependencies = dependenciesOf(deps, stack);
+  const services = stack.inventory.services.flatMap((app) => {
+    const service = describeService(deps, records, group, app);
+    const ready = new Set(
+      view
+        .containersOf(group, app)
+        .filter((c) => c.ready && isReachable(c))
+        .map(({ replica }) => replica),
+    ).size;
+    const runState = platform
+      .runs({ group, app })
+      .toSorted((a, b) => Date.parse(b.createdAt) - Date.parse(a.createdAt))[0]?.state;
+    const finished = countFinished(readApp(records, group, app) ?? { deployments: [] });
+    const sleep = sleepStatusOf(readApp(records, group, app) ?? {});
+    const dependsOn = dependencies.get(app);
+    return service === undefined
+      ? []
+      : {
+          ...service,
+          ready,
+          ...(finished > 0 && { finished }),
+          ...(sleep && { sleep }),
+          ...(runState && { runState }),
+          ...(hasReleaseJob(records, group, app) && { releaseJob: releaseJobOf(app) }),
+          ...(dependsOn && { dependsOn }),
+        };
+  });
+  const running = runningOperationOf(records, stack);
+  const isDegraded =
+    platform.ingress.routes({ group, isFailing: true }).some(({ app }) => stack.inventory.services.includes(app)) ||
+    services.length < stack.inventory.services.length ||
+    services.some(
+      ({ ready, finished = 0, replicas, runState, sleep }) =>
+        (!sleep && ready + finished < replicas) || runState === 'failed',
+    );
+  const idle = stack.isIncomplete ? 'failed' : isDegraded ? 'degraded' : 'running';
+  const status = running === undefined ? idle : running.kind === 'stack-remove' ? 'removing' : 'deploying';
+  return {
+    name: group,
+    revisions,
+    operationId,
+    createdAt,
+    ...(expiresAt && { expiresAt }),
+    status,
+    services,
+    hasSource: stack.sourceDigest !== undefined,
+  };
+}
+
+/** Says what an app's operation is doing, if that can take long. */
+function activityOf(child: Operation, view: StacksDeps['view']): Message | undefined {
+  if (!isAppOperation(child)) return undefined;
+  const app = `${child.group}/${child.app}`;
+  if (child.rollout?.phase === 'holding') return msg('stacks.holding', { app });
+  if (child.rollout?.phase === 'paused') return msg('stacks.paused', { app });
+  const unready = view
+    .containersOf(child.group, child.app)
+    .filter((c) => c.version === child.version && !c.ready && !isGone(c));
+  const [reason] = unready.flatMap((c) => (c.phase === 'completed' ? [] : (c.reason ?? [])));
+  if (reason !== undefined) return fromDetail(reason);
+  if (unready.some(({ health }) => health === 'starting')) return msg('stacks.awaiting-health');
+  return child.steps.some(({ step }) => step === 'pulling') ? msg('apps.phase-pulling') : undefined;
+}
+
+export function presentOperation({ platform, view }: StacksDeps, record: StackOperationRecord): StackOperation {
+  const services = record.services.map((step) => {
+    const child = record.state === 'running' && step.operationId ? platform.operation(step.operationId) : undefined;
+    if (child?.state !== 'running') return step;
+    const activity = activityOf(child, view);
+    return { ...step, done: child.done, total: child.total, ...(activity && toDetail(activity, 1_024)) };
+  });
+  const steward = view.stewardOf(stackRecords.key(record.group));
+  return {
+    ...record,
+    ...(steward && { steward }),
+    services,
+    done: services.filter(({ state }) => state === 'done').length,
+    total: services.length,
+  };
+}

@@ -1,0 +1,27 @@
+import Type from 'typebox';
+import { StackRecord, StackSettingsRecord } from '../../../protocol/schemas/stacks/stack.ts';
+import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+
+export const stackRecords = defineRecordKind({
+  name: 'stacks',
+  schema: StackRecord,
+  path: (name: string) => name,
+  idOf: (stack) => [stack.name] as const,
+  topics: ['apps'],
+});
+
+/** The encrypted change set of an operation, in `count` pieces that each fit in a record. */
+export const chunkRecords = defineRecordKind({
+  name: 'stackchunks',
+  schema: Type.Object({ text: Type.String(), count: Type.Integer({ minimum: 1 }) }),
+  path: (stack: string, operationId: string, index: number) =>
+    `${stack}/${operationId}/${String(index).padStart(3, '0')}`,
+  retention: { isBulk: true },
+});
+
+export const settingsRecords = defineRecordKind({
+  name: 'stacksettings',
+  schema: StackSettingsRecord,
+  path: (stack: string) => stack,
+  topics: ['apps'],
+});

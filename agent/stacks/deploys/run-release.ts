@@ -1,0 +1,142 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { isActive } from '../../../protocol/run-state.ts';
+import type { ServiceStep } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Run } from '../../../protocol/schemas/workloads/run.ts';
+import { readApp } from '../../workloads/apps/core/apps.ts';
+import { runsOf } from '../../workloads/apps/core/runs.ts';
+import { readVersion } from '../../workloads/apps/core/versions.ts';
+import { HEALTHY_DEADLINE_MS } from '../../workloads/runtime/core/startup.ts';
+import type { ChangeSet, ReleaseChanges } from './core/change-set.ts';
+import { isServing } from './core/dependencies.ts';
+import { RELEASE_LABEL } from './core/release-jobs.ts';
+import { stopRuns } from './deploy-service.ts';
+import { type Execution, failureOf } from './execution.ts';
+import { jobFailure } from './last-output.ts';
+import {
+  cancelSnapshot,
+  runningRestoresOf,
+  snapshotBeforeRelease,
+  withSnapshotNote,
+} from './snapshots/release-snapshot.ts';
+
+/** Adds a step to the operation for each release command, and for each job of one that the stack no longer has. */
+export async function addReleaseSteps(run: Execution, { releases = [], staleJobs = [] }: ChangeSet): Promise<void> {
+  const steps = [
+    ...releases.map(({ service, deploy }) => ({ name: deploy.app, change: 'update' as const, releaseOf: service })),
+    ...staleJobs.map((name) => ({ name, change: 'remove' as const })),
+  ]
+    .filter(({ name }) => run.operation.services.every((step) => step.name !== name))
+    .map((step): ServiceStep => ({ ...step, state: 'waiting', attempts: 0 }));
+  if (steps.length > 0) await run.update(({ services }) => ({ services: [...services, ...steps] }));
+}
+
+/** Runs a release command when its turn comes. It stays waiting if the deploy fails before that. @throws ShoalError its failure */
+export async function runRelease(run: Execution, changes: ChangeSet, release: ReleaseChanges): Promise<void> {
+  const { group, app, spec } = release.deploy;
+  if (run.step(app).state === 'waiting') {
+    await awaitTurn(run, changes, release);
+    await snapshotBeforeRelease(run, changes, release);
+    // In one write, because the services stop waiting for a command that had not begun when the deploy failed.
+    await run.update(({ problem, services }) => ({
+      services: services.map((step) =>
+        step.name === app && !problem
+          ? {
+              name: app,
+              change: step.change,
+              releaseOf: release.service,
+              state: 'running',
+              attempts: 1,
+              ...(step.snapshot && { snapshot: step.snapshot }),
+            }
+          : step,
+      ),
+    }));
+  }
+  if (run.step(app).state !== 'running') return;
+  const detail = withSnapshotNote(run, release, msg('release-commands.logs', { job: `${group}/${app}` }));
+  if (run.step(app).operationId === undefined) {
+    const labels = { [RELEASE_LABEL]: run.operation.id };
+    const operationId =
+      ownRun(run, app)?.operationId ??
+      (await run.send(`release ${app}`, { ...release.deploy, spec: { ...spec, labels } }));
+    if (operationId !== undefined) await run.updateStep(app, { operationId }, detail);
+  }
+  await run.until(() => {
+    const job = ownRun(run, app);
+    return job === undefined ? readApp(run.deps.records, group, app) === undefined : !isActive(job);
+  });
+  const job = ownRun(run, app);
+  if (job === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { group, app }));
+  if (job.state !== 'succeeded') throw await releaseFailure(run, release, job);
+  await run.updateStep(app, { state: 'done' }, detail);
+}
+
+/** Stops the release command of a deploy that has failed or was cancelled. */
+export async function stopReleases(run: Execution, { releases = [] }: ChangeSet): Promise<void> {
+  for (const { app } of releases.map(({ deploy }) => deploy)) {
+    await cancelSnapshot(run, app);
+    if (run.step(app).state !== 'running') continue;
+    await failureOf(stopRuns(run, app, ({ id }) => id === ownRun(run, app)?.id));
+    await run.updateStep(app, { state: ownRun(run, app)?.state === 'succeeded' ? 'done' : 'failed' });
+  }
+}
+
+/** Returns the run that this operation has started, on this steward or an earlier one. */
+function ownRun({ deps: { records }, group, operation }: Execution, name: string): Run | undefined {
+  const job = readApp(records, group, name);
+  return (
+    job &&
+    runsOf(records, job).find(
+      ({ version }) => readVersion(records, job, version)?.spec.labels?.[RELEASE_LABEL] === operation.id,
+    )
+  );
+}
+
+async function awaitTurn(
+  run: Execution,
+  { releases = [], document }: ChangeSet,
+  release: ReleaseChanges,
+): Promise<void> {
+  const { records, view, clock, platform } = run.deps;
+  const { group, app } = release.deploy;
+  const { dependsOn = [], rollout } = document.services.find(({ name }) => name === release.service) ?? {};
+  const waitFor = async (pending: () => string[], deadlineMs = Number.POSITIVE_INFINITY) => {
+    const dueMs = clock.monotonicMs() + deadlineMs;
+    const isOver = () => run.operation.problem !== undefined || pending().length === 0;
+    if (!isOver()) await run.updateStep(app, {}, msg('stacks.waiting-for', { names: pending() }));
+    await run.until(() => isOver() || clock.monotonicMs() >= dueMs);
+    if (!isOver())
+      throw new ShoalError('container-unhealthy', msg('release-commands.unhealthy', { names: pending(), group }));
+  };
+  const earlier = releases.slice(0, releases.indexOf(release)).map(({ deploy }) => deploy.app);
+  await waitFor(() => [...earlier, ...release.needs].filter((name) => run.step(name).state !== 'done'));
+  // An earlier run may still be stopping, or a user has started one. The job's timeout ends it.
+  await waitFor(() =>
+    platform
+      .runs({ group, app })
+      .filter(isActive)
+      .map(({ id }) => id),
+  );
+  // A restore would replace what the command writes.
+  await waitFor(() => runningRestoresOf(run));
+  const isHealthy = (name: string) => isServing(readApp(records, group, name), view.containersOf(group, name));
+  await waitFor(
+    () => dependsOn.flatMap(({ service }) => (isHealthy(service) ? [] : service)),
+    rollout?.healthyDeadlineMs ?? HEALTHY_DEADLINE_MS,
+  );
+}
+
+async function releaseFailure(run: Execution, { service, needs }: ReleaseChanges, job: Run): Promise<ShoalError> {
+  const { code, codedMessage } = await jobFailure(run, job);
+  const names = run.operation.services.flatMap(({ name, change, state }) =>
+    change === 'create' && state === 'waiting' && name !== service ? name : [],
+  );
+  const lines = [codedMessage];
+  if (job.state === 'unknown') lines.push(msg('release-commands.unknown'));
+  if (job.state === 'timed-out') lines.push(msg('release-commands.timed-out'));
+  if (needs.length === 0 && names.length > 0) lines.push(msg('release-commands.undeclared', { name: service, names }));
+  if (job.attempts.length > 0)
+    lines.push(msg('release-commands.full-output', { job: `${job.group}/${job.app}`, id: job.id }));
+  return new ShoalError(job.attempts.length === 0 ? 'unplaceable' : code, msg('common.lines', { lines }));
+}

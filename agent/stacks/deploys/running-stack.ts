@@ -1,0 +1,97 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { extrasOf, mapExtras } from '../../../protocol/extra-containers.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
+import type { StackService } from '../../../protocol/schemas/stacks/stack-document.ts';
+import type { ExtraSpec, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
+import { readChunks } from '../../workloads/apps/core/file-chunks.ts';
+import { declaredDocumentOf, type PinnedService } from './core/change-set.ts';
+import { findOverrides } from './core/overrides/find-overrides.ts';
+import { mergeService } from './core/overrides/merge-service.ts';
+import { restorationOf } from './core/route-changes.ts';
+import type { StacksDeps } from './deps.ts';
+import { reviewInputOf } from './overrides.ts';
+import { sourceOf } from './source/stored-source.ts';
+import { readChanges } from './stored-changes.ts';
+import { existingStack, withImagesOf } from './stored-revisions.ts';
+
+/** Reads a file of an app from any catalog, in base64. @throws ShoalError not-ready */
+export function readAppFile(
+  { records }: Pick<StacksDeps, 'records'>,
+  group: string,
+  app: string,
+  sha256: string,
+): string {
+  const chunks = readChunks({ group, app, sha256 }, (key) => records.get(key));
+  if (chunks === undefined) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+  return Buffer.concat(chunks.map(({ value }) => Buffer.from(value.contentBase64, 'base64'))).toString('base64');
+}
+
+/** Gives a service the mounts that a plan has chosen for it. Which volume holds a nested path depends on the stack's history. */
+function withMountsOf({ localMounts: _, ...service }: StackService, planned: StackService): StackService {
+  const copy = <T extends VersionSpec | ExtraSpec>(container: T, model: VersionSpec | ExtraSpec | undefined): T => ({
+    ...container,
+    ...(model?.volumes && { volumes: model.volumes }),
+    ...(container.files && {
+      files: container.files.filter(({ path }) => model?.files?.some((each) => each.path === path)),
+    }),
+  });
+  const extras = extrasOf<ExtraSpec>(planned.spec);
+  const spec = {
+    ...copy(service.spec, planned.spec),
+    ...mapExtras(service.spec, (extra) =>
+      copy(
+        extra,
+        extras.find(({ name }) => name === extra.name),
+      ),
+    ),
+  };
+  return { ...service, spec };
+}
+
+/**
+ * Reads a stack's latest revision, and what has changed since. `deps.records` may be another catalog than the current one.
+ *
+ * @throws ShoalError not-found, not-ready
+ */
+export function readRunningStack(deps: StacksDeps, group: string) {
+  const revision = existingStack(deps, group).revisions.at(-1);
+  if (revision === undefined) throw new ShoalError('not-found', msg('stacks.no-revision', { stack: group }));
+  const changes = readChanges(deps, group, revision.operationId);
+  const document = declaredDocumentOf(changes);
+  const input = {
+    ...reviewInputOf(deps, group),
+    readFile: (app: string, sha256: string) => readAppFile(deps, group, app, sha256),
+  };
+  const drifts = findOverrides(deps.records, input);
+  const storedOf = ({ name }: StackService) => document.services.find((each) => each.name === name);
+  return {
+    revision: revision.number,
+    source: sourceOf(changes),
+    /** As the source had it, without overrides. */
+    document,
+    /** Returns a service that was loaded again, with the mounts that it runs with. */
+    withMounts: (service: StackService) => withMountsOf(service, storedOf(service) ?? service),
+    /** Returns a service with the images that it runs. */
+    withImages: (service: StackService): PinnedService =>
+      withImagesOf({ ...service, images: storedOf(service)?.images ?? {} }, drifts.get(service.name)?.live?.version),
+    /** Returns a service with its overrides, and with its routes as they are now. */
+    withOverrides(service: StackService): StackService {
+      const drift = drifts.get(service.name);
+      const { images: _, ...merged } = mergeService(deps.records, input, { ...service, images: {} }, drift);
+      const live = drift?.live?.routes;
+      // The route of a published port 80 would be a second way in, without the policies of the named one.
+      const isOfPort = ({ default: isDefault, host }: RouteRecord) =>
+        isDefault && !host && live?.some((each) => each.host);
+      const routes = live
+        ?.filter((record) => !isOfPort(record))
+        .map((record) => {
+          const { kind: _kind, group: _group, app: _app, ...route } = restorationOf(record, undefined, true);
+          return route;
+        });
+      return { ...merged, ...(routes && { routes }) };
+    },
+  };
+}
+
+export type RunningStack = ReturnType<typeof readRunningStack>;

@@ -1,0 +1,185 @@
+import { newId } from '../../../../../protocol/ids.ts';
+import { limits } from '../../../../../protocol/limits.ts';
+import { type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
+import {
+  isStackDataOperation,
+  type StackDataOperationRecord,
+  type VolumeOperationRecord,
+} from '../../../../../protocol/schemas/foundation/operation.ts';
+import type { RestoreTarget, StackSnapshotRecord } from '../../../../../protocol/schemas/stacks/stack-snapshot.ts';
+import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
+import { ownerOf } from '../../../../foundation/access/core/access.ts';
+import { noSuchGroup, readGroup } from '../../../../workloads/apps/core/groups.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  type Refused,
+  refuse,
+  timestamp,
+  type Verdict,
+  type Write,
+} from '../../../../foundation/catalog/core/verdict.ts';
+import { mayUseHost } from '../../../../foundation/hosts/core/hosts.ts';
+import { beginOperation, operationWrite, readOperation, requestCancel } from '../../../../foundation/operations/core/lifecycle.ts';
+import { stackSnapshotIdOf } from '../../../../storage/snapshots/core/members.ts';
+import { snapshotRecords } from '../../../../storage/snapshots/records.ts';
+import { readVolume } from '../../../../storage/volumes/core/copies.ts';
+import { databaseOperationOf } from '../../../../storage/volumes/core/database-owners.ts';
+import { startOperation } from '../../../../storage/volumes/core/start-operation.ts';
+import { databaseRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
+import { stackRecords } from '../../records.ts';
+import { describeLeftOut, fullNameOf, stackDataOf } from './stack-data.ts';
+import { isSameTeam, stackSnapshotsOf } from './stack-snapshots.ts';
+
+type Placed = { readonly volume: VolumeRecord } & Pick<VolumeOperationRecord, 'hostId'>;
+
+export const toNotices = (messages: readonly Message[]) => messages.map((message) => toDetail(message, 1_024));
+
+export function readStackDataOperation(
+  view: CatalogView,
+  id: string | undefined,
+): StackDataOperationRecord | undefined {
+  const operation = id === undefined ? undefined : readOperation(view, id);
+  return operation && isStackDataOperation(operation) ? operation : undefined;
+}
+
+/** Starts an operation with one part for each host and group. The parts are volume operations, so they lock their volumes. */
+function startWithParts(
+  fields: Omit<StackDataOperationRecord, 'parts' | 'phase'>,
+  volumes: readonly Placed[],
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const kind = fields.kind === 'snapshot-stack' ? 'volume-snapshot' : 'volume-restore';
+  const byPart = [...Map.groupBy(volumes, ({ hostId, volume }) => `${hostId} ${volume.group}`).values()];
+  if (volumes.length > limits.stackSnapshotVolumes || byPart.some(({ length }) => length > limits.volumesPerMove)) {
+    const params = { max: limits.stackSnapshotVolumes, perHost: limits.volumesPerMove };
+    return refuse('conflict', msg('stack-snapshots.too-many-volumes', params));
+  }
+  const writes: Write[] = [];
+  const parts: StackDataOperationRecord['parts'] = [];
+  for (const [first, ...rest] of byPart) {
+    if (first === undefined) continue;
+    const { hostId } = first;
+    const records = [first.volume, ...rest.map(({ volume }) => volume)] as const;
+    const part =
+      refuseBusyDatabase(view, records) ??
+      startOperation(records, { kind, hostId, parentId: fields.id }, view, context);
+    if (!part.ok) return part;
+    writes.push(...part.writes);
+    if (part.operation) parts.push({ id: part.operation.id, hostId });
+  }
+  const operation: StackDataOperationRecord = { ...fields, parts, phase: 'copying' };
+  const write = operationWrite(operation);
+  return { ok: true, writes: [...writes, write], body: {}, primaryKey: write.key, operation };
+}
+
+/** An import or an upgrade is about to switch the database to another volume. */
+function refuseBusyDatabase(
+  view: CatalogView,
+  volumes: readonly [VolumeRecord, ...VolumeRecord[]],
+): Refused | undefined {
+  for (const { value: database } of view.list(databaseRecords.prefix(volumes[0].group))) {
+    const id = volumes.some(({ name }) => name === database.volume) && databaseOperationOf(view, database)?.id;
+    if (id) return refuse('in-progress', msg('databases.busy', { database: `${database.group}/${database.name}`, id }));
+  }
+  return undefined;
+}
+
+/** Starts the operation that takes a snapshot of a stack. Its `draft` becomes the record once every volume is stored. */
+export function startSnapshot(
+  { group, stop, release }: CommandOf<'stack-snapshot.create'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const stack = view.get(stackRecords.key(group));
+  if (stack === undefined || stack.isRemoved) return refuse('not-found', msg('stacks.not-found', { stack: group }));
+  const { volumes, leftOut } = stackDataOf(view, group);
+  const notices = describeLeftOut(leftOut);
+  if (volumes.length === 0)
+    return refuse(
+      'conflict',
+      msg('common.lines', { lines: [msg('stack-snapshots.no-data', { stack: group }), ...notices] }),
+    );
+  if (stackSnapshotsOf(view, group).length >= limits.snapshotsPerStack)
+    return refuse('conflict', msg('stack-snapshots.too-many', { max: limits.snapshotsPerStack }));
+  const begun = beginOperation(context);
+  const revision = stack.revisions.at(-1);
+  const draft: StackSnapshotRecord = {
+    id: stackSnapshotIdOf(begun.id),
+    group,
+    createdAt: begun.createdAt,
+    createdBy: begun.actor,
+    ...(release && { releaseOf: release.service }),
+    ...(revision && { revision: { number: revision.number, operationId: revision.operationId } }),
+    members: volumes.map(({ copy, database: of }) => ({
+      group: copy.group,
+      volume: copy.volume,
+      snapshot: newId('snapshot', context.nowMs, context.rng),
+      hostId: copy.hostId,
+      ...(of && { database: { name: of.name, engine: of.engine, version: of.version, createdAt: of.createdAt } }),
+    })),
+    notices: toNotices(notices),
+  };
+  const options = { ...(stop && { stop }), ...(release && { keep: release.keep }) };
+  return startWithParts(
+    { ...begun, kind: 'snapshot-stack', group, snapshot: draft.id, notices: draft.notices, draft, ...options },
+    volumes.map(({ volume, copy }) => ({ volume, hostId: copy.hostId })),
+    view,
+    context,
+  );
+}
+
+/** A restore reads and writes only groups of one team. Another team's snapshot looks like one that does not exist. */
+function refuseTarget(view: CatalogView, stack: string, target: RestoreTarget): Refused | undefined {
+  const { group, hostId, source } = target;
+  if (readGroup(view, group) === undefined || !isSameTeam(view, stack, group)) return noSuchGroup(group);
+  if (!mayUseHost(view, ownerOf(view, 'group', group), hostId)) return refuse('conflict', msg('teams.host-reserved'));
+  if (source.type !== 'snapshot') return undefined;
+  return isSameTeam(view, stack, source.group) && view.get(snapshotRecords.key(source.group, source.id))
+    ? undefined
+    : refuse('not-found', msg('snapshots.not-found', { group: source.group, id: source.id }));
+}
+
+/** Starts the operation that replaces the data of all targets, or of none. Creates the volumes that do not exist. */
+export function startRestore(
+  { group, snapshot, targets, notices = [] }: CommandOf<'stack-snapshot.restore'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const [refused] = targets.flatMap((target) => refuseTarget(view, group, target) ?? []);
+  if (refused !== undefined) return refused;
+  const names = targets.map(fullNameOf);
+  const repeated = names.find((name, index) => names.indexOf(name) < index);
+  if (repeated !== undefined) return refuse('conflict', msg('stack-snapshots.repeated', { volume: repeated }));
+  for (const [each, all] of Map.groupBy(targets, (target) => target.group)) {
+    const added = all.filter(({ volume }) => readVolume(view, each, volume) === undefined).length;
+    if (added > 0 && view.list(volumeRecords.prefix(each)).length + added > limits.volumesPerGroup)
+      return refuse('conflict', msg('snapshots.too-many-volumes', { max: limits.volumesPerGroup }));
+  }
+  const volumes = targets.map(({ group, volume: name, hostId, settings }): Placed => {
+    const sharing = name.includes('@') ? 'per-replica' : 'shared';
+    return {
+      hostId,
+      volume: readVolume(view, group, name) ?? { sharing, ...settings, group, name, createdAt: timestamp(context) },
+    };
+  });
+  return startWithParts(
+    { ...beginOperation(context), kind: 'restore-stack', group, ...(snapshot && { snapshot }), notices, targets },
+    volumes,
+    view,
+    context,
+  );
+}
+
+export function cancelOperation(
+  { group, operationId: id }: CommandOf<'stack-snapshot.cancel'>,
+  view: CatalogView,
+): Verdict {
+  const before = readStackDataOperation(view, id);
+  if (before?.group !== group) return refuse('not-found', msg('operations.not-found', { id }));
+  if (before.state === 'running' && before.phase === 'starting')
+    return refuse('conflict', msg('stack-snapshots.already-switched', { id }));
+  return requestCancel(before);
+}

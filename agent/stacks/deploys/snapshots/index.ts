@@ -1,0 +1,137 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import {
+  isStackDataOperation,
+  type StackDataOperation,
+  type StackDataOperationRecord,
+} from '../../../../protocol/schemas/foundation/operation.ts';
+import type { RestoreSource, RestoreTarget, StackRestoreRequest } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
+import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { counted } from '../../../foundation/lib/archive-file.ts';
+import { stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
+import { readVolume, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
+import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
+import type { StackSnapshotsApi } from './api.ts';
+import { stackSnapshotCommands } from './commands.ts';
+import { coordinateOperations, deleteUnfinished, performParts } from './controllers.ts';
+import { partsOf } from './core/next-writes.ts';
+import { planRestore, targetOfMember } from './core/plan-restore.ts';
+import { fullNameOf, stackDataOf } from './core/stack-data.ts';
+import { isSameTeam, listStackSnapshots, stackSnapshotsOf } from './core/stack-snapshots.ts';
+import { toNotices } from './core/start-operations.ts';
+import type { StackSnapshotsDeps, StackSnapshotsModuleDeps } from './deps.ts';
+import { placeTargets } from './place-targets.ts';
+import type { RestoreFiller } from './restore-parts.ts';
+import { stackSnapshotRoutes } from './routes.ts';
+
+export const stackSnapshotsModule = { commands: stackSnapshotCommands, routes: [stackSnapshotRoutes] };
+
+/** What later modules use to restore volumes as one, in any group. They then send `stack-snapshot.restore` with the targets. */
+export interface StackRestores {
+  /** Replaces the `hostId` of each target, which is only a preference. The apps need not exist yet. @throws ShoalError unplaceable */
+  place(targets: readonly RestoreTarget[], signal: AbortSignal): Promise<RestoreTarget[]>;
+  /** Registers how this host reads one type of source. */
+  addSource<Type extends RestoreSource['type']>(
+    type: Type,
+    fill: RestoreFiller<Extract<RestoreSource, { type: Type }>>,
+  ): void;
+}
+
+/** Creates the services that take and restore snapshots of whole stacks. */
+export function createStackSnapshotsModule(base: StackSnapshotsModuleDeps) {
+  const deps = { ...base, records: catalogViewOf(base.catalog) };
+  const fillers = new Map<string, RestoreFiller>();
+  const stackRestores: StackRestores = {
+    place: (targets, signal) => placeTargets(deps, targets, signal),
+    addSource: (type, fill) => void fillers.set(type, fill as RestoreFiller),
+  };
+  stackRestores.addSource('snapshot', async ({ group, id }, host, dockerName, onProgress, signal) => {
+    const { archive } = await deps.snapshotStore.open(group, id, signal);
+    await host.volumeFiles.extract(dockerName, counted(archive, onProgress), signal);
+  });
+  coordinateOperations(deps);
+  deleteUnfinished(deps);
+  performParts(deps, (source, ...rest) => {
+    const fill = fillers.get(source.type);
+    if (fill === undefined) throw new Error(`no module reads sources of type ${source.type}`);
+    return fill(source, ...rest);
+  });
+  addChecks(deps);
+  deps.presentOperations((record) => (isStackDataOperation(record) ? present(deps, record) : undefined));
+  return { services: { stackRestores }, api: createApi(deps) };
+}
+
+function createApi(deps: StackSnapshotsDeps): StackSnapshotsApi {
+  const { records } = deps;
+  const plan = (stack: string, id: string, request: StackRestoreRequest) => {
+    const set = records.get(stackSnapshotRecords.key(stack, id));
+    if (set === undefined) throw new ShoalError('not-found', msg('stack-snapshots.not-found', { stack, id }));
+    return planRestore(records, set, request, (member) => targetOfMember(records, set, member));
+  };
+  return {
+    stackSnapshots: {
+      list: (stack) => listStackSnapshots(records, stack),
+      planRestore(...args) {
+        const { targets, errors, notices } = plan(...args);
+        const volumes = targets.map(({ group, volume }) => ({ group, volume }));
+        return { volumes, errors: toNotices(errors), notices: toNotices(notices) };
+      },
+      async restoreCommand(group, snapshot, request, signal) {
+        const { targets, errors, notices } = plan(group, snapshot, request);
+        if (errors.length > 0) throw new ShoalError('conflict', msg('common.lines', { lines: errors }));
+        const placed = await placeTargets(deps, targets, signal);
+        return { kind: 'stack-snapshot.restore', group, snapshot, targets: placed, notices: toNotices(notices) };
+      },
+    },
+  };
+}
+
+function addChecks({ runner, records, runningOperations, volumeHost }: StackSnapshotsDeps): void {
+  // Parts wait for each other outside the hosts' pools, so they are limited here. A second one for a stack finds its volumes busy.
+  for (const kind of ['stack-snapshot.create', 'stack-snapshot.restore'] as const) {
+    runner.check(kind, ({ group }) => {
+      const others = runningOperations
+        .list(isStackDataOperation)
+        .filter((each) => each.group !== group && isSameTeam(records, group, each.group));
+      if (others.length >= limits.stackDataOperationsPerTeam)
+        throw new ShoalError(
+          'in-progress',
+          msg('stack-snapshots.too-many-running', { ids: others.map(({ id }) => id) }),
+        );
+    });
+  }
+  runner.check('stack-snapshot.create', ({ group }) => {
+    for (const { copy } of stackDataOf(records, group).volumes) {
+      const problem = problemOfCopy(copy, volumeHost.stateOf);
+      if (problem?.status === 'missing') throw new ShoalError('conflict', problem.reason);
+      if (problem !== undefined)
+        throw new ShoalError(
+          'conflict',
+          msg('stack-snapshots.host-down', { volume: fullNameOf(copy), host: copy.hostName }),
+        );
+    }
+  });
+  runner.check('group.delete', ({ group }) => {
+    const count = stackSnapshotsOf(records, group).length;
+    if (count > 0) throw new ShoalError('conflict', msg('stack-snapshots.group-not-empty', { group, count }));
+  });
+  for (const kind of ['database.import', 'database.upgrade'] as const) {
+    runner.check(kind, ({ group, database }) => {
+      const record = readDatabase(records, group, database);
+      const id = record && runningOperationOf(records, readVolume(records, group, record.volume))?.parentId;
+      if (id) throw new ShoalError('in-progress', msg('databases.busy', { database: `${group}/${database}`, id }));
+    });
+  }
+}
+
+function present({ records, view }: StackSnapshotsDeps, record: StackDataOperationRecord): StackDataOperation {
+  const steps = partsOf(records, record).map((part) => ({
+    ...part,
+    hostName: view.nameOf(part.hostId),
+    done: Number(part.state === 'succeeded'),
+    total: 1,
+  }));
+  return { ...record, steps, done: steps.filter(({ done }) => done).length, total: record.parts.length };
+}

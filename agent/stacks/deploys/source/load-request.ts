@@ -1,0 +1,117 @@
+import { posix } from 'node:path';
+import { filesOfEntries } from '../../../../protocol/compose/memory-files.ts';
+import type { ProjectFiles } from '../../../../protocol/compose/project.ts';
+import { replacesFiles } from '../../../../protocol/compose/source/load-source.ts';
+import { hasFiles } from '../../../../protocol/compose/source/stack-source.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { SeedItem } from '../../../../protocol/seed-archive.ts';
+import type { PlanContext } from '../../../workloads/apps/api.ts';
+import { declaredDocumentOf } from '../core/change-set.ts';
+import { notice } from '../core/draft.ts';
+import { containerImagesOf, type ImagePin, pinsOf } from '../core/image-pins.ts';
+import { suggestRoute } from '../core/suggest-route.ts';
+import type { StacksDeps } from '../deps.ts';
+import { withListings } from '../directories.ts';
+import { stackRecords } from '../records.ts';
+import { deployedVersion } from '../resolve-document.ts';
+import { applyTemplate } from './apply-template.ts';
+import { checkLostVariables } from './lost-variables.ts';
+import type { DirectoryReader, LoadedRequest, PlanRequest } from './plan-request.ts';
+import { loadPromotion } from './promotion.ts';
+import { type LoadedStack, StackLoader } from './stack-loader.ts';
+
+/** Returns the content of a directory, unless only a part of it is known. */
+function itemsOf(files: ProjectFiles, directory: string): SeedItem[] | undefined {
+  const items: SeedItem[] = [];
+  const queue = ['.'];
+  for (const path of queue) {
+    const full = posix.join(directory, path);
+    const stat = files.stat(full);
+    if (stat === undefined || stat.isPartial || stat.kind === 'other') return undefined;
+    const { kind, mode, uid = 0, gid = 0 } = stat;
+    const content = kind === 'file' ? files.read(full) : undefined;
+    items.push({
+      entry: { path, kind, mode, uid, gid, content: '', sizeBytes: content?.length ?? 0 },
+      body: content ? [content] : [],
+    });
+    if (kind === 'directory') queue.push(...files.list(full).map((name) => posix.join(path, name)));
+  }
+  return items;
+}
+
+/** Reads the directories of a request. A client that lists them also imports them. */
+function directoriesOf(request: PlanRequest, { source, project }: LoadedStack): DirectoryReader {
+  const { tree, compose: { directories } = {} } = request;
+  return (path) => {
+    const full = posix.resolve(project?.directory ?? source.root, path);
+    if (request.itemsOf) return request.itemsOf(posix.relative(source.root, full) || '.');
+    return directories ? undefined : itemsOf(tree ?? filesOfEntries(source.files, source.root), full);
+  };
+}
+
+/** A change of variables must not also deploy a tag that has moved, or undo a manual upgrade. */
+function runningImagesOf(
+  { deps, group, changes }: StackLoader,
+  { compose = {}, tree, promote, pull, template }: PlanRequest,
+): ImagePin[] {
+  const { set = {}, setFromText, unset = [] } = compose;
+  const isEdit = Object.keys(set).length + unset.length > 0 || setFromText;
+  const isSettled = deps.records.get(stackRecords.key(group))?.attemptId === undefined;
+  if (!isEdit || !isSettled || promote || pull || template || replacesFiles({ ...compose, tree })) return [];
+  return (changes?.document.services ?? []).flatMap(({ name, spec, imageInFile: image = spec.image }) => {
+    const version = deployedVersion(deps, group, name);
+    return version ? pinsOf([{ name, spec: { ...spec, image } }], containerImagesOf(name, version)) : [];
+  });
+}
+
+/** Loads a request that changes a stack's source. It reads no path on this host. */
+export async function loadRequest(
+  deps: StacksDeps,
+  group: string,
+  given: PlanRequest,
+  context: PlanContext,
+): Promise<LoadedRequest> {
+  const loader = new StackLoader(deps, group);
+  const { request, review } = await applyTemplate(loader, given, context);
+  const { changes, stored, saved } = loader;
+  const promoted = request.promote && loadPromotion(loader, request.promote, request.compose ?? {}, context);
+  const loaded = review(promoted?.loaded ?? loader.load(request));
+  const { source, document, project, unsetVariables } = loaded;
+  const notices = [...loaded.notices];
+  const unbuilt = loaded.builds.filter((build) => !source.images.some(({ service }) => service === build.service));
+  for (const { service } of request.skipsBuilds ? [] : unbuilt) {
+    const isStale = stored.images.some((image) => image.service === service);
+    const message = isStale ? msg('sources.image-stale', { service, stack: group }) : msg('stacks.build-needs-cli');
+    notices.push(notice('error', message, project?.locate(['services', service, 'build'])));
+  }
+  const facts = {
+    ...(unbuilt.length > 0 && { builds: unbuilt.map(({ service }) => service) }),
+    ...(unsetVariables.length > 0 && { unsetVariables }),
+    ...(promoted && { promotion: promoted.promotion }),
+    ...suggestRoute(loaded),
+  };
+  if (document === undefined || (unbuilt.length > 0 && !request.skipsBuilds)) return { source, notices, facts };
+  if (changes && !hasFiles(stored))
+    notices.push(
+      ...(await checkLostVariables(
+        loader,
+        request,
+        { ...loaded, document },
+        declaredDocumentOf(changes),
+        context.signal,
+      )),
+    );
+  const readDirectory = promoted?.readDirectory ?? directoriesOf(request, loaded);
+  const pins = request.pull && !promoted ? [] : (source.promoted?.images ?? []);
+  return {
+    source: { ...source, promoted: source.promoted && { ...source.promoted, images: pins } },
+    notices,
+    facts,
+    risks: loaded.risks,
+    readDirectory,
+    document: await withListings(document, request.compose?.directories ?? [], readDirectory),
+    settingsId: saved.id ?? '',
+    pins: [...runningImagesOf(loader, given), ...pins],
+    unbuilt: unbuilt.map(({ image }) => image),
+  };
+}

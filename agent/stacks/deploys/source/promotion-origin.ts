@@ -1,0 +1,65 @@
+import { noticeOf } from '../../../../protocol/compose/notices.ts';
+import { hasFiles } from '../../../../protocol/compose/source/stack-source.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { Promotion } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
+import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
+import { declaredDocumentOf } from '../core/change-set.ts';
+import { notice } from '../core/draft.ts';
+import { containerImagesOf } from '../core/image-pins.ts';
+import { runningOperationOf } from '../core/stacks.ts';
+import type { StacksDeps } from '../deps.ts';
+import { stackRecords } from '../records.ts';
+import { deployedVersion, keyedHash } from '../resolve-document.ts';
+import { readChanges } from '../stored-changes.ts';
+
+export type Origin = ReturnType<typeof readOrigin>;
+
+const isRollingOut = ({ records }: StacksDeps, group: string, app: string): boolean =>
+  readApp(records, group, app)?.deployments.some(
+    ({ rollout, operationId }) => rollout && operationId && readOperation(records, operationId)?.state === 'running',
+  ) === true;
+
+/** Reads what a promotion takes. Without a revision number, the images are those that run, because those were tested. */
+export function readOrigin(deps: StacksDeps, { from, revision: wanted, fingerprint: planned }: Promotion) {
+  const stack = deps.records.get(stackRecords.key(from));
+  if (stack === undefined || stack.isRemoved)
+    throw new ShoalError('not-found', msg('stacks.not-found', { stack: from }));
+  const isUnsettled =
+    stack.isIncomplete ||
+    runningOperationOf(deps.records, stack) ||
+    stack.inventory.services.some((app) => isRollingOut(deps, from, app));
+  if (wanted === undefined && isUnsettled) throw new ShoalError('conflict', msg('sources.origin-unsettled', { from }));
+  const revision = stack.revisions.findLast(({ number }) => number === (wanted ?? number));
+  if (revision === undefined) throw new ShoalError('not-found', msg('stacks.no-revision', { stack: from }));
+  const changes = readChanges(deps, from, revision.operationId);
+  const [{ source }, document] = [changes, declaredDocumentOf(changes)];
+  if (source === undefined || !hasFiles(source)) throw new ShoalError('conflict', msg('sources.none', { stack: from }));
+
+  const services = document.services.map(({ name, spec, images }) => {
+    const recorded = containerImagesOf(name, { spec, ...images });
+    const version = revision === stack.revisions.at(-1) ? deployedVersion(deps, from, name) : undefined;
+    const live = version ? containerImagesOf(name, version) : recorded;
+    return {
+      name,
+      images: wanted === undefined ? live : recorded,
+      isChanged: canonicalJson(live) !== canonicalJson(recorded),
+    };
+  });
+  const images = services.flatMap((service) => service.images);
+  const fingerprint = keyedHash(deps, [revision.operationId, images]);
+  if ((planned ?? fingerprint) !== fingerprint)
+    throw new ShoalError('conflict', msg('stacks.changed', { stack: from }));
+  const changed = services.flatMap(({ name, isChanged }) => (isChanged ? name : []));
+  const local = images.flatMap(({ image, digest }) => (digest ? [] : image));
+  const notices = [
+    notice('note', msg('sources.promoting', { from, revision: revision.number })),
+    ...noticeOf('warning', changed, (names) =>
+      msg(wanted ? 'sources.revision-image' : 'sources.live-image', { names, from }),
+    ),
+    ...noticeOf('warning', [...new Set(local)], (names) => msg('sources.no-digest', { names })),
+  ];
+  return { source, document, images, notices, promotion: { from, fingerprint, ...(wanted && { revision: wanted }) } };
+}

@@ -1,0 +1,101 @@
+import { noticeOf } from '../../../../protocol/compose/notices.ts';
+import { EMPTY_SOURCE, hasFiles, type StackSource } from '../../../../protocol/compose/source/stack-source.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { formatRoute } from '../../../../protocol/route-syntax.ts';
+import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import type { ChangeSet, StoredSource } from '../core/change-set.ts';
+import type { StacksDeps } from '../deps.ts';
+import { settingsRecords, stackRecords } from '../records.ts';
+import { keyedHash } from '../resolve-document.ts';
+import { latestChanges, readChanges } from '../stored-changes.ts';
+
+type Reader = Pick<StacksDeps, 'cipher' | 'records'>;
+
+/** Returns the change set that a stack's next deploy starts from. @throws ShoalError not-ready */
+export function currentChanges(deps: Reader, group: string): ChangeSet | undefined {
+  const attemptId = deps.records.get(stackRecords.key(group))?.attemptId;
+  return attemptId === undefined ? latestChanges(deps, group) : readChanges(deps, group, attemptId);
+}
+
+/** Returns the source of a change set. If no files are stored, the routes of `--route` are recognized by having no place in a file. */
+export function sourceOf(changes: ChangeSet | undefined): StoredSource {
+  const source = changes?.source ?? EMPTY_SOURCE;
+  if (changes === undefined || hasFiles(source)) return source;
+  const routes = changes.document.services.flatMap(({ name, routes: own = [] }) =>
+    own.flatMap((route) => (route.at || route.internal ? [] : `${name}=${formatRoute(route)}`)),
+  );
+  return { ...source, routes };
+}
+
+/** Returns the source that a stack's next deploy starts from, without its saved settings. @throws ShoalError not-ready */
+export const currentSource = (deps: Reader, group: string): StoredSource => sourceOf(currentChanges(deps, group));
+
+/** Like {@link currentSource}, for a rollback or a document. Those must work even if the latest revision is damaged. */
+export function readableSource(deps: Reader, group: string): StoredSource {
+  try {
+    return currentSource(deps, group);
+  } catch (error) {
+    if (error instanceof ShoalError) return EMPTY_SOURCE;
+    throw error;
+  }
+}
+
+/** Describes a source to the steward. The digest leaves out what differs between checkouts, so that those add no revision. */
+export function summaryOf(deps: StacksDeps, source: StoredSource, settingsId: string | undefined) {
+  if (!hasFiles(source)) return undefined;
+  const files = source.files.flatMap(({ kind, path, contentBase64 }) => (kind === 'file' ? [path, contentBase64] : []));
+  const { commit } = source;
+  return {
+    sourceDigest: keyedHash(deps, { ...source, root: '', files }),
+    ...(commit && { commit }),
+    ...(settingsId !== undefined && { settingsId }),
+  };
+}
+
+/** Returns what outlasts a deploy that has no files, so that the next one with files still finds its values. */
+export const withoutFiles = ({ variables, profiles, envFiles, files }: StackSource): StackSource => ({
+  ...EMPTY_SOURCE,
+  variables,
+  profiles,
+  envFiles,
+  files: files.filter(({ holds }) => holds),
+});
+
+/** Returns the source after a rollback: the old one, with the newer variables that its files do not use. */
+export function sourceAfterRollback(old: StoredSource | undefined, current: StackSource): StoredSource {
+  if (old === undefined) return withoutFiles(current);
+  const now = new Map(current.variables.map((variable) => [variable.name, variable]));
+  const restored = old.variables
+    .filter(({ name, isUsed, origin }) => isUsed || (origin === 'file' && now.get(name)?.origin !== 'set'))
+    .map((variable) => (now.get(variable.name)?.isSecret ? { ...variable, isSecret: true } : variable));
+  const names = new Set(restored.map(({ name }) => name));
+  const newer = current.variables.flatMap((variable) => {
+    if (names.has(variable.name) || variable.value === undefined) return [];
+    // With `env_file: .env`, the next deploy would undo the rollback.
+    const origin = old.passesAll && variable.origin === 'set' ? ('kept' as const) : variable.origin;
+    return { ...variable, origin, isUsed: false };
+  });
+  return { ...old, variables: [...restored, ...newer].sort((a, b) => (a.name < b.name ? -1 : 1)) };
+}
+
+/** Says which values a rollback changes, because later deploys go on with them. */
+export function reportRestored({ variables }: StackSource, current: StackSource): StackNotice[] {
+  const now = new Map(current.variables.map(({ name, value }) => [name, value]));
+  const changed = variables.flatMap(({ name, value }) => (now.has(name) && now.get(name) !== value ? name : []));
+  return noticeOf('warning', changed, (names) => msg('sources.values-restored', { names }));
+}
+
+const contextOf = (group: string): string => `stack settings ${group}`;
+
+export const encryptSettings = ({ cipher }: Reader, group: string, settings: StackSettings): string =>
+  cipher.encrypt(JSON.stringify(settings), contextOf(group));
+
+/** Returns the settings that wait for a stack's next deploy. */
+export function savedSettings({ cipher, records }: Reader, group: string): { id?: string; settings: StackSettings } {
+  const record = records.get(settingsRecords.key(group));
+  return record
+    ? { id: record.id, settings: JSON.parse(cipher.decrypt(record.encrypted, contextOf(group))) }
+    : { settings: {} };
+}

@@ -1,0 +1,53 @@
+import type { StoredVariable } from '../../../../protocol/compose/source/stack-source.ts';
+import {
+  addressValueOf,
+  generateValue,
+  isRandomVariable,
+  isTokenVariable,
+  SIGNING_KEY,
+  signToken,
+} from '../../../../protocol/templates/magic-variables.ts';
+import type { TemplateState } from '../core/template-state.ts';
+import type { StacksDeps } from '../deps.ts';
+import { chunkRecords, stackRecords } from '../records.ts';
+import { readChanges } from '../stored-changes.ts';
+
+/**
+ * Returns the generated values of a stack's latest operation. It may still be running, or it may have been undone after a new
+ * volume was initialized with them. @throws ShoalError not-ready
+ */
+export function attemptedValues(deps: StacksDeps, group: string): Map<string, string> {
+  const id = deps.records.get(stackRecords.key(group))?.operationId;
+  const isStored = id !== undefined && deps.records.list(chunkRecords.prefix(group, id)).length > 0;
+  const { template, variables = [] } = (isStored && readChanges(deps, group, id).source) || {};
+  return new Map(
+    variables.flatMap(({ name, value }) => (template && value && isRandomVariable(name) ? [[name, value]] : [])),
+  );
+}
+
+interface Known {
+  /** The stack's variables, with the changes of the request. */
+  readonly variables: readonly StoredVariable[];
+  readonly attempted: ReadonlyMap<string, string>;
+  readonly urls: ReadonlyMap<string, string>;
+}
+
+/** Returns the values to store for a template. A random one is generated only if the stack has none. */
+export function fillValues(template: TemplateState, { variables, attempted, urls }: Known) {
+  const current = new Map(variables.map((variable) => [variable.name, variable]));
+  const values = new Map([...attempted].filter(([name]) => !current.get(name)?.value));
+  const names = template.variables.flatMap(({ name, kind }) => (kind === 'generated' || kind === 'url' ? name : []));
+  const generated = names.filter((name) => isRandomVariable(name) && !current.get(name)?.value && !values.has(name));
+  for (const name of generated) values.set(name, generateValue(name));
+  const key = values.get(SIGNING_KEY) ?? current.get(SIGNING_KEY)?.value ?? '';
+  const derived: Record<string, string> = {};
+  for (const name of names) {
+    const wanted = isTokenVariable(name) ? signToken(name, key) : addressValueOf(name, urls);
+    const { value, isUsed, isPending } = current.get(name) ?? {};
+    const isOfUser = value && value !== template.derived[name] && (isUsed || isPending);
+    if (wanted === undefined || isOfUser) continue;
+    derived[name] = wanted;
+    values.set(name, wanted);
+  }
+  return { values, derived, generated };
+}

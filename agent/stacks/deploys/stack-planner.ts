@@ -1,0 +1,271 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { STACK_SOURCES } from '../../../protocol/features.ts';
+import { fromDetail, msg } from '../../../protocol/messages/message.ts';
+import { formatRoute } from '../../../protocol/route-syntax.ts';
+import { isJob } from '../../../protocol/run-state.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
+import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
+import type { PlanContext } from '../../workloads/apps/api.ts';
+import { localContext, predictVerdict } from '../../workloads/apps/local-decisions.ts';
+import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
+import { encryptPlugin } from '../../storage/volumes/plugin-options.ts';
+import type { PinnedDocument, PinnedService } from './core/change-set.ts';
+import { Draft, notice } from './core/draft.ts';
+import { inventoryOf } from './core/inventory.ts';
+import { choicesOf, wantedRoutes } from './core/plan-routes.ts';
+import type { CopyInput } from './core/plan-services.ts';
+import { type PlannedStack, planStack } from './core/plan-stack.ts';
+import { actingFor } from './core/stack-actor.ts';
+import { runningOperationOf } from './core/stacks.ts';
+import type { StacksDeps } from './deps.ts';
+import { compareDirectories, importSeeds } from './directories.ts';
+import { failureOf } from './execution.ts';
+import { gitStackRecords } from './git-records.ts';
+import { reviewInputOf } from './overrides.ts';
+import { describeService } from './present.ts';
+import { stackRecords } from './records.ts';
+import { keyedHash, resolveDocument } from './resolve-document.ts';
+import type { LoadedRequest, PlanRequest } from './source/plan-request.ts';
+import { readableSource, summaryOf, withoutFiles } from './source/stored-source.ts';
+import { deployedServices, encodeChanges } from './stored-changes.ts';
+import { revisionToReset, revisionToRestore } from './stored-revisions.ts';
+
+const ERRORS_LISTED_MAX = 20;
+
+/** `isRollback` says that the document is a stored one, as it also is in a reset. */
+type Options = StackRequest & CopyInput & { readonly isRollback?: boolean };
+type Deploy = CommandOf<'stack.deploy'>;
+type Drafted = PlannedStack & { readonly draft: Draft };
+
+/** A request that is ready to be drafted. */
+interface Resolved extends Omit<LoadedRequest, 'document'> {
+  readonly group: string;
+  readonly document: PinnedDocument | undefined;
+  readonly options: Options;
+  /** The stack's latest operation before its source was read, so that a change in between is never overwritten. */
+  readonly basedOn: Deploy['basedOn'];
+  readonly isBusy: boolean;
+}
+
+/** Plans stacks on the member that received the request. It changes nothing. */
+export class StackPlanner {
+  readonly #deps: StacksDeps;
+
+  constructor(deps: StacksDeps) {
+    this.#deps = deps;
+  }
+
+  async plan(group: string, request: PlanRequest, context: PlanContext): Promise<StackPlan> {
+    return (await this.prepare(group, request, context)).plan;
+  }
+
+  /** Plans a deploy. `command` imports the directories that the plan needs, and throws its errors. */
+  async prepare(
+    group: string,
+    request: PlanRequest,
+    context: PlanContext,
+  ): Promise<{ plan: StackPlan; command(): Promise<Deploy> }> {
+    return this.#prepare(await this.#resolve(group, request, context), context, request.document !== undefined);
+  }
+
+  async #prepare(resolved: Resolved, context: PlanContext, isFromDocument = false) {
+    const { group, document, facts } = resolved;
+    const notices = [...resolved.notices];
+    if (document === undefined)
+      return { plan: { ...facts, services: [], seeds: [], notices }, command: () => Promise.reject(invalid(notices)) };
+    const planned = await this.draft(resolved, document, context);
+    const { draft, steps, seeds } = planned;
+    const services = steps.flatMap(({ name, change }) => {
+      const service = describeService(this.#deps, change === 'remove' ? draft.before : draft.view, group, name);
+      return service === undefined ? [] : { ...service, change };
+    });
+    const unlisted = isFromDocument ? [] : seeds.filter((name) => !isListed(document, name));
+    notices.push(...draft.notices, ...seedErrors(document, unlisted));
+    return {
+      plan: { ...facts, services, seeds, notices, ...planned.review },
+      command: () => this.#command(resolved, context, planned),
+    };
+  }
+
+  async deployCommand(group: string, request: PlanRequest, context: PlanContext): Promise<Deploy> {
+    return this.#command(await this.#resolve(group, request, context), context);
+  }
+
+  async rollbackCommand(
+    group: string,
+    to: number | undefined,
+    context: PlanContext,
+    options: Pick<StackRequest, 'healthyDeadlineMs' | 'acceptedRisks'> = {},
+  ): Promise<Deploy> {
+    return this.#command(this.#resolveRollback(group, to, options), context);
+  }
+
+  async planRollback(group: string, to: number | undefined, context: PlanContext): Promise<StackPlan> {
+    return (await this.#prepare(this.#resolveRollback(group, to), context)).plan;
+  }
+
+  #resolveRollback(group: string, to: number | undefined, given?: Options): Resolved {
+    // The ports of that revision may have been assigned.
+    const options = { ...given, prune: true, autoPorts: true, isRollback: true };
+    return { ...this.#stateOf(group), ...revisionToRestore(this.#deps, group, to), options };
+  }
+
+  #stateOf(group: string) {
+    const stack = this.#deps.records.get(stackRecords.key(group));
+    const isBusy = runningOperationOf(this.#deps.records, stack) !== undefined;
+    return { group, isBusy, basedOn: stack?.operationId, revision: stack?.revisions.at(-1)?.number };
+  }
+
+  async #resolve(group: string, request: PlanRequest, context: PlanContext): Promise<Resolved> {
+    const deps = this.#deps;
+    const { document: given, compose, promote, tree, template, itemsOf: _, ...options } = request;
+    if (options.reset && !(given ?? compose ?? promote ?? tree ?? template))
+      return { ...this.#stateOf(group), ...revisionToReset(deps, group), options: { ...options, isRollback: true } };
+    if ((given === undefined) === ((compose ?? promote ?? tree ?? template) === undefined))
+      throw new ShoalError('invalid-request', msg('stacks.one-source'));
+    const hasOwnFiles = given ?? promote ?? template ?? compose?.files ?? compose?.entries ?? compose?.removeFiles;
+    if (hasOwnFiles && deps.records.get(gitStackRecords.key(group)))
+      throw new ShoalError('conflict', msg('pushes.local-files', { stack: group }));
+    const state = this.#stateOf(group);
+    if (compose?.ifRevision !== undefined && compose.ifRevision !== state.revision)
+      throw new ShoalError('conflict', msg('sources.newer-revision', { stack: group, revision: compose.ifRevision }));
+    // The loader is imported on demand, because most agents never need it.
+    const loaded: LoadedRequest = given
+      ? { document: given, notices: [], source: withoutFiles(readableSource(deps, group)) }
+      : await (await import('./source/load-request.ts')).loadRequest(deps, group, request, context);
+    const { document, notices } = await resolveDocument(deps, group, { ...options, ...loaded }, context);
+    if (!given && !isFeatureUsable(deps.records, STACK_SOURCES))
+      notices.push(notice('warning', msg('sources.needs-upgrade')));
+    return { ...state, ...loaded, document, notices, options };
+  }
+
+  async #command(resolved: Resolved, context: PlanContext, drafted?: Drafted): Promise<Deploy> {
+    const { records } = this.#deps;
+    const { group, document, options: request, notices, basedOn, readDirectory: read } = resolved;
+    if (document === undefined || notices.some(isError)) throw invalid(notices);
+    if (resolved.unbuilt?.length) throw new ShoalError('invalid-request', msg('stacks.build-needs-cli'));
+    const source = isFeatureUsable(records, STACK_SOURCES) ? resolved.source : undefined;
+    const summary = source && summaryOf(this.#deps, source, resolved.settingsId);
+    const command = {
+      ...({ kind: 'stack.deploy', group, isRollback: request.isRollback === true && !request.reset } as const),
+      digest: keyedHash(this.#deps, [document, { ...request, acceptedRisks: undefined }, summary]),
+      ...(basedOn && { basedOn }),
+      ...(summary && { source: summary }),
+      ...(request.ttlMs !== undefined && { ttlMs: request.ttlMs }),
+    };
+    // A plan of a half-deployed stack would be wrong. Without content, the steward can only join or refuse the command.
+    if (resolved.isBusy || this.#stateOf(group).isBusy)
+      return { ...command, content: '', services: [], inventory: inventoryOf(records, group) };
+    let planned = drafted ?? (await this.draft(resolved, document, context));
+    if (read && planned.seeds.length > 0 && !planned.draft.notices.some(isError)) {
+      const seeded = await importSeeds(this.#deps, { group, document, read }, planned.seeds, context);
+      planned = await this.draft(resolved, seeded, context);
+    }
+    if (planned.draft.notices.some(isError)) throw invalid(planned.draft.notices);
+    checkAccepted(planned, request);
+    const { changes, steps, inventory, seeds } = planned;
+    if (seeds.length > 0) throw invalid(seedErrors(document, seeds));
+    // The user has seen a plan that copies these directories, so the deploy must not succeed without them.
+    const [skipped] = (request.isRollback ? [] : (document.volumes ?? [])).filter(
+      ({ name, seed, source }) => seed?.snapshot && source?.listing && planned.outdated.has(name),
+    );
+    if (skipped?.source) throw new ShoalError('conflict', msg('stacks.directory-raced', { path: skipped.source.path }));
+    return {
+      ...command,
+      content: encodeChanges(this.#deps, group, { ...changes, ...(source && { source }) }),
+      services: steps,
+      inventory,
+    };
+  }
+
+  /** Decides all commands of a deploy on a draft of the catalog. */
+  async draft(
+    { group, options: request, source, risks }: Pick<Resolved, 'group' | 'options' | 'source' | 'risks'>,
+    document: PinnedDocument,
+    sender: PlanContext,
+  ) {
+    const { records, runner, platform, view, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
+    const usedPorts = await findUsedPorts(
+      document.services.flatMap((service) => wantedRoutes(group, service)).flatMap(choicesOf),
+    );
+    const comparisons = await compareDirectories(this.#deps, { ...request, group, document }, sender.signal);
+    const actor = actingFor(records, group, sender.actor);
+    const context = localContext(this.#deps, actor);
+    const draft = new Draft(records, (command, drafted) => {
+      runner.authorize(command, actor);
+      return predictVerdict(this.#deps, command, drafted, context);
+    });
+    const planned = planStack(draft, {
+      ...request,
+      ...reviewInputOf(this.#deps, group, source),
+      document: { ...document, services: withDeadline(document.services, request) },
+      ...(request.overridden && { overridden: withDeadline(request.overridden, request) }),
+      sourceRisks: risks,
+      usedPorts,
+      comparisons,
+      fleet: {
+        hosts: platform.hosts(),
+        containers: view.containers(),
+        volumesOf: volumePlacement().ofVersion,
+        newMachines: this.#deps.newMachines,
+        nowMs: context.nowMs,
+      },
+      latestServices: () => deployedServices(this.#deps, group),
+      encryptPlugin: (name, plugin) => encryptPlugin(this.#deps.cipher, group, name, plugin),
+      readFile(app, sha256) {
+        const content = platform.file(group, app, sha256);
+        if (content === undefined) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+        return Buffer.from(content).toString('base64');
+      },
+    });
+    // Otherwise a route that not all members support would fail the deploy only after its service has been replaced.
+    for (const [put] of planned.changes.services.flatMap(({ routes }) => routes)) {
+      const refusal = await failureOf((async () => put && runner.validate(put))());
+      if (put && refusal)
+        draft.report('error', msg('common.labelled', { label: formatRoute(put), text: refusal.codedMessage }));
+    }
+    return { ...planned, draft };
+  }
+}
+
+/** @throws ShoalError conflict if the deploy takes something away that the confirmed plan did not */
+function checkAccepted({ review }: PlannedStack, { acceptedRisks }: Options): void {
+  const others = review.risks.filter(({ id }) => acceptedRisks?.includes(id) === false).slice(0, ERRORS_LISTED_MAX);
+  if (others.length > 0)
+    throw new ShoalError(
+      'conflict',
+      msg('common.lines', { lines: [msg('overrides.not-accepted'), ...others.map(fromDetail)] }),
+    );
+}
+
+/** Gives the request's health deadline to all services but jobs, which have none. */
+function withDeadline(services: readonly PinnedService[], { healthyDeadlineMs }: StackRequest) {
+  if (healthyDeadlineMs === undefined) return services;
+  return services.map((service) =>
+    isJob(service) || service.schedule ? service : { ...service, rollout: { ...service.rollout, healthyDeadlineMs } },
+  );
+}
+
+export const isError = ({ level }: StackNotice): boolean => level === 'error';
+
+const isListed = ({ volumes = [] }: PinnedDocument, volume: string): boolean =>
+  volumes.some(({ name, source }) => name === volume && source?.listing !== undefined);
+
+const seedErrors = ({ volumes = [] }: PinnedDocument, seeds: readonly string[]): StackNotice[] =>
+  volumes
+    .filter(({ name }) => seeds.includes(name))
+    .map(({ name, at }) => notice('error', msg('stacks.seed-needs-cli', { name }), at));
+
+/** Returns the error that lists the errors of a plan. */
+export function invalid(notices: readonly StackNotice[]): ShoalError {
+  const lines = notices
+    .filter(isError)
+    .slice(0, ERRORS_LISTED_MAX)
+    .map(({ at, ...error }) =>
+      at
+        ? msg('common.labelled', { label: `${at.file}:${at.line}: ${at.key}`, text: fromDetail(error) })
+        : fromDetail(error),
+    );
+  return new ShoalError('invalid-request', msg('common.lines', { lines }));
+}

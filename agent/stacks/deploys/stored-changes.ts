@@ -1,0 +1,62 @@
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { fromAllContainers } from '../../../protocol/extra-containers.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { ChangeSet, PinnedService } from './core/change-set.ts';
+import type { StacksDeps } from './deps.ts';
+import { chunkRecords, stackRecords } from './records.ts';
+
+type Reader = Pick<StacksDeps, 'cipher' | 'records'>;
+
+const contentsOf = ({ document }: Pick<ChangeSet, 'document'>) =>
+  document.services
+    .flatMap(({ spec }) => fromAllContainers(spec, ({ files }) => files))
+    .map((file) => file.contentBase64);
+
+/** A mounted file is in both the document and the source. The source refers to it by number, so that it counts once towards the limit. */
+function serialize(changes: ChangeSet): string {
+  const numbers = new Map(contentsOf(changes).map((content, index) => [content, index]));
+  const files = changes.source?.files.map((file) => ({
+    ...file,
+    contentBase64: file.contentBase64 && (numbers.get(file.contentBase64) ?? file.contentBase64),
+  }));
+  return JSON.stringify({ ...changes, source: files && { ...changes.source, files } });
+}
+
+function deserialize(text: string): ChangeSet {
+  const changes = JSON.parse(text);
+  const contents = contentsOf(changes);
+  for (const file of changes.source?.files ?? [])
+    if (typeof file.contentBase64 === 'number') file.contentBase64 = contents[file.contentBase64];
+  return changes;
+}
+
+/** Compresses and encrypts a change set, which contains secrets. @throws ShoalError too-large */
+export function encodeChanges({ cipher }: StacksDeps, stack: string, changes: ChangeSet): string {
+  const content = cipher.encrypt(gzipSync(serialize(changes)).toString('base64'), `stack ${stack}`);
+  if (content.length > limits.apiSpecBodyBytes) throw new ShoalError('too-large', msg('stacks.too-large'));
+  return content;
+}
+
+/** Reverses `encodeChanges`. Decryption proves that a member wrote the content. */
+export const decodeChanges = ({ cipher }: Reader, stack: string, content: string): ChangeSet =>
+  deserialize(gunzipSync(Buffer.from(cipher.decrypt(content, `stack ${stack}`), 'base64')).toString());
+
+/** Reads the change set of an operation. @throws ShoalError not-ready */
+export function readChanges(deps: Reader, stack: string, operationId: string): ChangeSet {
+  const chunks = deps.records.list(chunkRecords.prefix(stack, operationId)).map(({ value }) => value);
+  if (chunks.length !== chunks[0]?.count) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+  return decodeChanges(deps, stack, chunks.map(({ text }) => text).join(''));
+}
+
+/** Returns the change set of a stack's latest revision, if the group is a stack. @throws ShoalError not-ready */
+export function latestChanges(deps: Reader, group: string): ChangeSet | undefined {
+  const stack = deps.records.get(stackRecords.key(group));
+  const revision = stack?.isRemoved ? undefined : stack?.revisions.at(-1);
+  return revision && readChanges(deps, group, revision.operationId);
+}
+
+/** Returns the services of a stack's latest revision, or none if the group is not a stack. @throws ShoalError not-ready */
+export const deployedServices = (deps: Reader, group: string): readonly PinnedService[] =>
+  latestChanges(deps, group)?.document.services ?? [];

@@ -1,0 +1,63 @@
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import { ownerOf } from '../../foundation/access/core/access.ts';
+import { ownerRecords } from '../../foundation/access/records.ts';
+import { appOfKey } from '../../workloads/apps/controller/define-per-app.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
+import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { RecordIndex } from '../../foundation/catalog/record-index.ts';
+import type { Sleeper } from '../../traffic/ingress/core/proxy-state.ts';
+import { Emitter } from '../../foundation/lib/emitter.ts';
+import { stackRecords } from '../deploys/records.ts';
+import { keyOf, sleeperOf, type Unit, unitsOf, usesSleep } from './core/units.ts';
+
+/** Indexes the apps that use sleep, by `group/app`. */
+export class SleepingApps {
+  /** Announces the apps of the groups in which such an app, or its stack, has changed. */
+  readonly changed = new Emitter<[readonly string[]]>();
+  readonly #catalog: Catalog;
+  readonly #byGroup: RecordIndex<App>;
+  #sleepers: ReadonlyMap<string, Sleeper> | undefined;
+
+  constructor(catalog: Catalog) {
+    this.#catalog = catalog;
+    this.#byGroup = new RecordIndex(catalog, appRecords.prefix(), (app) => (usesSleep(app) ? [app.group] : []));
+    catalog.onChange((keys) => {
+      const affected = [...new Set(keys.flatMap((key) => this.#affectedBy(key)))];
+      if (affected.length === 0) return;
+      this.#sleepers = undefined;
+      this.changed.emit(affected);
+    });
+  }
+
+  keys(): string[] {
+    return this.#byGroup.terms().flatMap((group) => this.#appsOf(group).map(keyOf));
+  }
+
+  unitsIn(group: string): Unit[] {
+    return unitsOf(catalogViewOf(this.#catalog), group, this.#appsOf(group));
+  }
+
+  /** Returns the same map until one of these apps changes. */
+  sleepers(): ReadonlyMap<string, Sleeper> {
+    this.#sleepers ??= new Map(
+      this.#byGroup.terms().flatMap((group) =>
+        this.unitsIn(group).flatMap((unit) => {
+          const sleeper = sleeperOf(unit, ownerOf(catalogViewOf(this.#catalog), 'group', group));
+          return unit.apps.map((app) => [keyOf(app), sleeper] as const);
+        }),
+      ),
+    );
+    return this.#sleepers;
+  }
+
+  #appsOf(group: string): App[] {
+    return this.#byGroup.get(group).map(({ value }) => value);
+  }
+
+  #affectedBy(key: string): string[] {
+    if (ownerRecords.owns(key)) return this.keys();
+    if (!appRecords.owns(key) && !stackRecords.owns(key)) return [];
+    const apps = this.#appsOf(key.split('/')[1] ?? '').map(keyOf);
+    return this.#sleepers?.has(appOfKey(key)) ? [...apps, appOfKey(key)] : apps;
+  }
+}

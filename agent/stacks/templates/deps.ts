@@ -1,0 +1,9 @@
+import type { Git } from '../builds/source/git.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
+
+export interface TemplatesDeps {
+  readonly records: CatalogView;
+  readonly git: Git;
+  readonly cipher: SecretCipher;
+}

@@ -1,0 +1,61 @@
+import { gunzipSync } from 'node:zlib';
+import Type from 'typebox';
+import { Check } from 'typebox/value';
+import { formatNotice } from '../../../protocol/compose/format-notice.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import {
+  BUILT_IN_CATALOG,
+  type Template,
+  type TemplateCatalogRecord,
+  TemplateName,
+  type TemplateSummary,
+  templateLimits,
+} from '../../../protocol/schemas/stacks/template.ts';
+import { builtInTemplates } from '../../../protocol/templates/built-in.ts';
+import { convertTemplate } from '../../../protocol/templates/convert-template.ts';
+import { summarizeTemplate } from '../../../protocol/templates/header.ts';
+import type { TemplatesDeps } from './deps.ts';
+import { catalogRecords, chunkRecords } from './records.ts';
+
+type Reader = Pick<TemplatesDeps, 'records'>;
+
+const Texts = Type.Array(Type.Tuple([TemplateName, Type.String()]), { maxItems: templateLimits.perCatalog });
+
+/** The texts are unpacked only for one request. A summary is kept as long as its catalog's record. */
+const summaries = new WeakMap<TemplateCatalogRecord, TemplateSummary[]>();
+
+/** Returns the name and the text of each template. @throws ShoalError not-ready */
+function unpack({ records }: Reader, { name, digest }: TemplateCatalogRecord): [string, string][] {
+  const chunks = records.list(chunkRecords.prefix(name, digest)).map(({ value }) => value);
+  if (chunks.length !== chunks[0]?.count) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+  const packed = Buffer.from(chunks.map(({ text }) => text).join(''), 'base64');
+  const texts: unknown = JSON.parse(gunzipSync(packed, { maxOutputLength: templateLimits.catalogBytes }).toString());
+  if (!Check(Texts, texts)) throw new Error(`template catalog ${name} is damaged`);
+  return texts;
+}
+
+const summarize = (catalog: string, texts: readonly [string, string][]) =>
+  texts.map(([name, text]) => summarizeTemplate(catalog, name, text));
+
+export function listTemplates(deps: Reader): TemplateSummary[] {
+  const added = deps.records.list(catalogRecords.prefix()).flatMap(({ value }) => {
+    const list = summaries.get(value) ?? summarize(value.name, unpack(deps, value));
+    summaries.set(value, list);
+    return list;
+  });
+  return [...summarize(BUILT_IN_CATALOG, Object.entries(builtInTemplates)), ...added];
+}
+
+export function getTemplate(deps: Reader, catalog: string, name: string): Template {
+  const id = `${catalog}/${name}`;
+  const record = deps.records.get(catalogRecords.key(catalog));
+  const texts = catalog === BUILT_IN_CATALOG ? Object.entries(builtInTemplates) : record && unpack(deps, record);
+  const text = new Map(texts).get(name);
+  if (text === undefined) throw new ShoalError('not-found', msg('templates.not-found', { id }));
+  const converted = convertTemplate(text);
+  if ('error' in converted)
+    throw new ShoalError('conflict', msg('templates.invalid', { id, reason: formatNotice(converted.error) }));
+  const { entries: _, ...details } = converted;
+  return { ...summarizeTemplate(catalog, name, text), ...details, text };
+}

@@ -1,0 +1,28 @@
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { TemplatesApi } from './api.ts';
+import { presentCatalog, templateCommands } from './commands.ts';
+import type { TemplatesDeps } from './deps.ts';
+import { catalogRecords, chunkRecords } from './records.ts';
+import { templateRoutes } from './routes.ts';
+
+export const templatesModule = {
+  records: [catalogRecords, chunkRecords],
+  commands: templateCommands,
+  routes: [templateRoutes],
+};
+
+/** Creates the API of the built-in templates and the mesh's catalogs. Its code is loaded on first use. */
+export function createTemplatesModule({
+  catalog,
+  git,
+  cipher,
+}: Omit<TemplatesDeps, 'records'> & { readonly catalog: Parameters<typeof catalogViewOf>[0] }) {
+  const deps = { git, cipher, records: catalogViewOf(catalog) };
+  const templates: TemplatesApi['templates'] = {
+    list: async () => (await import('./find-templates.ts')).listTemplates(deps),
+    get: async (...args) => (await import('./find-templates.ts')).getTemplate(deps, ...args),
+    catalogs: () => deps.records.list(catalogRecords.prefix()).map(({ value }) => presentCatalog(value)),
+    catalogCommand: async (...args) => (await import('./fetch-catalog.ts')).fetchCatalog(deps, ...args),
+  };
+  return { api: { templates } };
+}

@@ -1,0 +1,211 @@
+import { newId } from '../../../../protocol/ids.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { DataLoss, Snapshot, SnapshotRecord } from '../../../../protocol/schemas/storage/snapshot.ts';
+import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
+import { putGroup, readGroup } from '../../../workloads/apps/core/groups.ts';
+import { hideBlob } from '../../../images/blobs/records.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  type Refused,
+  refuse,
+  timestamp,
+  type Verdict,
+  type Write,
+} from '../../../foundation/catalog/core/verdict.ts';
+import { currentCopy, dataSinceOf, readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
+import { refuseRemote, refuseUnknown, startOperation } from '../../volumes/core/start-operation.ts';
+import { volumeRecords } from '../../volumes/records.ts';
+import { snapshotRecords, tickRecords } from '../records.ts';
+import { type DataPoint, lastWithData } from './last-with-data.ts';
+import { restoreTargetOf, stackSnapshotOf } from './members.ts';
+import { hasStarted, refuseBothModes, scheduleOf } from './schedules.ts';
+
+/** Lists snapshots by group, oldest first. */
+export const snapshotsOf = (view: CatalogView, group?: string, volume?: string): readonly SnapshotRecord[] =>
+  view
+    .list(group === undefined ? snapshotRecords.prefix() : snapshotRecords.prefix(group))
+    .map(({ value }) => value)
+    .filter((snapshot) => volume === undefined || snapshot.volume === volume);
+
+/** Lists the versions of a directory that a stack has copied to a volume, the current one first. */
+export const seedsOf = (view: CatalogView, group: string, volume: string) =>
+  snapshotsOf(view, group, volume)
+    .flatMap(({ id, seeded }) => (seeded ? { id, ...seeded } : []))
+    .sort((a, b) => b.sequence - a.sequence);
+
+/** Returns a snapshot without its key and digest. */
+export function describeSnapshot(record: SnapshotRecord, lastBefore?: DataLoss): Snapshot {
+  const { id, group, volume, origin, createdAt, createdBy, sizeBytes, storedBytes, pausedMs, partOf } = record;
+  return {
+    id,
+    group,
+    volume,
+    origin,
+    createdAt,
+    createdBy,
+    sizeBytes,
+    storedBytes,
+    ...(partOf && { partOf }),
+    ...(pausedMs !== undefined && { pausedMs }),
+    ...(lastBefore && { lastBefore }),
+  };
+}
+
+/** An import or a stack's directory does not show what the volume held at that time. */
+const isOfVolume = ({ origin, seeded }: SnapshotRecord): boolean => origin !== 'imported' && seeded === undefined;
+
+/** Lists snapshots as the API returns them. */
+export function listSnapshots(view: CatalogView, group?: string, volume?: string): readonly Snapshot[] {
+  const all = snapshotsOf(view, group, volume);
+  const byVolume = Map.groupBy(all.filter(isOfVolume), (each) => `${each.group}/${each.volume}`);
+  const losses = new Map([...byVolume.values()].flatMap((points) => [...lastWithData(points)]));
+  return all.map((record) => describeSnapshot(record, losses.get(record)));
+}
+
+const notFound = (group: string, id: string): Refused => refuse('not-found', msg('snapshots.not-found', { group, id }));
+
+const refuseFull = (view: CatalogView, group: string): Refused | undefined =>
+  snapshotsOf(view, group).length < limits.snapshotsPerGroup
+    ? undefined
+    : refuse('conflict', msg('snapshots.too-many', { max: limits.snapshotsPerGroup }));
+
+/** Starts the operation that takes a snapshot. */
+export function createSnapshot(
+  { kind: _kind, group, volume: name, tickAt, ...preparation }: CommandOf<'snapshot.create'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const volume = readVolume(view, group, name);
+  if (volume === undefined) return refuseUnknown(group, name);
+  const names = { volume: `${group}/${name}` };
+  const refused = refuseRemote(volume) ?? refuseBothModes(preparation);
+  if (refused !== undefined) return refused;
+  const copy = currentCopy(view, group, name);
+  if (copy === undefined || copy.isMissing) return refuse('conflict', msg('snapshots.no-data', names));
+  const isScheduled = tickAt !== undefined;
+  const snapshot = { id: newId('snapshot', context.nowMs, context.rng), isScheduled, ...preparation };
+  const started = startOperation([volume], { kind: 'volume-snapshot', hostId: copy.hostId, snapshot }, view, context);
+  if (!started.ok) return started;
+  if (!isScheduled) return refuseFull(view, group) ?? started;
+  if (hasStarted(view, group, name, tickAt)) return { ok: true, writes: [], body: {}, primaryKey: started.primaryKey };
+  const tick = { key: tickRecords.key(group, name), value: { group, volume: name, tickAt } };
+  return { ...started, writes: [...started.writes, tick] };
+}
+
+/** Records a snapshot whose blob is replicated, and applies retention. Creates its group if needed. */
+export function addSnapshot(
+  { group, record }: CommandOf<'snapshot.add'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const expired = expiredBy(record, view);
+  const full = expired.length > 0 ? undefined : refuseFull(view, group);
+  if (full !== undefined) return full;
+  const newGroup =
+    readGroup(view, group) === undefined ? putGroup({ kind: 'group.put', group }, view, context) : undefined;
+  if (newGroup?.ok === false) return newGroup;
+  const volume = readVolume(view, group, record.volume);
+  const key = snapshotRecords.key(group, record.id);
+  const value: SnapshotRecord = { ...record, ...(volume && { settings: settingsOf(volume) }) };
+  const writes = [...(newGroup?.writes ?? []), { key, value }, ...expired.flatMap(dropSnapshot)];
+  return { ok: true, writes, body: {}, primaryKey: key };
+}
+
+const settingsOf = ({ sharing, multiWriter, image }: VolumeRecord) => ({
+  sharing,
+  ...(multiWriter && { multiWriter }),
+  ...(image && { image }),
+});
+
+/** Only a new scheduled snapshot expires older ones, so a schedule that keeps failing deletes nothing. The last with data stays. */
+export function expiredBy(
+  added: Pick<Snapshot, 'id' | 'group' | 'volume' | 'origin'> & DataPoint,
+  view: CatalogView,
+): readonly SnapshotRecord[] {
+  const { id, group, volume, origin } = added;
+  const schedule = scheduleOf(view, group, volume);
+  if (origin !== 'scheduled' || schedule === undefined) return [];
+  const others = snapshotsOf(view, group, volume).filter((earlier) => earlier.id !== id);
+  const scheduled = others.filter((earlier) => earlier.origin === 'scheduled');
+  // The list marks by all snapshots, but another kind may expire or be deleted first.
+  const kept = [others.filter(isOfVolume), scheduled].flatMap((points) => [...lastWithData([...points, added]).keys()]);
+  return scheduled
+    .reverse()
+    .slice(schedule.keep - 1)
+    .filter((earlier) => !kept.includes(earlier) && !isBeingRestored(view, earlier));
+}
+
+/** Checks whether a restore reads a snapshot. A member of a stack snapshot may be restored into any group. */
+export const isBeingRestored = (view: CatalogView, { group, id, partOf }: SnapshotRecord): boolean =>
+  view.list(partOf ? volumeRecords.prefix() : volumeRecords.prefix(group)).some(({ value }) => {
+    const operation = runningOperationOf(view, value);
+    if (operation?.kind !== 'volume-restore') return false;
+    const source = restoreTargetOf(view, value)?.source;
+    return (source?.type === 'snapshot' ? source : operation.snapshot)?.id === id;
+  });
+
+export const dropSnapshot = ({ group, id, digest }: SnapshotRecord): readonly Write[] => [
+  { key: snapshotRecords.key(group, id), value: undefined },
+  hideBlob(digest, true),
+];
+
+export function deleteSnapshot({ group, snapshot: id }: CommandOf<'snapshot.delete'>, view: CatalogView): Verdict {
+  const key = snapshotRecords.key(group, id);
+  const snapshot = view.get(key);
+  if (snapshot === undefined) return notFound(group, id);
+  const set = stackSnapshotOf(view, snapshot);
+  if (set) return refuse('conflict', msg('stack-snapshots.is-member', { id, set: set.id, stack: set.group }));
+  if (isBeingRestored(view, snapshot)) return refuse('in-progress', msg('snapshots.being-restored', { id }));
+  return { ok: true, writes: dropSnapshot(snapshot), body: {}, primaryKey: key };
+}
+
+/** Starts the operation that restores a snapshot. Creates the volume if needed. */
+export function restoreSnapshot(
+  command: CommandOf<'snapshot.restore'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const { group, volume: name, toHostId: hostId, seed } = command;
+  // A stack's directory has none of the app's data, so it is restored only by its ID.
+  const id = command.snapshot ?? snapshotsOf(view, group, name).findLast(({ seeded }) => !seeded)?.id;
+  if (id === undefined) return refuse('not-found', msg('snapshots.none', { volume: `${group}/${name}` }));
+  const snapshot = view.get(snapshotRecords.key(group, id));
+  if (snapshot === undefined) return notFound(group, id);
+  const isGuessed = command.snapshot === undefined && snapshot.origin !== 'imported';
+  const earlier = isGuessed && listSnapshots(view, group, name).findLast(({ lastBefore }) => lastBefore);
+  if (earlier)
+    return refuse(
+      'conflict',
+      msg('snapshots.latest-lacks-data', { volume: `${group}/${name}`, earlier: earlier.id, latest: id }),
+    );
+  const existing = readVolume(view, group, name);
+  if (existing === undefined && view.list(volumeRecords.prefix(group)).length >= limits.volumesPerGroup)
+    return refuse('conflict', msg('snapshots.too-many-volumes', { max: limits.volumesPerGroup }));
+  const volume: VolumeRecord = existing ?? {
+    sharing: name.includes('@') ? 'per-replica' : 'shared',
+    ...(snapshot.volume === name && snapshot.settings),
+    group,
+    name,
+    createdAt: timestamp(context),
+  };
+  return startOperation(
+    [volume],
+    { kind: 'volume-restore', hostId, snapshot: { id, ...(seed && { seed }) } },
+    view,
+    context,
+  );
+}
+
+/** Returns the volume's new `dataSince` if this snapshot is from before a reset, so that the reset no longer counts as a loss. */
+export function dataSinceAfterRestore(
+  view: CatalogView,
+  { group, volume, id }: Pick<Snapshot, 'group' | 'volume' | 'id'>,
+): string | undefined {
+  const snapshot = view.get(snapshotRecords.key(group, id));
+  if (snapshot?.volume !== volume || !isOfVolume(snapshot)) return undefined;
+  const since = snapshot.dataSince ?? snapshot.createdAt;
+  return since < (dataSinceOf(view, group, volume) ?? '') ? since : undefined;
+}

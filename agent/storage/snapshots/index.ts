@@ -1,0 +1,124 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { newId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { AccessServices } from '../../foundation/access/index.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { EventsServices } from '../../foundation/events/index.ts';
+import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { currentCopy } from '../volumes/core/copies.ts';
+import type { VolumesServices } from '../volumes/index.ts';
+import type { SnapshotsApi } from './api.ts';
+import { snapshotCommands } from './commands.ts';
+import { scheduleOf } from './core/schedules.ts';
+import { listSnapshots, snapshotsOf } from './core/snapshots.ts';
+import { scheduleRecords, snapshotRecords, stackSnapshotRecords, tickRecords } from './records.ts';
+import { archiveRoutes } from './routes/archives.ts';
+import { snapshotRoutes } from './routes/snapshots.ts';
+import { runSchedules, type SchedulerDeps } from './run-schedules.ts';
+import { Seeds, type SeedsDeps } from './seeds.ts';
+import { SnapshotStore, type SnapshotStoreDeps } from './snapshot-store.ts';
+import { restoreTask, snapshotTask, type TaskDeps } from './tasks.ts';
+
+export const snapshotsModule = {
+  records: [snapshotRecords, stackSnapshotRecords, scheduleRecords, tickRecords],
+  commands: snapshotCommands,
+  routes: [snapshotRoutes, archiveRoutes],
+};
+
+export type SnapshotsModuleDeps = AccessServices &
+  SchedulerDeps &
+  SeedsDeps &
+  SnapshotStoreDeps &
+  Omit<TaskDeps, 'store'> &
+  EventsServices &
+  VolumesServices;
+
+/** Creates the services that take, schedule, restore, export and import snapshots. */
+export function createSnapshotsModule(deps: SnapshotsModuleDeps) {
+  const store = new SnapshotStore(deps);
+  const seeds = new Seeds(deps, store);
+  deps.volumeTasks.register('volume-snapshot', (context) => snapshotTask({ ...deps, store }, context));
+  deps.volumeTasks.register('volume-restore', (context) => restoreTask({ ...deps, store }, seeds, context));
+  provideLookups(deps);
+  addChecks(deps);
+  runSchedules(deps);
+  return { services: { seeds, snapshotStore: store }, api: createApi(deps, store) };
+}
+
+/** Tells earlier modules which blobs to keep, and when each volume's last snapshot was taken. */
+function provideLookups({ catalog, privateBlobs, setLastSnapshotLookup }: SnapshotsModuleDeps): void {
+  const build = () => {
+    const all = snapshotsOf(catalogViewOf(catalog));
+    return {
+      blobs: new Map(all.map(({ digest, storedBytes }) => [digest, storedBytes])),
+      latest: new Map(
+        all.filter(({ seeded }) => !seeded).map(({ group, volume, createdAt }) => [`${group}/${volume}`, createdAt]),
+      ),
+    };
+  };
+  let cached: ReturnType<typeof build> | undefined;
+  const index = () => {
+    cached ??= build();
+    return cached;
+  };
+  catalog.onChange((keys) => {
+    if (keys.some(snapshotRecords.owns)) cached = undefined;
+  });
+  privateBlobs.keep(() => index().blobs);
+  setLastSnapshotLookup((group, name) => index().latest.get(`${group}/${name}`));
+}
+
+function addChecks({ access, runner, catalog, view }: SnapshotsModuleDeps): void {
+  const records = catalogViewOf(catalog);
+  for (const kind of ['snapshot.create', 'snapshot.schedule'] as const) {
+    runner.handle(kind, (command, context) => {
+      if (command.exec !== undefined)
+        access.authorize(context.actor, 'shell.open', { type: 'group', group: command.group });
+      return runner.submit(command, context);
+    });
+  }
+  runner.check('snapshot.create', ({ group, volume }) => {
+    const copy = currentCopy(records, group, volume);
+    if (copy === undefined || view.liveHostIds().includes(copy.hostId)) return;
+    throw new ShoalError('host-unreachable', msg('snapshots.host-down', { host: copy.hostName }));
+  });
+  runner.check('group.delete', ({ group }) => {
+    const count = snapshotsOf(records, group).length;
+    if (count > 0) throw new ShoalError('conflict', msg('snapshots.group-not-empty', { group, count }));
+  });
+}
+
+/** A part of the uploads that the blob store allows. */
+const IMPORTS_MAX = 48;
+
+function createApi({ access, catalog, events, clock }: SnapshotsModuleDeps, store: SnapshotStore): SnapshotsApi {
+  const records = catalogViewOf(catalog);
+  const imports = new SharedPool('snapshot-imports', IMPORTS_MAX, { hasOuterLimit: true });
+  return {
+    snapshots: {
+      list: (group, volume) => listSnapshots(records, group, volume),
+      schedules: (group, volume) =>
+        records
+          .list(group === undefined ? scheduleRecords.prefix() : scheduleRecords.prefix(group))
+          .map(({ value }) => value)
+          .filter((each) => volume === undefined || each.volume === scheduleOf(records, each.group, volume)?.volume),
+      async export(group, id, actor, signal) {
+        const { archive } = await store.open(group, id, signal);
+        events.record({
+          kind: 'snapshot.exported',
+          message: msg('snapshots.event-exported', { id }),
+          group,
+          actor: actor.id,
+        });
+        return archive;
+      },
+      async import(group, volume, archive, actor, signal) {
+        using _slot = imports.take(access.tenantOf(actor, group));
+        const id = newId('snapshot', clock.nowMs(), () => clock.random());
+        const createdAt = new Date(clock.nowMs()).toISOString();
+        const snapshot = { id, group, volume, origin: 'imported', createdAt, createdBy: actor.id } as const;
+        return await store.add(snapshot, (write) => write(archive), signal, actor);
+      },
+    },
+  };
+}

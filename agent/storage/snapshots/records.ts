@@ -1,0 +1,39 @@
+import { SnapshotRecord, SnapshotSchedule, SnapshotTick } from '../../../protocol/schemas/storage/snapshot.ts';
+import { StackSnapshotRecord } from '../../../protocol/schemas/stacks/stack-snapshot.ts';
+import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+
+const path = (group: string, name: string) => `${group}/${name}`;
+
+/** The keys of a group sort from its oldest snapshot to its latest. */
+export const snapshotRecords = defineRecordKind({
+  name: 'snapshots',
+  schema: SnapshotRecord,
+  path,
+  idOf: ({ group, id }) => [group, id] as const,
+  topics: ['volumes'],
+});
+
+/** The `stacks` module takes and restores these. The keys of a stack sort from its oldest snapshot to its latest. */
+export const stackSnapshotRecords = defineRecordKind({
+  name: 'stacksnapshots',
+  schema: StackSnapshotRecord,
+  path,
+  idOf: ({ group, id }) => [group, id] as const,
+  topics: ['volumes'],
+});
+
+export const scheduleRecords = defineRecordKind({
+  name: 'snapshotschedules',
+  schema: SnapshotSchedule,
+  path,
+  idOf: ({ group, volume }) => [group, volume] as const,
+  topics: ['volumes'],
+});
+
+/** Separate from the schedules, so that the scheduler's writes never override user edits. */
+export const tickRecords = defineRecordKind({
+  name: 'snapshotticks',
+  schema: SnapshotTick,
+  path,
+  idOf: ({ group, volume }) => [group, volume] as const,
+});

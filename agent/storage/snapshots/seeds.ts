@@ -1,0 +1,151 @@
+import Type from 'typebox';
+import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { Name, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
+import { type SeedEntry, SeedListing } from '../../../protocol/schemas/storage/seed.ts';
+import { hashSeed, packSeed, type SeedItem, unpackSeed } from '../../../protocol/seed-archive.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { CatalogServices } from '../../foundation/catalog/index.ts';
+import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
+import { counted } from '../../foundation/lib/archive-file.ts';
+import { Limiter } from '../../foundation/lib/limiter.ts';
+import type { Calls } from '../../foundation/mesh/calls.ts';
+import { defineCall } from '../../foundation/mesh/define-call.ts';
+import { currentCopy } from '../volumes/core/copies.ts';
+import type { VolumesServices } from '../volumes/index.ts';
+import type { TaskContext } from '../volumes/volume-task.ts';
+import { mergeSeed, namesOf, pathsToInspect } from './core/merge-seed.ts';
+import { seedsOf } from './core/snapshots.ts';
+import { snapshotRecords } from './records.ts';
+import type { SnapshotStore } from './snapshot-store.ts';
+
+/** A plan must respond before the CLI gives up, which is after 30 s. */
+export const COMPARE_MS = 20_000;
+const COMPARES_AT_ONCE = 2;
+
+/** `snapshot` is the same directory as `listing`, if that is stored already. */
+const Request = Type.Object({
+  group: Name,
+  volume: VolumeName,
+  listing: SeedListing,
+  snapshot: Type.Optional(Type.String({ maxLength: 64 })),
+});
+type Request = Type.Static<typeof Request>;
+const names = Type.Array(Type.String({ maxLength: 256 }), { maxItems: 16 });
+const Comparison = Type.Object({ conflicts: names, written: names, removed: names });
+type Comparison = Type.Static<typeof Comparison>;
+const compareCall = defineCall('seeds.compare', { request: Request, response: Comparison, timeoutMs: COMPARE_MS });
+
+interface Target {
+  readonly group: string;
+  readonly volume: string;
+  readonly id: string;
+}
+
+export interface SeedsDeps extends Pick<CatalogServices, 'catalog'>, Pick<VolumesServices, 'dataHosts'> {
+  readonly calls: Calls;
+  readonly view: Pick<MeshView, 'isWorker'>;
+}
+
+/** Copies the changes in a stack's directory to its volume. Each version of the directory is a snapshot, called a seed. */
+export class Seeds {
+  readonly #deps: SeedsDeps;
+  readonly #store: SnapshotStore;
+  readonly #compares = new Limiter(COMPARES_AT_ONCE);
+
+  constructor(deps: SeedsDeps, store: SnapshotStore) {
+    this.#deps = deps;
+    this.#store = store;
+    deps.calls.serve(compareCall, (request, { signal }) =>
+      this.#compares.run(() => this.#compareHere(request, signal)),
+    );
+  }
+
+  /** Asks the volume's host what an update would do, and returns the first names of each kind. */
+  async compare(hostId: HostId, request: Request, signal: AbortSignal): Promise<Comparison> {
+    const { calls, view } = this.#deps;
+    return calls.call(view.isWorker(hostId) ? calls.hostId : hostId, compareCall, request, { signal });
+  }
+
+  async #compareHere({ group, volume, listing, snapshot }: Request, signal: AbortSignal): Promise<Comparison> {
+    const { catalog, calls, view, dataHosts } = this.#deps;
+    const records = catalogViewOf(catalog);
+    const copy = currentCopy(records, group, volume);
+    if (copy === undefined || (copy.hostId !== calls.hostId && !view.isWorker(copy.hostId)))
+      throw new ShoalError('conflict', msg('volumes.not-here', { volume: `${group}/${volume}` }));
+    const base = await this.#entriesOf(group, seedsOf(records, group, volume)[0]?.id, signal);
+    const next = snapshot
+      ? await this.#entriesOf(group, snapshot, signal)
+      : [...(listing.isComplete ? [] : base), ...listing.entries];
+    const live = await dataHosts
+      .of(copy.hostId)
+      .volumeFiles.inspect(copy.dockerName, pathsToInspect(base, next), signal);
+    const { conflicts, written, removed } = mergeSeed({ base, next, live });
+    return {
+      conflicts: namesOf(conflicts),
+      written: namesOf(written.map(({ path }) => path)),
+      removed: namesOf(removed),
+    };
+  }
+
+  /** Updates the current copy. @throws ShoalError conflict, before it writes anything, if the app has changed the user's files */
+  async update({ group, volume, id }: Target, overwrites: boolean, task: TaskContext): Promise<void> {
+    const { catalog } = this.#deps;
+    const { signal } = task;
+    const { volumeFiles } = task.host;
+    const baseId = seedsOf(catalogViewOf(catalog), group, volume)[0]?.id;
+    if (baseId === id && !overwrites) return;
+    const dockerName = await task.currentCopy();
+    const [base, next] = [await this.#entriesOf(group, baseId, signal), await this.#entriesOf(group, id, signal)];
+    const check = async () => {
+      const live = await volumeFiles.inspect(dockerName, pathsToInspect(base, next), signal);
+      const merge = mergeSeed({ base, next, live }, overwrites);
+      if (overwrites || merge.conflicts.length === 0) return { ...merge, live };
+      throw new ShoalError(
+        'conflict',
+        msg('snapshots.seed-conflict', { volume: `${group}/${volume}`, names: namesOf(merge.conflicts) }),
+      );
+    };
+    const { written, removed, emptied } = await check();
+    if (written.length + removed.length + emptied.length === 0) return;
+    // A database may write its files only when it stops, so the check that counts comes after that.
+    await task.whileWritersStopped(async () => {
+      const merge = await check();
+      const { archive } = await this.#store.open(group, id, signal);
+      const entries = [...merge.live.filter(({ kind }) => kind === 'directory'), ...merge.written];
+      await volumeFiles.update(dockerName, merge, packSeed(selected(unpackSeed(archive), entries)), signal);
+    });
+  }
+
+  /** Records that a snapshot is what the user has supplied last. */
+  async markCurrent({ group, volume, id }: Target, digest: string): Promise<void> {
+    const { catalog } = this.#deps;
+    const records = catalogViewOf(catalog);
+    const key = snapshotRecords.key(group, id);
+    const record = records.get(key);
+    const sequence = (seedsOf(records, group, volume)[0]?.sequence ?? 0) + 1;
+    if (record !== undefined)
+      await catalog.commit(catalog.draft([{ key, value: { ...record, seeded: { digest, sequence } } }]));
+  }
+
+  async #entriesOf(group: string, id: string | undefined, signal: AbortSignal): Promise<SeedEntry[]> {
+    if (id === undefined) return [];
+    const { archive } = await this.#store.open(group, id, signal);
+    return hashSeed(unpackSeed(counted(archive, () => signal.throwIfAborted()))).catch((cause: unknown) => {
+      if (cause instanceof ShoalError) throw cause;
+      throw new ShoalError('invalid-request', msg('volume-files.bad-archive', { reason: messageOfError(cause) }), {
+        cause,
+      });
+    });
+  }
+}
+
+/** The files get the current time, so that caches also notice a rollback. */
+async function* selected(items: AsyncIterable<SeedItem>, entries: readonly SeedEntry[]): AsyncGenerator<SeedItem> {
+  const byPath = new Map(entries.map((entry) => [entry.path, entry]));
+  for await (const item of items) {
+    const entry = byPath.get(item.entry.path);
+    if (entry !== undefined) yield { entry, body: item.body };
+  }
+}

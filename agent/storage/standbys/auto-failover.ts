@@ -1,0 +1,127 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { isStaleStandby } from '../../../protocol/standby-age.ts';
+import { formatDuration } from '../../../protocol/units.ts';
+import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';
+import { elapsedMs } from '../../foundation/lib/elapsed.ts';
+import { checkTarget } from '../volumes/choose-host.ts';
+import { readVolume, runningOperationOf } from '../volumes/core/copies.ts';
+import type { StandbysContext } from './context.ts';
+import { keyOf, type Standby, type StandbySet, standbyOf } from './core/sets.ts';
+import { timing } from './core/timing.ts';
+import type { StandbyReceiver } from './standby-receiver.ts';
+import { type Opinion, voteCall, type Witness } from './witness.ts';
+
+const CHECK = { requeueAfterMs: 1_000 };
+/** The check is slower once users have been told why there is no failover. */
+const BLOCKED_CHECK = { requeueAfterMs: 5_000 };
+
+const vetoes: Partial<Record<Opinion, Message>> = {
+  responds: msg('standbys.why-responds'),
+  'shut-down': msg('standbys.why-shut-down'),
+  upgrading: msg('standbys.why-upgrading'),
+};
+
+/** Promotes the standbys on this host when a majority agrees that their volumes' host is lost, or says why it does not. */
+export class AutoFailover {
+  readonly #context: StandbysContext;
+  readonly #receiver: StandbyReceiver;
+  readonly #witness: Witness;
+  /** For each set, when each reason of this outage is to be reported, on the monotonic clock. It is infinite once it has been. */
+  readonly #reported = new Map<string, Map<string, number>>();
+
+  constructor(context: StandbysContext, receiver: StandbyReceiver, witness: Witness) {
+    this.#context = context;
+    this.#receiver = receiver;
+    this.#witness = witness;
+    const { controllers, hostChanges, nearbySets, watchSets } = context;
+    const keys = (group?: string) => nearbySets(group).flatMap((set) => (set.isAutomatic ? keyOf(set) : []));
+    controllers.define({
+      name: 'auto-failover',
+      watches: [watchSets(keys), watch(hostChanges.status, () => keys()), watch(hostChanges.liveness, () => keys())],
+      keys,
+      requires: ['synced'],
+      reconcile: (key, signal) => this.#reconcile(key, signal),
+      forget: (key) => this.#reported.delete(key),
+    });
+  }
+
+  /** Returns a set whose newest standby is on this host or a worker that it acts for, while its own host is not alive. */
+  #candidate(key: string): { readonly set: StandbySet; readonly standby: Standby } | undefined {
+    const { setAt, records, view, performsFor } = this.#context;
+    const set = setAt(key);
+    if (!set?.isAutomatic || view.liveHostIds().includes(set.hostId)) return undefined;
+    const standby = set.names.map((name) => standbyOf(records, set, name)).find((each) => each !== undefined);
+    return standby && performsFor(standby.hostId) ? { set, standby } : undefined;
+  }
+
+  async #reconcile(key: string, signal: AbortSignal): Promise<Result> {
+    const { events, clock, hostId, setProblem } = this.#context;
+    const candidate = this.#candidate(key);
+    if (candidate === undefined) return void this.#reported.delete(key);
+    const { set, standby } = candidate;
+    const reason = await this.#attempt(set, standby, signal).catch((error: unknown) =>
+      error instanceof ShoalError && !signal.aborted ? error.codedMessage : Promise.reject(error),
+    );
+    if (reason === undefined) return CHECK;
+    const reported = this.#reported.get(key) ?? new Map<string, number>();
+    const dueMs = reported.get(reason.code) ?? clock.monotonicMs() + BLOCKED_CHECK.requeueAfterMs;
+    this.#reported.set(key, reported.set(reason.code, dueMs));
+    // When a partition heals, the tunnel responds a moment before the agent does.
+    if (Number.isFinite(dueMs) && clock.monotonicMs() < dueMs) return CHECK;
+    const message = msg('standbys.blocked', { volume: key, host: set.sources[0].hostName, reason });
+    if (Number.isFinite(dueMs)) {
+      reported.set(reason.code, Number.POSITIVE_INFINITY);
+      events.record({ kind: 'volume.failover-blocked', message, group: set.group, host: hostId });
+    }
+    for (const copy of standby.copies) await setProblem(copy, message);
+    return BLOCKED_CHECK;
+  }
+
+  /** Returns why there is no failover, or undefined if it has happened or it is too early to tell. */
+  async #attempt(set: StandbySet, standby: Standby, signal: AbortSignal): Promise<Message | undefined> {
+    const { calls, view, records, clock, events } = this.#context;
+    const { hostId, hostName: host } = standby;
+    const { group, names, hostId: lost } = set;
+    if (!view.isHost(lost)) return msg('standbys.why-removed');
+    const own = await this.#witness.opinionOf(lost, signal);
+    const silentMs = this.#witness.silentMs(lost);
+    if (silentMs < timing.silenceMs || own === 'undecided') return undefined;
+    if (own !== 'lost') return vetoes[own] ?? msg('standbys.why-unprobed');
+    if (!standby.isComplete) return msg('standbys.why-incomplete');
+    const lostMs = Math.max(0, elapsedMs(clock, standby.takenAt) - this.#witness.lostMs(lost));
+    if (isStaleStandby(lostMs, set.intervalMs)) return msg('standbys.why-stale', { age: formatDuration(lostMs) });
+    // A user may be restoring the volume. The operations of the lost host end by themselves.
+    const isBusy = () => names.some((name) => runningOperationOf(records, readVolume(records, group, name)));
+    if (isBusy()) return undefined;
+    await checkTarget(this.#context, group, names, hostId, signal);
+    const askedMs = clock.monotonicMs();
+    const opinions = await Promise.all(view.aliveIds().map((id) => calls.tryCall(id, voteCall, lost, { signal })));
+    const [veto] = opinions.flatMap((opinion) => (opinion && vetoes[opinion]) ?? []);
+    if (veto !== undefined) return veto;
+    // Other members may have granted a lease a little later than this one.
+    if (2 * opinions.filter((opinion) => opinion === 'lost').length <= view.memberIds().length)
+      return silentMs < 2 * timing.silenceMs ? undefined : msg('standbys.why-no-majority');
+    const choose = () => {
+      const latest = this.#candidate(keyOf(set));
+      const isAgreed = clock.monotonicMs() - askedMs < timing.voteMs && this.#witness.silentMs(lost) >= silentMs;
+      return isAgreed &&
+        !isBusy() &&
+        latest?.set.hostId === lost &&
+        latest.standby.hostId === hostId &&
+        latest.standby.isComplete
+        ? latest.standby
+        : undefined;
+    };
+    if ((await this.#receiver.promote(set, hostId, choose, signal)) === undefined) return undefined;
+    const message = msg('standbys.event-failed-over-automatically', {
+      volumes: names.map((name) => `${group}/${name}`),
+      from: set.sources[0].hostName,
+      host,
+      takenAt: standby.takenAt,
+      lost: formatDuration(lostMs + 999),
+    });
+    events.record({ kind: 'volume.failed-over', message, group, host: hostId });
+    return undefined;
+  }
+}

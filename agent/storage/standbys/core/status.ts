@@ -1,0 +1,47 @@
+import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import type { StandbyStatus } from '../../../../protocol/schemas/storage/volume.ts';
+import { isStaleStandby } from '../../../../protocol/standby-age.ts';
+import { formatDuration } from '../../../../protocol/units.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import type { HostStates } from '../../volumes/core/locations.ts';
+import { keyOf, type StandbySet, standbyOf } from './sets.ts';
+
+interface Observed {
+  readonly stateOf: HostStates;
+  readonly ageMsOf: (takenAt: string) => number;
+  readonly hasMajority: boolean;
+}
+
+/** Describes the standby of one volume of a set, with its most urgent problem. */
+export function statusOf(view: CatalogView, set: StandbySet, name: string, observed: Observed): StandbyStatus {
+  const { stateOf, ageMsOf, hasMajority } = observed;
+  const {
+    intervalMs,
+    sources: [source],
+  } = set;
+  const standby = standbyOf(view, set, name, (hostId) => hostId !== set.hostId && stateOf(hostId) !== 'gone');
+  const ageMs = standby === undefined ? 0 : ageMsOf(standby.takenAt);
+  const isStale = isStaleStandby(ageMs, intervalMs);
+  const volume = keyOf(set);
+  const problemOf = (): Message | undefined => {
+    const isUp = stateOf(set.hostId) === 'up' || stateOf(set.hostId) === 'drained';
+    if (set.isAutomatic && isUp && !hasMajority)
+      return msg('standbys.needs-majority', { volume, host: source.hostName });
+    const stored = (isUp ? source.standbyProblem : undefined) ?? standby?.copies[0]?.standbyProblem;
+    if (stored !== undefined) return fromDetail(stored);
+    if (standby && isStale)
+      return msg('standbys.stale', { volume, host: standby.hostName, age: formatDuration(ageMs) });
+    return set.wantsAutoFailover && !set.isAutomatic ? msg('standbys.too-few-members', { volume }) : undefined;
+  };
+  const problem = problemOf();
+  const pausedMs = standby?.copies[0]?.standby.finished.pausedMs;
+  return {
+    state: standby === undefined ? 'pending' : isStale ? 'stale' : 'current',
+    intervalMs,
+    autoFailover: set.wantsAutoFailover,
+    volumes: [...set.names],
+    ...(standby && { hostName: standby.hostName, takenAt: standby.takenAt }),
+    ...(pausedMs !== undefined && { pausedMs }),
+    ...(problem && toDetail(problem, 1_024)),
+  };
+}

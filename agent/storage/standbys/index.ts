@@ -1,0 +1,96 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg, toDetail } from '../../../protocol/messages/message.ts';
+import type { StandbyStatus } from '../../../protocol/schemas/storage/volume.ts';
+import { elapsedMs } from '../../foundation/lib/elapsed.ts';
+import { gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
+import { readVolume } from '../volumes/core/copies.ts';
+import { copyRecords } from '../volumes/records.ts';
+import type { StandbysApi } from './api.ts';
+import { AutoFailover } from './auto-failover.ts';
+import { standbyCommands } from './commands.ts';
+import { createContext, type StandbysContext, type StandbysModuleDeps } from './context.ts';
+import { planFailover } from './core/failover.ts';
+import { keyOf, type StandbySet, standbyOf } from './core/sets.ts';
+import { statusOf } from './core/status.ts';
+import { failoverTask } from './failover-task.ts';
+import { Leases } from './leases.ts';
+import { standbyRoutes } from './routes.ts';
+import { StandbyReceiver } from './standby-receiver.ts';
+import { StandbySender } from './standby-sender.ts';
+import { serveTransfers } from './transfer-instant.ts';
+import { Witness } from './witness.ts';
+
+export const standbysModule = { commands: standbyCommands, routes: [standbyRoutes] };
+
+/** Creates the services that keep standby copies of volumes on other hosts, and fail over to them. */
+export function createStandbysModule(deps: StandbysModuleDeps) {
+  const context = createContext(deps);
+  const { records, stateOf, view, clock, setOf, allSets, name: host } = context;
+  const receiver = new StandbyReceiver(context);
+  const leases = new Leases(context);
+  new StandbySender(context, receiver);
+  if (context.isWorkerHost) serveTransfers(context, deps.forStandbys.stepServer);
+  else new AutoFailover(context, receiver, new Witness(context));
+  deps.volumeTasks.register('volume-failover', failoverTask(context, receiver));
+  addChecks(context);
+
+  const describe = (set: StandbySet, name: string): StandbyStatus => {
+    const ageMsOf = (takenAt: string) => elapsedMs(clock, takenAt);
+    const status = statusOf(records, set, name, { stateOf, ageMsOf, hasMajority: view.conditions().majority });
+    if (set.isAutomatic || !leases.isUnconfirmed(set)) return status;
+    return { ...status, ...toDetail(msg('standbys.unconfirmed', { volume: keyOf(set), host }), 1_024) };
+  };
+  deps.forStandbys.connect(
+    (copy) => leases.mayStart(copy),
+    (group, name) => {
+      const set = setOf(group, name);
+      return set && describe(set, name);
+    },
+  );
+  const api: StandbysApi = {
+    standbys: {
+      problems: () =>
+        allSets().flatMap((set) => {
+          const { state, detail, hostName } = describe(set, set.names[0]);
+          const isCurrent = state === 'current';
+          if (detail === undefined || (isCurrent && set.sources[0].standbyProblem !== undefined)) return [];
+          const hostIds = [
+            set.hostId,
+            ...view.hosts().flatMap(({ name, hostId }) => (name === hostName ? hostId : [])),
+          ];
+          return { group: set.group, volume: set.names[0], hostIds, isCurrent, detail };
+        }),
+    },
+  };
+  return { api, metrics: [ageMetric(context)], init: () => leases.init() };
+}
+
+function addChecks({ runner, records, stateOf, view }: StandbysContext): void {
+  runner.check('volume.failover', (command) => {
+    if (readVolume(records, command.group, command.volume) === undefined) return;
+    const plan = planFailover(records, command, stateOf);
+    if ('reason' in plan) throw new ShoalError('conflict', plan.reason);
+  });
+  // Until its host has removed the old containers, the copy's record keeps them out of routing.
+  runner.check('volume-copy.recover', ({ group, volume, copy: id }) => {
+    const copy = records.get(copyRecords.key(group, volume, id));
+    if (copy !== undefined && (stateOf(copy.hostId) === 'down' || !view.isHost(copy.hostId)))
+      throw new ShoalError('conflict', msg('standbys.old-copy-unavailable', { host: copy.hostName }));
+  });
+}
+
+/** Both hosts of a set report its age, so that the series outlives the loss of either. */
+function ageMetric({ nearbySets, records, clock, performsFor }: StandbysContext): MetricDefinition {
+  const read = () =>
+    nearbySets().flatMap((set) =>
+      set.names.flatMap((volume) => {
+        const standby = standbyOf(records, set, volume);
+        if (!performsFor(set.hostId) && !performsFor(standby?.hostId)) return [];
+        const ageMs = standby === undefined ? Number.POSITIVE_INFINITY : Math.max(0, elapsedMs(clock, standby.takenAt));
+        return [[{ group: set.group, volume }, ageMs / 1_000] as const];
+      }),
+    );
+  const help =
+    'Age of the standby of each volume that this host holds or is the standby for. +Inf before the first update';
+  return gauge('shoal_volume_standby_age_seconds', help, read, ['group', 'volume']);
+}

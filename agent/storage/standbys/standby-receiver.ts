@@ -1,0 +1,329 @@
+import Type from 'typebox';
+import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { imagesOf } from '../../../protocol/extra-containers.ts';
+import { type HostId, type OperationId, ulid } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
+import { Bytes, HostIdSchema, Name, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
+import { codedDetail } from '../../../protocol/schemas/foundation/message.ts';
+import { CopyId, type VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { tenantOfGroup } from '../../foundation/access/core/tenants.ts';
+import { timestamp } from '../../foundation/catalog/core/verdict.ts';
+import { watch } from '../../foundation/lib/controllers/controller.ts';
+import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { copiesOf, copyKey } from '../volumes/core/copies.ts';
+import { usesOfAll } from '../volumes/core/mounts.ts';
+import { isFinishedStandby, isStandby, type StandbyCopy } from '../volumes/core/standby-copies.ts';
+import { serveWithRecords } from '../volumes/volume-calls.ts';
+import type { StandbysContext } from './context.ts';
+import { followUp, mustKeep, promotion, retired, successorOf } from './core/copy-writes.ts';
+import { type Standby, type StandbySet, standbyCopiesOf } from './core/sets.ts';
+
+/** Each is an idle helper container, and a volume needs two. */
+const SESSIONS_MAX = 256;
+/** Both calls may start helpers or measure volumes. */
+const CALL_MS = 120_000;
+/** A volume may grow by this factor and this size before the free space is checked again. */
+const UNCHECKED_GROWTH = { factor: 1.1, bytes: 64 * 1024 ** 2 };
+
+const list = <T extends Type.TSchema>(item: T) => Type.Array(item, { minItems: 1, maxItems: limits.volumesPerMove });
+const Begin = Type.Object({
+  group: Name,
+  volumes: list(Type.Object({ name: VolumeName, sourceId: CopyId, sizeBytes: Bytes })),
+  /** True if the last transfer broke, so that its tickets may be dead. */
+  needsNewTickets: Type.Boolean(),
+  /** The worker that holds the standby, for which the receiver acts. */
+  worker: Type.Optional(HostIdSchema),
+});
+type Begin = Type.Static<typeof Begin>;
+const Begun = Type.Object({ updateId: CopyId, tickets: list(Type.String({ maxLength: 8_192 })) });
+const Commit = Type.Object({
+  ...Begin.properties,
+  updateId: CopyId,
+  /** The time since the pause, so that the age does not depend on the sender's clock. */
+  ageMs: Type.Integer({ minimum: 0, maximum: 86_400_000 }),
+  pausedMs: Type.Integer({ minimum: 0, maximum: 86_400_000 }),
+  isFenced: Type.Boolean(),
+});
+type Commit = Type.Static<typeof Commit>;
+const Committed = Type.Object({
+  imageProblem: Type.Optional(Type.Object({ detail: Type.String({ maxLength: 1_024 }), codedDetail })),
+});
+
+/** The right of one source to write to one copy. It stays open between updates, because it remembers which files the copy has. */
+interface Session {
+  readonly copy: VolumeCopy;
+  readonly sourceId: string;
+  readonly ticket: string;
+  readonly checkedBytes: number;
+  readonly close: () => void;
+  /** The update that may be committed. */
+  updateId?: string | undefined;
+}
+
+const changed = () => new ShoalError('conflict', msg('standbys.changed'));
+
+/** Keeps the standbys on this host, and on the workers that it acts for. It alone writes their records, under the locks of their volumes, so no update races a promotion. */
+export class StandbyReceiver {
+  readonly #context: StandbysContext;
+  readonly #sessions = new Map<string, Session>();
+  readonly #pool = new SharedPool('standby-copies', SESSIONS_MAX);
+  /** The last pull of the images of each volume's apps. */
+  readonly #pulls = new Map<string, { isRunning: boolean; problem: Message | undefined }>();
+  /** Asks a host for the tickets to its spare copies of a set. */
+  readonly begin;
+  /** Tells a host that its spare copies are verified and synced, so that they replace the finished ones. */
+  readonly commit;
+
+  constructor(context: StandbysContext) {
+    this.#context = context;
+    const { controllers, hostChanges, localCopies, watchSets, hostId } = context;
+    const locked =
+      <Q extends Begin, R>(handle: (request: Q, from: HostId) => Promise<R>) =>
+      (request: Q, from: HostId) =>
+        this.#locked(
+          request.worker ?? hostId,
+          request.group,
+          request.volumes.map(({ name }) => name),
+          () => handle(request, from),
+        );
+    const begin = locked((request: Begin, from) => this.#begin(request, from));
+    const commit = locked((request: Commit, from) => this.#commit(request, from));
+    this.begin = serveWithRecords(context, 'standbys.begin', { request: Begin, response: Begun }, begin, CALL_MS);
+    this.commit = serveWithRecords(
+      context,
+      'standbys.commit',
+      { request: Commit, response: Committed },
+      commit,
+      CALL_MS,
+    );
+    const keys = (group?: string) =>
+      [...localCopies(group).filter(isStandby), ...this.#sessions.values().map(({ copy }) => copy)]
+        .filter((copy) => (group ?? copy.group) === copy.group)
+        .map((copy) => `${copy.group}/${copy.volume}/${copy.hostId}`);
+    controllers.define({
+      name: 'standby-copies',
+      watches: [watchSets(keys), watch(hostChanges.status, () => keys()), ...context.performerWatches],
+      keys,
+      requires: ['synced'],
+      // Records that are written together can arrive one by one.
+      debounceMs: 5_000,
+      reconcile: (key) => {
+        const [group, name, holder] = key.split('/') as [string, string, HostId];
+        return this.#locked(holder, group, [name], () => this.#discardUnneeded(holder, group, name));
+      },
+    });
+  }
+
+  /** A worker has its own locks here, so that a slow one cannot hold up this host's containers. */
+  #locked<T>(holder: HostId, group: string, names: readonly string[], work: () => Promise<T>): Promise<T> {
+    const { copies, hostId } = this.#context;
+    return copies.exclusively(holder === hostId ? group : `${holder}/${group}`, names, work);
+  }
+
+  /**
+   * Makes a standby current, if `choose` still returns it once no update can interfere.
+   *
+   * @throws ShoalError conflict if Docker has lost one of its copies
+   */
+  promote(
+    set: StandbySet,
+    holder: HostId,
+    choose: () => Standby | undefined,
+    signal: AbortSignal,
+    operationId?: OperationId,
+  ) {
+    const { records, clock, write, hostOf } = this.#context;
+    const { localCopies: copies, name: host } = hostOf(holder);
+    return this.#locked(holder, set.group, set.names, async () => {
+      for (const copy of choose()?.copies ?? [])
+        if (!(await copies.exists(copy, signal)))
+          throw new ShoalError(
+            'conflict',
+            msg('standbys.copy-missing', { volume: `${set.group}/${copy.volume}`, host }),
+          );
+      const standby = choose();
+      if (standby === undefined) return undefined;
+      for (const { id } of standbyCopiesOf(records, set)) this.#sessions.get(id)?.close();
+      await write(promotion(records, standby, clock.nowMs(), operationId));
+      return standby;
+    });
+  }
+
+  /** Returns the set, if the sender holds, or acts for a worker that holds, the current copies of exactly its volumes. */
+  #setOf({ group, volumes }: Begin, from: HostId): StandbySet {
+    const set = this.#context.setOf(group, volumes[0]?.name ?? '');
+    const isSame = set?.sources.every(
+      ({ id, volume }, at) => volumes[at]?.sourceId === id && volumes[at].name === volume,
+    );
+    if (
+      set === undefined ||
+      this.#context.performerOf(set.hostId) !== from ||
+      !isSame ||
+      set.sources.length !== volumes.length
+    )
+      throw changed();
+    return set;
+  }
+
+  #own(hostId: HostId, group: string, name: string): StandbyCopy[] {
+    const { records, performsFor } = this.#context;
+    if (!performsFor(hostId)) return [];
+    return copiesOf(records, group, name)
+      .filter(isStandby)
+      .filter((copy) => copy.hostId === hostId);
+  }
+
+  #nextSequence(set: StandbySet): number {
+    return 1 + Math.max(0, ...standbyCopiesOf(this.#context.records, set).map(({ standby }) => standby.sequence));
+  }
+
+  async #begin(request: Begin, from: HostId): Promise<Type.Static<typeof Begun>> {
+    const { clock, performsFor, hostId } = this.#context;
+    const holder = request.worker ?? hostId;
+    if (!performsFor(holder)) throw changed();
+    const set = this.#setOf(request, from);
+    const updateId = ulid(clock.nowMs(), () => clock.random());
+    const tickets = [];
+    let neededBytes = 0;
+    for (const { name, sourceId, sizeBytes } of request.volumes) {
+      const spare = await this.#spareOf(holder, set, name);
+      const heldBytes = this.#own(holder, set.group, name).reduce((sum, copy) => sum + (copy.sizeBytes ?? 0), 0);
+      neededBytes += Math.max(0, 2 * sizeBytes - heldBytes);
+      const old = this.#sessions.get(spare.id);
+      const hasGrown = sizeBytes > (old?.checkedBytes ?? 0) * UNCHECKED_GROWTH.factor + UNCHECKED_GROWTH.bytes;
+      if (request.needsNewTickets || hasGrown || old?.sourceId !== sourceId) old?.close();
+      const session = this.#sessions.get(spare.id) ?? (await this.#open(spare, set, sourceId, sizeBytes, neededBytes));
+      session.updateId = updateId;
+      tickets.push(session.ticket);
+    }
+    // A worker gets images only for its replicas.
+    if (holder === hostId) this.#pullImages(set);
+    return { updateId, tickets };
+  }
+
+  /** Returns the copy that may be overwritten. It creates one if needed, and forgets those that Docker has lost. */
+  async #spareOf(holder: HostId, set: StandbySet, name: string): Promise<VolumeCopy> {
+    const { records, write, stopped, hostOf } = this.#context;
+    const copies = hostOf(holder).localCopies;
+    for (const copy of this.#own(holder, set.group, name)) {
+      if (await copies.exists(copy, stopped)) continue;
+      this.#sessions.get(copy.id)?.close();
+      await write([{ key: copyKey(copy), value: undefined }]);
+    }
+    const found = this.#own(holder, set.group, name).find((copy) => !isFinishedStandby(copy));
+    // The highest number keeps the copy from being discarded in favour of the standby that it is about to replace.
+    const [newest] = standbyCopiesOf(records, set).sort((a, b) => b.standby.sequence - a.standby.sequence);
+    if (found !== undefined && newest?.hostId === holder) return found;
+    const spare = {
+      ...(found ?? (await copies.create(set.group, name, stopped))),
+      standby: { sequence: this.#nextSequence(set) },
+    };
+    await write([followUp(spare)]);
+    return spare;
+  }
+
+  async #open(
+    copy: VolumeCopy,
+    set: StandbySet,
+    sourceId: string,
+    checkedBytes: number,
+    neededBytes: number,
+  ): Promise<Session> {
+    const { hostOf, records, stopped } = this.#context;
+    using stack = new DisposableStack();
+    stack.use(this.#pool.take(tenantOfGroup(records, copy.group)));
+    const ended = stack.adopt(new AbortController(), (abort) => abort.abort());
+    const ticket = await hostOf(copy.hostId).receive(
+      copy.dockerName,
+      neededBytes,
+      set.hostId,
+      AbortSignal.any([ended.signal, stopped]),
+    );
+    stack.defer(() => void this.#sessions.delete(copy.id));
+    const resources = stack.move();
+    const session = { copy, sourceId, ticket, checkedBytes, close: () => resources.dispose() };
+    this.#sessions.set(copy.id, session);
+    return session;
+  }
+
+  async #commit(request: Commit, from: HostId): Promise<Type.Static<typeof Committed>> {
+    const { records, hostOf, clock, stateOf, stopped, hostId } = this.#context;
+    const holder = request.worker ?? hostId;
+    const takenAt = timestamp({ nowMs: clock.nowMs() - request.ageMs });
+    const { pausedMs, isFenced } = request;
+    const received = [];
+    for (const { name, sourceId } of request.volumes) {
+      const spare = this.#own(holder, request.group, name).find(
+        ({ id }) => this.#sessions.get(id)?.updateId === request.updateId,
+      );
+      const session = spare && this.#sessions.get(spare.id);
+      if (spare === undefined || session?.sourceId !== sourceId) throw changed();
+      session.updateId = undefined;
+      const { sizeBytes, isEmpty } = await hostOf(holder).volumeFiles.measure(spare.dockerName, stopped);
+      received.push({ spare, sizeBytes, finished: { takenAt, sourceId, isEmpty, isFenced, pausedMs } });
+    }
+    const set = this.#setOf(request, from);
+    const sequence = this.#nextSequence(set);
+    await this.#store(
+      received.flatMap(({ spare, sizeBytes, finished }) => [
+        { ...spare, sizeBytes, standby: { sequence, finished } },
+        ...this.#own(holder, set.group, spare.volume)
+          .filter(isFinishedStandby)
+          .map(({ standbyProblem: _problem, ...old }) =>
+            mustKeep(records, old, finished, stateOf) ? retired(old) : { ...old, standby: { sequence } },
+          ),
+      ]),
+    );
+    const problem = this.#pulls.get(`${set.group}/${set.names[0]}`)?.problem;
+    return problem === undefined ? {} : { imageProblem: toDetail(problem, 1_024) };
+  }
+
+  /** Stores the records in one write, which is on this host's disk when it resolves. */
+  async #store(copies: readonly VolumeCopy[]): Promise<void> {
+    const { write, events } = this.#context;
+    await write(copies.map(followUp));
+    for (const { group, volume, hostId, hostName: host } of copies.filter(({ standby }) => standby?.isRetired)) {
+      const message = msg('standbys.event-retired', { volume: `${group}/${volume}`, host });
+      events.record({ kind: 'volume.standby-kept', message, group, host: hostId });
+    }
+  }
+
+  /** The lost host may be the only one that has the images, or their registry may be down too. */
+  #pullImages({ group, names }: StandbySet): void {
+    const { records, fetchImage, stopped } = this.#context;
+    const key = `${group}/${names[0]}`;
+    const pull = this.#pulls.get(key) ?? { isRunning: false, problem: undefined };
+    if (pull.isRunning) return;
+    this.#pulls.set(key, Object.assign(pull, { isRunning: true }));
+    const images = usesOfAll(records, group, names).flatMap(({ version }) => imagesOf(version));
+    void Promise.all(
+      images.map(({ image, resolvedImage }) => fetchImage({ image, ...(resolvedImage && { resolvedImage }) }, stopped)),
+    )
+      .then(() => undefined, messageOfError)
+      .then((problem) => Object.assign(pull, { isRunning: false, problem }));
+  }
+
+  /** Deletes or retires a host's standby of a volume once it is turned off, or another host has a newer one. */
+  async #discardUnneeded(holder: HostId, group: string, name: string): Promise<void> {
+    const { records, stateOf, clock, setOf } = this.#context;
+    const own = this.#own(holder, group, name);
+    const successor = successorOf(records, own, stateOf)?.standby.finished;
+    if (own.length > 0 && (successor !== undefined || setOf(group, name) === undefined)) {
+      const expiresAt = timestamp({ nowMs: clock.nowMs() });
+      await this.#store(
+        own.map((copy) => (mustKeep(records, copy, successor, stateOf) ? retired(copy) : { ...copy, expiresAt })),
+      );
+    }
+    const left = this.#own(holder, group, name);
+    if (left.length === 0) this.#pulls.delete(`${group}/${name}`);
+    for (const { copy, close } of this.#sessions.values())
+      if (
+        copy.hostId === holder &&
+        copy.group === group &&
+        copy.volume === name &&
+        !left.some(({ id }) => id === copy.id)
+      )
+        close();
+  }
+}

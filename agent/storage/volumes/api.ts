@@ -1,0 +1,34 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import type { Volume } from '../../../protocol/schemas/storage/volume.ts';
+import type { PluginRequest, StoredPlugin, VolumePlugin } from '../../../protocol/schemas/storage/volume-plugin.ts';
+import type { OperationsPlatform } from '../../foundation/operations/api.ts';
+
+/** What routes use of the volumes module. */
+export interface VolumesApi {
+  readonly volumes: {
+    /** Lists the volumes of one group, or of all groups. */
+    list(group?: string): readonly Volume[];
+    /**
+     * Returns the host that should get a volume's data. The volume need not exist.
+     *
+     * @param wanted the name or id of a host. Default: the volume's host if it is alive, otherwise a host that can run its apps
+     * @param options `canBeSlow` accepts a live host that has not bid yet, for an operation that waits for the bid itself
+     * @throws ShoalError not-found, host-unreachable, or unplaceable if its apps cannot run there
+     */
+    chooseHost(
+      group: string,
+      name: string,
+      wanted: string | undefined,
+      signal: AbortSignal,
+      options?: { readonly canBeSlow?: boolean },
+    ): Promise<HostId>;
+    /** Encrypts the driver options of a new volume. @throws ShoalError too-large */
+    encryptPlugin(group: string, name: string, plugin: PluginRequest): StoredPlugin;
+    /** Lists the allowed volume plugins. */
+    plugins(): readonly VolumePlugin[];
+    /** Returns a plugin once all live hosts have checked it, or after a few seconds. */
+    checkedPlugin(driver: string): Promise<VolumePlugin>;
+  };
+}
+
+export type VolumesPlatform = VolumesApi & OperationsPlatform;

@@ -1,0 +1,139 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
+import { ownerOf } from '../../foundation/access/core/access.ts';
+import { readCluster } from '../../foundation/hosts/core/clusters.ts';
+import { mayUseHost } from '../../foundation/hosts/core/hosts.ts';
+import type { HostView } from '../../foundation/hosts/mesh-view.ts';
+import type { VolumesContext } from './context.ts';
+import { currentCopy } from './core/copies.ts';
+import { whyStranded } from './core/locations.ts';
+import { isContainerOf, linkedVolumes, usesOfAll } from './core/mounts.ts';
+import { mayHold } from './core/worker-volumes.ts';
+
+/** How long a user's request waits for the bid of a slow host. */
+const REQUEST_BID_WAIT_MS = 5_000;
+
+/** Returns why the replicas that mount these volumes could not run on a host. Each app is checked with a dry run of its auction. */
+async function whyUnfit(
+  context: VolumesContext,
+  group: string,
+  names: readonly string[],
+  hostId: HostId,
+  signal: AbortSignal,
+  { waitMs = 0, canBeSlow = false, checksOwnHost = false } = {},
+): Promise<Message | undefined> {
+  const { view, records, auctioneer, stateOf, waitUntil } = context;
+  const host = view.nameOf(hostId);
+  if (stateOf(hostId) !== 'up') return msg('volumes.host-unavailable', { host });
+  if (!checksOwnHost && names.some((name) => currentCopy(records, group, name)?.hostId === hostId)) return undefined;
+  const forbidden = names.find((name) => !mayHold(records, hostId, group, name, true));
+  if (forbidden !== undefined) return msg('worker-data.not-allowed', { host, volume: `${group}/${forbidden}` });
+  if (!view.conditions().takesContainers(hostId)) return msg('volumes.host-cordoned', { host });
+  if (view.recordOf(hostId)?.network?.isCutOff) return msg('volumes.host-cut-off', { host });
+  for (const use of usesOfAll(records, group, names).filter(({ app }) => app.mode !== 'global')) {
+    const { app, cluster, version, numbers: replicas } = use;
+    const deployment = { cluster, version: version.number, replicas: replicas.length, operationId: '' };
+    const selector = readCluster(records, cluster)?.selector ?? [];
+    const own = view.containersOf(group, app.name).filter((container) => isContainerOf(use, container));
+    const request = { app, deployment, version, selector, replicas, volumeHost: hostId, allOrNothing: true };
+    const leaving = own.map((c) => ({ hostId: c.hostId, containerId: c.id }));
+    let reason: Message | undefined;
+    const hasResponded = async () => {
+      const { missing, refusals } = await auctioneer.dryRun(request, signal, leaving);
+      const refusal = refusals.find((each) => each.hostId === hostId);
+      reason = missing.length === 0 ? undefined : refusal ? fromDetail(refusal) : msg('volumes.timed-out');
+      return reason === undefined || (refusal?.rule !== 'no-answer' && refusal?.rule !== 'engine-unreachable');
+    };
+    if (!(await waitUntil(hasResponded, waitMs, signal)) && canBeSlow) return undefined;
+    if (reason !== undefined) return msg('volumes.unfit', { app: `${group}/${app.name}`, host, reason });
+  }
+  return undefined;
+}
+
+/** Returns why a volume's replicas could not start on a host now, even if that host has the volume. */
+export async function whyCannotStart(
+  context: VolumesContext,
+  group: string,
+  name: string,
+  hostId: HostId,
+  signal: AbortSignal,
+): Promise<Message | undefined> {
+  const { records, view, stateOf } = context;
+  const target = { hostId, hostName: view.nameOf(hostId) };
+  const stranded = currentCopy(records, group, name)?.awaited && whyStranded(records, { group, name }, target, stateOf);
+  return (
+    stranded ?? whyUnfit(context, group, linkedVolumes(records, group, name), hostId, signal, { checksOwnHost: true })
+  );
+}
+
+/** Checks that a host can take these volumes and run their replicas. @throws ShoalError unplaceable */
+export async function checkTarget(...args: Parameters<typeof whyUnfit>): Promise<void> {
+  const reason = await whyUnfit(...args);
+  if (reason !== undefined) throw new ShoalError('unplaceable', reason);
+}
+
+const freeBytes = ({ record }: HostView): number =>
+  record ? record.capacity.allocatableBytes - record.capacity.promisedBytes : 0;
+
+/**
+ * Ranks all hosts for a volume: those that hold it or its linked volumes, then by fewest replicas of its apps, then by free memory.
+ *
+ * @param isNamed includes the workers that must not get the volume by default, for a user who names one
+ */
+export function rankHosts(
+  { view, records, stateOf }: VolumesContext,
+  group: string,
+  name: string,
+  isNamed = false,
+): HostId[] {
+  const holders = linkedVolumes(records, group, name).flatMap(
+    (linked) => currentCopy(records, group, linked)?.hostId ?? [],
+  );
+  const replicas = usesOfAll(records, group, [name]).flatMap(({ app }) => view.containersOf(group, app.name));
+  const countOn = ({ hostId }: HostView) => replicas.filter((replica) => replica.hostId === hostId).length;
+  const others = view
+    .hosts()
+    .filter(({ hostId }) => mayUseHost(records, ownerOf(records, 'group', group), hostId))
+    .filter(({ hostId }) => isNamed || mayHold(records, hostId, group, name, false))
+    .toSorted(
+      (a, b) => Number(a.cordoned) - Number(b.cordoned) || countOn(a) - countOn(b) || freeBytes(b) - freeBytes(a),
+    );
+  const isDown = (hostId: HostId) => Number(stateOf(hostId) !== 'up');
+  return [...new Set([...holders, ...others.map(({ hostId }) => hostId)])].sort((a, b) => isDown(a) - isDown(b));
+}
+
+/** Returns the first of the candidates that can take a volume, or undefined. */
+export async function firstFit(
+  context: VolumesContext,
+  group: string,
+  name: string,
+  candidates: readonly HostId[],
+  signal: AbortSignal,
+): Promise<HostId | undefined> {
+  const names = linkedVolumes(context.records, group, name);
+  for (const hostId of candidates)
+    if ((await whyUnfit(context, group, names, hostId, signal)) === undefined) return hostId;
+  return undefined;
+}
+
+/** Implements `VolumesApi.chooseHost`. */
+export async function chooseHost(
+  context: VolumesContext,
+  group: string,
+  name: string,
+  wanted: string | undefined,
+  signal: AbortSignal,
+  { canBeSlow = false } = {},
+): Promise<HostId> {
+  const candidates = rankHosts(context, group, name, wanted !== undefined).filter((hostId) =>
+    [undefined, hostId, context.view.nameOf(hostId)].includes(wanted),
+  );
+  const [best] = candidates;
+  if (best === undefined) throw new ShoalError('not-found', msg('volumes.no-host', { host: wanted ?? '' }));
+  const fit = await firstFit(context, group, name, candidates, signal);
+  const bidWait = canBeSlow ? { canBeSlow } : { waitMs: REQUEST_BID_WAIT_MS };
+  if (fit === undefined)
+    await checkTarget(context, group, linkedVolumes(context.records, group, name), best, signal, bidWait);
+  return fit ?? best;
+}

@@ -1,0 +1,96 @@
+import { msg } from '../../../protocol/messages/message.ts';
+import { groupRecords } from '../../workloads/apps/records.ts';
+import { defineCommand } from '../../foundation/catalog/core/command.ts';
+import { meshResource, type Resource } from '../../foundation/catalog/core/permission.ts';
+import { operationRecords } from '../../foundation/catalog/records.ts';
+import { allowPlugin, disallowPlugin } from './core/plugins.ts';
+import { cancelOperation, createVolume, deleteVolume, moveVolume, resetVolume, updateVolume } from './core/volumes.ts';
+import { pluginSettingsRecord, stewardKeyOf, volumeRecords } from './records.ts';
+
+interface OnVolume {
+  readonly group: string;
+  readonly volume: string;
+}
+
+const onVolume = {
+  resource: ({ group }: Pick<OnVolume, 'group'>): Resource => ({ type: 'group', group }),
+  stewardKey: ({ group }: Pick<OnVolume, 'group'>) => stewardKeyOf(group),
+  references: ({ group, volume }: OnVolume) => [groupRecords.key(group), volumeRecords.key(group, volume)],
+};
+
+const eventOf =
+  (kind: string, code: `volumes.event-${'created' | 'updated' | 'deleted' | 'reset'}`) =>
+  ({ group, volume }: OnVolume) => ({ kind, message: msg(code, { volume: `${group}/${volume}` }), group });
+
+const onPlugins = {
+  resource: meshResource,
+  stewardKey: () => pluginSettingsRecord.key(),
+  references: () => [pluginSettingsRecord.key()],
+};
+
+export const volumeCommands = [
+  defineCommand('volume-plugin.allow', {
+    ...onPlugins,
+    action: 'volume-plugin.allow',
+    decide: allowPlugin,
+    event: ({ driver }) => ({
+      kind: 'volume-plugin.allowed',
+      message: msg('volumes.event-plugin-allowed', { driver }),
+    }),
+  }),
+  defineCommand('volume-plugin.disallow', {
+    ...onPlugins,
+    action: 'volume-plugin.disallow',
+    decide: disallowPlugin,
+    event: ({ driver }) => ({
+      kind: 'volume-plugin.disallowed',
+      message: msg('volumes.event-plugin-disallowed', { driver }),
+    }),
+  }),
+  defineCommand('volume.create', {
+    ...onVolume,
+    action: 'volume.create',
+    references: (command) => [...onVolume.references(command), ...(command.plugin ? onPlugins.references() : [])],
+    decide: createVolume,
+    event: eventOf('volume.created', 'volumes.event-created'),
+  }),
+  defineCommand('volume.update', {
+    ...onVolume,
+    action: 'volume.update',
+    decide: updateVolume,
+    event: eventOf('volume.updated', 'volumes.event-updated'),
+  }),
+  defineCommand('volume.delete', {
+    ...onVolume,
+    action: 'volume.delete',
+    decide: deleteVolume,
+    event: eventOf('volume.deleted', 'volumes.event-deleted'),
+  }),
+  defineCommand('volume.reset', {
+    ...onVolume,
+    action: 'volume.reset',
+    decide: resetVolume,
+    event: eventOf('volume.reset', 'volumes.event-reset'),
+  }),
+  defineCommand('volume.move', {
+    ...onVolume,
+    action: 'volume.move',
+    decide: moveVolume,
+    event: ({ group, volume, toHostId }, hostName) => ({
+      kind: 'volume.move',
+      message: msg('volumes.event-move', { volume: `${group}/${volume}`, host: hostName(toHostId) }),
+      group,
+    }),
+  }),
+  defineCommand('volume-operation.cancel', {
+    ...onVolume,
+    action: 'volume-operation.cancel',
+    references: ({ operationId }) => [operationRecords.key(operationId)],
+    decide: cancelOperation,
+    event: ({ group, operationId: id }) => ({
+      kind: 'operation.cancel',
+      message: msg('volumes.event-cancel', { id }),
+      group,
+    }),
+  }),
+];

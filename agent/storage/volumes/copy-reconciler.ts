@@ -1,0 +1,209 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { ContainerId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { controlledAmong } from '../../workloads/apps/core/restore-pause.ts';
+import { adoptionRecords } from '../../workloads/apps/records.ts';
+import { timestamp } from '../../foundation/catalog/core/verdict.ts';
+import { RecordIndex } from '../../foundation/catalog/record-index.ts';
+import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import { isLost } from '../../foundation/docker/engine.ts';
+import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';
+import type { VolumesContext } from './context.ts';
+import { POLL } from './context.ts';
+import type { CopyCatalog } from './copy-catalog.ts';
+import { copiesOf, copyKey, isCurrent, isUsable, readVolume, runningOperationOf } from './core/copies.ts';
+import { isUnfinished } from './core/expired-copies.ts';
+import type { LocalCopies } from './local-copies.ts';
+import { copyRecords, deletionRecords, volumeRecords } from './records.ts';
+
+/** How often a copy with data is checked and measured, at most. */
+const CHECK_MS = 15_000;
+/** A volume is measured for at most one part in this many of the time. */
+const MEASURE_SHARE = 200;
+/** A smaller change of size is not worth a catalog write. */
+const SIZE_STEP = 0.02;
+/** How often a copy that is not current is checked for its expiry. */
+const EXPIRY_CHECK_MS = 60_000;
+
+/** The host's status shows that Docker is down, a volume stays in use until its containers have stopped, and a worker may be cut off. */
+function waitForDocker(error: unknown): Result {
+  if (error instanceof ShoalError && (isLost(error) || ['conflict', 'host-unreachable'].includes(error.code)))
+    return POLL;
+  throw error;
+}
+
+/** Keeps the records of this host's copies true, and deletes the copies that are no longer needed. */
+export class CopyReconciler {
+  readonly #context: VolumesContext;
+  readonly #copies: LocalCopies;
+  readonly #copyCatalog: CopyCatalog;
+  /** When each copy is next checked, on the monotonic clock. */
+  readonly #dueMs = new Map<string, number>();
+  /** For each disposable copy, the last container that was about to be created on it. Docker does not know of that yet. */
+  readonly #reserved = new Map<string, { readonly containerId: ContainerId; readonly atMs: number }>();
+  /** The disposable copies on which a container has been ready, even if only between two checks. */
+  readonly #started = new Set<string>();
+
+  constructor(context: VolumesContext, copies: LocalCopies, copyCatalog: CopyCatalog) {
+    this.#context = context;
+    this.#copyCatalog = copyCatalog;
+    this.#copies = copies;
+    const { controllers, catalog, records, hostChanges, hostId, view, findLocalContainer } = context;
+    const byHost = new RecordIndex(catalog, copyRecords.prefix(), (copy) => [copy.hostId]);
+    const mayBeHere = (owner: string) => owner === hostId || !view.isHost(owner);
+    const ofVolume = watchRecords(catalog, [copyRecords, volumeRecords, deletionRecords], (key) => {
+      const [, group = '', name = ''] = key.split('/');
+      return copiesOf(records, group, name).flatMap((copy) => (mayBeHere(copy.hostId) ? copyKey(copy) : []));
+    });
+    const ofContainers = watch(hostChanges.record, (record) => {
+      if (record.hostId !== hostId) return [];
+      for (const [id, { containerId }] of this.#reserved)
+        if (findLocalContainer(containerId)?.ready) this.#started.add(id);
+      return byHost.get(hostId).flatMap(({ key, value }) => (this.#isKept(value) ? [] : key));
+    });
+    const keysOn = (owner: string) => byHost.get(owner).map(({ key }) => key);
+    const withCopy =
+      (work: (copy: VolumeCopy, signal: AbortSignal) => Promise<Result>) => (key: string, signal: AbortSignal) => {
+        const copy = copyRecords.owns(key) ? records.get(key) : undefined;
+        return copy && work(copy, signal).catch(waitForDocker);
+      };
+    controllers.define({
+      name: 'volume-copies',
+      watches: [ofVolume, ofContainers, watch(hostChanges.members), watchRecords(catalog, [adoptionRecords])],
+      keys: () => byHost.terms().filter(mayBeHere).flatMap(keysOn),
+      requires: ['synced'],
+      debounceMs: 200,
+      concurrency: 4,
+      reconcile: withCopy((copy, signal) =>
+        copy.hostId === hostId ? this.#reconcile(copy, signal) : this.#reclaim(copy, signal),
+      ),
+      forget: (key) => {
+        for (const byId of [this.#dueMs, this.#reserved, this.#started]) byId.delete(key.split('/')[3] ?? '');
+      },
+    });
+    // Measuring a large volume takes minutes, so it has its own queue.
+    controllers.define({
+      name: 'volume-sizes',
+      watches: [ofVolume],
+      keys: () => keysOn(hostId),
+      requires: ['synced'],
+      debounceMs: 200,
+      concurrency: 1,
+      retry: { firstMs: 2 * CHECK_MS, maxMs: 20 * CHECK_MS },
+      reconcile: withCopy((copy, signal) => this.#measure(copy, signal)),
+    });
+  }
+
+  reserve({ id }: VolumeCopy, containerId: ContainerId): void {
+    this.#reserved.set(id, { containerId, atMs: this.#context.clock.monotonicMs() });
+  }
+
+  /** Keeps or deletes the disposable copies of a group now, because one of its containers was removed. */
+  async afterRemove(group: string, containerId: ContainerId): Promise<void> {
+    const { records, hostId } = this.#context;
+    for (const [id, reserved] of this.#reserved) if (reserved.containerId === containerId) this.#reserved.delete(id);
+    const disposable = records
+      .list(copyRecords.prefix(group))
+      .flatMap(({ value }) => (value.hostId === hostId && value.isDisposable ? value : []));
+    // The controller retries, and reports a lasting failure.
+    for (const copy of disposable) await this.#reconcile(copy, this.#context.stopped).catch(() => undefined);
+  }
+
+  /** Checks whether a copy stays as it is until a record of its volume changes. */
+  #isKept(copy: VolumeCopy): boolean {
+    return copy.isDisposable !== true && isCurrent(this.#context.records, copy);
+  }
+
+  /** Takes over a copy that this machine held under an earlier identity. Its generation stays, so a replaced copy stays replaced. */
+  async #reclaim(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
+    const { hostId, name, view } = this.#context;
+    if (view.isHost(copy.hostId) || this.#dueMs.has(copy.id)) return;
+    if (await this.#copies.exists(copy, signal)) await this.#copies.observe(copy, { hostId, hostName: name });
+    this.#dueMs.set(copy.id, 0);
+  }
+
+  #reconcile(listed: VolumeCopy, signal: AbortSignal): Promise<Result> {
+    const { records, diskShortage } = this.#context;
+    return this.#copies.exclusively(listed.group, [listed.volume], async () => {
+      const copy = records.get(copyKey(listed));
+      if (copy === undefined || this.#isKept(copy)) return;
+      const isDiskShort = diskShortage.bytesOf('volumes') > 0;
+      const fate = isCurrent(records, copy) ? 'kept' : await this.#copyCatalog.fateOf(copy, isDiskShort);
+      if (fate === 'undecided') return POLL;
+      if (fate === 'expired') {
+        await this.#removeContainers(copy, true, signal);
+        await this.#delete(copy, signal);
+        const volume = `${copy.group}/${copy.volume}`;
+        this.#context.log.info({ volume, dockerName: copy.dockerName }, 'deleted an expired copy of a volume');
+        if (isUnfinished(copy) && copy.expiresAt === undefined)
+          this.#context.recordCleanup([msg('runtime.removed-unfinished-copy', { volume })]);
+      } else if (copy.generation > 0) {
+        if (!isUsable(records, copy)) await this.#removeContainers(copy, false, signal);
+        if (copy.isDisposable === true) await this.#settle(copy, signal);
+      }
+      return copy.isDisposable === true ? POLL : { requeueAfterMs: EXPIRY_CHECK_MS };
+    });
+  }
+
+  async #removeContainers(copy: VolumeCopy, includesCompleted: boolean, signal: AbortSignal): Promise<void> {
+    const { removeLocalContainer, records, view } = this.#context;
+    const users = await this.#copies.users([copy], signal);
+    if (users.length === 0 || !(await this.#copies.exists(copy, signal))) return;
+    for (const { replica } of users) {
+      const placed = replica && view.container(replica.id);
+      if (placed !== undefined && controlledAmong(records, [placed]).length === 0) continue;
+      if (replica !== undefined && (includesCompleted || replica.phase !== 'completed'))
+        removeLocalContainer(replica.id, 'volume replaced');
+    }
+  }
+
+  /** Keeps a disposable copy for good once it holds data or its app has started on it. Deletes it if it is empty and unused. */
+  async #settle(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
+    const { records, volumeFiles, clock } = this.#context;
+    const volume = readVolume(records, copy.group, copy.volume);
+    if (!(await this.#copies.exists(copy, signal))) return this.#delete(copy, signal);
+    // Users first: a container that is removed after the measurement could still write.
+    const users = await this.#copies.users([copy], signal);
+    const hasStarted =
+      this.#started.has(copy.id) ||
+      users.some(({ replica }) => replica?.ready === true || replica?.phase === 'completed');
+    const kept = { isDisposable: false, keptSince: timestamp({ nowMs: clock.nowMs() }) };
+    if (hasStarted && volume?.image === undefined) return this.#copies.observe(copy, kept);
+    const { isEmpty, sizeBytes } = await volumeFiles.measure(copy.dockerName, signal);
+    if (!isEmpty) return this.#copies.observe(copy, { ...kept, sizeBytes });
+    if (users.length === 0 && !this.#isReserved(copy) && runningOperationOf(records, volume) === undefined)
+      await this.#delete(copy, signal);
+  }
+
+  #isReserved({ id }: VolumeCopy): boolean {
+    const { findLocalContainer, clock } = this.#context;
+    const reserved = this.#reserved.get(id);
+    if (reserved === undefined) return false;
+    const phase = findLocalContainer(reserved.containerId)?.phase;
+    // A new container takes a moment to appear in the host record.
+    return phase === undefined ? clock.monotonicMs() - reserved.atMs < 5_000 : phase !== 'failed';
+  }
+
+  async #delete(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
+    if (await this.#copies.exists(copy, signal)) await this.#context.engine.removeVolume(copy.dockerName, signal);
+    await this.#copyCatalog.forget(copy);
+  }
+
+  async #measure(copy: VolumeCopy, signal: AbortSignal): Promise<Result> {
+    const { clock, volumeFiles, hostId } = this.#context;
+    if (copy.hostId !== hostId || !this.#isKept(copy)) return;
+    const [startMs, dueMs = 0] = [clock.monotonicMs(), this.#dueMs.get(copy.id)];
+    if (startMs < dueMs) return { requeueAfterMs: dueMs - startMs };
+    this.#dueMs.set(copy.id, startMs + CHECK_MS);
+    const isMissing = !(await this.#copies.exists(copy, signal));
+    if (isMissing !== (copy.isMissing ?? false)) await this.#copies.observe(copy, { isMissing });
+    if (!isMissing) {
+      const { sizeBytes } = await volumeFiles.measure(copy.dockerName, signal);
+      this.#dueMs.set(copy.id, startMs + Math.max(CHECK_MS, MEASURE_SHARE * (clock.monotonicMs() - startMs)));
+      if (Math.abs(sizeBytes - (copy.sizeBytes ?? -1)) > sizeBytes * SIZE_STEP)
+        await this.#copies.observe(copy, { sizeBytes });
+    }
+    return { requeueAfterMs: CHECK_MS };
+  }
+}

@@ -1,0 +1,40 @@
+import type { VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
+import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
+import { copyWrite, currentCopy, nextGeneration, readVolume, runningOperationOf, volumeWrite } from './copies.ts';
+import { mustRestore } from './deletions.ts';
+import type { HostStates } from './locations.ts';
+
+/** A host's offer of an empty Docker volume as the first copy of a volume. */
+export interface VolumeAssignment {
+  /** The record to write if the volume does not exist yet. */
+  readonly volume: VolumeRecord;
+  readonly copy: VolumeCopy;
+  /** The containers of finished runs keep their volumes mounted, so a job cannot wait until an empty copy is deleted. */
+  readonly isJob: boolean;
+}
+
+/**
+ * Assigns a volume to a host if it has no data anywhere, and otherwise returns no writes. An empty copy for an image's `VOLUME` is
+ * given up only if its host is lost: a live host deletes it after its container has stopped, unless that left data in it.
+ */
+export function decideAssignment(
+  view: CatalogView,
+  { volume, copy, isJob }: VolumeAssignment,
+  stateOf: HostStates,
+): Write[] {
+  const { group, name } = volume;
+  const record = readVolume(view, group, name) ?? volume;
+  if (isRemote(record) || runningOperationOf(view, record) !== undefined) return [];
+  if (mustRestore(view, group, name)) return [];
+  const current = currentCopy(view, group, name);
+  if (current !== undefined) {
+    const isEmpty = current.isDisposable === true && record.image !== undefined;
+    const isAbandoned = isJob || ['down', 'gone'].includes(stateOf(current.hostId));
+    if (!isEmpty || !isAbandoned || current.hostId === copy.hostId) return [];
+  }
+  return [
+    volumeWrite(record),
+    copyWrite({ ...copy, generation: nextGeneration(view, group, name), isDisposable: true }),
+  ];
+}

@@ -1,0 +1,102 @@
+import type { OperationId } from '../../../../protocol/ids.ts';
+import { isVolumeOperation, type VolumeOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
+import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
+import { operationRecords } from '../../../foundation/catalog/records.ts';
+import { compareText } from '../../../foundation/lib/core/order.ts';
+import { copyRecords, volumeRecords } from '../records.ts';
+
+export const readVolume = (view: CatalogView, group: string, name: string): VolumeRecord | undefined =>
+  view.get(volumeRecords.key(group, name));
+
+export const copiesOf = (view: CatalogView, group: string, name: string): readonly VolumeCopy[] =>
+  view.list(copyRecords.prefix(group, name)).map(({ value }) => value);
+
+/**
+ * Returns the copy that containers must mount: the latest generation, but never a disposable copy in place of one with data. If
+ * both sides of a partition created the same generation, the older copy wins.
+ */
+export const currentCopy = (view: CatalogView, group: string, name: string): VolumeCopy | undefined =>
+  copiesOf(view, group, name)
+    .filter(({ generation }) => generation > 0)
+    .sort(
+      (a, b) =>
+        Number(a.isDisposable ?? false) - Number(b.isDisposable ?? false) ||
+        b.generation - a.generation ||
+        compareText(a.id, b.id),
+    )[0];
+
+export const nextGeneration = (view: CatalogView, group: string, name: string): number =>
+  1 + Math.max(0, ...copiesOf(view, group, name).map(({ generation }) => generation));
+
+export const copyKey = ({ group, volume, id }: VolumeCopy) => copyRecords.key(group, volume, id);
+export const copyWrite = (copy: VolumeCopy): Write => ({ key: copyKey(copy), value: copy });
+export const volumeWrite = (volume: VolumeRecord): Write => ({
+  key: volumeRecords.key(volume.group, volume.name),
+  value: volume,
+});
+
+export function readVolumeOperation(view: CatalogView, id: OperationId | undefined): VolumeOperationRecord | undefined {
+  const operation = id && view.get(operationRecords.key(id));
+  return operation && isVolumeOperation(operation) ? operation : undefined;
+}
+
+export function runningOperationOf(
+  view: CatalogView,
+  volume: VolumeRecord | undefined,
+): VolumeOperationRecord | undefined {
+  const operation = readVolumeOperation(view, volume?.operationId);
+  return operation?.state === 'running' ? operation : undefined;
+}
+
+/** Checks whether a volume's host has stopped its containers for the restore of a stack, and does not know yet which copy they get. */
+export function isAwaitingSwitch(view: CatalogView, group: string, name: string): boolean {
+  const part = runningOperationOf(view, readVolume(view, group, name));
+  return part?.parentId !== undefined && part.kind === 'volume-restore' && part.phase === 'finalizing';
+}
+
+/** Checks whether a move may switch away from a copy at any moment. On a worker this stops all starts, because a member decides that. */
+export function isHandingOver(view: CatalogView, copy: VolumeCopy): boolean {
+  const move = runningOperationOf(view, readVolume(view, copy.group, copy.volume));
+  const isLate = move?.kind === 'volume-move' && ['finalizing', 'starting', 'switched'].includes(move.phase);
+  return isLate && move.hostId === copy.hostId;
+}
+
+export const isCurrent = (view: CatalogView, { group, volume, id }: VolumeCopy): boolean =>
+  currentCopy(view, group, volume)?.id === id;
+
+/** Checks whether containers may use a copy. Among copies without data, any will do. */
+export const isUsable = (view: CatalogView, copy: VolumeCopy): boolean =>
+  isCurrent(view, copy) ||
+  (copy.generation > 0 &&
+    readVolume(view, copy.group, copy.volume)?.image !== undefined &&
+    currentCopy(view, copy.group, copy.volume)?.isDisposable === true);
+
+/** Lists the copies that an operation has created. */
+export const copiesMadeBy = (view: CatalogView, { id, group, volumes }: VolumeOperationRecord): VolumeCopy[] =>
+  volumes.flatMap((name) => copiesOf(view, group, name)).filter(({ operationId }) => operationId === id);
+
+/** Checks whether an operation has made its copies current. */
+export const hasTakenEffect = (view: CatalogView, operation: VolumeOperationRecord): boolean =>
+  copiesMadeBy(view, operation).some(({ generation }) => generation > 0);
+
+/** Returns the write that makes a copy current. */
+export function activation(view: CatalogView, copy: VolumeCopy): Write {
+  const dataSince = copy.dataSince ?? currentCopy(view, copy.group, copy.volume)?.dataSince;
+  return copyWrite({
+    ...copy,
+    generation: nextGeneration(view, copy.group, copy.volume),
+    ...(dataSince && { dataSince }),
+  });
+}
+
+/** Returns when a volume last started without data: at its creation, or at a reset that no restore has undone. */
+export const dataSinceOf = (view: CatalogView, group: string, name: string): string | undefined =>
+  currentCopy(view, group, name)?.dataSince ?? readVolume(view, group, name)?.createdAt;
+
+/** How long a copy is kept after a move or restore has replaced it. */
+export const KEEP_REPLACED_MS = 24 * 3_600_000;
+
+/** Returns the write that lets a copy's host delete it from the given time on. */
+export const expiry = (copy: VolumeCopy, atMs: number): Write =>
+  copyWrite({ ...copy, expiresAt: new Date(atMs).toISOString() });

@@ -1,0 +1,60 @@
+import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
+import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
+import type { MoveOperationRecord, VolumeOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import type { DrainVolumes } from '../../../workloads/apps/core/deploy/version-volumes.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { copyRecords } from '../records.ts';
+import { isCurrent, readVolume } from './copies.ts';
+import { isContainerOf, usesOfAll } from './mounts.ts';
+
+const ATTEMPTS_MAX = 3;
+
+/** The next volume to move, with its earlier attempts. */
+interface NextMove {
+  readonly copy: VolumeCopy;
+  readonly attempts: readonly VolumeOperationRecord[];
+}
+
+/**
+ * Decides what a drain does with the volumes of its host. They move one at a time. Even without `moveVolumes`, a volume for an
+ * image's `VOLUME` moves if it was empty when the drain began: Redis, for example, first writes its data when it is stopped.
+ *
+ * @param primaries the host's containers that are primaries. Their volumes move last
+ */
+export function planDrain(
+  view: CatalogView,
+  drain: MoveOperationRecord,
+  moves: readonly VolumeOperationRecord[],
+  primaries: readonly ContainerState[] = [],
+): DrainVolumes & { readonly next?: NextMove } {
+  if (moves.some(({ state }) => state === 'running')) return { state: 'moving' };
+  const isFromImage = ({ group, volume }: VolumeCopy) => readVolume(view, group, volume)?.image !== undefined;
+  const copies = view
+    .list(copyRecords.prefix())
+    .map(({ value }) => value)
+    .filter((copy) => copy.hostId === drain.hostId && copy.isMissing !== true && isCurrent(view, copy))
+    .filter(({ group, volume }) => usesOfAll(view, group, [volume]).every(({ app }) => app.mode !== 'global'));
+  const { empty = [], kept = [] } = Object.groupBy(copies, (copy) =>
+    copy.isDisposable && isFromImage(copy) ? 'empty' : 'kept',
+  );
+  const isOfPrimary = ({ group, volume }: VolumeCopy) =>
+    primaries.some((c) => c.group === group && usesOfAll(view, group, [volume]).some((use) => isContainerOf(use, c)));
+  const left = kept
+    .filter((copy) => drain.moveVolumes === true || (isFromImage(copy) && (copy.keptSince ?? '') >= drain.createdAt))
+    .sort((a, b) => Number(isOfPrimary(a)) - Number(isOfPrimary(b)))
+    .map((copy) => ({
+      copy,
+      attempts: moves.filter(({ group, volumes }) => group === copy.group && volumes.includes(copy.volume)),
+    }));
+  const next = left.find(({ attempts }) => attempts.length < ATTEMPTS_MAX && attempts.at(-1)?.state !== 'cancelled');
+  if (next !== undefined) return { state: 'moving', next };
+  const failed =
+    left[0]?.attempts.at(-1) ?? moves.find(({ state, phase }) => state === 'failed' && phase === 'switched');
+  if (failed === undefined) return { state: empty.length > 0 ? 'settling' : 'done' };
+  const reason = fromDetail(failed.problem ?? { detail: '' });
+  return {
+    state: 'failed',
+    reason: msg('volumes.drain-failed', { volume: `${failed.group}/${failed.volumes[0]}`, reason }),
+  };
+}

@@ -1,0 +1,68 @@
+import { type Message, toDetail } from '../../../../protocol/messages/message.ts';
+import type { Volume, VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { volumeRecords } from '../records.ts';
+import { copiesOf, currentCopy, runningOperationOf } from './copies.ts';
+import { type HostStates, problemOfCopy } from './locations.ts';
+import { usesOf, workloadsOf } from './mounts.ts';
+import { isOldCopy } from './standby-copies.ts';
+
+const placeOf = ({ hostId, hostName, dockerName, sizeBytes }: VolumeCopy) => ({
+  hostId,
+  hostName,
+  dockerName,
+  ...(sizeBytes !== undefined && { sizeBytes }),
+});
+
+/** Returns why the given apps of a group cannot use a volume plugin. */
+export type PluginProblems = (driver: string, group: string, apps: readonly string[]) => Message | undefined;
+
+/** Builds the API view of the volumes of one group, or of all groups. */
+export function listVolumes(
+  view: CatalogView,
+  stateOf: HostStates,
+  pluginProblemOf: PluginProblems,
+  only?: string,
+): Volume[] {
+  const records = view.list(only === undefined ? volumeRecords.prefix() : volumeRecords.prefix(only));
+  return [...Map.groupBy(records, ({ value }) => value.group)].flatMap(([group, inGroup]) => {
+    const workloads = workloadsOf(view, group);
+    return inGroup.map(({ value }): Volume => {
+      const { isAutomatic: _automatic, plannedHostId: _planned, operationId: _last, plugin, ...volume } = value;
+      const copy = currentCopy(view, group, volume.name);
+      const operation = runningOperationOf(view, value);
+      const uses = usesOf(workloads, volume.name);
+      const users = uses.map(({ app, mount }) => ({
+        app: app.name,
+        target: mount.target,
+        readOnly: mount.readOnly ?? false,
+      }));
+      const reason =
+        plugin &&
+        pluginProblemOf(
+          plugin.driver,
+          group,
+          users.map(({ app }) => app),
+        );
+      const problem = reason ? { status: 'unreachable' as const, reason } : copy && problemOfCopy(copy, stateOf, view);
+      const idle = copy || isRemote(value) ? 'ready' : 'unplaced';
+      return {
+        ...volume,
+        ...(copy && placeOf(copy)),
+        ...(plugin && {
+          plugin: { driver: plugin.driver, hasOptions: plugin.encryptedOptions !== undefined },
+          dockerName: plugin.dockerName,
+        }),
+        sharing: uses[0]?.mount.sharing ?? volume.sharing,
+        status: operation ? 'busy' : (problem?.status ?? idle),
+        ...(problem && toDetail(problem.reason, 1_024)),
+        ...(operation && { operationId: operation.id }),
+        users: [...new Map(users.map((user) => [`${user.app} ${user.target}`, user])).values()],
+        oldCopies: copiesOf(view, group, volume.name)
+          .filter((old) => isOldCopy(view, old))
+          .map((old) => ({ id: old.id, ...placeOf(old), ...(old.expiresAt && { expiresAt: old.expiresAt }) })),
+      };
+    });
+  });
+}

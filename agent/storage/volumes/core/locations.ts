@@ -1,0 +1,163 @@
+import type { HostId } from '../../../../protocol/ids.ts';
+import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { REFUSAL_DETAIL_MAX } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { NO_VOLUMES, type ReplicaVolumes, type VersionVolumes } from '../../../workloads/apps/core/deploy/version-volumes.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
+import { currentCopy, readVolume, runningOperationOf } from './copies.ts';
+import {
+  changesRemote,
+  isExclusive,
+  isSoleWriter,
+  linkedVolumes,
+  replicaMounts,
+  usesOfAll,
+  volumeNameOf,
+} from './mounts.ts';
+import { finishedStandbys } from './standby-copies.ts';
+
+/** `drained`: the host is up, but must run no containers. `gone`: it is no longer a member. */
+export type HostState = 'up' | 'drained' | 'down' | 'gone';
+export type HostStates = (hostId: HostId) => HostState;
+
+/** Returns why the data of a copy is not available, with the ways out. With `view`, they include a failover to its standby. */
+export function problemOfCopy(
+  copy: VolumeCopy,
+  stateOf: HostStates,
+  view?: CatalogView,
+): { readonly status: 'missing' | 'unreachable'; readonly reason: Message } | undefined {
+  const names = { volume: `${copy.group}/${copy.volume}`, host: copy.hostName };
+  if (copy.awaited !== undefined) {
+    const code = copy.awaited.source === undefined ? 'recovery.volume-not-backed-up' : 'recovery.volume-awaited';
+    return { status: 'missing', reason: msg(code, { volume: names.volume }) };
+  }
+  const [standby] = view
+    ? finishedStandbys(view, copy.group, copy.volume).filter((c) => stateOf(c.hostId) === 'up')
+    : [];
+  const others = msg('volumes.ways-out', { volume: names.volume });
+  const params = {
+    ...names,
+    waysOut: standby ? msg('standbys.ways-out', { volume: names.volume, host: standby.hostName }) : others,
+  };
+  const state = stateOf(copy.hostId);
+  if (state === 'gone') return { status: 'missing', reason: msg('volumes.host-gone', params) };
+  if (state === 'down') return { status: 'unreachable', reason: msg('volumes.host-down', params) };
+  return copy.isMissing === true ? { status: 'missing', reason: msg('volumes.missing', params) } : undefined;
+}
+
+/** Returns the host on which a volume's replicas must run, or undefined if it does not tie them to one. */
+function locate(
+  view: CatalogView,
+  group: string,
+  name: string,
+): { readonly hostId: HostId; readonly copy?: VolumeCopy } | undefined {
+  const volume = readVolume(view, group, name);
+  const operation = runningOperationOf(view, volume);
+  const isArriving = operation?.phase === 'starting' || operation?.phase === 'switched';
+  const copy = currentCopy(view, group, name);
+  if (isArriving && operation.toHostId !== undefined) return { hostId: operation.toHostId };
+  if (copy === undefined) return operation && { hostId: operation.hostId };
+  return copy.isDisposable === true && volume?.image !== undefined ? undefined : { hostId: copy.hostId, copy };
+}
+
+/** Returns why a volume's replicas could not mount it if it alone got a new copy on this host, as in a restore or reset. */
+export function whyStranded(
+  view: CatalogView,
+  { group, name }: { readonly group: string; readonly name: string },
+  target: Pick<VolumeCopy, 'hostId' | 'hostName'>,
+  stateOf: HostStates,
+): Message | undefined {
+  const volume = `${group}/${name}`;
+  if (currentCopy(view, group, name)?.hostId === target.hostId) return undefined;
+  const global = usesOfAll(view, group, [name]).filter(({ app }) => app.mode === 'global');
+  if (global.length > 0 && !global.some(({ mount, cluster }) => volumeNameOf(mount, cluster, target.hostName) === name))
+    return msg('volumes.global-stays', { volume });
+  const others = linkedVolumes(view, group, name)
+    .slice(1)
+    .flatMap((other) => locate(view, group, other)?.copy ?? [])
+    .filter(({ hostId, isMissing }) => stateOf(hostId) === 'up' && isMissing !== true);
+  const [other] = others;
+  if (other === undefined || others.some(({ hostId }) => hostId === target.hostId)) return undefined;
+  return msg('volumes.would-split', { volume, other: `${group}/${other.volume}`, host: other.hostName });
+}
+
+const waitFor = ({ hostId, hostName }: Pick<VolumeCopy, 'hostId' | 'hostName'>, reason: Message): ReplicaVolumes => ({
+  volumeHost: hostId,
+  volumeRefusal: {
+    hostId,
+    hostName,
+    rule: 'volume',
+    ...toDetail(reason, REFUSAL_DETAIL_MAX),
+    numbers: {},
+    transient: false,
+  },
+});
+
+function locateReplica(
+  view: CatalogView,
+  group: string,
+  names: readonly string[],
+  stateOf: HostStates,
+): ReplicaVolumes {
+  const places = names.flatMap((name) => locate(view, group, name) ?? []);
+  const [first] = places;
+  if (first === undefined) {
+    const planned = names
+      .flatMap((name) => readVolume(view, group, name)?.plannedHostId ?? [])
+      .find((hostId) => stateOf(hostId) === 'up');
+    return planned === undefined ? {} : { volumeHost: planned };
+  }
+  const copies = places.flatMap(({ copy }) => copy ?? []);
+  for (const copy of copies) {
+    const problem = problemOfCopy(copy, stateOf, view);
+    if (problem !== undefined) return waitFor(copy, problem.reason);
+  }
+  for (const copy of copies) {
+    const params = { volume: `${group}/${copy.volume}`, host: copy.hostName };
+    if (stateOf(copy.hostId) === 'drained') return waitFor(copy, msg('volumes.host-drained', params));
+    if (places.some(({ hostId }) => hostId !== copy.hostId)) return waitFor(copy, msg('volumes.split', params));
+  }
+  return { volumeHost: first.hostId };
+}
+
+/** Computes how volumes restrict the replicas of a version. */
+export function versionVolumes(
+  view: CatalogView,
+  app: App,
+  cluster: string,
+  version: Version | undefined,
+  stateOf: HostStates,
+): VersionVolumes {
+  const mounts = version === undefined ? [] : replicaMounts(view, app, version.spec);
+  if (mounts.length === 0) return NO_VOLUMES;
+  const { group } = app;
+  const { remote = [], local = [] } = Object.groupBy(mounts, ({ name }) =>
+    isRemote(readVolume(view, group, name)) ? 'remote' : 'local',
+  );
+  // The replicas of a global app are tied to their hosts anyway.
+  const pinning = app.mode === 'global' ? [] : local;
+  const pause = outsidePauseOf(view);
+  const shared = pause && remote.find((mount) => changesRemote(view, group, mount));
+  const paused = shared && waitFor(pause, msg('recovery.volume-paused', { volume: `${group}/${shared.name}` }));
+  return {
+    isExclusive: mounts.some((mount) => isExclusive(view, group, mount)),
+    isSoleWriter: mounts.some((mount) => isSoleWriter(view, group, mount)),
+    isPerReplica: pinning.some(({ sharing }) => sharing === 'per-replica'),
+    isColocated: pinning.some(({ sharing }) => sharing !== 'per-replica'),
+    isFailoverForbidden: remote.some(
+      (mount) => isExclusive(view, group, mount) && readVolume(view, group, mount.name)?.failover !== true,
+    ),
+    of: (replica) =>
+      paused ??
+      locateReplica(
+        view,
+        group,
+        pinning.map((mount) => volumeNameOf(mount, cluster, replica)),
+        stateOf,
+      ),
+  };
+}

@@ -1,0 +1,90 @@
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import { standbyIntervalsMs, type VolumeCopy, type VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
+import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
+import { fullMembersOf } from '../../../foundation/hosts/core/worker-rules.ts';
+import { copiesOf, currentCopy, isCurrent, readVolume, runningOperationOf } from './copies.ts';
+import { baseName, usesOfAll } from './mounts.ts';
+
+/** With fewer members, the loss of one leaves no majority. */
+const AUTO_FAILOVER_MEMBERS = 3;
+
+type Settings = Pick<VolumeRecord, 'standbyIntervalMs' | 'autoFailover'>;
+type Subject = Pick<VolumeRecord, 'group' | 'name' | 'nfs' | 'plugin'> & Settings;
+type Standby = NonNullable<VolumeCopy['standby']>;
+export type StandbyCopy = VolumeCopy & { readonly standby: Standby };
+export type FinishedStandby = VolumeCopy & { readonly standby: Standby & Required<Pick<Standby, 'finished'>> };
+
+/** Returns the standby settings of a volume. `data@1` has those of `data` unless it has its own. */
+export function standbyPolicyOf(view: CatalogView, volume: Subject): Required<Settings> {
+  const base =
+    baseName(volume.name) === volume.name ? undefined : readVolume(view, volume.group, baseName(volume.name));
+  return {
+    standbyIntervalMs: volume.standbyIntervalMs ?? base?.standbyIntervalMs ?? 0,
+    autoFailover: volume.autoFailover ?? base?.autoFailover ?? false,
+  };
+}
+
+export const canFailOverAutomatically = (view: CatalogView): boolean =>
+  fullMembersOf(view).length >= AUTO_FAILOVER_MEMBERS;
+
+/** Checks the standby settings that a command changes. `volume` already has them. */
+export function refuseStandby(view: CatalogView, volume: Subject, change: Settings): Refused | undefined {
+  const invalid = (field: keyof Settings, detail: Message) => refuseField('invalid-request', `/${field}`, detail);
+  if (change.standbyIntervalMs) {
+    if (change.standbyIntervalMs < standbyIntervalsMs.min)
+      return invalid(
+        'standbyIntervalMs',
+        msg('standbys.interval-too-short', { seconds: standbyIntervalsMs.min / 1_000 }),
+      );
+    if (isRemote(volume) || usesOfAll(view, volume.group, [volume.name]).some(({ app }) => app.mode === 'global'))
+      return invalid('standbyIntervalMs', msg('standbys.not-local'));
+  }
+  if (change.autoFailover !== true) return undefined;
+  if (standbyPolicyOf(view, volume).standbyIntervalMs === 0)
+    return invalid('autoFailover', msg('standbys.auto-needs-standby'));
+  return canFailOverAutomatically(view) ? undefined : invalid('autoFailover', msg('standbys.auto-needs-members'));
+}
+
+/** Checks whether a copy is one of the two that receive updates. */
+export const isStandby = (copy: VolumeCopy): copy is StandbyCopy =>
+  copy.standby !== undefined && copy.standby.isRetired !== true && copy.expiresAt === undefined;
+
+export const isFinishedStandby = (copy: VolumeCopy): copy is FinishedStandby =>
+  isStandby(copy) && copy.standby.finished !== undefined;
+
+/** Lists the finished standbys of a volume, newest first. There are several only while the standby changes its host. */
+export const finishedStandbys = (view: CatalogView, group: string, name: string): FinishedStandby[] =>
+  copiesOf(view, group, name)
+    .filter(isFinishedStandby)
+    .sort((a, b) => b.standby.sequence - a.standby.sequence);
+
+/** Checks whether a copy holds earlier data of its volume. */
+export const isOldCopy = (view: CatalogView, copy: VolumeCopy): boolean =>
+  copy.generation === 0
+    ? copy.standby?.isRetired === true && copy.expiresAt === undefined
+    : !isCurrent(view, copy) && !copy.isDisposable && !copy.isMissing;
+
+/** Returns the space that a volume's standby takes. Its two copies count from the moment that it is turned on. */
+export function standbyBytes(view: CatalogView, group: string, name: string, sizeBytes: number): number {
+  const volume = readVolume(view, group, name);
+  const copies = copiesOf(view, group, name);
+  const isOn = copies.some(isStandby) || (volume !== undefined && standbyPolicyOf(view, volume).standbyIntervalMs > 0);
+  const retired = copies.filter(({ standby, expiresAt }) => standby?.isRetired && expiresAt === undefined);
+  return retired.reduce((sum, copy) => sum + (copy.sizeBytes ?? 0), isOn ? 2 * sizeBytes : 0);
+}
+
+/** Checks whether a container of the volume's group mounts a copy that a failover has replaced. */
+export function isOnReplacedCopy(
+  view: CatalogView,
+  { group, volume, hostId }: VolumeCopy,
+  container: { readonly hostId: string; readonly app: string; readonly cluster: string; readonly replica: number },
+): boolean {
+  if (container.hostId !== hostId || (currentCopy(view, group, volume)?.hostId ?? hostId) === hostId) return false;
+  // A move back to this host creates its containers before it switches.
+  if (runningOperationOf(view, readVolume(view, group, volume))?.toHostId === hostId) return false;
+  return usesOfAll(view, group, [volume]).some(
+    ({ app, cluster, numbers }) =>
+      app.name === container.app && cluster === container.cluster && numbers.includes(container.replica),
+  );
+}

@@ -1,0 +1,69 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { isPrimary } from '../../../protocol/held-roles.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { isMoveOperation, isVolumeOperation, type MoveOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import { readMoveOperation } from '../../workloads/apps/core/drains.ts';
+import type { RecordKey } from '../../foundation/catalog/core/record-kind.ts';
+import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import { hostIntentRecords } from '../../foundation/hosts/records.ts';
+import { elapsedMs } from '../../foundation/lib/elapsed.ts';
+import { firstFit, rankHosts } from './choose-host.ts';
+import type { VolumesContext } from './context.ts';
+import { POLL } from './context.ts';
+import { planDrain } from './core/drains.ts';
+import { copyRecords } from './records.ts';
+
+/** The pause before a failed move is tried again, so that the app is back and a lost target has been noticed. */
+const RETRY_MS = 10_000;
+
+/** Moves the volumes of a host away while it is being drained. The key is this host, or a worker that it acts for. */
+export function drainVolumes(context: VolumesContext): void {
+  const { controllers, runningOperations, catalog, view, records, performsFor } = context;
+  const ifOwn = (owner?: { readonly hostId?: HostId }) =>
+    owner?.hostId && performsFor(owner.hostId) ? [owner.hostId] : [];
+  controllers.define({
+    name: 'volume-drain',
+    watches: [
+      watchRecords(catalog, [hostIntentRecords, copyRecords], (key) => ifOwn(records.get(key as RecordKey<object>))),
+      runningOperations.watch(isMoveOperation, (operation) => ifOwn(operation)),
+      runningOperations.watch(isVolumeOperation, (operation) => ifOwn(operation)),
+      ...context.performerWatches,
+    ],
+    keys: () => view.hostIds().filter(performsFor),
+    requires: ['synced'],
+    debounceMs: 10,
+    async reconcile(key, signal) {
+      const hostId = key as HostId;
+      if (!performsFor(hostId)) return;
+      const drain = readMoveOperation(records, view.host(hostId)?.drainedBy ?? '');
+      if (drain?.state !== 'running' || drain.cancelRequested === true) return;
+      await startNextMove(context, hostId, drain, signal).catch((error: unknown) => {
+        if (!(error instanceof ShoalError && error.code === 'in-progress')) throw error;
+      });
+      return POLL;
+    },
+  });
+}
+
+async function startNextMove(
+  context: VolumesContext,
+  hostId: HostId,
+  drain: MoveOperationRecord,
+  signal: AbortSignal,
+): Promise<void> {
+  const { records, runner, clock, movesOfDrain } = context;
+  const primaries = context.view.recordOf(hostId)?.containers.filter(isPrimary);
+  const { next } = planDrain(records, drain, movesOfDrain(drain.id), primaries);
+  if (next === undefined || elapsedMs(clock, next.attempts.at(-1)?.finishedAt ?? '') < RETRY_MS) return;
+  const { group, volume } = next.copy;
+  const failuresOn = (target: string) => next.attempts.filter(({ toHostId }) => toHostId === target).length;
+  const others = rankHosts(context, group, volume).filter((other) => other !== hostId);
+  const candidates = others.toSorted((a, b) => failuresOn(a) - failuresOn(b));
+  // If no host fits, the move to the best one fails before it copies anything, and its problem says why.
+  const toHostId = (await firstFit(context, group, volume, candidates, signal)) ?? others[0];
+  if (toHostId === undefined) return;
+  await runner.submit(
+    { kind: 'volume.move', group, volume, toHostId, drainId: drain.id },
+    { actor: { id: drain.actor, role: 'admin' }, signal },
+  );
+}

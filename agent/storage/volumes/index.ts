@@ -1,0 +1,203 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import {
+  isVolumeOperation,
+  type VolumeOperation,
+  type VolumeOperationRecord,
+} from '../../../protocol/schemas/foundation/operation.ts';
+import type { StandbyStatus, VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import type { VolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
+import { versionRecords } from '../../workloads/apps/records.ts';
+import { submitWithGroup } from '../../workloads/apps/submit-with-group.ts';
+import { operationRecords } from '../../foundation/catalog/records.ts';
+import type { ContainerVolumes } from '../../workloads/runtime/container-volumes.ts';
+import type { VolumesApi } from './api.ts';
+import { chooseHost, rankHosts, whyCannotStart } from './choose-host.ts';
+import { volumeCommands } from './commands.ts';
+import { createContext, type VolumesContext, type VolumesModuleDeps } from './context.ts';
+import { createCopyCatalog } from './copy-catalog.ts';
+import { CopyReconciler } from './copy-reconciler.ts';
+import { currentCopy } from './core/copies.ts';
+import { acknowledgeDeletions } from './core/deletions.ts';
+import { planDrain } from './core/drains.ts';
+import { whyHeldBack } from './core/left-behind.ts';
+import { listVolumes, type PluginProblems } from './core/list-volumes.ts';
+import { problemOfCopy, versionVolumes } from './core/locations.ts';
+import { hasLocalData, pluginsOf } from './core/mounts.ts';
+import { allowedPlugins } from './core/plugins.ts';
+import { checkSharing, writerCommands } from './core/sharing.ts';
+import { createTask } from './create-task.ts';
+import { localDataHost } from './data-host.ts';
+import { drainVolumes } from './drain-volumes.ts';
+import { LocalCopies } from './local-copies.ts';
+import { LocalPointInTime } from './local-point-in-time.ts';
+import { MoveSource } from './move-source.ts';
+import { MoveTarget } from './move-target.ts';
+import { resolveNfsServer } from './nfs-volumes.ts';
+import { encryptPlugin } from './plugin-options.ts';
+import { pluginRoutes } from './plugin-routes.ts';
+import { PluginVolumes } from './plugin-volumes.ts';
+import type { PointInTime } from './point-in-time.ts';
+import { copyRecords, databaseRecords, deletionRecords, pluginSettingsRecord, volumeRecords } from './records.ts';
+import { volumeRoutes } from './routes.ts';
+import { StartGuard } from './start-guard.ts';
+import { TaskRunner } from './task-runner.ts';
+import { VolumeMounter } from './volume-mounter.ts';
+import { serveRelayedTransfers } from './workers/relayed-transfers.ts';
+import { serveSteps } from './workers/serve-steps.ts';
+import { createWorkerArrivals, createWorkerCopyCatalog, serveWorkerCalls } from './workers/worker-calls.ts';
+import { workerDataHost } from './workers/worker-data-host.ts';
+
+export type { VolumesAdapters, VolumesModuleDeps } from './context.ts';
+
+export const volumesModule = {
+  records: [volumeRecords, copyRecords, deletionRecords, pluginSettingsRecord, databaseRecords],
+  commands: volumeCommands,
+  routes: [volumeRoutes, pluginRoutes],
+};
+
+type LastSnapshotLookup = (group: string, name: string) => string | undefined;
+
+/** Creates the services that track where volumes are, give them to this host's containers, and move them. */
+export function createVolumesModule(deps: VolumesModuleDeps) {
+  const stopped = new AbortController();
+  const context = createContext(deps, stopped.signal);
+  const { records, stateOf } = context;
+  const copyCatalog = deps.isWorkerHost ? createWorkerCopyCatalog(context) : createCopyCatalog(context);
+  const copies = new LocalCopies(context, copyCatalog);
+  const reconciler = new CopyReconciler(context, copies, copyCatalog);
+  const plugins = new PluginVolumes(context);
+  const mounter = new VolumeMounter(context, copies, reconciler, plugins, copyCatalog);
+  const pointInTime: PointInTime = new LocalPointInTime(context, copies);
+  const local = localDataHost(context, copies, pointInTime);
+  const hostOf = (hostId: HostId) => (hostId === deps.hostId ? local : workerDataHost(context, copyCatalog, hostId));
+  const source: MoveSource = new MoveSource(context, hostOf, () => target);
+  const target: MoveTarget = new MoveTarget(context, local, (id) => source.switchOver(id));
+  const tasks = new TaskRunner(context, hostOf, target);
+  const guard = new StartGuard(context, copies, deps.isWorkerHost ? createWorkerArrivals(context) : target, plugins);
+  const stepServer = deps.isWorkerHost ? serveSteps(context, copies, local) : undefined;
+  if (!deps.isWorkerHost) serveWorkerCalls(context, copyCatalog, target);
+  serveRelayedTransfers(context);
+  tasks.register('volume-create', createTask(context));
+  tasks.register('volume-reset', createTask(context));
+  tasks.register('volume-move', (task) => source.run(task));
+  drainVolumes(context);
+  wakeApps(context);
+  addChecks(context);
+  deps.catalog.extendWrites((writes) => acknowledgeDeletions(records, writes));
+  deps.presentOperations((record) => (isVolumeOperation(record) ? present(context, record) : undefined));
+
+  let lastSnapshotOf: LastSnapshotLookup = () => undefined;
+  let standbyOf: (group: string, name: string) => StandbyStatus | undefined = () => undefined;
+  const containerVolumes: ContainerVolumes = {
+    mounts: (...args) => mounter.mounts(...args),
+    guardStart: (...args) => guard.start(...args),
+    afterRemove: ({ group, containerId }) => reconciler.afterRemove(group, containerId),
+    // The spec of an adopted container has no host paths.
+    hasLocalData: ({ group, app: name, version, spec }) =>
+      hasLocalData(records, { group, name }, records.get(versionRecords.key(group, name, version))?.spec ?? spec),
+    pluginReport: () => plugins.report(),
+  };
+  const pluginProblemOf: PluginProblems = (driver, group, apps) => plugins.problemOf(driver, group, apps);
+  const api: VolumesApi = {
+    volumes: {
+      list: (group) =>
+        listVolumes(records, stateOf, pluginProblemOf, group).map((volume) => {
+          const lastSnapshotAt = lastSnapshotOf(volume.group, volume.name);
+          const standby = standbyOf(volume.group, volume.name);
+          return { ...volume, ...(standby && { standby }), ...(lastSnapshotAt && { lastSnapshotAt }) };
+        }),
+      chooseHost: (...args) => chooseHost(context, ...args),
+      encryptPlugin: (...args) => encryptPlugin(deps.cipher, ...args),
+      plugins: () => allowedPlugins(records).map((driver) => plugins.describe(driver)),
+      checkedPlugin: (driver) => plugins.whenChecked(driver),
+    },
+  };
+  return {
+    services: {
+      containerVolumes,
+      volumeLocations: placementOf(context),
+      volumeTasks: tasks,
+      /** Gives access to the volumes of this host, and of the workers for which it performs operations. */
+      dataHosts: { of: hostOf, performsFor: context.performsFor, watches: context.performerWatches },
+      volumeHosts: { rank: rankHosts.bind(undefined, context), whyUnfit: whyCannotStart.bind(undefined, context) },
+      volumeHost: { write: context.write, waitUntil: context.waitUntil, stateOf },
+      pointInTime,
+      /** What the standbys module shares with this one. */
+      forStandbys: {
+        context,
+        copies,
+        stepServer,
+        connect(mayStart: (copy: VolumeCopy) => boolean, lookup: typeof standbyOf): void {
+          guard.addGate(mayStart);
+          standbyOf = lookup;
+        },
+      },
+      setLastSnapshotLookup(lookup: LastSnapshotLookup): void {
+        lastSnapshotOf = lookup;
+      },
+    },
+    api,
+    stop: () => stopped.abort(new ShoalError('cancelled', msg('apps.cancelled'))),
+  };
+}
+
+export type VolumesServices = ReturnType<typeof createVolumesModule>['services'];
+
+/** Wakes the controllers of a group's apps when its volumes change. */
+function wakeApps({ catalog, records, wakeGroup }: VolumesContext): void {
+  catalog.onChange((keys) => {
+    const groups = keys.flatMap((key) => {
+      const operation = operationRecords.owns(key) ? records.get(key) : undefined;
+      if (operation !== undefined && isVolumeOperation(operation)) return operation.group;
+      return volumeRecords.owns(key) || copyRecords.owns(key) ? key.split('/').slice(1, 2) : [];
+    });
+    for (const group of new Set(groups)) wakeGroup(group);
+  });
+}
+
+function addChecks(context: VolumesContext): void {
+  const { runner, records, stateOf } = context;
+  runner.handle('volume.create', async (command, sender) => {
+    if (command.nfs !== undefined && sender.actor.role !== 'admin')
+      await resolveNfsServer(context, command.group, command.nfs);
+    return submitWithGroup(context, command, sender);
+  });
+  for (const kind of writerCommands) runner.check(kind, (command) => checkSharing(records, command));
+  runner.check('volume.move', ({ group, volume }) => {
+    const copy = currentCopy(records, group, volume);
+    const problem = copy && problemOfCopy(copy, stateOf, records);
+    if (problem !== undefined) throw new ShoalError('conflict', problem.reason);
+  });
+  runner.check('group.delete', ({ group }) => {
+    const names = records.list(volumeRecords.prefix(group)).map(({ value }) => value.name);
+    if (names.length > 0)
+      throw new ShoalError(
+        'conflict',
+        msg('volumes.group-not-empty', { group, count: names.length, volumes: names.slice(0, 5) }),
+      );
+  });
+}
+
+function placementOf(context: VolumesContext): VolumePlacement {
+  const { records, stateOf, movesOfDrain } = context;
+  return {
+    ofVersion: (app, cluster, version) => versionVolumes(records, app, cluster, version, stateOf),
+    pluginsOf: (app, version) => pluginsOf(records, app, version),
+    whyHeldBack: (...args) => whyHeldBack(records, ...args),
+    ofDrain: (drain) => planDrain(records, drain, movesOfDrain(drain.id)),
+    movesOf(drain) {
+      const latest = new Map(movesOfDrain(drain.id).map((move) => [`${move.group}/${move.volumes[0]}`, move]));
+      return [...latest.values()].map((move) => present(context, move));
+    },
+  };
+}
+
+const present = ({ view }: VolumesContext, record: VolumeOperationRecord): VolumeOperation => ({
+  ...record,
+  hostName: view.nameOf(record.hostId),
+  ...(record.toHostId && { toHostName: view.nameOf(record.toHostId) }),
+  done: record.state === 'succeeded' ? 1 : 0,
+  total: 1,
+});

@@ -1,0 +1,200 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { type ContainerId, type OperationId, ulid } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { isJob } from '../../../protocol/run-state.ts';
+import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
+import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { readApp } from '../../workloads/apps/core/apps.ts';
+import type { VolumeUser } from '../../foundation/docker/engine.ts';
+import { KeyedQueue } from '../../foundation/lib/keyed-queue.ts';
+import { labelKeys } from '../../workloads/runtime/labels.ts';
+import type { VolumesContext } from './context.ts';
+import type { CopyCatalog, Observation } from './copy-catalog.ts';
+import { copyWrite, currentCopy, isCurrent } from './core/copies.ts';
+import { problemOfCopy } from './core/locations.ts';
+import { retryTimeouts } from './retry-timeouts.ts';
+
+const COPY_LABEL = 'shoal.volume-copy';
+/** The longest stop grace period, plus time to leave routing. */
+const STOP_MS = 11 * 60_000;
+const JOBS_MS = 15 * 60_000;
+/** How long an operation waits for the replicas that it stopped, so that a schedule does not stop the next replica too early. */
+const RESTART_MS = 2 * 60_000;
+
+/** A container that mounts a copy. `replica` is undefined if Shoal does not manage it. */
+type User = VolumeUser & { readonly replica: ContainerState | undefined };
+
+/** The Docker volumes that hold this host's copies, and the containers that use them. */
+export class LocalCopies {
+  readonly #context: VolumesContext;
+  readonly #copyCatalog: CopyCatalog;
+  readonly #queue = new KeyedQueue(4 * limits.containersPerHost);
+  /** The copies on which no container may start, once for each reason. An agent restart ends their operations, so memory is enough. */
+  readonly #held = new Set<{ readonly id: string }>();
+
+  constructor(context: VolumesContext, copyCatalog: CopyCatalog) {
+    this.#context = context;
+    this.#copyCatalog = copyCatalog;
+  }
+
+  /** Runs `work` while nothing else on this host creates, deletes or starts a container on these volumes. */
+  exclusively<T>(group: string, names: readonly string[], work: () => Promise<T>): Promise<T> {
+    const [first, ...rest] = [...new Set(names)].sort();
+    return first === undefined
+      ? work()
+      : this.#queue.run(`${group}/${first}`, () => this.exclusively(group, rest, work));
+  }
+
+  /** Returns the record of a new copy on this host, which is not current. */
+  describe(group: string, volume: string, dockerName: string): VolumeCopy {
+    const { clock, hostId, name: hostName } = this.#context;
+    return {
+      group,
+      volume,
+      id: ulid(clock.nowMs(), () => clock.random()),
+      hostId,
+      hostName,
+      dockerName,
+      generation: 0,
+    };
+  }
+
+  /** Creates an empty Docker volume named `GROUP.NAME`, with a suffix if that is taken. It writes no record. */
+  async create(group: string, volume: string, signal: AbortSignal): Promise<VolumeCopy> {
+    const { engine } = this.#context;
+    const copy = this.describe(group, volume, `${group}.${volume.replace('@', '.')}`.slice(0, 240));
+    const labels = { [COPY_LABEL]: copy.id };
+    const created = await engine.createVolume({ name: copy.dockerName, labels }, signal);
+    if (created.labels[COPY_LABEL] === copy.id) return copy;
+    const { name } = await engine.createVolume(
+      { name: `${copy.dockerName}.${copy.id.slice(-10).toLowerCase()}`, labels },
+      signal,
+    );
+    return { ...copy, dockerName: name };
+  }
+
+  /** Creates and records a copy for an operation to fill. */
+  async stage(group: string, volume: string, operationId: OperationId, signal: AbortSignal): Promise<VolumeCopy> {
+    const copy = { ...(await this.create(group, volume, signal)), operationId };
+    await this.#context.write([copyWrite(copy)]);
+    return copy;
+  }
+
+  /** Checks that this engine has the copy. The label tells it from an empty volume that Docker created under the same name. */
+  async exists({ id, dockerName, isAdopted, hostId, hostName }: VolumeCopy, signal: AbortSignal): Promise<boolean> {
+    const found = await this.#context.engine.findVolume(dockerName, signal);
+    if (found === undefined) return false;
+    // Docker cannot add a label to an existing volume.
+    return isAdopted === true
+      ? hostId === this.#context.hostId || hostName === this.#context.name
+      : found.labels[COPY_LABEL] === id;
+  }
+
+  observe(copy: VolumeCopy, change: Observation): Promise<void> {
+    return this.#copyCatalog.observe(copy, change);
+  }
+
+  /** Returns the current copy of a volume. @throws ShoalError conflict unless it is on this host and intact */
+  async current(group: string, name: string, signal: AbortSignal): Promise<VolumeCopy> {
+    const { records, hostId, stateOf } = this.#context;
+    const copy = currentCopy(records, group, name);
+    if (copy?.hostId === hostId) {
+      if (await this.exists(copy, signal)) return copy;
+      await this.observe(copy, { isMissing: true });
+    }
+    const latest = currentCopy(records, group, name);
+    const problem = latest && problemOfCopy(latest, stateOf, records);
+    throw new ShoalError('conflict', problem?.reason ?? msg('volumes.not-here', { volume: `${group}/${name}` }));
+  }
+
+  /** @throws ShoalError conflict if a move, restore or reset has replaced one of these copies */
+  requireCurrent(copies: readonly VolumeCopy[]): void {
+    const replaced = copies.find((copy) => !isCurrent(this.#context.records, copy));
+    if (replaced !== undefined)
+      throw new ShoalError('conflict', msg('volumes.not-here', { volume: `${replaced.group}/${replaced.volume}` }));
+  }
+
+  async users(copies: readonly Pick<VolumeCopy, 'dockerName'>[], signal: AbortSignal): Promise<User[]> {
+    const { engine, findLocalContainer } = this.#context;
+    const users = await Promise.all(copies.map(({ dockerName }) => engine.volumeUsers(dockerName, signal)));
+    return users
+      .flat()
+      .map((user) => ({ ...user, replica: findLocalContainer(user.labels[labelKeys.container] ?? '') }));
+  }
+
+  /** Lists Shoal's running containers that mount a copy: writers first, and then main containers before sidecars. */
+  async runningUsers(copy: Pick<VolumeCopy, 'dockerName'>, signal: AbortSignal): Promise<User[]> {
+    const isMain = ({ engineId, replica }: User) => Number(engineId === replica?.engineId);
+    return (await this.users([copy], signal))
+      .filter(({ isRunning, replica }) => isRunning && replica !== undefined)
+      .sort((a, b) => Number(b.isWriter) - Number(a.isWriter) || isMain(b) - isMain(a));
+  }
+
+  isHeld({ id }: VolumeCopy): boolean {
+    return [...this.#held].some((hold) => hold.id === id);
+  }
+
+  /** Stops the containers that use these copies, runs `work`, and starts them again. Running jobs are left to finish first. */
+  async whileStopped<T>(
+    copies: readonly VolumeCopy[],
+    signal: AbortSignal,
+    work: () => Promise<T>,
+    whom: 'all' | 'writers' = 'all',
+  ): Promise<T> {
+    const { waitUntil, setSuspended, stopped } = this.#context;
+    const suspended = new Set<ContainerId>();
+    const holds = copies.map(({ group, volume, id }) => ({ group, volume, id }));
+    const running = async () => {
+      const all = await retryTimeouts(this.#context, signal, () => this.users(copies, signal));
+      const users = all.filter(({ isRunning }) => isRunning);
+      const foreign = users.find(({ replica, isWriter }) => replica === undefined && isWriter);
+      if (foreign !== undefined)
+        throw new ShoalError('conflict', msg('volumes.unmanaged-writer', { container: foreign.name }));
+      return users.flatMap(({ replica, isWriter }) =>
+        replica && (whom === 'all' || (isWriter && !this.#isJob(replica))) ? replica : [],
+      );
+    };
+    const haveJobsEnded = async () => !(await running()).some((replica) => this.#isJob(replica));
+    const stopAll = async () => {
+      const left = await running();
+      for (const { id } of left.filter((replica) => !this.#isJob(replica))) {
+        suspended.add(id);
+        setSuspended(id, true);
+      }
+      return left.length === 0;
+    };
+    try {
+      if (!(await waitUntil(haveJobsEnded, JOBS_MS, signal)))
+        throw new ShoalError('timeout', msg('volumes.still-running'));
+      for (const hold of holds) await this.exclusively(hold.group, [hold.volume], async () => this.#held.add(hold));
+      if (!(await waitUntil(stopAll, STOP_MS, signal))) throw new ShoalError('timeout', msg('volumes.still-running'));
+      return await work();
+    } finally {
+      for (const hold of holds) this.#held.delete(hold);
+      if (!stopped.aborted) for (const id of suspended) setSuspended(id, false);
+    }
+  }
+
+  /** Like `whileStopped`. On success, it waits until the replicas that were ready are ready again. */
+  async whileStoppedUntilReady<T>(
+    copies: readonly VolumeCopy[],
+    signal: AbortSignal,
+    work: () => Promise<T>,
+  ): Promise<T> {
+    const { waitUntil, findLocalContainer } = this.#context;
+    const ready = (await this.users(copies, signal)).flatMap(({ replica }) => (replica?.ready ? replica.id : []));
+    const result = await this.whileStopped(copies, signal, work);
+    const areBack = () =>
+      ready
+        .flatMap((each) => findLocalContainer(each) ?? [])
+        .every(({ ready, phase }) => ready || phase === 'completed');
+    await waitUntil(areBack, RESTART_MS, signal);
+    return result;
+  }
+
+  #isJob({ group, app: name }: ContainerState): boolean {
+    const app = readApp(this.#context.records, group, name);
+    return app !== undefined && isJob(app);
+  }
+}

@@ -1,0 +1,158 @@
+import Type from 'typebox';
+import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { imagesOf } from '../../../protocol/extra-containers.ts';
+import type { HostId, OperationId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { Bytes, OperationIdSchema, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
+import type { VolumeOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { isLost } from '../../foundation/docker/engine.ts';
+import type { VolumesContext } from './context.ts';
+import { copiesMadeBy, expiry, hasTakenEffect, readVolumeOperation } from './core/copies.ts';
+import { usesOfAll } from './core/mounts.ts';
+import type { DataHost } from './data-host.ts';
+import { retryTimeouts, SLOW_HOST_MS } from './retry-timeouts.ts';
+import type { Arrivals } from './start-guard.ts';
+import { serveWithRecords } from './volume-calls.ts';
+
+/** A move to this host. */
+interface Incoming {
+  readonly ended: AbortController;
+  images: 'pulling' | 'present' | ShoalError;
+  /** The number of containers that were started on the new copies, or may have been. */
+  starts: number;
+}
+
+/** Implements `Arrivals.takeOver`. `requestSwitch` returns true if this host's records then show the result. */
+export async function takeOver(
+  { records, waitUntil }: VolumesContext,
+  copies: readonly VolumeCopy[],
+  signal: AbortSignal,
+  requestSwitch: (move: VolumeOperationRecord) => Promise<boolean>,
+): Promise<void> {
+  for (const { operationId } of copies.filter(({ generation }) => generation === 0)) {
+    const isDecided = async () => {
+      const move = readVolumeOperation(records, operationId);
+      return move?.state !== 'running' || hasTakenEffect(records, move) || requestSwitch(move);
+    };
+    await waitUntil(() => isDecided().catch(() => false), SLOW_HOST_MS, signal);
+  }
+}
+
+/** The receiving side of moves. */
+export class MoveTarget implements Arrivals {
+  readonly #context: VolumesContext;
+  readonly #incoming = new Map<OperationId, Incoming>();
+  readonly #requestSwitch;
+  /** Asks a move's target to create a copy of one volume. Returns the ticket for sending to it. */
+  readonly requestTicket;
+  /** Asks a move's target whether it has the images of the replicas that will start there. */
+  readonly hasImages;
+
+  /** @param onSwitch makes the target's copies current, for a move from this host */
+  constructor(context: VolumesContext, local: DataHost, onSwitch: (id: OperationId) => Promise<void>) {
+    this.#context = context;
+    const request = Type.Object({ id: OperationIdSchema, volume: VolumeName, sizeBytes: Bytes });
+    this.requestTicket = serveWithRecords(
+      context,
+      'volumes.receive',
+      { request, response: Type.String({ maxLength: 8_192 }) },
+      async ({ id, volume, sizeBytes }, from) => {
+        const move = this.#read(id, from);
+        const signal = AbortSignal.any([this.#begin(move).ended.signal, context.stopped]);
+        const { dockerName } = await retryTimeouts(context, signal, () =>
+          local.localCopies.stage(move.group, volume, id, signal),
+        );
+        return retryTimeouts(context, signal, () => local.receive(dockerName, sizeBytes, move.hostId, signal));
+      },
+      // The source must not repeat this call, because each one creates a copy.
+      SLOW_HOST_MS,
+    );
+    this.hasImages = serveWithRecords(
+      context,
+      'volumes.has-images',
+      { request: OperationIdSchema, response: Type.Boolean() },
+      async (id, from) => {
+        const { images } = this.#begin(this.#read(id, from));
+        if (images instanceof ShoalError) throw images;
+        return images === 'present';
+      },
+    );
+    this.#requestSwitch = serveWithRecords(
+      context,
+      'volumes.switch',
+      { request: OperationIdSchema, response: Type.Null() },
+      (id) => onSwitch(id).then(() => null),
+    );
+  }
+
+  /** Stops receiving for the moves that have ended. */
+  prune(): void {
+    for (const [id, { ended }] of this.#incoming) {
+      if (readVolumeOperation(this.#context.records, id)?.state === 'running') continue;
+      ended.abort(new ShoalError('cancelled', msg('apps.cancelled')));
+      this.#incoming.delete(id);
+    }
+  }
+
+  takeOver(copies: readonly VolumeCopy[], signal: AbortSignal): Promise<void> {
+    return takeOver(this.#context, copies, signal, (move) => this.requestSwitch(move, signal).then(() => true));
+  }
+
+  async requestSwitch(move: VolumeOperationRecord, signal: AbortSignal): Promise<void> {
+    await this.#requestSwitch(this.#context.performerOf(move.hostId), move, move.id, signal);
+  }
+
+  /** Starts a container. If Docker refuses the very first start after a move, nothing was written, so the source is current again. */
+  async start(copies: readonly VolumeCopy[], start: () => Promise<void>): Promise<void> {
+    const { records, write, clock } = this.#context;
+    const id = copies.find(({ operationId }) => operationId && this.#incoming.has(operationId))?.operationId;
+    const incoming = id && this.#incoming.get(id);
+    if (incoming === undefined) return start();
+    incoming.starts += 1;
+    try {
+      await start();
+    } catch (error) {
+      if (!(error instanceof ShoalError) || isLost(error) || error.code === 'cancelled') throw error;
+      incoming.starts -= 1;
+      const move = readVolumeOperation(records, id);
+      if (incoming.starts === 0 && move?.state === 'running')
+        await write(copiesMadeBy(records, move).map((copy) => expiry({ ...copy, generation: 0 }, clock.nowMs())));
+      throw error;
+    }
+  }
+
+  #read(id: OperationId, from: HostId): VolumeOperationRecord {
+    const { records, view, hostId } = this.#context;
+    const move = readVolumeOperation(records, id);
+    const isSender = move !== undefined && (move.hostId === from || view.isWorker(move.hostId));
+    if (isSender && move.state === 'running' && move.toHostId === hostId) return move;
+    throw new ShoalError('not-found', msg('operations.not-found', { id }));
+  }
+
+  /** Pulls the images while the data is copied, so that the pull does not add to the downtime. */
+  #begin({ id, group, volumes }: VolumeOperationRecord): Incoming {
+    const { records, fetchImage, stopped } = this.#context;
+    const known = this.#incoming.get(id);
+    if (known !== undefined) return known;
+    const incoming: Incoming = { ended: new AbortController(), images: 'pulling', starts: 0 };
+    this.#incoming.set(id, incoming);
+    const signal = AbortSignal.any([incoming.ended.signal, stopped]);
+    const images = usesOfAll(records, group, volumes).flatMap(({ version }) => imagesOf(version));
+    Promise.all(
+      images.map(({ image, resolvedImage }) =>
+        retryTimeouts(this.#context, signal, () =>
+          fetchImage({ image, ...(resolvedImage && { resolvedImage }) }, signal),
+        ),
+      ),
+    ).then(
+      () => {
+        incoming.images = 'present';
+      },
+      (error: unknown) => {
+        incoming.images = error instanceof ShoalError ? error : new ShoalError('internal', messageOfError(error));
+      },
+    );
+    return incoming;
+  }
+}

@@ -1,0 +1,96 @@
+import { once } from 'node:events';
+import { statfs } from 'node:fs/promises';
+import type { Socket } from 'node:net';
+import { createInterface } from 'node:readline';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { formatBytes } from '../../../../protocol/units.ts';
+import { measureDirectory } from '../../../foundation/lib/measure-directory.ts';
+import { isLow, lowMarkOf } from '../../../workloads/runtime/core/disk-pressure.ts';
+import type { VolumeClone } from '../volume-files.ts';
+import type { Helper, HelperContainers } from './helper-containers.ts';
+
+const SPACE_CHECK_MS = 250;
+
+/** Copies volumes to temporary volumes. It stays above the mark at which the disk guard begins to remove replicas. */
+export class LocalClones {
+  readonly #helpers: HelperContainers;
+  /** The sizes of the clones whose first pass has not ended. */
+  readonly #promised = new Set<{ readonly sizeBytes: number }>();
+
+  constructor(helpers: HelperContainers) {
+    this.#helpers = helpers;
+  }
+
+  async start(sourcePath: string, signal: AbortSignal): Promise<VolumeClone> {
+    await using stack = new AsyncDisposableStack();
+    const { name: dockerName, path } = stack.use(await this.#helpers.createVolume());
+    const helper = stack.use(await this.#helpers.start(sourcePath, ['clone'], signal, { copyPath: path }));
+    const socket = await helper.accept();
+    const nextLine = linesOf(helper, socket);
+    const hasReflinks = (await nextLine()) === 'reflinks';
+    const claim = { sizeBytes: hasReflinks ? 0 : (await measureDirectory(sourcePath, signal)).sizeBytes };
+    const disk = await diskOf(path);
+    const availableBytes = [...this.#promised].reduce((left, each) => left - each.sizeBytes, disk.bytes.free);
+    const reserveBytes = lowMarkOf(disk.bytes);
+    if (claim.sizeBytes > availableBytes - reserveBytes) {
+      const sizes = {
+        size: formatBytes(claim.sizeBytes),
+        free: formatBytes(Math.max(0, availableBytes)),
+        reserve: formatBytes(reserveBytes),
+      };
+      throw new ShoalError('disk-full', msg('volume-files.copy-too-large', sizes));
+    }
+    this.#promised.add(claim);
+    stack.defer(() => void this.#promised.delete(claim));
+    const resources = stack.move();
+    return {
+      dockerName,
+      update: async (isFinal, passSignal) => {
+        passSignal.throwIfAborted();
+        socket.write(isFinal ? 'final\n' : 'live\n');
+        await whileSpaceLasts(path, nextLine(), passSignal);
+        this.#promised.delete(claim);
+        if (isFinal) socket.end();
+      },
+      [Symbol.asyncDispose]: () => resources.disposeAsync(),
+    };
+  }
+}
+
+/** Returns a function that reads a helper's next response, or throws the reason why the helper has failed. */
+export function linesOf(helper: Helper, socket: Socket): () => Promise<string> {
+  const lines = createInterface({ input: socket })[Symbol.asyncIterator]();
+  return async () => {
+    const line = await Promise.race([lines.next().catch(() => undefined), helper.done]);
+    if (line?.done === false) return line.value;
+    await helper.done;
+    throw new Error('the helper ended early');
+  };
+}
+
+async function diskOf(path: string) {
+  const { bavail, blocks, bsize, files, ffree } = await statfs(path);
+  return {
+    bytes: { unit: 'bytes', total: blocks * bsize, free: bavail * bsize },
+    inodes: { unit: 'inodes', total: files, free: ffree },
+  } as const;
+}
+
+/** A volume can grow during a pass, and so can everything else on the disk. */
+export async function whileSpaceLasts(path: string, pass: Promise<unknown>, signal: AbortSignal): Promise<void> {
+  const full = Promise.withResolvers<never>();
+  const ended = new AbortController();
+  const check = async () => {
+    if (Object.values(await diskOf(path)).some(isLow))
+      throw new ShoalError('disk-full', msg('volume-files.copy-no-space'));
+  };
+  const timer = setInterval(() => check().catch(full.reject), SPACE_CHECK_MS);
+  try {
+    await Promise.race([pass, full.promise, once(signal, 'abort', { signal: ended.signal })]);
+    signal.throwIfAborted();
+  } finally {
+    clearInterval(timer);
+    ended.abort();
+  }
+}

@@ -1,0 +1,173 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
+import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
+import { type ContainerIdentity, runsOnce } from '../../workloads/runtime/core/container.ts';
+import { labelKeys } from '../../workloads/runtime/labels.ts';
+import type { VolumesContext } from './context.ts';
+import { copiesOf, copyKey, isAwaitingSwitch, isHandingOver, isUsable, readVolume } from './core/copies.ts';
+import { isContainerOf, isExclusive, isSoleWriter, normalPath, usesOfAll } from './core/mounts.ts';
+import type { LocalCopies } from './local-copies.ts';
+import { checkNfsVolume } from './nfs-volumes.ts';
+import type { PluginVolumes } from './plugin-volumes.ts';
+import { mountsOf, type NamedMount } from './volume-mounter.ts';
+
+/** How long a start waits for another writer to stop, and a restarted agent for its catalog to sync. */
+const WAIT_MS = 30_000;
+
+/** A mount of a container that exists. `copy` is undefined for NFS and plugins. */
+interface Mounted {
+  readonly mount: NamedMount;
+  readonly dockerName: string;
+  readonly copy: VolumeCopy | undefined;
+}
+
+/** What the target of a move does when a container is about to start on the copies that it has received. */
+export interface Arrivals {
+  /** Asks the source to make these copies current, if they belong to a move. They stay unusable if it has given up the move. */
+  takeOver(copies: readonly VolumeCopy[], signal: AbortSignal): Promise<void>;
+  start(copies: readonly VolumeCopy[], start: () => Promise<void>): Promise<void>;
+}
+
+/** The last check before every start: no container starts on an outdated copy, during a final copy, or as a second writer. */
+export class StartGuard {
+  readonly #context: VolumesContext;
+  readonly #copies: LocalCopies;
+  readonly #target: Arrivals;
+  readonly #plugins: PluginVolumes;
+  #mayStart: (copy: VolumeCopy) => boolean = () => true;
+
+  constructor(context: VolumesContext, copies: LocalCopies, target: Arrivals, plugins: PluginVolumes) {
+    this.#context = context;
+    this.#copies = copies;
+    this.#target = target;
+    this.#plugins = plugins;
+  }
+
+  /** Makes containers wait until `mayStart` allows each of their copies. */
+  addGate(mayStart: (copy: VolumeCopy) => boolean): void {
+    this.#mayStart = mayStart;
+  }
+
+  async start(
+    identity: ContainerIdentity,
+    engineId: string,
+    start: () => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { waitUntil, isReady, mesh, findLocalContainer, clock, records, isWorkerHost } = this.#context;
+    if (mountsOf(this.#context, identity).length === 0) return start();
+    await waitUntil(() => isReady() && mesh.hasEveryRecord(), WAIT_MS, signal);
+    const mounted = await this.#inspect(identity, engineId, signal);
+    const copies = mounted.flatMap(({ copy }) => copy ?? []);
+    await this.#target.takeOver(copies, signal);
+    const names = mounted.map(({ mount }) => mount.volume);
+    const masked = () => this.#plugins.startMasked(identity.group, names, start);
+    const deadlineMs = clock.monotonicMs() + WAIT_MS;
+    const tryStart = async (): Promise<boolean> => {
+      if (findLocalContainer(identity.containerId)?.phase === 'removing')
+        throw new ShoalError('cancelled', msg('apps.cancelled'));
+      if (copies.some((copy) => this.#copies.isHeld(copy))) return false;
+      if (names.some((name) => isAwaitingSwitch(records, identity.group, name))) return false;
+      if (isWorkerHost && copies.some((copy) => isHandingOver(records, copy))) return false;
+      if (!copies.every((copy) => this.#mayStart(copy))) return false;
+      for (const each of mounted) {
+        const container = await this.#otherWriter(identity, each, signal);
+        if (container === undefined) continue;
+        if (clock.monotonicMs() < deadlineMs) return false;
+        throw new ShoalError(
+          'create-failed',
+          msg('volumes.second-writer', { container, volume: `${identity.group}/${each.mount.volume}` }),
+        );
+      }
+      for (const copy of copies) this.#checkUsable(copy);
+      await this.#target.start(copies, () => this.#withSubpaths(identity, engineId, mounted, masked, signal));
+      return true;
+    };
+    // A copy is held for as long as its operation runs, which users can cancel.
+    await waitUntil(() => this.#copies.exclusively(identity.group, names, tryStart), Number.POSITIVE_INFINITY, signal);
+  }
+
+  async #withSubpaths(
+    { group }: ContainerIdentity,
+    engineId: string,
+    mounted: readonly Mounted[],
+    start: () => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    await using held = new AsyncDisposableStack();
+    for (const [dockerName, all] of Map.groupBy(mounted, (each) => each.dockerName)) {
+      const subpaths = all.flatMap(({ mount }) =>
+        mount.subpath ? { ...mount.subpath, target: normalPath(mount.target) } : [],
+      );
+      try {
+        if (subpaths.length > 0)
+          held.use(await this.#context.volumeFiles.holdSubpaths(dockerName, engineId, subpaths, signal));
+      } catch (cause) {
+        if (!(cause instanceof ShoalError) || cause.code === 'timeout') throw cause;
+        const params = { volume: `${group}/${all[0]?.mount.volume}`, reason: cause.codedMessage };
+        throw new ShoalError('create-failed', msg('volumes.subpath-failed', params), { cause });
+      }
+    }
+    await start();
+  }
+
+  /** Finds the copies that Docker has mounted in the container, and checks that its NFS servers and plugins respond. */
+  async #inspect(identity: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<Mounted[]> {
+    const { engine, records } = this.#context;
+    const { group } = identity;
+    const dockerNames = (await engine.inspect(engineId, signal))?.volumes ?? {};
+    const mounted: Mounted[] = [];
+    for (const mount of mountsOf(this.#context, identity)) {
+      const dockerName = dockerNames[normalPath(mount.target)];
+      if (dockerName === undefined && mount.subpath) throw outdated({ group, volume: mount.volume });
+      if (dockerName === undefined) continue;
+      const { nfs, plugin } = readVolume(records, group, mount.volume) ?? {};
+      if (plugin !== undefined && plugin.dockerName !== dockerName) throw outdated({ group, volume: mount.volume });
+      let copy: VolumeCopy | undefined;
+      for (const each of copiesOf(records, group, mount.volume))
+        if (each.dockerName === dockerName && (await this.#copies.exists(each, signal))) copy = each;
+      if (plugin !== undefined) await this.#plugins.provide(group, mount.volume, plugin, signal);
+      else if (nfs !== undefined) await checkNfsVolume(this.#context, group, dockerName, nfs, signal);
+      else if (copy === undefined && mount.isFromImage === true) continue;
+      else if (copy === undefined) throw outdated({ group, volume: mount.volume });
+      mounted.push({ mount, dockerName, copy });
+    }
+    return mounted;
+  }
+
+  #checkUsable(copy: VolumeCopy): void {
+    const latest = this.#context.records.get(copyKey(copy));
+    if (latest === undefined || !isUsable(this.#context.records, latest)) throw outdated(copy);
+  }
+
+  /** Returns the name of a container that must stop before this one may write to the volume. */
+  async #otherWriter(identity: ContainerIdentity, mounted: Mounted, signal: AbortSignal): Promise<string | undefined> {
+    const { records, view, hostId } = this.#context;
+    const { group, containerId } = identity;
+    const { mount } = mounted;
+    if (!isExclusive(records, group, mount)) return undefined;
+    const writers = usesOfAll(records, group, [mount.volume]).filter((use) => use.mount.readOnly !== true);
+    const isShared = [mount, ...writers.map((use) => use.mount)].some((each) => !isSoleWriter(records, group, each));
+    const isSameReplica = (other: ContainerState | undefined) =>
+      !runsOnce({ identity }) &&
+      other?.app === identity.app &&
+      other.cluster === identity.cluster &&
+      other.replica === identity.replica;
+    const local = (await this.#copies.users([mounted], signal)).find(
+      ({ isRunning, isWriter, labels, replica }) =>
+        isRunning && isWriter && labels[labelKeys.container] !== containerId && (!isShared || isSameReplica(replica)),
+    );
+    if (local !== undefined || mounted.copy !== undefined) return local?.name;
+    const canFailOver = readVolume(records, group, mount.volume)?.failover === true;
+    return [...new Set([identity.app, ...writers.map(({ app }) => app.name)])]
+      .flatMap((app) => view.containersOf(group, app))
+      .filter((other) => other.hostId !== hostId && (isReachable(other) || !canFailOver))
+      .filter(({ phase }) => ['running', 'paused', 'stopping', 'removing'].includes(phase))
+      .find((other) => isSameReplica(other) || (!isShared && writers.some((use) => isContainerOf(use, other))))?.name;
+  }
+}
+
+const outdated = ({ group, volume }: Pick<VolumeCopy, 'group' | 'volume'>): ShoalError =>
+  new ShoalError('create-failed', msg('volumes.not-here', { volume: `${group}/${volume}` }));

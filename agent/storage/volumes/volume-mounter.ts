@@ -1,0 +1,158 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { extraNameIn } from '../../../protocol/extra-containers.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { isRemote } from '../../../protocol/volume-mounts.ts';
+import { readApp } from '../../workloads/apps/core/apps.ts';
+import { timestamp } from '../../foundation/catalog/core/verdict.ts';
+import type { CreateContainer } from '../../foundation/docker/engine.ts';
+import { outsidePauseOf } from '../../foundation/hosts/core/outside-pause.ts';
+import { type ContainerIdentity, runsOnce } from '../../workloads/runtime/core/container.ts';
+import type { VolumesContext } from './context.ts';
+import type { CopyCatalog } from './copy-catalog.ts';
+import type { CopyReconciler } from './copy-reconciler.ts';
+import { copiesOf, copyKey, currentCopy, readVolume, runningOperationOf } from './core/copies.ts';
+import { changesRemote, containerMounts, type Mount, volumeNameOf } from './core/mounts.ts';
+import type { LocalCopies } from './local-copies.ts';
+import { createNfsVolume } from './nfs-volumes.ts';
+import type { PluginVolumes } from './plugin-volumes.ts';
+
+/** How long a new container waits for its volume: long enough for a lost steward to be replaced. */
+const ASSIGN_MS = 30_000;
+
+/** A mount, with the name of the volume that it means for one replica. */
+export type NamedMount = Mount & { readonly volume: string };
+
+/** Lists the mounts of a container on this host. */
+export function mountsOf(
+  { records, name: hostName }: VolumesContext,
+  identity: ContainerIdentity,
+  imagePaths?: readonly string[],
+): NamedMount[] {
+  const { group, app, cluster, spec } = identity;
+  const replica = readApp(records, group, app)?.mode === 'global' ? hostName : identity.replica;
+  return containerMounts(records, { group, name: app }, spec, extraNameIn(identity.name), imagePaths).map((mount) => ({
+    ...mount,
+    volume: volumeNameOf(mount, cluster, replica),
+  }));
+}
+
+/** Provides the Docker volumes of new containers. Only the steward of a group's volumes can allow an empty one. */
+export class VolumeMounter {
+  readonly #context: VolumesContext;
+  readonly #copies: LocalCopies;
+  readonly #reconciler: CopyReconciler;
+  readonly #plugins: PluginVolumes;
+  readonly #copyCatalog: CopyCatalog;
+
+  constructor(
+    context: VolumesContext,
+    copies: LocalCopies,
+    reconciler: CopyReconciler,
+    plugins: PluginVolumes,
+    copyCatalog: CopyCatalog,
+  ) {
+    this.#context = context;
+    this.#copies = copies;
+    this.#reconciler = reconciler;
+    this.#plugins = plugins;
+    this.#copyCatalog = copyCatalog;
+  }
+
+  async mounts(
+    identity: ContainerIdentity,
+    imagePaths: readonly string[],
+    signal: AbortSignal,
+  ): Promise<CreateContainer['volumes']> {
+    const { records, waitUntil } = this.#context;
+    const { group, app, appUid } = identity;
+    if (imagePaths.length > limits.volumes || imagePaths.some((path) => path.length > 1_024))
+      throw new ShoalError('create-failed', msg('volumes.too-many-in-image', { max: limits.volumes }));
+    if (mountsOf(this.#context, identity, imagePaths).length === 0) return [];
+    // The names depend on the app's mode, and an award can arrive before the app's record.
+    if (!(await waitUntil(() => readApp(records, group, app)?.uid === appUid, ASSIGN_MS, signal)))
+      throw new ShoalError('create-failed', msg('catalog.not-synced'));
+    const mounts = [];
+    for (const mount of mountsOf(this.#context, identity, imagePaths)) {
+      const provide = () => this.#provide(identity, mount, signal);
+      // Replicas that wait for a plugin must not wait one after another.
+      const isPlugin = readVolume(records, group, mount.volume)?.plugin !== undefined;
+      const name = await (isPlugin ? provide() : this.#copies.exclusively(group, [mount.volume], provide));
+      const volume = readVolume(records, group, mount.volume);
+      // Docker cannot copy the image's files to a share that is exported with root_squash.
+      const noCopy = (mount.noCopy || isRemote(volume)) && { noCopy: true };
+      mounts.push({
+        name,
+        target: mount.target,
+        readOnly: mount.readOnly ?? false,
+        ...noCopy,
+        ...(volume?.plugin && { plugin: volume.plugin.driver }),
+        ...(mount.subpath && { subpath: mount.subpath }),
+      });
+    }
+    return mounts;
+  }
+
+  /** Returns the Docker name of a mount's volume. */
+  async #provide(identity: ContainerIdentity, mount: NamedMount, signal: AbortSignal): Promise<string> {
+    const { records } = this.#context;
+    const { group } = identity;
+    if (outsidePauseOf(records) && changesRemote(records, group, mount))
+      throw new ShoalError('create-failed', msg('recovery.volume-paused', { volume: `${group}/${mount.volume}` }));
+    if (!this.#isHere(group, mount.volume)) await this.#askSteward(identity, mount, signal);
+    const { nfs, plugin } = readVolume(records, group, mount.volume) ?? {};
+    if (plugin !== undefined) return this.#plugins.provide(group, mount.volume, plugin, signal);
+    if (nfs !== undefined) return createNfsVolume(this.#context, group, mount.volume, nfs, signal);
+    const copy = this.#arriving(group, mount.volume) ?? (await this.#copies.current(group, mount.volume, signal));
+    this.#reconciler.reserve(copy, identity.containerId);
+    return copy.dockerName;
+  }
+
+  #isHere(group: string, name: string): boolean {
+    const { records, hostId } = this.#context;
+    if (isRemote(readVolume(records, group, name))) return true;
+    return (this.#arriving(group, name) ?? currentCopy(records, group, name))?.hostId === hostId;
+  }
+
+  /** Returns the copy that a move to this host has filled. A container can be created on it, but starts only after the switch. */
+  #arriving(group: string, name: string): VolumeCopy | undefined {
+    const { records, hostId } = this.#context;
+    const move = runningOperationOf(records, readVolume(records, group, name));
+    if (move?.toHostId !== hostId || move.phase !== 'starting') return undefined;
+    return copiesOf(records, group, name).find(({ operationId }) => operationId === move.id);
+  }
+
+  /** Offers an empty copy until the steward accepts it or shows that the volume's data is elsewhere. */
+  async #askSteward(identity: ContainerIdentity, mount: NamedMount, signal: AbortSignal): Promise<void> {
+    const { records, engine, events, clock, waitUntil } = this.#context;
+    const { group, app } = identity;
+    const { volume: name, sharing = 'shared', target: path } = mount;
+    const image = mount.isFromImage && { image: { app, path } };
+    const volume = {
+      group,
+      name,
+      sharing,
+      ...image,
+      isAutomatic: true,
+      createdAt: timestamp({ nowMs: clock.nowMs() }),
+    };
+    const copy = { ...(await this.#copies.create(group, name, signal)), sizeBytes: 0 };
+    const isDecided = async () => {
+      const assignment = { volume, copy, isJob: runsOnce({ identity }) };
+      await this.#copyCatalog.offer(assignment, identity.containerId, signal).catch((error: unknown) => {
+        if (!(error instanceof ShoalError)) throw error;
+      });
+      if (this.#isHere(group, name)) return true;
+      const current = currentCopy(records, group, name);
+      const isBusy = runningOperationOf(records, readVolume(records, group, name)) !== undefined;
+      return current !== undefined && !isBusy && !(image && current.isDisposable);
+    };
+    await waitUntil(isDecided, ASSIGN_MS, signal);
+    if (records.get(copyKey(copy)) === undefined) await engine.removeVolume(copy.dockerName, signal);
+    else if (image) {
+      const message = msg('volumes.event-from-image', { path, volume: `${group}/${name}` });
+      events.record({ kind: 'volume.created', message, group, app, operation: identity.operationId });
+    }
+  }
+}

@@ -1,0 +1,63 @@
+import Type from 'typebox';
+import { limits } from '../../../../protocol/limits.ts';
+import { Bytes, ContainerIdSchema, HostIdSchema, Name, VolumeName } from '../../../../protocol/schemas/foundation/common.ts';
+import { SeedEntry } from '../../../../protocol/schemas/storage/seed.ts';
+import { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import { defineStep } from './step-client.ts';
+import { MESSAGE_BYTES_MAX } from './step-server.ts';
+
+const [nothing, flag, text] = [Type.Null(), Type.Boolean(), Type.String()];
+const texts = Type.Array(text);
+const onVolume = <Fields extends Type.TProperties>(fields: Fields) => Type.Object({ dockerName: text, ...fields });
+export const Copies = Type.Array(VolumeCopy);
+export const DurationMs = Type.Integer({ minimum: 0, maximum: 86_400_000 });
+const usage = { sizeBytes: Bytes, isEmpty: flag };
+const long = { isLong: true };
+
+/** What members ask of a worker's volumes. Each step stands for a method of `DataHost`. */
+export const steps = {
+  claim: defineStep('claim', text, nothing),
+  create: defineStep(
+    'create',
+    Type.Object({ group: Name, volume: VolumeName }),
+    Type.Pick(VolumeCopy, ['id', 'dockerName']),
+  ),
+  exists: defineStep('exists', VolumeCopy, flag),
+  isPlain: defineStep('is-plain', text, Type.Union([flag, nothing])),
+  replicas: defineStep('replicas', Copies, Type.Array(ContainerIdSchema, { maxItems: limits.containersPerHost })),
+  command: defineStep('command', onVolume({ command: texts }), flag, long),
+  stop: defineStep(
+    'stop',
+    Type.Object({ copies: Copies, mode: Type.Enum(['all', 'writers', 'until-ready']) }),
+    nothing,
+    long,
+  ),
+  confirmHandover: defineStep('confirm-handover', Copies, nothing),
+  measure: defineStep('measure', text, Type.Object(usage)),
+  inspect: defineStep(
+    'inspect',
+    onVolume({ sizes: Type.Array(Type.Tuple([text, Type.Array(Bytes)])) }),
+    Type.Array(SeedEntry),
+    { ...long, responseBytesMax: MESSAGE_BYTES_MAX },
+  ),
+  archive: defineStep('archive', text, nothing),
+  extract: defineStep('extract', text, nothing, long),
+  update: defineStep('update', onVolume({ removed: texts, emptied: texts }), nothing, long),
+  take: defineStep(
+    'take',
+    Type.Object({
+      copies: Copies,
+      stop: flag,
+      isInPlace: flag,
+      together: Type.Optional(Type.Object({ id: text, hostIds: Type.Array(HostIdSchema) })),
+    }),
+    Type.Object({
+      ageMs: DurationMs,
+      pausedMs: DurationMs,
+      volumes: Type.Array(Type.Object({ dockerName: VolumeCopy.properties.dockerName, ...usage })),
+    }),
+    long,
+  ),
+  receive: defineStep('receive', onVolume({ sizeBytes: Bytes }), Type.String({ maxLength: 8_192 })),
+  send: defineStep('send', onVolume({ to: HostIdSchema, ticket: text, isFinal: flag }), Bytes, long),
+};

@@ -1,9 +1,0 @@
-import type { Git } from '../builds/source/git.ts';
-import type { CatalogView } from '../catalog/core/verdict.ts';
-import type { SecretCipher } from '../catalog/secret-cipher.ts';
-
-export interface TemplatesDeps {
-  readonly records: CatalogView;
-  readonly git: Git;
-  readonly cipher: SecretCipher;
-}

@@ -1,0 +1,57 @@
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { appRecords, fileRecords, versionRecords } from '../../../workloads/apps/records.ts';
+import { deletedOf } from '../../../foundation/catalog/core/deleted-records.ts';
+import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';
+import { missingRecords } from './references.ts';
+import { deletedValue, NO_REPAIR, type Repair, type RepairView } from './repair.ts';
+import { adoptVersions, pruneVersions, versionNumbersOf } from './versions.ts';
+
+/** Limits the size of one change. The next round continues. */
+const RESTORED_MAX = 8;
+
+interface Observed extends Pick<App, 'group' | 'name'> {
+  /** The versions that the app's containers run. */
+  readonly running: readonly number[];
+  readonly nowMs: number;
+}
+
+/** Returns the next change to the records of an app. Adoption comes first, because restoring a version may overwrite another. */
+export function nextRepair(view: RepairView, { group, name, running, nowMs }: Observed): Repair {
+  const app = readApp(view, group, name);
+  if (app === undefined) return repairDeleted(view, group, name);
+  if (app.state !== 'active') return NO_REPAIR;
+  const adopted = adoptVersions(view, app);
+  if (adopted.writes.length > 0) return adopted;
+  const deployedFirst = new Set([...app.deployments.map(({ version }) => version), ...versionNumbersOf(app)]);
+  const missing = missingRecords(view, app, deployedFirst)
+    .filter(({ writes }) => writes.length > 0)
+    .slice(0, RESTORED_MAX);
+  if (missing.length === 0) return pruneVersions(view, app, running, nowMs);
+  const names = [...new Set(missing.map((each) => each.name))];
+  const message = msg('integrity.event-restored', { app: `${group}/${name}`, names });
+  return { writes: missing.flatMap(({ writes }) => writes), events: [{ kind: 'app.restored', message }] };
+}
+
+/**
+ * Restores an app that lost its name to a first deploy that then failed. If a user deleted the app instead, this deletes the
+ * versions and files that the other side of a partition added.
+ */
+function repairDeleted(view: RepairView, group: string, name: string): Repair {
+  const key = appRecords.key(group, name);
+  const last = deletedValue(view, key);
+  if (last === undefined) return NO_REPAIR;
+  const deleted = view.list(deletedOf(key)).map(({ value }) => value);
+  const wasDeleted = (app: App) =>
+    deleted.some(
+      ({ uid, state, updatedAt }) => uid === app.uid || (state === 'deleting' && updatedAt >= app.updatedAt),
+    );
+  const loser = view.list(historyOf(key)).findLast(({ value }) => value.state === 'active' && !wasDeleted(value));
+  if (last.state === 'active' && loser !== undefined) {
+    const message = msg('integrity.event-app-restored', { app: `${group}/${name}` });
+    return { writes: [{ key, value: loser.value }], events: [{ kind: 'app.restored', message }] };
+  }
+  const left = [...view.list(versionRecords.prefix(group, name)), ...view.list(fileRecords.prefix(group, name))];
+  return { writes: left.map((each) => ({ key: each.key, value: undefined })), events: [] };
+}

@@ -1,0 +1,38 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { appRecords, fileRecords, groupRecords, versionRecords } from '../../workloads/apps/records.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { keepDeleted } from '../../foundation/catalog/core/deleted-records.ts';
+import { clusterRecords } from '../../foundation/hosts/records.ts';
+import { manifestRecords } from '../../images/registry/records.ts';
+import { networkRecords } from '../../traffic/network/records.ts';
+import type { IntegrityApi } from './api.ts';
+import { danglingReferences } from './core/references.ts';
+import type { RepairView } from './core/repair.ts';
+import { isStackBusy } from './core/versions.ts';
+import { defineRepairs, type RepairsDeps, runningVersions } from './define-repairs.ts';
+import { integrityRoutes } from './routes.ts';
+
+export const integrityModule = {
+  records: [
+    ...[appRecords, versionRecords].map((kind) => keepDeleted(kind, 5_000)),
+    ...[fileRecords, manifestRecords, groupRecords, clusterRecords, networkRecords].map((kind) =>
+      keepDeleted(kind, 1_000),
+    ),
+  ],
+  routes: [integrityRoutes],
+};
+
+/** Creates the controller that restores what apps refer to, and prunes their versions. */
+export function createIntegrityModule(deps: RepairsDeps) {
+  const { catalog, runner, clock } = deps;
+  const records: RepairView = { ...catalogViewOf(catalog), record: (key) => catalog.record(key) };
+  defineRepairs(deps, records);
+  runner.check('version.delete', ({ group, app, version }) => {
+    if (runningVersions(deps, group, app).includes(version))
+      throw new ShoalError('conflict', msg('integrity.version-in-use', { app: `${group}/${app}`, version }));
+    if (isStackBusy(records, group)) throw new ShoalError('in-progress', msg('integrity.stack-busy', { group }));
+  });
+  const api: IntegrityApi = { danglingReferences: () => danglingReferences(records, clock.nowMs()) };
+  return { services: {}, api };
+}

@@ -1,0 +1,21 @@
+import type { PoolStatus } from '../../../protocol/schemas/tenancy/pool.ts';
+import type { Prices, QuotaStatus } from '../../../protocol/schemas/tenancy/quota.ts';
+import type { CatalogApi } from '../../foundation/catalog/api.ts';
+import type { DailyUsage } from './core/report.ts';
+
+export interface QuotasApi {
+  readonly quotas: {
+    /** Returns the names of all teams. */
+    teams(): readonly string[];
+    statusOf(teams: readonly string[]): Promise<QuotaStatus[]>;
+    /** Returns the shared pools with all their holders. */
+    pools(): PoolStatus[];
+    prices(): Prices;
+    /** Returns the current day in UTC. */
+    today(): string;
+    /** Reads one day from the disk, for the given teams or for all, including deleted ones. */
+    usageOn(day: string, teams?: readonly string[]): DailyUsage[];
+  };
+}
+
+export type QuotasPlatform = QuotasApi & CatalogApi;

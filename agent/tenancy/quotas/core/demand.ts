@@ -1,0 +1,62 @@
+import { extrasOf } from '../../../../protocol/extra-containers.ts';
+import { reservationOf } from '../../../../protocol/memory.ts';
+import { peakOf, replicaCpuLimitOf } from '../../../../protocol/replica-resources.ts';
+import { isActive, isJob } from '../../../../protocol/run-state.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import { runningOperation } from '../../../workloads/apps/core/operations.ts';
+import { runsOf } from '../../../workloads/apps/core/runs.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { resolvedSpec } from '../../../workloads/placement/core/resolved-spec.ts';
+
+const fields = ['memoryBytes', 'cpuMilli', 'containers', 'withoutMemoryLimit', 'withoutCpuLimit'] as const;
+
+/** What the desired state of some apps counts towards a quota. */
+export type Demand = Readonly<Record<(typeof fields)[number], number>>;
+
+const combine = (demands: readonly Demand[], merge: (a: number, b: number) => number) =>
+  Object.fromEntries(
+    fields.map((field) => [field, demands.reduce((total, demand) => merge(total, demand[field]), 0)]),
+  ) as Demand;
+const sum = (demands: readonly Demand[]): Demand => combine(demands, (a, b) => a + b);
+
+export const hasGrown = (before: Demand, after: Demand): boolean =>
+  fields.some((field) => after[field] > before[field]);
+
+type Size = Pick<Deployment, 'version' | 'replicas'>;
+
+/** Returns the sizes that an app may have, for each of its deployments or active runs. */
+export function sizesOf(view: CatalogView, app: App): (readonly Size[])[] {
+  if (isJob(app))
+    return runsOf(view, app)
+      .filter(isActive)
+      .map(({ version }) => [{ version, replicas: 1 }]);
+  // What a failed operation would restore stays reserved, so that restoring it never needs more quota.
+  return app.deployments.map((deployment) =>
+    [deployment, deployment.rollout?.from, runningOperation(view, deployment)?.previous].flatMap((size) => size ?? []),
+  );
+}
+
+function sizeDemand(view: CatalogView, app: App, { version: number, replicas }: Size): Demand {
+  const version = readVersion(view, app, number);
+  if (version === undefined) return { ...sum([]), containers: replicas };
+  const spec = resolvedSpec(version);
+  const all = [spec, ...extrasOf(spec)];
+  return {
+    memoryBytes: replicas * peakOf(spec, (container) => container.memoryBytes ?? reservationOf(container)),
+    cpuMilli: replicas * replicaCpuLimitOf(spec),
+    containers: replicas * peakOf(spec, () => 1),
+    withoutMemoryLimit: replicas * all.filter(({ memoryBytes }) => memoryBytes === undefined).length,
+    withoutCpuLimit: replicas * all.filter(({ cpuMilli }) => !cpuMilli).length,
+  };
+}
+
+export function appDemand(view: CatalogView, app: App | undefined): Demand {
+  if (app === undefined) return sum([]);
+  const demandOf = (size: Size) => sizeDemand(view, app, size);
+  return sum(sizesOf(view, app).map((sizes) => combine(sizes.map(demandOf), Math.max)));
+}
+
+export const groupsDemand = (view: CatalogView, groups: readonly string[]): Demand =>
+  sum(groups.flatMap((group) => view.list(appRecords.prefix(group))).map(({ value }) => appDemand(view, value)));

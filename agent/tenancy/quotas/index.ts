@@ -1,0 +1,89 @@
+import { teamRecords } from '../../foundation/access/records.ts';
+import { quotaRecords } from '../../workloads/apps/records.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { CatalogServices } from '../../foundation/catalog/index.ts';
+import type { EventsServices } from '../../foundation/events/index.ts';
+import type { QuotasApi } from './api.ts';
+import { quotaCommands } from './commands.ts';
+import { namesByTeam } from './core/admission.ts';
+import { groupsDemand } from './core/demand.ts';
+import { teamIn } from './core/report.ts';
+import { resourceUsage } from './core/resource-usage.ts';
+import { quotaDeletions } from './core/settings.ts';
+import { allShards, dayOf, pricedShardOf, readUsage, STORAGE_AND_BUILDS_SHARD, shardOf } from './core/usage-days.ts';
+import { createImageStorage, type ImageStorage } from './image-storage.ts';
+import { QuotaGuard, type QuotaGuardDeps } from './quota-guard.ts';
+import { pricesRecord, usageRecords } from './records.ts';
+import { quotaRoutes, usageReportRoutes } from './routes.ts';
+import type { HistoryTrimmerDeps } from './shares/history-trimmer.ts';
+import { poolRoutes } from './shares/routes.ts';
+import { Shares } from './shares/shares.ts';
+import { UsageRecorder, type UsageRecorderDeps } from './usage-recorder.ts';
+
+export const quotasModule = {
+  records: [quotaRecords, pricesRecord, usageRecords],
+  commands: quotaCommands,
+  routes: [quotaRoutes, usageReportRoutes, poolRoutes],
+};
+
+export type QuotasModuleDeps = CatalogServices &
+  EventsServices &
+  HistoryTrimmerDeps &
+  QuotaGuardDeps &
+  Omit<UsageRecorderDeps, 'imageStorage'>;
+
+/** Enforces the quotas of teams, and records what the teams use. */
+export function createQuotasModule(deps: QuotasModuleDeps) {
+  const { catalog, steward, clock } = deps;
+  const imageStorage = createImageStorage(catalog, clock);
+  new UsageRecorder({ ...deps, imageStorage });
+  const shares = new Shares(deps);
+  steward.guardWith(new QuotaGuard(deps));
+  catalog.extendWrites((writes) => quotaDeletions(catalogViewOf(catalog), writes));
+  steward.shareWith(shares);
+  deps.events.shareWith(shares);
+  catalog.keepDeletedIf((copies) => shares.canKeepDeleted(copies));
+  return {
+    services: { volumeQuotaBytesOf: (team: string) => catalog.get(quotaRecords.key(team))?.value.volumeBytes },
+    api: { quotas: createApi(deps, imageStorage, shares) },
+  };
+}
+
+function createApi(
+  { catalog, clock }: QuotasModuleDeps,
+  imageStorage: ImageStorage,
+  shares: Shares,
+): QuotasApi['quotas'] {
+  const view = catalogViewOf(catalog);
+  return {
+    teams: () => view.list(teamRecords.prefix()).map(({ value }) => value.name),
+    async statusOf(teams) {
+      const [groups, namespaces] = [namesByTeam(view, 'group'), namesByTeam(view, 'namespace')];
+      const statuses = [];
+      for (const team of teams) {
+        const imageBytes = await imageStorage(namespaces.get(team) ?? []);
+        const owned = groups.get(team) ?? [];
+        const used = { ...groupsDemand(view, owned), ...resourceUsage(view, owned), imageBytes };
+        statuses.push({ team, ...view.get(quotaRecords.key(team)), used });
+      }
+      return statuses;
+    },
+    pools: () => shares.status(),
+    prices: () => view.get(pricesRecord.key()) ?? {},
+    today: () => dayOf(clock.nowMs()),
+    usageOn: (day, teams) =>
+      [...new Set(teams?.map(shardOf) ?? allShards)]
+        .flatMap((shard) => [shard, pricedShardOf(shard)])
+        .concat(STORAGE_AND_BUILDS_SHARD)
+        .flatMap((shard) =>
+          [...readUsage(view, day, shard).rows].map(([name, amounts]) => ({
+            day,
+            name,
+            amounts,
+            ...(shard === STORAGE_AND_BUILDS_SHARD && { isStorageOrBuild: true }),
+            ...(shard > STORAGE_AND_BUILDS_SHARD && { isPriced: true }),
+          })),
+        )
+        .filter(({ name }) => teams?.includes(teamIn(name)) ?? true),
+  };
+}

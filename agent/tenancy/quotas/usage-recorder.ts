@@ -1,0 +1,145 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { ownerOf } from '../../foundation/access/core/access.ts';
+import { ownerRecords } from '../../foundation/access/records.ts';
+import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { Steward } from '../../foundation/catalog/steward.ts';
+import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import { isDown } from '../../foundation/hosts/core/placed-container.ts';
+import type { HostsServices } from '../../foundation/hosts/index.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import { type Controller, type Result, watch } from '../../foundation/lib/controllers/controller.ts';
+import { dropOldest } from '../../foundation/lib/core/drop-oldest.ts';
+import { namesByTeam } from './core/admission.ts';
+import { hostCosts } from './core/host-costs.ts';
+import { storageAndBuildSpans } from './core/resource-usage.ts';
+import { expiredUsage, type Span, usageWrites } from './core/usage-days.ts';
+import type { ImageStorage } from './image-storage.ts';
+import { usageRecords } from './records.ts';
+
+const STEWARD_KEY = 'usage';
+const MiB = 1024 ** 2;
+const WRITE_MS = 5 * 60_000;
+/** Applies after a container has started or ended, because a successor cannot see a container that is gone. */
+const WRITE_AFTER_CHANGE_MS = 60_000;
+/** A running container counts back to its start, by at most this much. That covers what a lost steward had not written. */
+const BACKFILL_MS = 15 * 60_000;
+
+/** A worker can report new start times at will. */
+const SPANS_PER_HOST_MAX = 8 * limits.containersPerHost;
+
+export interface UsageRecorderDeps extends Pick<HostsServices, 'view' | 'hostChanges' | 'controllers'> {
+  readonly catalog: Catalog;
+  readonly steward: Pick<Steward, 'change'>;
+  readonly imageStorage: ImageStorage;
+  readonly clock: Clock;
+}
+
+/** Records the usage of all teams from the host records. Only one member, the steward of `usage`, does so at a time. */
+export class UsageRecorder {
+  readonly #deps: UsageRecorderDeps;
+  readonly #writer: Controller;
+  /** By host, and then by container and start time. The span of a running container has no end. */
+  readonly #spans = new Map<string, Map<string, Span>>();
+  /** On the monotonic clock. Undefined while another member is the steward. */
+  #writtenAtMs: number | undefined;
+  #hasChanged = false;
+
+  constructor(deps: UsageRecorderDeps) {
+    this.#deps = deps;
+    const { catalog, view, hostChanges, controllers } = deps;
+    const onSteward = { stewardKey: () => STEWARD_KEY, requires: ['synced'] } as const;
+    controllers.define({
+      ...onSteward,
+      name: 'team-usage-spans',
+      watches: [
+        watch(hostChanges.record, ({ hostId }) => [hostId]),
+        watch(hostChanges.status, (hostId) => [hostId]),
+        watchRecords(catalog, [ownerRecords]),
+      ],
+      keys: () => [...view.hostIds(), ...this.#spans.keys()],
+      debounceMs: 250,
+      reconcile: (hostId) => this.#updateSpans(hostId as HostId),
+      forget: (hostId) => this.#spans.delete(hostId),
+    });
+    this.#writer = controllers.define({
+      ...onSteward,
+      name: 'team-usage',
+      reconcile: () => this.#write(),
+      forget: () => {
+        this.#writtenAtMs = undefined;
+      },
+    });
+  }
+
+  async #write(): Promise<Result> {
+    const { clock, catalog, steward } = this.#deps;
+    const [nowMs, monotonicMs] = [clock.nowMs(), clock.monotonicMs()];
+    this.#writtenAtMs ??= monotonicMs;
+    const elapsedMs = monotonicMs - this.#writtenAtMs;
+    const requeueAfterMs = (this.#hasChanged ? WRITE_AFTER_CHANGE_MS : WRITE_MS) - elapsedMs;
+    if (requeueAfterMs > 0) return { requeueAfterMs };
+    const spans = await this.#storageSpans(nowMs - elapsedMs, nowMs);
+    for (const span of this.#allSpans()) spans.push({ ...span, fromMs: Math.max(span.fromMs, nowMs - BACKFILL_MS) });
+    await steward.change(STEWARD_KEY, () => [
+      ...usageWrites(catalogViewOf(catalog), spans, nowMs),
+      ...expiredUsage(catalog.keys(usageRecords.prefix())),
+    ]);
+    this.#writtenAtMs = monotonicMs;
+    // A span may have ended during the write.
+    this.#hasChanged = this.#allSpans().some(({ toMs }) => toMs > nowMs && toMs < Infinity);
+    return { requeueAfterMs: WRITE_MS };
+  }
+
+  #allSpans(): Span[] {
+    return [...this.#spans.values()].flatMap((ofHost) => [...ofHost.values()]);
+  }
+
+  #updateSpans(hostId: HostId): void {
+    const { catalog, view, clock } = this.#deps;
+    const [host, nowMs] = [view.host(hostId), clock.nowMs()];
+    const [before, spans] = [this.#spans.get(hostId), new Map<string, Span>()];
+    for (const [key, span] of before ?? [])
+      if (span.toMs >= nowMs - BACKFILL_MS) spans.set(key, { ...span, toMs: Math.min(span.toMs, nowMs) });
+    const record = host && !isDown(host.status) ? host.record : undefined;
+    const running = record?.containers.filter(({ phase }) => phase === 'running' || phase === 'paused') ?? [];
+    const costOf = record && host?.pricePerHour !== undefined && hostCosts(host.pricePerHour, record.capacity, running);
+    for (const container of running) {
+      const { id, group, app, startedAt = '' } = container;
+      const team = ownerOf(catalogViewOf(catalog), 'group', group);
+      if (team === undefined) continue;
+      const rates: Span['rates'] = [
+        (container.memoryLimitBytes ?? container.memoryBytes) / MiB,
+        container.cpuLimitMilli || container.cpuMilli,
+        costOf ? costOf(container) : 0,
+      ];
+      const fromMs = Date.parse(startedAt) || nowMs;
+      spans.set(`${id} ${startedAt}`, {
+        team,
+        app: `${group}/${app}`,
+        rates,
+        isPriced: Boolean(costOf),
+        fromMs,
+        toMs: Infinity,
+      });
+    }
+    dropOldest(spans, SPANS_PER_HOST_MAX);
+    if (spans.size === 0) this.#spans.delete(hostId);
+    else this.#spans.set(hostId, spans);
+    if (spans.entries().every(([key, { toMs }]) => toMs === before?.get(key)?.toMs)) return;
+    this.#hasChanged = true;
+    this.#writer.wake();
+  }
+
+  async #storageSpans(fromMs: number, toMs: number): Promise<Span[]> {
+    const records = catalogViewOf(this.#deps.catalog);
+    const spans = [...namesByTeam(records, 'group')].flatMap(([team, groups]) =>
+      storageAndBuildSpans(records, groups, { team, fromMs, toMs }),
+    );
+    for (const [team, namespaces] of namesByTeam(records, 'namespace')) {
+      const sizeBytes = await this.#deps.imageStorage(namespaces);
+      if (sizeBytes > 0) spans.push({ team, rates: [0, 0, sizeBytes / MiB], fromMs, toMs });
+    }
+    return spans;
+  }
+}

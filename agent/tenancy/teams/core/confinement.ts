@@ -1,0 +1,70 @@
+import { isLegacyApp } from '../../../../protocol/ids.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { isNamedPrivilege, type Privilege } from '../../../../protocol/team-values.ts';
+import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { previewParentOf } from '../../../workloads/apps/core/groups.ts';
+import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';
+import type { Accepted, CatalogView, Refused } from '../../../foundation/catalog/core/verdict.ts';
+import type { ContainerIdentity } from '../../../workloads/runtime/core/container.ts';
+import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
+import { privilegesOf, refuseUngranted } from './grants.ts';
+
+const keepsGpus = ({ uid, revokedGrants }: Pick<App, 'uid' | 'revokedGrants'>): boolean =>
+  isLegacyApp(uid) && !revokedGrants?.includes('gpus');
+
+/** Adds the held path and device grants that a version uses to those that it has recorded. */
+function grantsUsed(
+  view: CatalogView,
+  { group, spec, confinedTo = [] }: Pick<Version, 'group' | 'spec' | 'confinedTo'>,
+  held: readonly Privilege[],
+): string[] {
+  const needed = needsOfSpec(view, spec, group).map(({ privilege }) => privilege);
+  return [...new Set([...confinedTo, ...needed.filter((each) => isNamedPrivilege(each) && held.includes(each))])];
+}
+
+/**
+ * Records in a team's new version which path and device grants it uses. The list reaches hosts with each award, so they run
+ * their checks even if they have not received the grant yet, or if it was revoked.
+ */
+export function confineNewVersion(accepted: Accepted, view: CatalogView): Accepted {
+  const write = accepted.writes.find(({ key, value }) => versionRecords.owns(key) && value !== undefined);
+  const version = write?.value as Version | undefined;
+  const team = version && ownerOf(view, 'group', version.group);
+  if (version === undefined || team === undefined) return accepted;
+  const confinedTo = grantsUsed(view, version, privilegesOf(view, team));
+  // The field activates a feature, which rules out a downgrade.
+  if (confinedTo.length === 0) return accepted;
+  const writes = accepted.writes.map((each) =>
+    each === write ? { ...each, value: { ...version, confinedTo } } : each,
+  );
+  return { ...accepted, writes };
+}
+
+/**
+ * Returns the `confinedTo` of a new replica. A grant can be newer than the version, and `host-access` needs no checks.
+ * An empty list only hides GPUs, on which an app from 0.2.0 may depend without requesting them.
+ */
+export function confinementOf(
+  view: CatalogView,
+  { group, app, appUid, cluster, spec }: Pick<ContainerIdentity, 'group' | 'app' | 'appUid' | 'cluster' | 'spec'>,
+  awardedTeam?: string,
+): string[] | undefined {
+  if (previewParentOf(view, group) !== undefined) return [];
+  const team = ownerOf(view, 'group', group) ?? awardedTeam;
+  const held = team === undefined ? [] : privilegesOf(view, team, cluster);
+  if (held.includes('host-access')) return undefined;
+  const used = grantsUsed(view, { group, spec, confinedTo: spec.confinedTo ?? [] }, held);
+  const isExempt = team === undefined || keepsGpus({ ...view.get(appRecords.key(group, app)), uid: appUid });
+  return used.length > 0 || !isExempt ? used : undefined;
+}
+
+/** Refuses NVIDIA's variable without the grant `gpus`, unless the app is from 0.2.0. */
+export function refuseGpuVariable(
+  view: CatalogView,
+  spec: VersionSpec,
+  target: { readonly team: string; readonly group: string; readonly app: string; readonly cluster: string },
+): Refused | undefined {
+  const app = view.get(appRecords.key(target.group, target.app));
+  return app && keepsGpus(app) ? undefined : refuseUngranted(view, target, 'gpus', gpuVariablesOf(spec));
+}

@@ -1,0 +1,135 @@
+import { isActive, isJob } from '../../../../protocol/run-state.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { Grant, GrantUse } from '../../../../protocol/schemas/tenancy/team-requests.ts';
+import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import {
+  includesOnAllHosts,
+  includesPrivilege,
+  keptPrivileges,
+  type Privilege,
+} from '../../../../protocol/team-values.ts';
+import { runsOf } from '../../../workloads/apps/core/runs.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
+import { buildRecords } from '../../../stacks/builds/records.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { isPortForward } from '../../../traffic/ingress/core/route-validation.ts';
+import { routeRecords } from '../../../traffic/ingress/records.ts';
+import { excessesOf } from './ceilings.ts';
+import { adoptedVolumesOf, gpuVariablesOf, needsOfSpec } from './check-spec.ts';
+import { FIRST_UNPRIVILEGED_PORT, privilegesOf } from './grants.ts';
+import { ownedBy } from './names.ts';
+
+/** A use of a grant, with the command that ends it. */
+export interface StoppableUse extends GrantUse {
+  readonly privileges: Privilege[];
+  readonly stop: Command;
+}
+
+type ContainersOf = (app: App) => readonly Pick<Container, 'cluster' | 'version' | 'phase'>[];
+
+/** Lists what needs one of the revoked privileges, and is not allowed by the team's remaining ones. */
+export function grantUses(view: CatalogView, revoked: Grant, containersOf: ContainersOf): StoppableUse[] {
+  const { team, cluster } = revoked;
+  const held = privilegesOf(view, team, cluster);
+  // `own-hosts` does not replace another grant, because replicas that used that one may run on any host of the cluster.
+  const isRevoked = (needed: Privilege) =>
+    (includesPrivilege(revoked.privileges, needed) && !includesPrivilege(held, needed)) ||
+    (includesOnAllHosts(revoked.privileges, needed) && !includesOnAllHosts(held, needed));
+  return ownedBy(view, team)
+    .filter(({ kind }) => kind === 'group')
+    .flatMap(({ name: group }) => [
+      ...view
+        .list(appRecords.prefix(group))
+        .flatMap(({ value }) =>
+          isJob(value) ? usesOfJob(view, value, cluster) : usesOfApp(view, value, cluster, containersOf),
+        ),
+      ...(cluster === 'default' ? usesOfRoutes(view, group) : []),
+      ...usesOfBuilds(view, group, cluster),
+    ])
+    .map((use) => ({ ...use, privileges: [...new Set(use.privileges)].filter(isRevoked) }))
+    .filter(({ privileges }) => privileges.length > 0);
+}
+
+/** Returns the commands that end a use, and keep the team from starting it again. */
+export function stopCommands({ group, name, privileges, stop }: StoppableUse): Command[] {
+  const revokedGrants = privileges.filter((each) => keptPrivileges.includes(each));
+  if (name === undefined || revokedGrants.length === 0) return [stop];
+  return [{ kind: 'app.put', group, app: name, revokedGrants }, stop];
+}
+
+function needsOfVersion(view: CatalogView, { group, spec, memoryLimitBytes }: Version): Privilege[] {
+  const needs = needsOfSpec(view, spec, group).map(({ privilege }) => privilege);
+  if (gpuVariablesOf(spec).length > 0) needs.push('gpus');
+  if (excessesOf(spec, memoryLimitBytes).length > 0) needs.push('kernel-tuning');
+  if (adoptedVolumesOf(view, spec, group).length > 0) needs.push('adopt-volumes');
+  return needs;
+}
+
+/** A job has no replicas to undeploy. Its schedule comes first, so that no run follows the stopped ones. */
+function usesOfJob(view: CatalogView, app: App, cluster: string): StoppableUse[] {
+  const { group, name } = app;
+  if (app.state === 'deleting') return [];
+  const needsOf = (target: { readonly cluster: string; readonly version: number }) => {
+    const version = target.cluster === cluster ? readVersion(view, app, target.version) : undefined;
+    return version === undefined ? [] : needsOfVersion(view, version);
+  };
+  const scheduled = app.cron?.suspended === false ? app.deployments.flatMap(needsOf) : [];
+  const runs = runsOf(view, app)
+    .filter(isActive)
+    .map(
+      (run): StoppableUse => ({
+        kind: 'run',
+        group,
+        name,
+        id: run.id,
+        privileges: needsOf(run),
+        stop: { kind: 'job.stop', group, app: name, run: run.id },
+      }),
+    );
+  const stop = { kind: 'app.put', group, app: name, suspended: true } as const;
+  return [{ kind: 'app', group, name, privileges: scheduled, stop }, ...runs];
+}
+
+/** A paused rollout keeps an older version running. */
+function usesOfApp(view: CatalogView, app: App, cluster: string, containersOf: ContainersOf): StoppableUse[] {
+  const { group, name } = app;
+  const deployment = app.deployments.find((each) => each.cluster === cluster);
+  if (deployment === undefined || app.state === 'deleting') return [];
+  const running = containersOf(app).filter(
+    (each) => each.cluster === cluster && each.phase !== 'completed' && each.phase !== 'failed',
+  );
+  const numbers = new Set([deployment, deployment.rollout?.from, ...running].flatMap((each) => each?.version ?? []));
+  const versions = [...numbers].flatMap((number) => readVersion(view, app, number) ?? []);
+  const privileges = versions.flatMap((version) => needsOfVersion(view, version));
+  return [{ kind: 'app', group, name, privileges, stop: { kind: 'app.undeploy', group, app: name, cluster } }];
+}
+
+const usesOfRoutes = (view: CatalogView, group: string): StoppableUse[] =>
+  view
+    .list(routeRecords.prefix(group))
+    .filter(({ value }) => !value.internal && isPortForward(value) && (value.port ?? 0) < FIRST_UNPRIVILEGED_PORT)
+    .map(({ value: { app, id } }) => ({
+      kind: 'route',
+      group,
+      name: app,
+      id,
+      privileges: ['low-ports'],
+      stop: { kind: 'route.delete', group, app, route: id },
+    }));
+
+/** A build reads the grant when it starts, so any running one may be unconfined. */
+const usesOfBuilds = (view: CatalogView, group: string, cluster: string): StoppableUse[] =>
+  view
+    .list(buildRecords.prefix(group))
+    .filter(({ value }) => value.state === 'running' && value.cluster === cluster)
+    .map(({ value: { definition, id } }) => ({
+      kind: 'build',
+      group,
+      ...(definition && { name: definition }),
+      id,
+      privileges: ['unconfined-builds'],
+      stop: { kind: 'build.cancel', group, ...(definition && { definition }), id },
+    }));

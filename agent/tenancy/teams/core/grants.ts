@@ -1,0 +1,111 @@
+import { isGrantable, isPlainPath, withoutTrailingSlash } from '../../../../protocol/host-grants.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { Grant, GrantRecord } from '../../../../protocol/schemas/tenancy/team-requests.ts';
+import {
+  firstPrivileges,
+  includesOnAllHosts,
+  includesPrivilege,
+  isNamedPrivilege,
+  type Privilege,
+  pathOfPrivilege,
+} from '../../../../protocol/team-values.ts';
+import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { teamRecords } from '../../../foundation/access/records.ts';
+import { type CatalogView, type Refused, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
+import { clusterRecords, memberRecords } from '../../../foundation/hosts/records.ts';
+import { grantRecords } from '../records.ts';
+import { noSuchTeam } from './teams.ts';
+
+/** Ports below this one need the grant `low-ports`. */
+export const FIRST_UNPRIVILEGED_PORT = 1_024;
+
+/** Converts a grant to the form of its command and record. */
+export function grantRecordOf({ team, cluster, privileges: given }: Grant): GrantRecord {
+  const privileges = firstPrivileges.filter((each) => given.includes(each)).sort();
+  const later = new Set(given.map(withoutTrailingSlash)).difference(new Set(privileges));
+  return { team, cluster, privileges, ...(later.size > 0 && { laterPrivileges: [...later].sort() }) };
+}
+
+export const grantOf = ({ team, cluster, privileges, laterPrivileges = [] }: GrantRecord): Grant => ({
+  team,
+  cluster,
+  privileges: [...privileges, ...laterPrivileges],
+});
+
+/** Lists a team's privileges in one cluster, or in any cluster. */
+export const privilegesOf = (view: CatalogView, team: string, cluster?: string): Privilege[] =>
+  view
+    .list(grantRecords.prefix(team))
+    .flatMap(({ value }) => (value.cluster === (cluster ?? value.cluster) ? grantOf(value).privileges : []));
+
+/** Replaces what a team is granted in a cluster. */
+export function setGrant(command: CommandOf<'grant.set'>, view: CatalogView): Verdict {
+  const { team, cluster, privileges } = grantOf(command);
+  if (view.get(teamRecords.key(team)) === undefined) return noSuchTeam(team);
+  if (privileges.length > 0 && cluster !== 'default' && view.get(clusterRecords.key(cluster)) === undefined)
+    return refuse('not-found', msg('hosts.cluster-not-found', { cluster }));
+  if (privileges.includes('own-hosts') && ownerOf(view, 'cluster', cluster) !== team)
+    return refuse('invalid-request', msg('workers.grant-needs-own-cluster', { team }));
+  const invalid = privileges.filter(isNamedPrivilege).find((each) => !isGrantable(each));
+  if (invalid !== undefined) {
+    const path = pathOfPrivilege(invalid);
+    const protectedCode = invalid.startsWith('path:') ? 'grants.protected-path' : 'grants.protected-device';
+    return refuse(
+      'invalid-request',
+      msg(isPlainPath(path) || path === '/' ? protectedCode : 'grants.invalid-path', { path: path.toWellFormed() }),
+    );
+  }
+  const key = grantRecords.key(team, cluster);
+  const grant = grantRecordOf({ team, cluster, privileges });
+  return {
+    ok: true,
+    writes: [{ key, value: privileges.length === 0 ? undefined : grant }],
+    body: grantOf(grant),
+    primaryKey: key,
+  };
+}
+
+/** Lists the hosts that a team has ever added. */
+export const ownHostsOf = (view: CatalogView, team: string): HostId[] =>
+  view
+    .list(memberRecords.prefix())
+    .flatMap(({ value }) => (value.worker?.team === team ? (value.hostId as HostId) : []));
+
+/** Checks whether a team has ever added a host to a cluster. The labels of a removed host stay in the catalog. */
+export const hasAddedHost = (view: CatalogView, team: string, cluster: string): boolean =>
+  ownHostsOf(view, team).some((hostId) => intentOf(view, hostId).labels[PRIVATE_CLUSTER_LABEL] === cluster);
+
+/**
+ * Lists the clusters in which a team has a privilege. `own-hosts` includes others only from the team's first host on, because
+ * `needsOwnHost` must still recognize the cluster after a revocation.
+ */
+export const grantedClusters = (view: CatalogView, team: string, privilege: Privilege): string[] =>
+  view.list(grantRecords.prefix(team)).flatMap(({ value }) => {
+    const { cluster, privileges } = grantOf(value);
+    if (!includesPrivilege(privileges, privilege)) return [];
+    return includesOnAllHosts(privileges, privilege) || hasAddedHost(view, team, cluster) ? cluster : [];
+  });
+
+export const mayBuildUnconfined = (view: CatalogView, team: string, cluster: string): boolean =>
+  grantedClusters(view, team, 'unconfined-builds').includes(cluster);
+
+/** Refuses the fields at `pointers` unless the team has a privilege. Without a cluster, a grant in any cluster is enough. */
+export function refuseUngranted(
+  view: CatalogView,
+  { team, cluster }: { readonly team: string; readonly cluster?: string | undefined },
+  privilege: Privilege,
+  pointers: readonly string[],
+): Refused | undefined {
+  if (pointers.length === 0 || grantedClusters(view, team, privilege).some((each) => each === (cluster ?? each)))
+    return undefined;
+  const detail = msg('teams.grant-required', { team, privilege, cluster: cluster ?? 'CLUSTER' });
+  return refuse(
+    'forbidden',
+    detail,
+    pointers.map((pointer) => ({ pointer, detail: msg('teams.field-grant', { privilege }) })),
+  );
+}

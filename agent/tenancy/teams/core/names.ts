@@ -1,0 +1,126 @@
+import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import { isName } from '../../../../protocol/names.ts';
+import { isDnsName } from '../../../../protocol/route-syntax.ts';
+import type { OwnedKind, Ownership } from '../../../../protocol/schemas/tenancy/team.ts';
+import type { AcquirableKind } from '../../../../protocol/team-values.ts';
+import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { ownerRecords } from '../../../foundation/access/records.ts';
+import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
+import { deletedOf } from '../../../foundation/catalog/core/deleted-records.ts';
+import type { KeyPrefix, RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
+import { valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
+import { type CatalogView, timestamp, type Write } from '../../../foundation/catalog/core/verdict.ts';
+import { operationRecords } from '../../../foundation/catalog/records.ts';
+import { eventRecords } from '../../../foundation/events/records.ts';
+import { clusterRecords } from '../../../foundation/hosts/records.ts';
+import { manifestRecords, namespaceRecords, repositoryRecords } from '../../../images/registry/records.ts';
+import { networkRecords } from '../../../traffic/network/records.ts';
+import { secretRecords } from '../../../workloads/secrets/records.ts';
+import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
+import { settingsRecords, stackRecords } from '../../../stacks/deploys/records.ts';
+import { copyRecords, volumeRecords } from '../../../storage/volumes/records.ts';
+import { usedNameRecords } from '../records.ts';
+
+/** Names with a meaning of their own. A group named `google` could answer DNS queries for `metadata.google.internal`. */
+const reservedNames: Readonly<Record<AcquirableKind, readonly string[]>> = {
+  group: ['default', 'docker', 'google', 'ec2', 'compute'],
+  namespace: ['default', 'library'],
+  cluster: ['default'],
+  network: ['default', 'host', 'none', 'bridge'],
+};
+const recordsByKind = {
+  group: groupRecords,
+  namespace: namespaceRecords,
+  cluster: clusterRecords,
+  network: networkRecords,
+};
+
+/** Returns the key of the thing that has a name. */
+export const keyOfNamed = (kind: AcquirableKind, name: string): RecordKey<unknown> => recordsByKind[kind].key(name);
+
+/** Checks whether a mesh admin may give a name to a team. */
+export function isOwnable(kind: OwnedKind, name: string): boolean {
+  if (kind === 'domain') return isDnsName(name);
+  if (kind === 'namespace') return upstreamOf(`${name}/`) === undefined;
+  return isName(name) && (kind === 'group' || !reservedNames[kind].includes(name));
+}
+
+const hasAny = (view: CatalogView, prefix: KeyPrefix<unknown>): boolean => !valuesUnder(view, prefix).next().done;
+
+/** Checks whether something has this name, or data is stored under it. */
+export function isInUse(view: CatalogView, kind: OwnedKind, name: string): boolean {
+  if (kind === 'domain') return false;
+  if (kind === 'namespace')
+    return [repositoryRecords, manifestRecords].some((records) => hasAny(view, records.prefix(name)));
+  if (view.get(keyOfNamed(kind, name)) !== undefined) return true;
+  return (
+    kind === 'group' &&
+    (view.get(settingsRecords.key(name)) !== undefined ||
+      [appRecords, volumeRecords, snapshotRecords, stackSnapshotRecords].some((records) =>
+        hasAny(view, records.prefix(name)),
+      ))
+  );
+}
+
+/** Checks whether a team may acquire a name: it has no owner, and nothing that others left behind would come with it. */
+export function isFree(view: CatalogView, kind: AcquirableKind, name: string, team: string | undefined): boolean {
+  const key = keyOfNamed(kind, name);
+  if (ownerOf(view, kind, name) !== undefined || view.get(key) !== undefined) return false;
+  if (!isOwnable(kind, name) || reservedNames[kind].includes(name) || isInUse(view, kind, name)) return false;
+  const used = view.get(usedNameRecords.key(kind, name));
+  if (used !== undefined) return used.team !== undefined && used.team === team;
+  if (hasAny(view, deletedOf(key))) return false;
+  return (
+    kind !== 'group' ||
+    (view.get(stackRecords.key(name)) === undefined &&
+      ![copyRecords, secretRecords].some((records) => hasAny(view, records.prefix(name))))
+  );
+}
+
+/** Checks for the events and operations of a group whose use was not recorded. It reads them all, so only `acquireName` calls it. */
+export const hasUnrecordedHistory = (view: CatalogView, group: string): boolean =>
+  view.get(usedNameRecords.key('group', group)) === undefined &&
+  (view.list(operationRecords.prefix()).some(({ value }) => 'group' in value && value.group === group) ||
+    view.list(eventRecords.prefix()).some(({ value }) => value.group === group && !value.kind.endsWith('-refused')));
+
+/** Returns the write that keeps a name for a team, or for the mesh admins. */
+export const usedNameWrite = (kind: OwnedKind, name: string, team: string | undefined, nowMs: number): Write => ({
+  key: usedNameRecords.key(kind, name),
+  value: { kind, name, ...(team && { team }), usedAt: timestamp({ nowMs }) },
+});
+
+/** Returns the writes that remember who uses the groups, clusters and networks that a batch creates or deletes. */
+export const recordUsedNames = (view: CatalogView, writes: readonly Write[], nowMs: number): Write[] =>
+  writes.flatMap(({ key, value }) => {
+    const kind = (['group', 'cluster', 'network'] as const).find((each) => recordsByKind[each].owns(key));
+    if (kind === undefined) return [];
+    const name = key.slice(recordsByKind[kind].prefix().length);
+    const isUpdate = value !== undefined && view.get(keyOfNamed(kind, name)) !== undefined;
+    return isUpdate ? [] : usedNameWrite(kind, name, ownerOf(view, kind, name), nowMs);
+  });
+
+/** Returns the writes that take a name from its team. If it was ever used, only `keptFor` can acquire it again. */
+export const releaseWrites = (
+  view: CatalogView,
+  { kind, name }: Ownership,
+  nowMs: number,
+  keptFor?: string,
+): Write[] => [
+  { key: ownerRecords.key(kind, name), value: undefined },
+  ...(view.get(usedNameRecords.key(kind, name)) === undefined ? [] : [usedNameWrite(kind, name, keptFor, nowMs)]),
+];
+
+export const ownerWrite = (ownership: Ownership): Write => ({
+  key: ownerRecords.key(ownership.kind, ownership.name),
+  value: ownership,
+});
+
+/** Lists everything that a team owns. */
+export const ownedBy = (view: CatalogView, team: string): Ownership[] =>
+  view.list(ownerRecords.prefix()).flatMap(({ value }) => (value.team === team ? value : []));
+
+/** Returns the most specific assigned domain that covers a host name. */
+export function domainOf(view: CatalogView, host: string): Ownership | undefined {
+  const labels = host.split('.');
+  return labels.flatMap((_, index) => view.get(ownerRecords.key('domain', labels.slice(index).join('.'))) ?? [])[0];
+}

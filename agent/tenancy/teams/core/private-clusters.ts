@@ -1,0 +1,83 @@
+import type { HostId } from '../../../../protocol/ids.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import { ownerOf } from '../../../foundation/access/core/access.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  type Refused,
+  refuse,
+  type Verdict,
+  type Write,
+} from '../../../foundation/catalog/core/verdict.ts';
+import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
+import { activeMember } from '../../../foundation/hosts/core/members.ts';
+import { clusterRecords, hostIntentRecords } from '../../../foundation/hosts/records.ts';
+import { sortedByKey } from '../../../foundation/lib/core/order.ts';
+import { currentCopy } from '../../../storage/volumes/core/copies.ts';
+import { volumeRecords } from '../../../storage/volumes/records.ts';
+import { hostRequestRecords } from '../records.ts';
+import { accept, NAMED_MAX } from './teams.ts';
+
+type HostCommand = CommandOf<'cluster.request-host' | 'cluster.add-host' | 'cluster.remove-host'>;
+
+const privateClusterOf = (view: CatalogView, hostId: HostId) => intentOf(view, hostId).labels[PRIVATE_CLUSTER_LABEL];
+
+const requestDeletion = ({ cluster, hostId }: HostCommand): Write => ({
+  key: hostRequestRecords.key(cluster, hostId),
+  value: undefined,
+});
+
+function labelWrite(view: CatalogView, hostId: HostId, cluster: string | undefined): Write {
+  const intent = intentOf(view, hostId);
+  const { [PRIVATE_CLUSTER_LABEL]: _before, ...others } = intent.labels;
+  const labels = sortedByKey({ ...others, ...(cluster && { [PRIVATE_CLUSTER_LABEL]: cluster }) });
+  return { key: hostIntentRecords.key(hostId), value: { ...intent, labels } };
+}
+
+const refuseOwnHost = (host: string) => refuse('conflict', msg('workers.team-host-fixed', { host }));
+
+function refuseUnavailable({ cluster, hostId }: HostCommand, view: CatalogView): Refused | undefined {
+  if (view.get(clusterRecords.key(cluster)) === undefined)
+    return refuse('not-found', msg('hosts.cluster-not-found', { cluster }));
+  if (ownerOf(view, 'cluster', cluster) === undefined)
+    return refuse('conflict', msg('teams.cluster-public', { cluster }));
+  const found = activeMember(view, hostId);
+  if (!found.ok) return found;
+  if (found.member.worker?.team !== undefined) return refuseOwnHost(found.member.name);
+  if ((privateClusterOf(view, hostId) ?? cluster) === cluster) return undefined;
+  return refuse('conflict', msg('teams.host-reserved'));
+}
+
+/** Asks the mesh admins for a host. A host that the cluster already has needs no request. */
+export function requestHost(command: HostCommand, view: CatalogView, { actor }: DecideContext): Verdict {
+  const { cluster, hostId } = command;
+  const value = privateClusterOf(view, hostId) === cluster ? undefined : { cluster, hostId, requestedBy: actor.id };
+  return refuseUnavailable(command, view) ?? accept({ key: hostRequestRecords.key(cluster, hostId), value });
+}
+
+/** Reserves a host for a private cluster, unless another team's volume is on it. */
+export function addHost(command: HostCommand, view: CatalogView): Verdict {
+  const { cluster, hostId } = command;
+  const refused = refuseUnavailable(command, view);
+  if (refused !== undefined) return refused;
+  const names = view
+    .list(volumeRecords.prefix())
+    .filter(({ value: { group } }) => ownerOf(view, 'group', group) !== ownerOf(view, 'cluster', cluster))
+    .flatMap(({ value: { group, name } }) =>
+      currentCopy(view, group, name)?.hostId === hostId ? `${group}/${name}` : [],
+    );
+  if (names.length > 0) return refuse('conflict', msg('teams.host-in-use', { names: names.slice(0, NAMED_MAX) }));
+  return accept(labelWrite(view, hostId, cluster), requestDeletion(command));
+}
+
+/** Returns a host to the public clusters, or deletes the request for it. */
+export function removeHost(command: HostCommand, view: CatalogView): Verdict {
+  const { cluster, hostId } = command;
+  const found = activeMember(view, hostId);
+  if (found.ok && found.member.worker?.team !== undefined) return refuseOwnHost(found.member.name);
+  if (privateClusterOf(view, hostId) === cluster) return accept(labelWrite(view, hostId, undefined));
+  if (view.get(hostRequestRecords.key(cluster, hostId)) !== undefined) return accept(requestDeletion(command));
+  return refuse('not-found', msg('teams.host-not-in-cluster', { cluster }));
+}

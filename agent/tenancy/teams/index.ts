@@ -1,0 +1,91 @@
+import type { AccessServices } from '../../foundation/access/index.ts';
+import { ownerRecords } from '../../foundation/access/records.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { CommandTable } from '../../foundation/catalog/core/command.ts';
+import type { CatalogServices } from '../../foundation/catalog/index.ts';
+import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import type { HostsServices } from '../../foundation/hosts/index.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import type { TeamsApi } from './api.ts';
+import { teamCommands } from './commands.ts';
+import { acquiredBy, settleOwnership } from './core/acquire-name.ts';
+import { confinementOf } from './core/confinement.ts';
+import { grantUses } from './core/grant-uses.ts';
+import { listTeams } from './core/list-teams.ts';
+import { recordUsedNames } from './core/names.ts';
+import { needsOwnHost } from './core/own-hosts.ts';
+import { pendingInvitations } from './core/team-invitations.ts';
+import { checkAdoption, checkHostIsVacant } from './host-checks.ts';
+import { NameOwnership } from './name-ownership.ts';
+import {
+  grantRecords,
+  hostRequestRecords,
+  TEAMS_STEWARD_KEY,
+  teamInvitationRecords,
+  usedNameRecords,
+} from './records.ts';
+import { clusterHostRoutes } from './routes/cluster-hosts.ts';
+import { grantRoutes } from './routes/grants.ts';
+import { ownerRoutes } from './routes/owners.ts';
+import { teamInvitationRoutes } from './routes/team-invitations.ts';
+import { teamRoutes } from './routes/teams.ts';
+
+export const teamsModule = {
+  records: [grantRecords, hostRequestRecords, teamInvitationRecords, usedNameRecords],
+  commands: teamCommands,
+  routes: [teamRoutes, teamInvitationRoutes, grantRoutes, ownerRoutes, clusterHostRoutes],
+};
+
+type TeamsModuleDeps = CatalogServices &
+  AccessServices &
+  HostsServices & { readonly commandTable: CommandTable; readonly clock: Clock };
+
+/** Creates the services that give names to teams and hosts to private clusters. */
+export function createTeamsModule(deps: TeamsModuleDeps) {
+  const { catalog, runner, access, view, commandTable, clock } = deps;
+  const records = catalogViewOf(catalog);
+  const ownership = new NameOwnership(records, runner);
+  // After a partition, the first owner of a name must win. The catalog would keep the newer one.
+  deps.controllers.define({
+    name: 'name-owners',
+    watches: [
+      watchRecords(catalog, [ownerRecords], (key) => [key]),
+      watchRecords(catalog, [usedNameRecords], (key) => [key.replace(usedNameRecords.name, ownerRecords.name)]),
+    ],
+    keys: () => catalog.keys(ownerRecords.prefix()),
+    stewardKey: () => TEAMS_STEWARD_KEY,
+    debounceMs: 100,
+    reconcile: (key) =>
+      deps.steward.change(TEAMS_STEWARD_KEY, () => {
+        const ownership = ownerRecords.owns(key) ? records.get(key) : undefined;
+        return ownership === undefined ? [] : settleOwnership(records, ownership);
+      }),
+  });
+  catalog.extendWrites((writes) => recordUsedNames(records, writes, clock.nowMs()));
+  access.allowAcquiring((actor, action, resource) => {
+    const named = acquiredBy(action, resource);
+    return named !== undefined && ownership.teamFor(actor, named) !== undefined;
+  });
+  runner.prepare(async (command, context) => {
+    const { action, resource } = commandTable.definitionOf(command);
+    const named = acquiredBy(action, resource(command));
+    if (named !== undefined) await ownership.acquire(named.kind, named.name, context);
+    if (command.kind === 'volume.create' && context.actor.role !== 'admin') checkAdoption({ records, view }, command);
+  });
+  for (const kind of ['cluster.add-host', 'cluster.remove-host'] as const)
+    runner.check(kind, (command) => checkHostIsVacant({ records, view }, command));
+  const api: TeamsApi = {
+    teams: (isSelected) => listTeams(records, isSelected),
+    teamInvitations: (team) => pendingInvitations(records, clock.nowMs(), team),
+    grantUses: (revoked) =>
+      grantUses(records, revoked, ({ group, name }) => deps.hostsApi.containers({ group, app: name })),
+  };
+  return {
+    services: {
+      ownership,
+      confinementOf: confinementOf.bind(undefined, records),
+      needsOwnHost: needsOwnHost.bind(undefined, records),
+    },
+    api,
+  };
+}

@@ -1,0 +1,115 @@
+import Type from 'typebox';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { withoutTrailingSlash } from '../../../../protocol/host-grants.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import { Name } from '../../../../protocol/schemas/foundation/common.ts';
+import { Grant, GrantChange, GrantUse, PrivilegeSchema } from '../../../../protocol/schemas/tenancy/team-requests.ts';
+import { actorOf, run } from '../../../foundation/http/command.ts';
+import { requires } from '../../../foundation/http/permission.ts';
+import type { Routes } from '../../../foundation/http/route-context.ts';
+import { query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
+import type { TeamsPlatform } from '../api.ts';
+import { type StoppableUse, stopCommands } from '../core/grant-uses.ts';
+import { grantRecordOf } from '../core/grants.ts';
+import { NAMED_MAX } from '../core/teams.ts';
+
+const path = '/v1/teams/:team/grants/:cluster';
+const params = Type.Object({ team: Name, cluster: Name });
+const tags = ['teams'];
+const uses = Type.Array(ref(GrantUse));
+
+const withoutCommand = ({ stop: _stop, ...use }: StoppableUse): GrantUse => use;
+
+/** Registers the routes that change a team's grants, and that find and stop what uses revoked ones. */
+export const grantRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
+  const heldBy = ({ team: name, cluster }: Type.Static<typeof params>) => {
+    const [team] = platform.teams((each) => each === name);
+    return team?.grants.find((grant) => grant.cluster === cluster)?.privileges ?? [];
+  };
+  const usesOf = ({ team, cluster }: Type.Static<typeof params>, privileges: Grant['privileges']) => {
+    if (platform.teams((each) => each === team).length === 0)
+      throw new ShoalError('not-found', msg('access.not-found', { kind: 'team', name: team }));
+    return platform.grantUses({ team, cluster, privileges: privileges.map(withoutTrailingSlash) });
+  };
+
+  app.put(
+    path,
+    {
+      config: requires('grant.set', 'team'),
+      schema: {
+        operationId: 'setGrant',
+        summary: 'Grant privileges to a team',
+        description:
+          "Replaces a team's privileges in a cluster. An empty list revokes them all. Nothing is stopped: `uses` lists what still uses the revoked ones.",
+        tags,
+        params,
+        body: ref(GrantChange),
+        response: responses({ 200: Type.Object({ ...Grant.properties, uses }) }),
+      },
+    },
+    async (request, reply) => {
+      const before = heldBy(request.params);
+      const grant = grantRecordOf({ ...request.params, ...request.body });
+      const { body } = await run(platform, request, reply, { kind: 'grant.set', ...grant });
+      return {
+        ...(body as Grant),
+        uses: platform.grantUses({ ...request.params, privileges: before }).map(withoutCommand),
+      };
+    },
+  );
+
+  app.get(
+    `${path}/uses`,
+    {
+      config: requires('read', 'team'),
+      schema: {
+        operationId: 'getGrantUses',
+        summary: 'List what uses a revoked privilege',
+        description:
+          'Lists the deployments, runs, routes and builds that use a privilege which the team does not have.',
+        tags,
+        params,
+        querystring: query({ privilege: PrivilegeSchema }),
+        response: responses({ 200: Type.Object({ uses }) }),
+      },
+    },
+    (request) => ({ uses: usesOf(request.params, [request.query.privilege]).map(withoutCommand) }),
+  );
+
+  app.post(
+    `${path}/stop`,
+    {
+      config: requires('grant.set', 'team'),
+      schema: {
+        operationId: 'stopGrantUses',
+        summary: 'Stop what uses revoked privileges',
+        description:
+          'Undeploys the apps, suspends the cron jobs, deletes the routes and cancels the runs and builds that use these privileges without a grant. Versions and volumes are kept.',
+        tags,
+        params,
+        body: ref(GrantChange),
+        response: responses({ 200: Type.Object({ uses }) }),
+      },
+    },
+    async (request) => {
+      const found = usesOf(request.params, request.body.privileges);
+      const failures: Message[] = [];
+      const steps = found.flatMap((use) => stopCommands(use).map((stop) => ({ ...use, stop })));
+      for (const { stop, group, name, id } of steps) {
+        // One that cannot be stopped must not keep the others running.
+        await platform
+          .run(stop, { actor: actorOf(request), isAutomatic: true, signal: deadlineAfter(limits.apiCommandMs) })
+          .catch((error: unknown) => {
+            if (!(error instanceof ShoalError)) throw error;
+            if (error.code !== 'not-found')
+              failures.push(msg('common.labelled', { label: `${group}/${name ?? id}`, text: error.codedMessage }));
+          });
+      }
+      if (failures.length > 0)
+        throw new ShoalError('conflict', msg('grants.not-stopped', { errors: failures.slice(0, NAMED_MAX) }));
+      return { uses: found.map(withoutCommand) };
+    },
+  );
+};

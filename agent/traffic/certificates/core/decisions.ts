@@ -1,0 +1,86 @@
+import { msg } from '../../../../protocol/messages/message.ts';
+import {
+  type AcmeRecord,
+  type AuthorityRecord,
+  certificateLimits,
+  LETS_ENCRYPT_DIRECTORY,
+  type UploadRecord,
+} from '../../../../protocol/schemas/traffic/certificate.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import { acmeRecord, authorityRecords, consoleRecord, uploadRecords } from '../records.ts';
+import { authoritiesOf } from './inventory.ts';
+
+/** The body is empty because it is stored for retries, and these records contain keys. */
+const write = (key: string, value: object | undefined): Verdict => ({
+  ok: true,
+  writes: [{ key, value }],
+  body: {},
+  primaryKey: key,
+});
+const keep = (key: string): Verdict => ({ ok: true, writes: [], body: {}, primaryKey: key });
+const updated = (context: DecideContext) => ({ updatedAt: timestamp(context), updatedBy: context.actor.id });
+
+/** Adds an uploaded certificate, or replaces the one with the same name. */
+export function putUpload(command: CommandOf<'certificate.put'>, view: CatalogView, context: DecideContext): Verdict {
+  const { certificate: name, names, stored } = command;
+  const key = uploadRecords.key(name);
+  if (view.get(key) === undefined && view.list(uploadRecords.prefix()).length >= certificateLimits.uploads) {
+    return refuse('conflict', msg('certificates.too-many-uploads', { max: certificateLimits.uploads }));
+  }
+  return write(key, { name, names, ...stored, ...updated(context) } satisfies UploadRecord);
+}
+
+export function deleteUpload({ certificate: name }: CommandOf<'certificate.delete'>, view: CatalogView): Verdict {
+  const key = uploadRecords.key(name);
+  if (view.get(key) === undefined) return refuse('not-found', msg('certificates.upload-not-found', { name }));
+  return write(key, undefined);
+}
+
+/** Enables or disables ACME. The account key is created the first time and never changes. */
+export function setAcme(command: CommandOf<'acme.set'>, view: CatalogView, context: DecideContext): Verdict {
+  const key = acmeRecord.key();
+  const before = view.get(key);
+  const email = command.email ?? before?.email;
+  if (email === undefined) {
+    if (!command.isEnabled) return keep(key);
+    const fieldErrors = [{ pointer: '/email', detail: msg('certificates.field-required') }];
+    return refuse('invalid-request', msg('certificates.email-required'), fieldErrors);
+  }
+  const directory = command.directory ?? before?.directory ?? LETS_ENCRYPT_DIRECTORY;
+  const caPem = command.caPem ?? (directory === before?.directory ? before.caPem : undefined);
+  return write(key, {
+    isEnabled: command.isEnabled,
+    email,
+    directory,
+    ...(caPem === undefined ? {} : { caPem }),
+    account: before?.account ?? command.newAccount,
+    ...updated(context),
+  } satisfies AcmeRecord);
+}
+
+/** Stores the proposed CA unless the mesh has one. Either way the sender receives the mesh's CA, as the primary record. */
+export function createAuthority(command: CommandOf<'ca.create'>, view: CatalogView, context: DecideContext): Verdict {
+  const [existing] = authoritiesOf(view);
+  if (existing !== undefined) return keep(authorityRecords.key(existing.id));
+  const { id, stored } = command;
+  return write(authorityRecords.key(id), { id, ...stored, createdAt: timestamp(context) } satisfies AuthorityRecord);
+}
+
+/** Replaces the CA, and the ACME account key, whose holder could order certificates for every name that the ingress serves. */
+export function replaceAuthority(command: CommandOf<'ca.replace'>, view: CatalogView, context: DecideContext): Verdict {
+  const { id, stored, newAccount } = command;
+  const old = authoritiesOf(view);
+  const generation = (old[0]?.generation ?? 0) + 1;
+  const acme = view.get(acmeRecord.key());
+  const primaryKey = authorityRecords.key(id);
+  const writes = [
+    ...old.map((authority) => ({ key: authorityRecords.key(authority.id), value: undefined })),
+    { key: primaryKey, value: { id, ...stored, generation, createdAt: timestamp(context) } satisfies AuthorityRecord },
+    ...(acme === undefined ? [] : [{ key: acmeRecord.key(), value: { ...acme, account: newAccount } }]),
+  ];
+  return { ok: true, writes, body: {}, primaryKey };
+}
+
+export const setConsole = ({ name }: CommandOf<'console.set'>): Verdict =>
+  write(consoleRecord.key(), name === undefined ? {} : { name });

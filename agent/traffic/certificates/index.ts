@@ -1,0 +1,225 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import { type Certificate, LETS_ENCRYPT_DIRECTORY } from '../../../protocol/schemas/traffic/certificate.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { CatalogServices } from '../../foundation/catalog/index.ts';
+import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import type { EventsServices } from '../../foundation/events/index.ts';
+import type { HostsServices } from '../../foundation/hosts/index.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import { watch } from '../../foundation/lib/controllers/controller.ts';
+import { Emitter } from '../../foundation/lib/emitter.ts';
+import type { Log } from '../../foundation/lib/log.ts';
+import { gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
+import type { TlsSource } from '../../foundation/lib/tls-source.ts';
+import type { Acme } from './acme.ts';
+import { AcmeOrders } from './acme-orders.ts';
+import type { CertificatesApi } from './api.ts';
+import type { CertificateSource } from './certificate-source.ts';
+import type { ChallengeZones } from './challenge-zones.ts';
+import { certificateCommands } from './commands.ts';
+import { listCertificates } from './core/certificate-list.ts';
+import { type Inventory, keyPurposes, readInventory } from './core/inventory.ts';
+import { isServerName, isWildcard } from './core/names.ts';
+import { warningOf } from './core/warnings.ts';
+import { fingerprintOf } from './fingerprint.ts';
+import { HostCertificates } from './host-certificates.ts';
+import { MeshCa } from './mesh-ca.ts';
+import { encryptKey, generateKey, parseCertificate } from './pem.ts';
+import {
+  AUTHORITY_STEWARD_KEY,
+  acmeRecord,
+  authorityRecords,
+  consoleRecord,
+  issuedRecords,
+  nameIn,
+  orderRecords,
+  stewardKeyOf,
+  uploadRecords,
+} from './records.ts';
+import { certificateRoutes, consoleNameRoutes, issuerRoutes } from './routes.ts';
+import { ServedCertificates } from './served-certificates.ts';
+import type { Signer } from './signer.ts';
+import { UnusableUploads } from './unusable-uploads.ts';
+
+export const certificatesModule = {
+  records: [authorityRecords, issuedRecords, uploadRecords, orderRecords, acmeRecord, consoleRecord],
+  commands: certificateCommands,
+  routes: [certificateRoutes, issuerRoutes, consoleNameRoutes],
+};
+
+/** What the certificates module needs from outside. */
+export interface CertificatesAdapters {
+  readonly signer: Signer;
+  readonly acme: Acme;
+}
+
+export type CertificatesModuleDeps = CertificatesAdapters &
+  CatalogServices &
+  EventsServices &
+  HostsServices & {
+    readonly challengeZones: () => ChallengeZones;
+    readonly hostId: HostId;
+    readonly clock: Clock;
+    readonly log: Log;
+  };
+
+/** Creates the services that obtain, renew and select the certificates that the ingress serves. */
+export function createCertificatesModule(deps: CertificatesModuleDeps) {
+  const { catalog, controllers, clock } = deps;
+  const stopping = new AbortController();
+  let routeNames: readonly string[] = [];
+  let domain: string | undefined;
+  let names: ReadonlySet<string> = new Set();
+  const consoleNames = () => [catalog.get(consoleRecord.key())?.value.name ?? []].flat();
+  const unusable = new UnusableUploads();
+  const zones = deps.challengeZones;
+  const inventory = () =>
+    readInventory(catalogViewOf(catalog), names, clock.nowMs(), (upload) => unusable.reasonOf(upload), zones().list());
+  const served = new ServedCertificates({ ...deps, inventory });
+  const meshCa = new MeshCa({ ...deps, inventory });
+  const orders = new AcmeOrders({ ...deps, inventory, zones });
+
+  const namesChanged = new Emitter<[names: ReadonlySet<string>]>();
+  const zonesChanged = new Emitter();
+  const updateNames = (): void => {
+    const before = names;
+    const canShare =
+      domain !== undefined && catalog.get(acmeRecord.key())?.value.isEnabled && zones().list().length > 0;
+    names = new Set(
+      [...routeNames, ...(canShare ? [`*.${domain}`] : [])].filter(isServerName).sort().concat(consoleNames()),
+    );
+    const changed = names.symmetricDifference(before);
+    if (changed.size === 0) return;
+    namesChanged.emit(changed);
+    // At once, so that the proxy never gets a route without its stored certificate.
+    served.refresh();
+  };
+  catalog.onChange((keys) => {
+    if (keys.some((key) => consoleRecord.owns(key) || acmeRecord.owns(key))) updateNames();
+  });
+  zonesChanged.on(updateNames);
+  // The state of a wildcard decides whether the names below it need orders of their own.
+  const affectedBy = (changed: readonly string[]) => (changed.some(isWildcard) ? 'all' : changed);
+
+  // Renewals and deletions have days to spare, so they wait for a resync.
+  const perName = {
+    watches: [
+      watch(namesChanged, (changed) => affectedBy([...changed])),
+      watch(zonesChanged),
+      watchRecords(catalog, [issuedRecords, orderRecords], (key) => affectedBy([nameIn(key)])),
+      watchRecords(catalog, [authorityRecords, uploadRecords, acmeRecord]),
+      watch(deps.cipher.keyAdded),
+    ],
+    keys: () => [...names, ...[issuedRecords, orderRecords].flatMap((kind) => catalog.keys(kind.prefix()).map(nameIn))],
+    stewardKey: stewardKeyOf,
+    requires: ['synced'],
+    concurrency: 1,
+  } as const;
+  // Separate controllers, so that a slow ACME server never delays a certificate from the mesh's CA.
+  controllers.define({ ...perName, name: 'certificates', reconcile: (name, signal) => meshCa.reconcile(name, signal) });
+  controllers.define({
+    ...perName,
+    name: 'acme-orders',
+    requires: ['synced', 'resumed'],
+    reconcile: (name, signal) => orders.reconcile(name, signal),
+    forget: (name) => orders.forget(name),
+  });
+  controllers.define({
+    name: 'certificate-authority',
+    watches: [watchRecords(catalog, [authorityRecords])],
+    stewardKey: () => AUTHORITY_STEWARD_KEY,
+    requires: ['synced'],
+    reconcile: () => meshCa.removeNewerAuthorities(),
+  });
+  controllers.define({
+    name: 'uploaded-certificates',
+    watches: [watchRecords(catalog, [uploadRecords], (key) => [nameIn(key)])],
+    keys: () => catalog.keys(uploadRecords.prefix()).map(nameIn),
+    stewardKey: uploadRecords.key,
+    requires: ['synced'],
+    reconcile: (name) => unusable.report(catalog.get(uploadRecords.key(name))?.value, deps.events),
+  });
+  controllers.define({
+    name: 'served-certificates',
+    watches: [
+      watchRecords(catalog, certificatesModule.records),
+      watch(namesChanged),
+      watch(zonesChanged),
+      watch(deps.cipher.keyAdded),
+    ],
+    reconcile: () => served.refresh(),
+  });
+
+  const certificates: CertificateSource = {
+    setNames(wanted, wantedDomain) {
+      [routeNames, domain] = [wanted, wantedDomain];
+      updateNames();
+    },
+    warnings() {
+      const current = inventory();
+      return (name) => warningOf(current, name);
+    },
+    served: () => served.current,
+    consoleName: () => consoleNames()[0],
+    onChange: (handler) => served.changed.on(handler),
+  };
+
+  /** Creates the source of certificates for the listeners of a host with these names and addresses. */
+  const hostCertificates = (hostNames: () => readonly string[]): TlsSource =>
+    new HostCertificates({
+      meshCa,
+      clock,
+      signal: stopping.signal,
+      names: () => [...hostNames(), ...consoleNames()],
+      named: () => consoleNames().map((name) => served.externalFor(name))[0],
+    });
+
+  return {
+    services: { certificates, hostCertificates, meshCa, challengeZonesChanged: () => zonesChanged.emit() },
+    api: createApi(deps, inventory, meshCa),
+    metrics: [expiryGauge(() => listCertificates(inventory()))],
+    init: () => void served.refresh(),
+    stop: () => stopping.abort(),
+  };
+}
+
+export type CertificatesServices = ReturnType<typeof createCertificatesModule>['services'];
+
+function createApi(deps: CertificatesModuleDeps, inventory: () => Inventory, meshCa: MeshCa): CertificatesApi {
+  const { catalog, cipher, clock } = deps;
+  return {
+    certificates: {
+      list: () => listCertificates(inventory()),
+      prepareUpload(name, upload) {
+        const certificate = parseCertificate(upload, clock.nowMs());
+        return { names: certificate.names, stored: encryptKey(certificate, cipher, keyPurposes.certificate(name)) };
+      },
+      async authority(signal) {
+        const { certPem, issuer: subject, createdAt, notAfter } = await meshCa.authority(signal);
+        return { certPem, fingerprint: fingerprintOf(certPem), subject, createdAt, notAfter };
+      },
+      newAuthority: () => meshCa.generate(),
+      console: () => catalog.get(consoleRecord.key())?.value ?? {},
+      acme() {
+        const record = catalog.get(acmeRecord.key())?.value;
+        if (record === undefined) return { isEnabled: false, directory: LETS_ENCRYPT_DIRECTORY };
+        const { account: _account, ...settings } = record;
+        return settings;
+      },
+      newAcmeAccount() {
+        const { keyPem, thumbprint } = generateKey();
+        return { encryptedKey: cipher.encrypt(keyPem, keyPurposes.account), thumbprint };
+      },
+    },
+  };
+}
+
+/** Automatic certificates that no route needs are left out: they expire by design, and must not trigger alerts. */
+function expiryGauge(list: () => readonly Certificate[]): MetricDefinition {
+  const samples = () =>
+    list()
+      .filter(({ source, state }) => source === 'uploaded' || state === 'active')
+      .map(({ name, source, notAfter }) => [{ name, source }, Date.parse(notAfter) / 1_000] as const);
+  const help = 'When a certificate expires, in seconds since the Unix epoch';
+  return gauge('shoal_certificate_expiry_timestamp_seconds', help, samples, ['name', 'source']);
+}

@@ -1,0 +1,86 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { CatalogServices } from '../../foundation/catalog/index.ts';
+import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import type { CertificatesServices } from '../certificates/index.ts';
+import type { HostsServices } from '../../foundation/hosts/index.ts';
+import type { FloatingServices } from '../ingress/floating/index.ts';
+import type { IngressServices } from '../ingress/index.ts';
+import type { NetworkServices } from '../network/index.ts';
+import type { DnsApi } from './api.ts';
+import { ChallengePublisher } from './challenge-publisher.ts';
+import { dnsCommands } from './commands.ts';
+import { leaveDelayMs } from './core/leave-delay.ts';
+import { readZones } from './core/zones.ts';
+import { checkDelegations } from './delegation-checker.ts';
+import type { DnsClient } from './dns-client.ts';
+import { dnsHosts } from './dns-hosts.ts';
+import { createDomainChecker } from './domain-checker.ts';
+import type { DnsProvider } from './providers/dns-provider.ts';
+import { createProviderZones } from './providers/provider-zones.ts';
+import { ZoneSyncer, type ZoneSyncerDeps } from './providers/zone-syncer.ts';
+import { dnsChallengeRecords, dnsCheckRecords, dnsSyncRecords, dnsZoneRecords } from './records.ts';
+import { dnsRoutes } from './routes.ts';
+import { serveZones } from './serve-zones.ts';
+import { createZoneReader } from './zone-reader.ts';
+
+/** How often a host looks for a new, lost or deprecated IPv6 address, while a zone publishes it. */
+const ADDRESSES_EVERY_MS = 10_000;
+
+export const dnsModule = {
+  records: [dnsZoneRecords, dnsChallengeRecords, dnsCheckRecords, dnsSyncRecords],
+  commands: dnsCommands,
+  routes: [dnsRoutes],
+};
+
+/** What the DNS module needs from outside. */
+export interface DnsAdapters {
+  readonly dnsProvider: DnsProvider;
+  readonly dnsClient: DnsClient;
+}
+
+export type DnsModuleDeps = DnsAdapters &
+  CatalogServices &
+  HostsServices &
+  NetworkServices &
+  CertificatesServices &
+  IngressServices &
+  Pick<FloatingServices, 'ingressAddress'> &
+  Omit<ZoneSyncerDeps, 'hosts'> & { readonly hostId: HostId };
+
+/** Creates the services that make the names of the mesh's zones lead to the ingress hosts. */
+export function createDnsModule(deps: DnsModuleDeps) {
+  const catalog = catalogViewOf(deps.catalog);
+  const hosts = () => dnsHosts(deps.view, deps.routeTable().settings);
+  new ZoneSyncer({ ...deps, hosts });
+  serveZones({ ...deps, hosts });
+  deps.controllers.define({
+    name: 'dns-own-addresses',
+    watches: [watchRecords(deps.catalog, [dnsZoneRecords], () => [''])],
+    reconcile() {
+      if (readZones(catalog).length === 0) return;
+      deps.checkOwnAddresses();
+      return { requeueAfterMs: ADDRESSES_EVERY_MS };
+    },
+  });
+  const check = checkDelegations({ ...deps, hosts });
+  const challengeZones = new ChallengePublisher({ ...deps, hosts });
+  deps.catalog.onChange((keys) => {
+    if (keys.some((key) => dnsZoneRecords.owns(key) || dnsCheckRecords.owns(key))) deps.challengeZonesChanged();
+  });
+  const dnsProviders = createProviderZones(deps);
+  const api: DnsApi = {
+    dnsZones: createZoneReader({ ...deps, catalog, hosts, check, dnsProviders }),
+    dnsProviders,
+    checkRouteDomain: createDomainChecker({ ...deps, catalog, hosts }),
+  };
+  return {
+    services: {
+      dnsLeaveDelayMs: (hostId: HostId) => leaveDelayMs(hostId, readZones(catalog), hosts()),
+      dnsZones: () => readZones(catalog),
+      dnsHosts: hosts,
+      challengeZones,
+    },
+    api,
+  };
+}

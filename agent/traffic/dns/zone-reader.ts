@@ -1,0 +1,116 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { DnsZoneRecord } from '../../../protocol/schemas/traffic/dns.ts';
+import type { DnsCheckRecord, DnsProblem, DnsZone } from '../../../protocol/schemas/traffic/dns-zone.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
+import type { RouteTable } from '../ingress/core/route-table.ts';
+import { isPrivateIp } from '../../foundation/lib/core/is-private-ip.ts';
+import type { DnsFailure, DnsZoneReader } from './api.ts';
+import { chooseNameServers } from './core/choose-name-servers.ts';
+import { delegationRecords, describeNameServers, nameServerProblems, warning } from './core/delegation.ts';
+import { type DnsHost, wantedAddresses } from './core/wanted-addresses.ts';
+import { routeNamesOf } from './core/zone-decisions.ts';
+import { lastCheckOf, nameServersOf, readZones } from './core/zones.ts';
+import type { ProviderZones } from './providers/provider-zones.ts';
+import { dnsZoneRecords } from './records.ts';
+
+export interface ZoneReaderDeps {
+  readonly catalog: CatalogView;
+  readonly view: Pick<MeshView, 'recordOf'>;
+  readonly routeTable: () => RouteTable;
+  readonly hosts: () => readonly DnsHost[];
+  readonly dnsProviders: Pick<ProviderZones, 'lastCheckOf'>;
+  readonly check: (zone: DnsZoneRecord) => Promise<DnsCheckRecord>;
+}
+
+const isFailure = ({ isWarning }: DnsProblem): boolean => !isWarning;
+/** Many visitors and resolvers have only IPv4, so a public IPv6 address does not make up for a private IPv4 one. */
+const hasPublicAddress = ({ addresses }: DnsHost): boolean => addresses.length > 0 && !addresses.some(isPrivateIp);
+
+function stateOf(problems: readonly DnsProblem[], isChecked: boolean): DnsZone['state'] {
+  if (problems.some(isFailure)) return 'failing';
+  if (!isChecked) return 'unchecked';
+  return problems.length > 0 ? 'warning' : 'ok';
+}
+
+export function createZoneReader({
+  catalog,
+  view,
+  routeTable,
+  hosts,
+  check,
+  dnsProviders,
+}: ZoneReaderDeps): DnsZoneReader {
+  function find(name: string): DnsZoneRecord {
+    const zone = catalog.get(dnsZoneRecords.key(name));
+    if (zone === undefined) throw new ShoalError('not-found', msg('dns.zone-not-found', { zone: name }));
+    return zone;
+  }
+
+  function describe(zone: DnsZoneRecord, fresh?: DnsCheckRecord): DnsZone {
+    const { provider } = zone;
+    const checked = provider.type === 'mesh' ? (fresh ?? lastCheckOf(catalog, zone)) : dnsProviders.lastCheckOf(zone);
+    const all = hosts();
+    const nameServers = describeNameServers(zone, all);
+    const hidden = all.filter(
+      (host) =>
+        host.isAlive &&
+        (host.isIngress || nameServers.some(({ hostId }) => hostId === host.hostId)) &&
+        !hasPublicAddress(host),
+    );
+    const problems = [...nameServerProblems(zone, all), ...(checked?.problems ?? [])];
+    if (provider.type !== 'mesh' && wantedAddresses(all).length === 0)
+      problems.push(warning(msg('dns-sync.no-addresses')));
+    const state = stateOf(problems, checked !== undefined);
+    // This is intended on a LAN, so it leaves the state as it is.
+    if (hidden.length > 0)
+      problems.push(warning(msg('dns.private-addresses', { hosts: hidden.map(({ name }) => name) })));
+    return {
+      name: zone.name,
+      provider: provider.type,
+      ...(provider.type === 'rfc2136' && {
+        rfc2136: { server: provider.server, keyName: provider.keyName, algorithm: provider.algorithm },
+      }),
+      state,
+      problems,
+      addresses: wantedAddresses(all),
+      nameServers,
+      records: delegationRecords(zone.name, nameServers),
+    };
+  }
+
+  return {
+    list: () => readZones(catalog).map((zone) => describe(zone)),
+    get: (name) => describe(find(name)),
+    async check(name) {
+      const zone = find(name);
+      return describe(zone, zone.provider.type === 'mesh' ? await check(zone) : undefined);
+    },
+    chooseNameServers(zone, request) {
+      const candidates = hosts().map((host) => ({
+        ...host,
+        hasPublicAddress: hasPublicAddress(host),
+        hasNetworkService: view.recordOf(host.hostId)?.network?.hasOwnFault !== true,
+        isPortTaken: (view.recordOf(host.hostId)?.containers ?? []).some(({ ports }) =>
+          ports?.some(({ host }) => host === 53),
+        ),
+      }));
+      const current = nameServersOf(catalog.get(dnsZoneRecords.key(zone)));
+      const routeNames = routeNamesOf(routeTable());
+      const chosen = chooseNameServers({ ...request, zone, hosts: candidates, current, routeNames });
+      if (Array.isArray(chosen)) return chosen;
+      throw new ShoalError(chosen.code, chosen.codedDetail, { fieldErrors: chosen.fieldErrors });
+    },
+    failures: () =>
+      readZones(catalog).flatMap((record): DnsFailure[] => {
+        const [zone, hostIds] = [record.name, nameServersOf(record).map(({ hostId }) => hostId)];
+        const ofHosts = nameServerProblems(record, hosts()).find(isFailure);
+        const ofRecords = lastCheckOf(catalog, record)?.problems.find(isFailure);
+        return [
+          ...(ofHosts ? [{ zone, kind: 'dns.name-servers', problem: ofHosts, hostIds } as const] : []),
+          ...(ofRecords ? [{ zone, kind: 'dns.delegation', problem: ofRecords, hostIds: [] } as const] : []),
+        ];
+      }),
+  };
+}

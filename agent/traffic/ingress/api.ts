@@ -1,0 +1,41 @@
+import type {
+  Ingress,
+  Route,
+  RoutePlan,
+  RoutePlanRequest,
+  RouteRecord,
+  RouteSignInRequest,
+} from '../../../protocol/schemas/traffic/route.ts';
+import type { ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
+import type { CatalogApi } from '../../foundation/catalog/api.ts';
+import type { Actor } from '../../foundation/catalog/core/permission.ts';
+
+/** Reads routes and the state of the ingress. */
+export interface IngressReader {
+  routes(filter: { readonly group?: string; readonly app?: string; readonly isFailing?: boolean }): readonly Route[];
+  /** Returns a stored route in the form that the API serves. */
+  describe(record: RouteRecord): Route;
+  /** Adds the recent traffic and the breaker states, from the hosts that respond. */
+  withStats(routes: readonly Route[]): Promise<readonly Route[]>;
+  /** Adds `portWarning` to each route whose app does not listen on its port. */
+  withPortWarnings(routes: readonly Route[]): Promise<Route[]>;
+  listeningPortsOf(app: Pick<Route, 'group' | 'app'>): Promise<ListeningPorts>;
+  /** Returns the routes as they would be added, and changes nothing. @throws ShoalError as the command would */
+  plan(group: string, app: string, request: RoutePlanRequest, actor: Actor): Promise<RoutePlan>;
+  /** Returns the URL that signs a browser in to a route. @throws ShoalError not-found, forbidden */
+  signInUrl(
+    route: Readonly<Record<'group' | 'app' | 'route', string>>,
+    request: RouteSignInRequest,
+    actor: Actor,
+  ): string;
+  /** Returns the settings, and the state of every host. */
+  status(): Promise<Ingress>;
+}
+
+/** What the HTTP API uses of the ingress module. */
+export interface IngressApi {
+  readonly ingress: IngressReader;
+}
+
+/** What the HTTP routes of this module need. */
+export type IngressPlatform = IngressApi & CatalogApi;

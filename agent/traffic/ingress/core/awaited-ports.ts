@@ -1,0 +1,64 @@
+import { isAwaitedRoute } from '../../../../protocol/route-ports.ts';
+import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
+import { ROUTE_POLICIES, type RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { runningOperation } from '../../../workloads/apps/core/operations.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
+import { routeRecords } from '../records.ts';
+
+/** Returns the routes of an app, without those of an earlier app of the same name. */
+export function routesOfApp(view: CatalogView, group: string, app: string): RouteRecord[] {
+  const uid = readApp(view, group, app)?.uid;
+  return view.list(routeRecords.prefix(group, app)).flatMap(({ value }) => (value.appUid === uid ? value : []));
+}
+
+/** Returns the ports that a deploy waits for, sorted. `namedIds` are the routes that the deploy itself names. */
+export function portsToAwait(routes: readonly RouteRecord[], namedIds: readonly string[] = []): number[] {
+  const awaited = routes.filter((route) => isAwaitedRoute(route, namedIds.includes(route.id)));
+  return [...new Set(awaited.map(({ targetPort }) => targetPort))].sort((a, b) => a - b);
+}
+
+/** Returns the ports that a waking app waits for. A default route without a name counts too, if there is no other. */
+export function portsToWake(routes: readonly RouteRecord[]): number[] {
+  const ports = portsToAwait(routes);
+  return ports.length > 0
+    ? ports
+    : portsToAwait(
+        routes,
+        routes.map(({ id }) => id),
+      );
+}
+
+/** Returns the field that makes a deploy wait for these ports. It is left out if it changes nothing, or an older member could not read it. */
+export function awaitedPortsField(view: CatalogView, current: readonly RouteRecord[], awaitedPorts: number[]) {
+  const isDefault = portsToAwait(current).join() === awaitedPorts.join();
+  return isDefault || !isFeatureUsable(view, ROUTE_POLICIES) ? {} : { awaitedPorts };
+}
+
+/** Checks whether requests are waiting for a container whose version has run before. */
+export function isWaking(view: CatalogView, { group, app }: Pick<ContainerState, 'group' | 'app'>): boolean {
+  const record = readApp(view, group, app);
+  return record?.sleep?.ports !== undefined && record.deployments.every((each) => !runningOperation(view, each));
+}
+
+/**
+ * Returns the ports that must accept connections before a container is ready, or undefined if its version is not the deployed one.
+ * Only a deploy and a waking app wait. A replacement, a restart or a rollback must not fail because one route of a working app is wrong.
+ */
+export function awaitedPortsOf(
+  view: CatalogView,
+  { group, app, cluster, version }: Pick<ContainerState, 'group' | 'app' | 'cluster' | 'version'>,
+): readonly number[] | undefined {
+  const record = readApp(view, group, app);
+  const deployment = record?.deployments.find((each) => each.cluster === cluster);
+  if (deployment?.version !== version) return undefined;
+  const operation = runningOperation(view, deployment);
+  const isDeploy = operation?.kind === 'deploy' || operation?.kind === 'upgrade';
+  if (!isDeploy && record?.sleep?.ports !== undefined) return record.sleep.ports;
+  if (!isDeploy || operation.version !== version || operation.runId !== undefined) return [];
+  if (operation.awaitedPorts !== undefined) return operation.awaitedPorts;
+  // While older members exist, a deploy cannot say that it changes the port of a route, so the routes may be out of date.
+  const ports = portsToAwait(routesOfApp(view, group, app));
+  return ports.length > 0 && isFeatureUsable(view, ROUTE_POLICIES) ? ports : [];
+}

@@ -1,0 +1,208 @@
+import { fitsConstraint } from '../../../../protocol/fits-constraint.ts';
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import { toDnsLabel } from '../../../../protocol/names.ts';
+import { formatRoute } from '../../../../protocol/route-syntax.ts';
+import { BEHIND_NAT_LABEL, WAS_REACHABLE_LABEL } from '../../../../protocol/schemas/foundation/reachability.ts';
+import { type IngressSettings, type RouteRecord, routeLimits } from '../../../../protocol/schemas/traffic/route.ts';
+import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { WORKER_LABEL } from '../../../../protocol/worker-labels.ts';
+import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { forkOf } from '../../../workloads/apps/core/groups.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { hash64 } from '../../../foundation/lib/core/hash.ts';
+import { compareText } from '../../../foundation/lib/core/order.ts';
+import type { PortKey } from '../../../workloads/placement/core/ports.ts';
+import { ingressSettingsRecord, routeRecords } from '../records.ts';
+import { inheritedPolicies, withForkSignIn, withInherited } from './inherited-policies.ts';
+
+/** Something that only one route can have: a name with a path, a host port, a subdomain, or the role of the default route. */
+interface Binding {
+  /** For example `shop.example.com/api` or `tcp/5432`. */
+  readonly what: string;
+  /** The field of the request that asks for it. */
+  readonly field: 'host' | 'port' | 'default';
+}
+
+/** A binding of `route` that the older route `holder` also has. */
+export interface Conflict extends Binding {
+  readonly route: RouteRecord;
+  readonly holder: RouteRecord;
+}
+
+/** The routes of all existing apps, with conflicting bindings settled. Members with the same catalog have the same table. */
+export interface RouteTable {
+  readonly settings: IngressSettings;
+  /** Sorted by key. */
+  readonly all: readonly RouteRecord[];
+  /** The routes that hold their address, oldest first. At most one has `default` set. */
+  readonly served: readonly RouteRecord[];
+  /** The route that holds each binding, by `what`. */
+  readonly holders: ReadonlyMap<string, RouteRecord>;
+  /** By the id of the route that lost. */
+  readonly conflicts: ReadonlyMap<string, Conflict>;
+  /** The team of each group that a policy concerns. Groups of the mesh admins are absent. */
+  readonly teams: ReadonlyMap<string, string>;
+}
+
+const DEFAULT_BINDING: Binding = { what: '(default)', field: 'default' };
+const LABEL_LENGTH_MAX = 63;
+
+/** Returns `group/app`. */
+export const serviceOf = ({ group, app }: Pick<RouteRecord, 'group' | 'app'>): string => `${group}/${app}`;
+
+/** Returns the name that a route serves on ports 80 and 443. */
+export const nameOf = ({ host, subdomain }: RouteRecord, domain: string | undefined): string | undefined =>
+  host ?? (subdomain === undefined || domain === undefined ? undefined : `${subdomain}.${domain}`);
+
+/** Returns the port that a route occupies on the hosts, besides 80 and 443. */
+export function hostPortOf({ protocol, port, targetPort, assignedPort }: RouteRecord): PortKey | undefined {
+  if (protocol === 'tcp' || protocol === 'udp') return `${protocol}/${port ?? targetPort}`;
+  return assignedPort === undefined ? undefined : `tcp/${assignedPort}`;
+}
+
+/** Returns the ports on which ingress hosts accept the PROXY protocol. */
+export const proxyProtocolPortsOf = ({ proxyProtocolPorts = {} }: IngressSettings): PortKey[] =>
+  Object.values(proxyProtocolPorts).map((port): PortKey => `tcp/${port}`);
+
+/** Checks whether a host with these labels serves the HTTP routes. One that joined behind NAT does only if a selector matches it. */
+export const isIngressHost = ({ selector }: IngressSettings, labels: Readonly<Record<string, string>>): boolean =>
+  labels[WORKER_LABEL] === undefined &&
+  (selector.length === 0
+    ? labels[BEHIND_NAT_LABEL] !== 'true' || labels[WAS_REACHABLE_LABEL] === 'true'
+    : selector.every((constraint) => fitsConstraint(labels, constraint)));
+
+const subdomainBinding = (subdomain: string, domain = 'DOMAIN'): string => `${subdomain}.${domain}`;
+
+function bindingsOf(route: RouteRecord, domain: string | undefined): Binding[] {
+  const { host, path = '', subdomain } = route;
+  const port = hostPortOf(route);
+  const bindings: Binding[] = [];
+  if (host !== undefined)
+    bindings.push({ what: route.protocol === 'tls' ? `tls/${host}` : `${host}${path}`, field: 'host' });
+  if (subdomain !== undefined) bindings.push({ what: subdomainBinding(subdomain, domain), field: 'host' });
+  if (port !== undefined) bindings.push({ what: port, field: 'port' });
+  if (route.default === true) bindings.push(DEFAULT_BINDING);
+  return bindings;
+}
+
+/** Returns the first binding of a route that another route holds. */
+export function conflictOf(
+  route: RouteRecord,
+  { holders, settings }: Pick<RouteTable, 'holders' | 'settings'>,
+): Conflict | undefined {
+  for (const binding of bindingsOf(route, settings.domain)) {
+    const holder = holders.get(binding.what);
+    if (holder !== undefined && holder.id !== route.id) return { ...binding, route, holder };
+  }
+  return undefined;
+}
+
+/** Says which route holds the binding, and how to free it. */
+export function describeConflict({ what, field, holder }: Conflict): Message {
+  const params = { route: formatRoute(holder), app: serviceOf(holder), id: holder.id };
+  return field === 'default' ? msg('ingress.default-taken', params) : msg('ingress.address-taken', { ...params, what });
+}
+
+/** Settles conflicting bindings, which arise in a partition: the oldest route wins, then the lowest id. */
+export function settle(all: readonly RouteRecord[], settings: IngressSettings): RouteTable {
+  const holders = new Map<string, RouteRecord>();
+  const conflicts = new Map<string, Conflict>();
+  const served: RouteRecord[] = [];
+  for (const route of all.toSorted((a, b) => compareText(a.createdAt, b.createdAt) || compareText(a.id, b.id))) {
+    const conflict = conflictOf(route, { holders, settings });
+    if (conflict !== undefined) conflicts.set(route.id, conflict);
+    // A route that lost only the default role still serves its own address.
+    if (conflict !== undefined && conflict.field !== 'default') continue;
+    const winner = conflict === undefined ? route : { ...route, default: false };
+    served.push(winner);
+    for (const { what } of bindingsOf(winner, settings.domain)) holders.set(what, winner);
+  }
+  return { settings, all, served, holders, conflicts, teams: new Map() };
+}
+
+/** Reads the table from the catalog. A route counts only while its own app exists, not a later one with the same name. */
+export function readRouteTable(view: CatalogView): RouteTable {
+  const routes = view
+    .list(routeRecords.prefix())
+    .flatMap(({ value }) => (view.get(appRecords.key(value.group, value.app))?.uid === value.appUid ? value : []));
+  return { ...settle(routes, view.get(ingressSettingsRecord.key()) ?? { selector: [] }), teams: teamsOf(view, routes) };
+}
+
+function teamsOf(view: CatalogView, routes: readonly RouteRecord[]): RouteTable['teams'] {
+  const groups = routes.flatMap(({ group, options }) =>
+    (options?.policies ?? []).flatMap(({ forwardAuth }) => [group, forwardAuth?.group ?? group]),
+  );
+  return new Map(
+    groups.flatMap((group) => {
+      const team = ownerOf(view, 'group', group);
+      return team === undefined ? [] : [[group, team] as const];
+    }),
+  );
+}
+
+/** Returns what a route inherits. The records of a deleted app's routes still count, so its preview is not opened first. */
+export function inheritedBy(view: CatalogView, route: RouteRecord): readonly RoutePolicy[] {
+  const { previewOf, isOfFork, internal, group } = route;
+  const ofParent =
+    previewOf === undefined
+      ? []
+      : inheritedPolicies(
+          route,
+          view.list(routeRecords.prefix(previewOf)).map(({ value }) => value),
+        );
+  const needsSignIn = isOfFork && !internal && forkOf(view, group)?.limits.includes('url') !== false;
+  return needsSignIn ? withForkSignIn(route, ofParent) : ofParent;
+}
+
+/** Reads the table for the proxy. In `served`, the routes of previews have their parents' current policies, and those of forks their sign-in. */
+export function readServedTable(view: CatalogView): RouteTable {
+  const table = readRouteTable(view);
+  if (table.served.every(({ previewOf, isOfFork }) => previewOf === undefined && !isOfFork)) return table;
+  const served = table.served.map((route) => withInherited(route, inheritedBy(view, route)));
+  return { ...table, served, teams: teamsOf(view, served) };
+}
+
+/**
+ * Gives an HTTP route without a name the subdomain and port that it needs. It keeps those it has, unless another route holds them.
+ *
+ * @returns undefined if no port is free
+ */
+export function assignAddress(
+  route: RouteRecord,
+  { holders, settings }: RouteTable,
+  isUsedOnHost: (port: PortKey) => boolean = () => false,
+): RouteRecord | undefined {
+  const { id, group, app, targetPort } = route;
+  if (route.protocol !== 'http' || route.host !== undefined) return route;
+  const { domain } = settings;
+  const reserved: readonly string[] = proxyProtocolPortsOf(settings);
+  const isFree = (what: string): boolean =>
+    (holders.get(what)?.id ?? id) === id && !holders.has(`tls/${what}`) && !reserved.includes(what);
+  const assigned = { ...route };
+  if (route.internal !== true) {
+    const base = `${toDnsLabel(app)}-${group}`;
+    const unique = `${base.slice(0, LABEL_LENGTH_MAX - id.length - 1)}-${id}`;
+    assigned.subdomain =
+      [route.subdomain ?? [], base, `${base}-${targetPort}`]
+        .flat()
+        .find((label) => label.length <= LABEL_LENGTH_MAX && isFree(subdomainBinding(label, domain))) ?? unique;
+  }
+  const { assignedPort } = route;
+  if (assignedPort === undefined ? domain !== undefined && route.internal !== true : isFree(`tcp/${assignedPort}`))
+    return assigned;
+  // The lowest free port would collide whenever both sides of a partition assign one.
+  const count = routeLimits.lastPort - routeLimits.firstPort + 1;
+  const start = hash64(id).low;
+  for (let step = 0; step < count; step++) {
+    const port = routeLimits.firstPort + ((start + step) % count);
+    if (isFree(`tcp/${port}`) && !isUsedOnHost(`tcp/${port}`)) return { ...assigned, assignedPort: port };
+  }
+  return undefined;
+}
+
+/** Returns the host ports that routes and the PROXY protocol occupy, apart from 80 and 443. */
+export const occupiedPortsOf = ({ served, settings }: RouteTable) => [
+  ...served.flatMap((route) => hostPortOf(route) ?? []),
+  ...proxyProtocolPortsOf(settings),
+];

@@ -1,0 +1,68 @@
+import { msg } from '../../../../protocol/messages/message.ts';
+import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
+import { defineCommand } from '../../../foundation/catalog/core/command.ts';
+import { appResource, meshResource } from '../../../foundation/catalog/core/permission.ts';
+import { ingressSettingsRecord } from '../records.ts';
+import { deletePool, putPool, releaseAddress, takeAddress, takeForApp } from './core/allocation.ts';
+import { floatingPoolRecord, floatingRecords } from './records.ts';
+
+/** The steward of the routes also decides all floating addresses, so that two apps cannot take one at the same time. */
+const stewardKey = () => ingressSettingsRecord.key();
+
+const onMesh = {
+  action: 'ingress.set',
+  resource: meshResource,
+  stewardKey,
+  references: () => [floatingPoolRecord.key(), floatingRecords.key({})],
+} as const;
+
+const onApp = {
+  resource: appResource,
+  stewardKey,
+  references: ({ group, app }: { readonly group: string; readonly app: string }) => [
+    floatingPoolRecord.key(),
+    floatingRecords.key({ group, app }),
+    groupRecords.key(group),
+    appRecords.key(group, app),
+  ],
+};
+
+export const floatingCommands = [
+  defineCommand('floating-pool.put', {
+    ...onMesh,
+    decide: putPool,
+    event: ({ range }) => ({ kind: 'floating.pool-set', message: msg('floating.pool-set', { range }) }),
+  }),
+  defineCommand('floating-pool.delete', {
+    ...onMesh,
+    decide: (_, view) => deletePool(view),
+    event: () => ({ kind: 'floating.pool-deleted', message: msg('floating.pool-deleted') }),
+  }),
+  defineCommand('floating-ingress.put', {
+    ...onMesh,
+    decide: ({ address }, view, context) => takeAddress({ ports: [] }, address, view, context),
+    event: () => ({ kind: 'floating.set', message: msg('floating.ingress-set') }),
+  }),
+  defineCommand('floating-ingress.delete', {
+    ...onMesh,
+    decide: (_, view) => releaseAddress({}, view),
+    event: () => ({ kind: 'floating.released', message: msg('floating.ingress-deleted') }),
+  }),
+  defineCommand('floating-app.put', {
+    ...onApp,
+    action: 'route.put',
+    decide: takeForApp,
+    event: ({ group, app }) => {
+      return { kind: 'floating.set', group, app, message: msg('floating.app-set', { app: `${group}/${app}` }) };
+    },
+  }),
+  defineCommand('floating-app.delete', {
+    ...onApp,
+    action: 'route.delete',
+    decide: releaseAddress,
+    event: ({ group, app }) => {
+      const message = msg('floating.app-deleted', { app: `${group}/${app}` });
+      return { kind: 'floating.released', group, app, message };
+    },
+  }),
+];

@@ -1,0 +1,123 @@
+import { msg } from '../../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
+import type { FloatingPool, FloatingPort, FloatingRecord } from '../../../../../protocol/schemas/traffic/floating.ts';
+import { DEFAULT_NETWORK_RANGE } from '../../../../../protocol/schemas/traffic/network.ts';
+import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
+import { activeApp } from '../../../../workloads/apps/core/apps.ts';
+import { forkOf, previewParentOf } from '../../../../workloads/apps/core/groups.ts';
+import { appRecords } from '../../../../workloads/apps/records.ts';
+import { type CatalogView, refuse, refuseField, timestamp, type Verdict } from '../../../../foundation/catalog/core/verdict.ts';
+import { networkSettingsRecord } from '../../../../foundation/hosts/records.ts';
+import type { Context } from '../../../../foundation/lib/core/context.ts';
+import { hash64 } from '../../../../foundation/lib/core/hash.ts';
+import { compareText } from '../../../../foundation/lib/core/order.ts';
+import { networkRecords } from '../../../network/records.ts';
+import { isProtectedPort } from '../../core/bypasses.ts';
+import { hasNetwork } from '../../core/route-decisions.ts';
+import { readRouteTable } from '../../core/route-table.ts';
+import { floatingPoolRecord, floatingRecords, type Owner } from '../records.ts';
+import { addressesOfPool, parseRange, whyOverlapping } from './pool.ts';
+
+/** The floating addresses of the ingress and of existing apps. Members with the same catalog have the same allocation. */
+export interface Allocation {
+  readonly pool: FloatingPool | undefined;
+  readonly served: readonly FloatingRecord[];
+  /** After a partition: those whose address an older record has, or that are outside the pool. */
+  readonly lost: readonly FloatingRecord[];
+}
+
+export function readAllocation(view: CatalogView): Allocation {
+  const pool = view.get(floatingPoolRecord.key());
+  const free = new Set(addressesOfPool(pool));
+  const records = view
+    .list(floatingRecords.prefix())
+    .map(({ value }) => value)
+    .filter(({ group, app = '', appUid }) => !group || view.get(appRecords.key(group, app))?.uid === appUid)
+    .sort((a, b) => compareText(a.createdAt, b.createdAt));
+  const { served = [], lost = [] } = Object.groupBy(records, ({ address }) =>
+    free.delete(address) ? 'served' : 'lost',
+  );
+  return { pool, served, lost };
+}
+
+/** Returns the ports that are not served, because they would bypass the access policy of a route. */
+export const protectedPortsOf = (
+  { group = '', app = '', ports }: FloatingRecord,
+  routes: readonly RouteRecord[],
+): FloatingPort[] =>
+  ports.filter(({ protocol, targetPort }) => protocol === 'tcp' && isProtectedPort(routes, { group, app, targetPort }));
+
+const write = (key: string, value?: object): Verdict => ({
+  ok: true,
+  writes: [{ key, value }],
+  body: value ?? {},
+  primaryKey: key,
+});
+
+/** Sets the pool. The member that took the request has checked it against the LANs of the hosts. */
+export function putPool({ range, selector }: CommandOf<'floating-pool.put'>, view: CatalogView): Verdict {
+  const parsed = parseRange(range);
+  if (parsed === undefined) return refuseField('invalid-request', '/range', msg('floating.range-invalid', { range }));
+  const [overlap] = [
+    view.get(networkSettingsRecord.key())?.range ?? DEFAULT_NETWORK_RANGE,
+    ...view.list(networkRecords.prefix()).flatMap(({ value }) => value.macvlan?.range ?? []),
+  ].flatMap((other) => whyOverlapping(parsed, other) ?? []);
+  if (overlap !== undefined) return refuseField('conflict', '/range', overlap);
+  const { pool, served } = readAllocation(view);
+  const addresses = addressesOfPool(parsed);
+  const outside = served.find(({ address }) => !addresses.includes(address));
+  if (outside) return refuseField('conflict', '/range', msg('floating.pool-in-use', { address: outside.address }));
+  return write(floatingPoolRecord.key(), { ...parsed, selector: selector ?? pool?.selector ?? [] });
+}
+
+export function deletePool(view: CatalogView): Verdict {
+  const { pool, served } = readAllocation(view);
+  if (pool === undefined) return refuse('not-found', msg('floating.no-pool'));
+  if (served[0]) return refuse('conflict', msg('floating.pool-in-use', { address: served[0].address }));
+  return write(floatingPoolRecord.key());
+}
+
+/** Gives the ingress or an app the requested address, or else the one that it has, or else a free one. */
+export function takeAddress(
+  wanted: Omit<FloatingRecord, 'address' | 'createdAt'>,
+  requested: string | undefined,
+  view: CatalogView,
+  context: Context,
+): Verdict {
+  const { pool, served } = readAllocation(view);
+  if (pool === undefined) return refuse('conflict', msg('floating.no-pool'));
+  const key = floatingRecords.key(wanted);
+  const before = served.find((record) => floatingRecords.key(record) === key);
+  const taken = new Set(served.flatMap((record) => (record === before ? [] : record.address)));
+  const free = addressesOfPool(pool).filter((address) => !taken.has(address));
+  // The lowest free address would collide whenever both sides of a partition take one.
+  const address = requested ?? before?.address ?? free[hash64(key).low % free.length];
+  if (address === undefined) return refuse('quota-exceeded', msg('floating.pool-full'));
+  if (!free.includes(address))
+    return refuseField(
+      'conflict',
+      '/address',
+      msg('floating.not-free', { address, first: pool.first, last: pool.last }),
+    );
+  const record = { ...wanted, address, createdAt: address === before?.address ? before.createdAt : timestamp(context) };
+  const [guarded] = protectedPortsOf(record, readRouteTable(view).served);
+  if (guarded === undefined) return write(key, record);
+  return refuseField('conflict', '/ports', msg('floating.port-protected', { address, port: guarded.targetPort }));
+}
+
+export function takeForApp(command: CommandOf<'floating-app.put'>, view: CatalogView, context: Context): Verdict {
+  const { group, app, ports, address } = command;
+  const found = activeApp(view, group, app);
+  if (!found.ok) return found;
+  if (forkOf(view, group) || previewParentOf(view, group)) return refuse('forbidden', msg('floating.confined'));
+  if (!hasNetwork(view, found.app))
+    return refuse('conflict', msg('ingress.app-without-network', { app: `${group}/${app}` }));
+  const port = ports.map((each) => `${each.protocol}/${each.port}`).find((each, at, all) => all.indexOf(each) < at);
+  if (port !== undefined) return refuseField('invalid-request', '/ports', msg('floating.port-repeated', { port }));
+  return takeAddress({ group, app, appUid: found.app.uid, ports }, address, view, context);
+}
+
+export function releaseAddress(owner: Owner, view: CatalogView): Verdict {
+  const key = floatingRecords.key(owner);
+  return view.get(key) === undefined ? refuse('not-found', msg('floating.not-found')) : write(key);
+}

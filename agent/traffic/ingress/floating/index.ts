@@ -1,0 +1,138 @@
+import Type from 'typebox';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { fitsConstraint } from '../../../../protocol/fits-constraint.ts';
+import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import type { FloatingAddress, FloatingAddresses } from '../../../../protocol/schemas/traffic/floating.ts';
+import { detailOf } from '../../../../protocol/schemas/foundation/message.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
+import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { membersOf, queryAllHosts } from '../../../foundation/hosts/query-all-hosts.ts';
+import { outsidePauseRecord } from '../../../foundation/hosts/records.ts';
+import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
+import { Emitter } from '../../../foundation/lib/emitter.ts';
+import { defineCall, NoFields, QUERY_MS } from '../../../foundation/mesh/define-call.ts';
+import { checkOf } from '../../network/core/network-checks.ts';
+import type { NetworkAdapters } from '../../network/index.ts';
+import type { IngressModuleDeps, IngressServices } from '../index.ts';
+import { deleteOrphans } from '../route-maintenance.ts';
+import type { FloatingApi } from './api.ts';
+import { floatingCommands } from './commands.ts';
+import { type Allocation, readAllocation } from './core/allocation.ts';
+import { describeAddresses } from './core/holders.ts';
+import { parseRange, whyOverlapping, whyUnfit } from './core/pool.ts';
+import { floatingRules } from './floating-rules.ts';
+import { floatingFailureRecords, floatingPoolRecord, floatingRecords } from './records.ts';
+import { reportFailures } from './report-failures.ts';
+import { floatingRoutes } from './routes.ts';
+
+export const floatingModule = {
+  records: [floatingPoolRecord, floatingRecords, floatingFailureRecords],
+  commands: floatingCommands,
+  routes: [floatingRoutes],
+};
+
+type FloatingDeps = IngressModuleDeps & NetworkAdapters & Pick<IngressServices, 'routeTable'>;
+
+const Address = Type.String({ maxLength: 64 });
+const Addresses = Type.Unsafe<readonly string[]>(Type.Array(Address, { maxItems: 4_096 }));
+const statusCall = defineCall('ingress.floating', {
+  request: NoFields,
+  timeoutMs: QUERY_MS,
+  response: Type.Object({
+    addresses: Addresses,
+    routers: Addresses,
+    held: Addresses,
+    wanted: Type.Array(Type.Object({ address: Address, problem: Type.Optional(detailOf(512)) }), { maxItems: 256 }),
+  }),
+});
+
+function refuseRange(code: 'invalid-request' | 'conflict', pointer: string, detail: Message | undefined): void {
+  if (detail !== undefined) throw new ShoalError(code, detail, { fieldErrors: [{ pointer, detail }] });
+}
+
+/** Creates the services that allocate floating addresses, pass them to the network service, and report their holders. */
+export function createFloatingModule(deps: FloatingDeps) {
+  const { catalog, view, calls, runner, network, dataplane } = deps;
+  const records = catalogViewOf(catalog);
+  const changed = new Emitter();
+  let cached: Allocation | undefined;
+  const allocation = () => (cached ??= readAllocation(records));
+  const keysOfApp = (appKey: string): string[] => {
+    const key = floatingRecords.prefix() + appKey.slice(appRecords.prefix().length);
+    return catalog.record(key)?.deleted === false ? [key] : [];
+  };
+  const affects = (key: string) =>
+    appRecords.owns(key)
+      ? keysOfApp(key).length > 0
+      : [floatingRecords, floatingPoolRecord, outsidePauseRecord].some((kind) => kind.owns(key));
+  catalog.onChange((keys) => {
+    if (!keys.some(affects)) return;
+    cached = undefined;
+    changed.emit();
+    network.wake();
+  });
+  deps.hostChanges.status.on((hostId) => hostId === deps.hostId && allocation().served.length > 0 && network.wake());
+  network.extend(floatingRules({ ...deps, records, allocation }));
+  deleteOrphans(deps, 'orphan-floating-addresses', floatingRecords, keysOfApp);
+  reportFailures(deps, changed, floatingAddresses);
+
+  calls.serve(statusCall, async () => {
+    if (deps.tunnelPort === undefined) return { addresses: [], routers: [], held: [], wanted: [] };
+    const { wanted, ...status } = await dataplane.floatingStatus(deadlineAfter(QUERY_MS));
+    return {
+      ...status,
+      wanted: wanted.map(({ address, problem }) => ({ address, ...(problem && { problem: toDetail(problem, 512) }) })),
+    };
+  });
+  const askHosts = async () => {
+    const ask = queryAllHosts(membersOf(view), async (id, name) => ({
+      ...(await calls.call(id, statusCall, {})),
+      id,
+      name,
+    }));
+    const { responses, missing } = await ask;
+    return {
+      reports: responses.map(({ response }) => response),
+      missing: missing.map(({ hostId }) => ({ isDown: !view.aliveIds().includes(hostId) })),
+    };
+  };
+  async function floatingAddresses(): Promise<FloatingAddresses> {
+    const current = allocation();
+    const hosts = current.served.length > 0 ? await askHosts() : { reports: [], missing: [] };
+    const items = describeAddresses(current, deps.routeTable().served, hosts);
+    return { ...(current.pool && { pool: current.pool }), items };
+  }
+
+  runner.check('network.create', ({ macvlan }) =>
+    refuseRange('conflict', '/macvlan/range', macvlan && whyOverlapping(allocation().pool, macvlan.range)),
+  );
+  runner.handle('floating-pool.put', async (command, context) => {
+    const [range, selector] = [parseRange(command.range), command.selector ?? allocation().pool?.selector ?? []];
+    const hosts = (await askHosts()).reports.map((report) => ({
+      ...report,
+      isSelected: selector.every((each) => fitsConstraint(view.host(report.id)?.labels ?? {}, each)),
+    }));
+    // A host that does not respond still has the addresses that it advertises.
+    const advertised = view.members().map(({ hostId, name }) => {
+      const routers = view.addressesOf(hostId).flatMap((multiaddr) => multiaddr.split('/')[2] ?? []);
+      return { name, addresses: [], routers, isSelected: false };
+    });
+    refuseRange('invalid-request', '/range', range && whyUnfit(range, [...hosts, ...advertised]));
+    return runner.submit(command, context);
+  });
+  deps.addNetworkCheck(async () =>
+    (await floatingAddresses()).items.flatMap((item) => checksOf(item, view.nameOf(deps.hostId))),
+  );
+
+  const api: FloatingApi = { floatingAddresses };
+  const ingressAddress = () => allocation().served.find(({ app }) => app === undefined)?.address;
+  return { services: { floatingAddresses, ingressAddress }, api };
+}
+
+export type FloatingServices = ReturnType<typeof createFloatingModule>['services'];
+
+function checksOf({ address, problems, holders: [host] }: FloatingAddress, self: string) {
+  if (problems.length > 0) return problems.map((problem) => checkOf('route', self, false, fromDetail(problem)));
+  const message = host ? msg('floating.check-ok', { address, host }) : msg('floating.check-unknown', { address });
+  return [checkOf('route', self, true, message)];
+}

@@ -1,0 +1,31 @@
+import { FloatingFailure, FloatingPool, FloatingRecord } from '../../../../protocol/schemas/traffic/floating.ts';
+import { defineRecordKind } from '../../../foundation/catalog/core/record-kind.ts';
+
+/** Who has a floating address. The ingress has neither field. */
+export type Owner = Pick<FloatingRecord, 'group' | 'app'>;
+
+const path = ({ group, app }: Owner) => (group === undefined ? 'ingress' : `${group}/${app}`);
+
+export const floatingPoolRecord = defineRecordKind({
+  name: 'settings/floating',
+  schema: FloatingPool,
+  topics: ['hosts'],
+});
+
+/** The floating addresses in use. Two apps that take one address in a partition write different keys, so both records are kept. */
+export const floatingRecords = defineRecordKind({
+  name: 'floating',
+  schema: FloatingRecord,
+  path,
+  idOf: (record) => [record] as const,
+  topics: ['apps'],
+});
+
+/** The addresses that do not have exactly one holder. The steward of the routes writes them. */
+export const floatingFailureRecords = defineRecordKind({
+  name: 'floatingfailures',
+  schema: FloatingFailure,
+  path,
+  idOf: (failure) => [failure] as const,
+  topics: ['apps', 'hosts'],
+});

@@ -1,0 +1,127 @@
+import Type from 'typebox';
+import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
+import {
+  AppAddressRequest,
+  FloatingAddresses,
+  type FloatingPool,
+  FloatingPoolRequest,
+  FloatingPoolSettings,
+  type FloatingRecord,
+  IngressAddressRequest,
+  TakenAddress,
+} from '../../../../protocol/schemas/traffic/floating.ts';
+import type { CatalogApi } from '../../../foundation/catalog/api.ts';
+import { run } from '../../../foundation/http/command.ts';
+import { requires } from '../../../foundation/http/permission.ts';
+import type { Routes } from '../../../foundation/http/route-context.ts';
+import { ref, responses } from '../../../foundation/http/schemas.ts';
+import type { FloatingApi } from './api.ts';
+
+const [poolPath, ingressPath] = ['/v1/ingress/floating-pool', '/v1/ingress/floating-address'];
+const appPath = '/v1/groups/:group/apps/:app/floating-address';
+const params = Type.Object({ group: Name, app: AppName });
+const tags = ['ingress'];
+const taken = { tags, response: responses({ 200: ref(TakenAddress) }) };
+const removed = { tags, response: responses({ 204: Type.Null() }) };
+const takenOf = ({ body }: { readonly body: unknown }) => {
+  const { appUid: _, ...address } = body as FloatingRecord;
+  return address;
+};
+
+/** Registers the API of floating addresses and their pool. */
+export const floatingRoutes: Routes<FloatingApi & CatalogApi> = (app, { platform }) => {
+  app.get(
+    '/v1/ingress/floating-addresses',
+    {
+      config: requires('read', 'host'),
+      schema: {
+        operationId: 'getFloatingAddresses',
+        description:
+          'Returns the pool, and the addresses in use with the hosts that hold them. This takes up to 1.5 s.',
+        tags,
+        response: responses({ 200: ref(FloatingAddresses) }),
+      },
+    },
+    async (request) => {
+      const all = await platform.floatingAddresses();
+      return {
+        ...all,
+        items: all.items.filter(({ group }) => !group || request.may('read', { type: 'group', group })),
+      };
+    },
+  );
+
+  app.put(
+    poolPath,
+    {
+      config: requires('ingress.set', 'mesh'),
+      schema: {
+        operationId: 'setFloatingPool',
+        description: "Sets the pool of floating addresses. They must be unused addresses on the hosts' LAN.",
+        tags,
+        body: ref(FloatingPoolRequest),
+        response: responses({ 200: ref(FloatingPoolSettings) }),
+      },
+    },
+    async (request, reply) =>
+      (await run(platform, request, reply, { kind: 'floating-pool.put', ...request.body })).body as FloatingPool,
+  );
+
+  app.delete(
+    poolPath,
+    { config: requires('ingress.set', 'mesh'), schema: { operationId: 'deleteFloatingPool', ...removed } },
+    async (request, reply) => {
+      await run(platform, request, reply, { kind: 'floating-pool.delete' });
+      return reply.code(204).removeHeader('etag').send();
+    },
+  );
+
+  app.put(
+    ingressPath,
+    {
+      config: requires('ingress.set', 'mesh'),
+      schema: {
+        operationId: 'takeIngressAddress',
+        description: 'Gives the ingress a floating address, which serves all routes.',
+        body: ref(IngressAddressRequest),
+        ...taken,
+      },
+    },
+    async (request, reply) =>
+      takenOf(await run(platform, request, reply, { kind: 'floating-ingress.put', ...request.body })),
+  );
+
+  app.delete(
+    ingressPath,
+    { config: requires('ingress.set', 'mesh'), schema: { operationId: 'releaseIngressAddress', ...removed } },
+    async (request, reply) => {
+      await run(platform, request, reply, { kind: 'floating-ingress.delete' });
+      return reply.code(204).removeHeader('etag').send();
+    },
+  );
+
+  app.put(
+    appPath,
+    {
+      config: requires('route.put', 'app'),
+      schema: {
+        operationId: 'takeAppAddress',
+        description: 'Gives an app a floating address that leads only to these ports, or changes the one that it has.',
+        params,
+        body: ref(AppAddressRequest),
+        ...taken,
+      },
+    },
+    async (request, reply) =>
+      takenOf(await run(platform, request, reply, { kind: 'floating-app.put', ...request.params, ...request.body })),
+  );
+
+  app.delete(
+    appPath,
+    { config: requires('route.delete', 'app'), schema: { operationId: 'releaseAppAddress', params, ...removed } },
+    async (request, reply) => {
+      await run(platform, request, reply, { kind: 'floating-app.delete', ...request.params });
+      return reply.code(204).removeHeader('etag').send();
+    },
+  );
+};

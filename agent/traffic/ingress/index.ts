@@ -1,0 +1,160 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { CommandTable } from '../../foundation/catalog/core/command.ts';
+import type { CatalogServices } from '../../foundation/catalog/index.ts';
+import type { CertificatesServices } from '../certificates/index.ts';
+import type { EventsServices } from '../../foundation/events/index.ts';
+import type { HostsServices } from '../../foundation/hosts/index.ts';
+import { watch } from '../../foundation/lib/controllers/controller.ts';
+import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
+import { Emitter } from '../../foundation/lib/emitter.ts';
+import type { NetworkServices } from '../network/index.ts';
+import type { OperationsServices } from '../../foundation/operations/index.ts';
+import type { PortKey } from '../../workloads/placement/core/ports.ts';
+import type { ContainerIdentity } from '../../workloads/runtime/core/container.ts';
+import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
+import type { IngressApi } from './api.ts';
+import { ingressCommands } from './commands.ts';
+import { awaitedPortsOf, isWaking } from './core/awaited-ports.ts';
+import { servedNames } from './core/desired-proxy.ts';
+import { reportsOf, rolloutWarnings } from './core/proxy-reports.ts';
+import type { ProxyState, ProxyStats, Sleeper } from './core/proxy-state.ts';
+import { occupiedPortsOf } from './core/route-table.ts';
+import { createHostQueries } from './host-queries.ts';
+import { createIngressReader } from './ingress-reader.ts';
+import { routeMetrics } from './metrics.ts';
+import { createPasswordHasher } from './password-hasher.ts';
+import { createPortQueries } from './port-queries.ts';
+import type { HttpProxy } from './proxy.ts';
+import { ProxyController } from './proxy-controller.ts';
+import { ProxyHealth } from './proxy-health.ts';
+import { ingressSettingsRecord, routeRecords } from './records.ts';
+import { maintainRoutes } from './route-maintenance.ts';
+import { createRouteProbes } from './route-probes.ts';
+import { routeTableCache } from './route-table-cache.ts';
+import { ingressRoutes } from './routes.ts';
+import { TrafficMonitor } from './traffic-monitor.ts';
+
+export const ingressModule = {
+  records: [routeRecords, ingressSettingsRecord],
+  commands: ingressCommands,
+  routes: [ingressRoutes],
+};
+
+/** What the ingress module needs from the machine. */
+export interface IngressAdapters {
+  readonly proxy: HttpProxy;
+}
+
+export type IngressModuleDeps = IngressAdapters &
+  RuntimeAdapters &
+  CatalogServices &
+  EventsServices &
+  HostsServices &
+  OperationsServices &
+  RuntimeServices &
+  NetworkServices &
+  CertificatesServices & { readonly hostId: HostId; readonly commandTable: CommandTable };
+
+/** Creates the services that keep the routes, and make this host's proxy and kernel serve them. */
+export function createIngressModule(base: IngressModuleDeps) {
+  const { catalog, network, certificates, runner } = base;
+  const isOn = base.containerNetwork !== undefined;
+  const { table, tableChanged } = routeTableCache(catalog);
+  const loggedRoutes = new Emitter<[readonly RouteRecord[]]>();
+  const onDesired = ({ routes }: ProxyState): void => {
+    const ids = new Set(routes.flatMap(({ id, accessLog }) => (accessLog === undefined ? [] : id)));
+    loggedRoutes.emit(table().served.filter(({ id }) => ids.has(id)));
+  };
+  let sleepers = (): ReadonlyMap<string, Sleeper> => new Map();
+  const deps = { ...base, table, tableChanged, onDesired, sleepers: () => sleepers() };
+  const controller: ProxyController = new ProxyController({ ...deps, onApplied: () => monitor.routesChanged() });
+  const ports = createPortQueries(deps);
+  const health = new ProxyHealth({ ...deps, catalog: catalogViewOf(catalog), ports, status: () => controller.status });
+  const proxyPolled = new Emitter<[ProxyStats]>();
+  const monitor = new TrafficMonitor({
+    ...deps,
+    hasRoutes: () => controller.hasRoutes,
+    onPoll: (stats) => {
+      health.observe(stats);
+      if (stats !== undefined) proxyPolled.emit(stats);
+    },
+  });
+  const queries = createHostQueries({ ...deps, monitor, status: () => (isOn ? controller.status : { state: 'off' }) });
+  maintainRoutes(deps);
+  const publishNames = (): void => certificates.setNames(servedNames(table()), table().settings.domain);
+  base.controllers.define({
+    name: 'route-names',
+    watches: [watch(tableChanged)],
+    debounceMs: 20,
+    reconcile: publishNames,
+  });
+
+  controller.attempted.on(() => health.refresh());
+  base.addOperationWarnings((operation) =>
+    rolloutWarnings(operation, table(), reportsOf(base.view.hosts()), base.clock.nowMs()),
+  );
+  const reports = new Map<HostId, string | undefined>();
+  base.hostChanges.record.on(({ hostId, proxy }) => {
+    const text = proxy && JSON.stringify(proxy);
+    if (text === reports.get(hostId)) return;
+    reports.set(hostId, text);
+    // The API shows the reports as part of the routes.
+    base.watchers.touch('apps');
+  });
+  network.extend(controller);
+  base.addNetworkCheck(createRouteProbes({ ...deps, ports, boundPorts: () => controller.boundPorts }));
+  certificates.onChange(() => network.wake());
+  tableChanged.on(() => network.wake());
+  const hashPasswords = createPasswordHasher(base.cipher);
+  runner.handle('route.put', async (command, context) => {
+    const [hashed = command] = await hashPasswords(command.group, [command]);
+    // The catalog stores a fast hash of the original request, against which a password could be guessed.
+    const original = canonicalJson(hashed) === canonicalJson(command) ? {} : { originalRequest: hashed };
+    return runner.submit({ ...hashed, usedPorts: await queries.usedPorts([command]) }, { ...context, ...original });
+  });
+
+  const api: IngressApi = {
+    ingress: createIngressReader({
+      ...deps,
+      catalog: catalogViewOf(catalog),
+      queries,
+      ports,
+      hashPasswords,
+      locality: () => controller.locality,
+    }),
+  };
+  return {
+    services: {
+      /** Returns the host ports that routes occupy. No container may publish them. */
+      routePorts: (): readonly PortKey[] => occupiedPortsOf(table()),
+      awaitedPorts: (container: ContainerIdentity) => awaitedPortsOf(catalogViewOf(catalog), container),
+      isWaking: (container: ContainerIdentity) => isWaking(catalogViewOf(catalog), container),
+      proxyReport: () => health.report,
+      /** Announces the routes whose requests this host's proxy logs, before the proxy gets them. */
+      loggedRoutes,
+      /** Announces each reading of the counters of this host's proxy. */
+      proxyPolled,
+      servedRoutes: () => table().served,
+      routeTable: table,
+      routeTableChanged: tableChanged,
+      /** Tells the proxy which apps sleep. `read` returns them by `group/app`. */
+      followSleepers(read: typeof sleepers, changed: Emitter<[readonly string[]]>): void {
+        sleepers = read;
+        changed.on(() => network.wake());
+      },
+      hashPasswords,
+      usedPorts: queries.usedPorts,
+      localErrorRates: () => monitor.errorRates(),
+      takenPorts: queries.takenPorts,
+      localRequestRates: () => monitor.requestRates(),
+    },
+    api,
+    metrics: routeMetrics(monitor, table),
+    // Before any module starts, so that the certificates module never acts on an empty list of names.
+    init: publishNames,
+  };
+}
+
+export type IngressServices = ReturnType<typeof createIngressModule>['services'];

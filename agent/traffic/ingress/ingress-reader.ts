@@ -1,0 +1,233 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { copyDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
+import { effectiveOptions } from '../../../protocol/route-options.ts';
+import { ruleNamesOf } from '../../../protocol/route-policies.ts';
+import type { Route, RouteOptions, RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
+import type { CommandTable } from '../../foundation/catalog/core/command.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
+import type { CertificateSource } from '../certificates/certificate-source.ts';
+import { wildcardOf } from '../certificates/core/names.ts';
+import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import { inRole } from '../network/core/network-state.ts';
+import type { Locality } from '../network/core/prefer-zone.ts';
+import type { NetworkHandle } from '../network/network-extension.ts';
+import type { IngressReader } from './api.ts';
+import { awaitedPortsField, portsToAwait, routesOfApp } from './core/awaited-ports.ts';
+import { findBypasses } from './core/bypasses.ts';
+import { routedEndpoints } from './core/desired-proxy.ts';
+import { withInherited } from './core/inherited-policies.ts';
+import { reportsOf, routeFindings } from './core/proxy-reports.ts';
+import { planRoutes } from './core/route-decisions.ts';
+import {
+  describeConflict,
+  inheritedBy,
+  isIngressHost,
+  nameOf,
+  type RouteTable,
+  serviceOf,
+} from './core/route-table.ts';
+import { urlsOf } from './core/route-urls.ts';
+import { sumRates, worstBreaker } from './core/traffic.ts';
+import type { HostQueries } from './host-queries.ts';
+import type { PasswordHasher } from './password-hasher.ts';
+import type { PortQueries } from './port-queries.ts';
+import { SIGN_IN_KEY_PURPOSE, signInUrl } from './team-sign-in.ts';
+
+export interface IngressReaderDeps {
+  readonly catalog: CatalogView;
+  readonly commandTable: CommandTable;
+  readonly table: () => RouteTable;
+  readonly view: Pick<MeshView, 'visitorAddressOf' | 'nameOf'> & {
+    members(): readonly Pick<
+      ReturnType<MeshView['hosts']>[number],
+      'hostId' | 'name' | 'status' | 'labels' | 'record'
+    >[];
+  };
+  readonly network: Pick<NetworkHandle, 'services'>;
+  readonly locality?: () => Locality | undefined;
+  readonly queries: HostQueries;
+  readonly ports: PortQueries;
+  readonly certificates: Pick<CertificateSource, 'served' | 'warnings'>;
+  readonly cipher: Pick<SecretCipher, 'derive'>;
+  readonly hashPasswords: PasswordHasher;
+  readonly clock: Pick<Clock, 'nowMs' | 'random'>;
+}
+
+const WARNINGS_MAX = 8;
+
+/** Returns the options as the API shows them: those in effect, without password hashes. */
+function shownOptions(stored: RouteOptions): RouteOptions {
+  const options = effectiveOptions(stored);
+  const policies = options.policies?.map(({ basicAuth, ...rules }) => ({
+    ...rules,
+    ...(basicAuth && { basicAuth: basicAuth.map(({ name }) => ({ name })) }),
+  }));
+  return { ...options, ...(policies && { policies }) };
+}
+
+/** Creates the API's view of the routes from the catalog, the services and the reports of the hosts. */
+export function createIngressReader({
+  commandTable,
+  locality,
+  catalog,
+  table,
+  view,
+  network,
+  queries,
+  ports,
+  certificates,
+  cipher,
+  hashPasswords,
+  clock,
+}: IngressReaderDeps): IngressReader {
+  const addressOf = (hostId: HostId) => view.visitorAddressOf(hostId);
+
+  const hasTrustedCertificate = (name: string): boolean =>
+    certificates
+      .served()
+      .certificates.some(
+        ({ names, isTrusted }) => isTrusted && (names.includes(name) || names.includes(wildcardOf(name))),
+      );
+
+  function followsUndeclaredRole(route: RouteRecord): boolean {
+    const service = route.role === undefined ? undefined : network.services().get(serviceOf(route));
+    return service !== undefined && !service.roles?.some(({ name }) => name === route.role);
+  }
+
+  /** `pending` are routes that the table may not have yet. */
+  function describer(pending: readonly RouteRecord[] = []): (record: RouteRecord) => Route {
+    const { settings, conflicts, served, holders } = table();
+    const routes = [...served.filter(({ id }) => !pending.some((each) => each.id === id)), ...pending];
+    const bypasses = [...Map.groupBy(routes, ({ group }) => group).values()].flatMap((each) =>
+      findBypasses(each, catalog),
+    );
+    const hosts = view.members().flatMap(({ hostId, status, labels }) => {
+      const address = status === 'alive' ? addressOf(hostId) : undefined;
+      return address === undefined ? [] : { address, isSelected: isIngressHost(settings, labels) };
+    });
+    const findings = routeFindings(reportsOf(view.members()));
+    const certificateWarningOf = certificates.warnings();
+    return (record) => {
+      const { appUid: _, ...fields } = record;
+      const conflict = conflicts.get(record.id);
+      const isServed = conflict === undefined || conflict.field === 'default';
+      const [service, { role }] = [network.services().get(serviceOf(record)), record];
+      const endpoints = routedEndpoints(record, inRole(service, role)?.endpoints ?? [], locality?.());
+      const isRoleGone = role && !pending.includes(record) && followsUndeclaredRole(record);
+      const warnings = bypasses.filter(({ routeIds }) => routeIds.includes(record.id)).slice(0, WARNINGS_MAX);
+      const [problem, endpointWarning] = [findings.problemOf(record), findings.skippedEndpointOf(record)];
+      const inherited = inheritedBy(catalog, record);
+      const urls = isServed
+        ? urlsOf(withInherited(record, inherited), settings.domain, hosts, hasTrustedCertificate)
+        : [];
+      const isPlainOnly = record.protocol === 'http' && holders.has(`tls/${record.host}`);
+      const name = record.protocol === 'http' && isServed && !isPlainOnly ? nameOf(record, settings.domain) : undefined;
+      const certificateWarning = name && certificateWarningOf(name);
+      const inheritedRules = [...new Set(inherited.flatMap(ruleNamesOf))];
+      return {
+        ...fields,
+        ...(inheritedRules.length > 0 && { inheritedRules }),
+        ...(record.options && { options: shownOptions(record.options) }),
+        ...(warnings.length > 0 && { warnings: warnings.map(({ message }) => toDetail(message, 1_024)) }),
+        ...(problem && { problem }),
+        ...(isRoleGone && { problem: toDetail(msg('roles.undeclared', { app: serviceOf(record), role }), 1_024) }),
+        ...(endpointWarning && { endpointWarning }),
+        ...(certificateWarning && { certificateWarning }),
+        state: isServed ? 'active' : 'conflict',
+        ...(conflict && toDetail(describeConflict(conflict), 1_024)),
+        urls: isPlainOnly ? urls.filter((url) => url.startsWith('http:')) : urls,
+        endpoints: endpoints.map((endpoint) => ({ ...endpoint, hostName: view.nameOf(endpoint.hostId) })),
+      };
+    };
+  }
+
+  return {
+    routes({ group, app, isFailing = false }) {
+      const { problemOf } = routeFindings(reportsOf(view.members()));
+      const found = table()
+        .all.filter((route) => (group ?? route.group) === route.group && (app ?? route.app) === route.app)
+        .filter((route) => !isFailing || problemOf(route) !== undefined || followsUndeclaredRole(route));
+      return found.length === 0 ? [] : found.map(describer());
+    },
+
+    withPortWarnings: ports.withPortWarnings,
+    listeningPortsOf: async (app) =>
+      (await ports.ofServices([serviceOf(app)])).get(serviceOf(app)) ?? { ports: [], loopbackPorts: [] },
+
+    describe: (record) => describer([record])(record),
+
+    signInUrl({ group, app, route: id }, request, actor) {
+      const route = table().served.find((each) => each.id === id && serviceOf(each) === serviceOf({ group, app }));
+      const key = cipher.derive(SIGN_IN_KEY_PURPOSE);
+      if (key === undefined) throw new ShoalError('not-ready', msg('trust.key-missing'));
+      return signInUrl(request, actor, route, { view: catalog, key, nowMs: clock.nowMs() });
+    },
+
+    async withStats(routes) {
+      if (!routes.some(({ protocol }) => protocol === 'http')) return routes;
+      const { responses, missing } = await queries.traffic();
+      const reports = responses.map(({ response }) => response.value);
+      const rates = Map.groupBy(
+        reports.flatMap((report) => report.rates),
+        ({ id }) => id,
+      );
+      const breakers = Map.groupBy(
+        reports.flatMap((report) => report.breakers),
+        ({ routeId, address }) => `${routeId} ${address}`,
+      );
+      const missingNames = missing.map(({ hostName }) => hostName).sort();
+      return routes.map((route) => {
+        if (route.protocol !== 'http') return route;
+        const endpoints = route.endpoints.map((endpoint) => {
+          const states = breakers.get(`${route.id} ${endpoint.address}`)?.map(({ state }) => state);
+          return { ...endpoint, breaker: worstBreaker(states ?? []) };
+        });
+        return { ...route, endpoints, stats: { ...sumRates(rates.get(route.id) ?? []), missing: missingNames } };
+      });
+    },
+
+    async plan(group, app, request, actor) {
+      for (const [index, route] of request.routes.entries()) {
+        const refused = commandTable.refusalOf({ kind: 'route.put', group, app, ...route }, catalog, actor);
+        if (refused === undefined) continue;
+        const fieldErrors = refused.fieldErrors.map((error) => ({
+          ...error,
+          pointer: `/routes/${index}${error.pointer}`,
+        }));
+        throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors });
+      }
+      const usedPorts = await queries.usedPorts(request.routes);
+      const context = { nowMs: clock.nowMs(), rng: () => clock.random() };
+      const routes = await hashPasswords(group, request.routes);
+      const plan = planRoutes({ ...request, routes, group, app, usedPorts }, catalog, context);
+      if (!plan.ok) throw new ShoalError(plan.code, plan.codedDetail, { fieldErrors: plan.fieldErrors });
+      const [current, ids] = [routesOfApp(catalog, group, app), plan.routes.map(({ id }) => id)];
+      const awaited = portsToAwait([...current.filter(({ id }) => !ids.includes(id)), ...plan.routes], ids);
+      return { routes: plan.routes.map(describer(plan.routes)), ...awaitedPortsField(catalog, current, awaited) };
+    },
+
+    async status() {
+      const statuses = new Map(
+        (await queries.statuses()).responses.map(({ hostId, response }) => [hostId, response.value]),
+      );
+      const { settings } = table();
+      const hosts = view.members().map(({ hostId, name: hostName, labels, record }) => {
+        const warnings = record?.proxy?.skipped?.filter(({ kind }) => kind === 'certificate').map(copyDetail) ?? [];
+        const address = addressOf(hostId);
+        const status = statuses.get(hostId) ?? { state: 'unreachable' as const };
+        return {
+          ...status,
+          hostId,
+          hostName,
+          ...(address && { address }),
+          selected: isIngressHost(settings, labels),
+          ...(warnings.length > 0 && { warnings }),
+        };
+      });
+      return { ...settings, hosts };
+    },
+  };
+}

@@ -1,0 +1,76 @@
+import Type from 'typebox';
+import type { ContainerId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { msg, toDetail } from '../../../protocol/messages/message.ts';
+import { usesTcpPort } from '../../../protocol/route-ports.ts';
+import { formatRoute } from '../../../protocol/route-syntax.ts';
+import { ContainerIdSchema } from '../../../protocol/schemas/foundation/common.ts';
+import type { Route } from '../../../protocol/schemas/traffic/route.ts';
+import { ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
+import type { Calls } from '../../foundation/mesh/calls.ts';
+import { defineCall, QUERY_MS } from '../../foundation/mesh/define-call.ts';
+import type { NetworkHandle } from '../network/network-extension.ts';
+import { describeListening } from '../../workloads/runtime/core/describe-listening.ts';
+import { serviceOf } from './core/route-table.ts';
+
+const perHost = { maxItems: limits.containersPerHost };
+const listeningCall = defineCall('ingress.listening', {
+  request: Type.Array(ContainerIdSchema, perHost),
+  response: Type.Array(Type.Union([ListeningPorts, Type.Null()]), perHost),
+  timeoutMs: QUERY_MS,
+  toWorkers: true,
+});
+
+export interface PortQueriesDeps {
+  readonly calls: Calls;
+  readonly network: Pick<NetworkHandle, 'services'>;
+  readonly listeningPorts: (containerId: ContainerId) => Promise<ListeningPorts | undefined>;
+}
+
+/** Asks hosts for the ports on which their containers listen. Nothing is polled or gossiped. */
+export function createPortQueries({ calls, network, listeningPorts }: PortQueriesDeps) {
+  calls.serve(listeningCall, (ids) => Promise.all(ids.map(async (id) => (await listeningPorts(id)) ?? null)));
+
+  /** Returns the ports of one ready replica of each `group/app`, of its newest version. Apps whose ports are unknown are absent. */
+  async function ofServices(services: readonly string[]): Promise<ReadonlyMap<string, ListeningPorts>> {
+    const samples = [...new Set(services)].flatMap((service) => {
+      const [endpoint] =
+        network
+          .services()
+          .get(service)
+          ?.endpoints.toSorted((a, b) => b.version - a.version) ?? [];
+      return endpoint === undefined ? [] : { ...endpoint, service };
+    });
+    const found = new Map<string, ListeningPorts>();
+    const byHost = [...Map.groupBy(samples, ({ hostId }) => hostId)];
+    await Promise.all(
+      byHost.map(async ([hostId, own]) => {
+        const ids = own.map(({ containerId }) => containerId);
+        const response = await calls.tryCall(hostId, listeningCall, ids);
+        for (const [index, { service }] of own.entries()) if (response?.[index]) found.set(service, response[index]);
+      }),
+    );
+    return found;
+  }
+
+  /** Adds `portWarning` to each route whose app does not listen on its port. */
+  async function withPortWarnings(routes: readonly Route[]): Promise<Route[]> {
+    const found = await ofServices(routes.filter(usesTcpPort).map(serviceOf));
+    return routes.map((route) => {
+      const { targetPort } = route;
+      const listening = found.get(serviceOf(route));
+      if (listening === undefined || !usesTcpPort(route) || listening.ports.includes(targetPort)) return route;
+      const message = msg('health.port-closed', {
+        route: formatRoute(route),
+        app: serviceOf(route),
+        port: String(targetPort),
+        listening: describeListening(targetPort, listening),
+      });
+      return { ...route, portWarning: toDetail(message, 1_024) };
+    });
+  }
+
+  return { ofServices, withPortWarnings };
+}
+
+export type PortQueries = ReturnType<typeof createPortQueries>;

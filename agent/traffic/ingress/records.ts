@@ -1,0 +1,21 @@
+import { IngressSettings, RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
+import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+
+/** The routes of apps. Two apps that bind one address in a partition write different keys, so both routes are kept. */
+export const routeRecords = defineRecordKind({
+  name: 'routes',
+  schema: RouteRecord,
+  path: (group: string, app: string, id: string) => `${group}/${app}/${id}`,
+  idOf: (route) => [route.group, route.app, route.id] as const,
+  topics: ['apps'],
+});
+
+/** Returns the prefix of the routes of the app with this catalog key. */
+export const routesOfAppKey = (key: string) => routeRecords.prefix(...key.split('/').slice(1));
+
+/** The domain, and the hosts that serve HTTP routes. The steward of this record also decides all routes. */
+export const ingressSettingsRecord = defineRecordKind({
+  name: 'settings/ingress',
+  schema: IngressSettings,
+  topics: ['apps', 'hosts'],
+});

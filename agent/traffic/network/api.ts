@@ -1,0 +1,16 @@
+import type { Network, NetworkCheck, Service } from '../../../protocol/schemas/traffic/network.ts';
+import type { CatalogApi } from '../../foundation/catalog/api.ts';
+
+/** What routes use of the network module. */
+export interface NetworkApi {
+  /** Lists the named networks, then the default network of each group. */
+  networks(): readonly Network[];
+  /** Lists the services of all apps, or of those in one group. */
+  services(group?: string): readonly Service[];
+  service(group: string, app: string): Service | undefined;
+  /** Checks this host's network service, and probes every other host through the tunnel. It takes up to 20 seconds. */
+  checkNetwork(): Promise<readonly NetworkCheck[]>;
+}
+
+/** What the routes of this module need. */
+export type NetworkPlatform = NetworkApi & CatalogApi;

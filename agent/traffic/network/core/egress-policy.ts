@@ -1,0 +1,120 @@
+import { isMetadata, parseDestination } from '../../../../protocol/egress.ts';
+import type { FieldError } from '../../../../protocol/errors.ts';
+import { isLegacyApp } from '../../../../protocol/ids.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { NetworkExceptions } from '../../../../protocol/schemas/traffic/egress.ts';
+import { DEFAULT_NETWORK, type NetworkCheck } from '../../../../protocol/schemas/traffic/network.ts';
+import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { allowListOf } from '../../../foundation/access/core/allow-lists.ts';
+import { allowListRecords, teamRecords } from '../../../foundation/access/records.ts';
+import { hasForkLimit } from '../../../workloads/apps/core/groups.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
+import { type CatalogView, type Refused, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import { exceptionRecords, networkRecords } from '../records.ts';
+import { checkOf } from './network-checks.ts';
+import type { NetworkContainer } from './network-state.ts';
+
+/** This many of the longest names fit into one check's detail. */
+const APPS_PER_CHECK = 6;
+
+interface AppIdentity {
+  readonly group: string;
+  readonly app: string;
+  readonly appUid: string;
+}
+
+/** A later app with the same name inherits nothing. */
+function storedExceptions(view: CatalogView, { group, app, appUid }: AppIdentity): NetworkExceptions {
+  const stored = view.get(exceptionRecords.key(group, app));
+  return stored?.appUid === appUid ? stored : {};
+}
+
+/** An app from 0.2.0 may depend on its host's cloud credentials. Without a team, only a mesh admin can have deployed it. */
+const keepsMetadata = (view: CatalogView, { group, appUid }: AppIdentity): boolean =>
+  isLegacyApp(appUid) && ownerOf(view, 'group', group) === undefined;
+
+/** Returns the exceptions that are in effect for an app. */
+export function exceptionsOf(
+  view: CatalogView,
+  app: AppIdentity,
+  stored = storedExceptions(view, app),
+): Required<NetworkExceptions> {
+  const { canReachMetadata = keepsMetadata(view, app), canUseAnyAddress = false } = stored;
+  return { canReachMetadata, canUseAnyAddress };
+}
+
+/** Returns what the host of a container on these networks enforces. All lists apply, so joining another network lifts none. */
+export function policyOf(
+  view: CatalogView,
+  app: AppIdentity,
+  networks: readonly string[],
+): Pick<NetworkContainer, 'egress' | 'canUseAnyAddress'> {
+  // An empty list also ends the connections that a fork had opened before its limit was applied again.
+  if (hasForkLimit(view, app.group, 'network')) return { egress: { canReachMetadata: false, allowLists: [[]] } };
+  const { canReachMetadata, canUseAnyAddress } = exceptionsOf(view, app);
+  const allowLists = [
+    allowListOf(view, 'team', ownerOf(view, 'group', app.group)),
+    ...networks.map((name) => allowListOf(view, 'network', name)),
+  ].filter((list) => list !== undefined);
+  return { egress: { canReachMetadata, allowLists }, ...(canUseAnyAddress && { canUseAnyAddress }) };
+}
+
+/** Warns of the apps that can reach metadata addresses although no admin has allowed it. */
+export function legacyAccessChecks(view: CatalogView, hostName: string): NetworkCheck[] {
+  const names = view
+    .list(appRecords.prefix())
+    .map(({ value: { group, name, uid } }) => ({ group, app: name, appUid: uid }))
+    .filter((app) => keepsMetadata(view, app) && storedExceptions(view, app).canReachMetadata === undefined)
+    .map(({ group, app }) => `${group}/${app}`);
+  return [...Map.groupBy(names, (_name, index) => Math.floor(index / APPS_PER_CHECK)).values()].map((apps) => ({
+    ...checkOf('egress', hostName, true, msg('egress.check-legacy-apps', { apps })),
+    isWarning: true,
+  }));
+}
+
+/** Changes the exceptions of an app, and responds with those in effect. */
+export function setExceptions(
+  { kind: _kind, group, app, ...change }: CommandOf<'network-exceptions.set'>,
+  view: CatalogView,
+): Verdict {
+  const appUid = view.get(appRecords.key(group, app))?.uid;
+  if (appUid === undefined) return refuse('not-found', msg('apps.app-not-found', { group, app }));
+  const identity = { group, app, appUid };
+  const key = exceptionRecords.key(group, app);
+  const value = { ...storedExceptions(view, identity), ...identity, ...change };
+  return { ok: true, writes: [{ key, value }], body: exceptionsOf(view, identity, value), primaryKey: key };
+}
+
+/** Replaces or removes the allow-list of a team or a named network. */
+export function setAllowList(command: CommandOf<'egress.set'>, view: CatalogView): Verdict {
+  const refused = refuseSubject(command, view);
+  if (refused !== undefined) return refused;
+  const errors = command.allowList?.flatMap(validateDestination) ?? [];
+  if (errors[0] !== undefined) return refuse('invalid-request', errors[0].detail, errors);
+  const { type, name } = command;
+  const allowList = command.allowList && [...new Set(command.allowList)];
+  const key = allowListRecords.key(type, name);
+  const value = allowList === null ? undefined : { type, name, allowList };
+  return { ok: true, writes: [{ key, value }], body: { allowList }, primaryKey: key };
+}
+
+function refuseSubject({ type, name, allowList }: CommandOf<'egress.set'>, view: CatalogView): Refused | undefined {
+  // A list outlives a network that its team has deleted.
+  if (allowList === null && allowListOf(view, type, name) !== undefined) return undefined;
+  if (type === 'team')
+    return view.get(teamRecords.key(name))
+      ? undefined
+      : refuse('not-found', msg('access.not-found', { kind: type, name }));
+  if (name === DEFAULT_NETWORK) return refuse('invalid-request', msg('egress.default-network'));
+  const network = view.get(networkRecords.key(name));
+  if (network === undefined) return refuse('not-found', msg('network.not-found', { name }));
+  return network.macvlan && refuse('conflict', msg('egress.macvlan-network', { name }));
+}
+
+function validateDestination(text: string, index: number): FieldError[] {
+  const pointer = `/allowList/${index}`;
+  const range = parseDestination(text)?.range;
+  if (range === undefined) return [{ pointer, detail: msg('egress.invalid-destination', { text }) }];
+  return isMetadata(range) ? [{ pointer, detail: msg('egress.metadata-destination', { text }) }] : [];
+}

@@ -1,0 +1,99 @@
+import { gatewayOf } from '../../../../protocol/ipv4.ts';
+import { hash64, toHex, xor64 } from '../../../foundation/lib/core/hash.ts';
+import { type NetworkModel, NO_SERVICE } from './network-model.ts';
+import { type NetworkState, type NetworkUpdate, reachableFrom } from './network-state.ts';
+import { replaceTable } from './nft-syntax.ts';
+import { type NftObject, NftTable } from './nft-table.ts';
+import { type HostFirewall, openPortChains } from './open-ports.ts';
+import { ALLOWED_MARK, hostObjects, networksOf, serviceObjects, TABLE } from './ruleset.ts';
+
+/**
+ * The nftables tables of a host. It renders them whole, or only what an update changes, from the same objects.
+ * It throws ShoalError invalid-request if an address, port or weight is malformed, and must not be used after that.
+ */
+export class KernelRules {
+  readonly #model: NetworkModel;
+  readonly #firewall: HostFirewall;
+  readonly table = new NftTable(`ip ${TABLE}`);
+  #local: NetworkState | undefined;
+  #localNetworks = new Set<string>();
+  #forwards = new Map<string, NetworkState['portForwards']>();
+  #redirects = new Map<string, NetworkState['proxyRedirects']>();
+  #openPorts = '';
+
+  constructor(model: NetworkModel, firewall: HostFirewall = 'iptables') {
+    this.#model = model;
+    this.#firewall = firewall;
+    this.update({ settings: model.local, services: [...model.services] });
+  }
+
+  /** A hash of the rules. It is the only element of the set `stamp`, which shows what the kernel has loaded. */
+  get stamp(): string {
+    return toHex(xor64(this.table.hash, hash64(this.#openPorts))).replace(/(.{8})(.{8})/, '0x$1 . 0x$2');
+  }
+
+  /** Whether the second table, for IPv4 and IPv6, has rules. */
+  get hasOpenPorts(): boolean {
+    return this.#openPorts !== '';
+  }
+
+  /** Replaces the tables in one transaction. */
+  get script(): string {
+    return [
+      replaceTable(`ip ${TABLE}`, ''),
+      `add set ip ${TABLE} stamp { type mark . mark; }`,
+      `add element ip ${TABLE} stamp { ${this.stamp} }`,
+      ...this.table.render(),
+      replaceTable(`inet ${TABLE}`, this.#openPorts),
+    ].join('\n');
+  }
+
+  /**
+   * Follows an update that the model has just applied. Returns the script for it, which is empty if no rule changes.
+   * The script deletes the former stamp, so it fails as a whole on any other table than the one that it was made for.
+   */
+  update({ settings, services }: NetworkUpdate): string {
+    const [{ local }, stamp, openPorts] = [this.#model, this.stamp, this.#openPorts];
+    const owners = new Map<string, readonly NftObject[]>();
+    const keys = services.map(([key]) => key);
+    if (local !== this.#local) {
+      this.#local = local;
+      owners.set('', hostObjects(local));
+      this.#openPorts = openPortChains(local, this.#firewall, ALLOWED_MARK);
+      keys.push(...this.#followNetworks(networksOf(local.containers)));
+    }
+    if (settings.portForwards || settings.proxyRedirects) {
+      keys.push(...this.#forwards.keys(), ...this.#redirects.keys());
+      this.#forwards = Map.groupBy(local.portForwards, ({ service }) => service);
+      this.#redirects = Map.groupBy(local.proxyRedirects, ({ service }) => service);
+      keys.push(...this.#forwards.keys(), ...this.#redirects.keys());
+    }
+    for (const key of new Set(keys)) {
+      const context = {
+        gateway: gatewayOf(local.subnet),
+        localNetworks: this.#localNetworks,
+        portForwards: this.#forwards.get(key) ?? [],
+        proxyRedirects: this.#redirects.get(key) ?? [],
+      };
+      owners.set(key, serviceObjects(this.#model.services.get(key) ?? NO_SERVICE, context));
+    }
+    const commands = this.table.replace(owners);
+    if (openPorts !== this.#openPorts) commands.push(replaceTable(`inet ${TABLE}`, this.#openPorts));
+    if (commands.length === 0) return '';
+    const restamp = `delete element ip ${TABLE} stamp { ${stamp} }\nadd element ip ${TABLE} stamp { ${this.stamp} }\n`;
+    return `${commands.join('\n')}\n${restamp}`;
+  }
+
+  /** Returns the services on the networks that this host has joined or left. */
+  #followNetworks(networks: Set<string>): string[] {
+    const changed = networks.symmetricDifference(this.#localNetworks);
+    this.#localNetworks = networks;
+    if (changed.size === 0) return [];
+    return [...this.#model.services].flatMap(([key, { service, containers }]) =>
+      service?.networks.some(({ name }) => changed.has(name)) ||
+      containers.some((container) => reachableFrom(container).some((name) => changed.has(name)))
+        ? key
+        : [],
+    );
+  }
+}

@@ -1,0 +1,49 @@
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import type { Service } from '../../../protocol/schemas/traffic/network.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import type { NetworkApi } from './api.ts';
+import { deployedAttachments } from './core/desired-state.ts';
+import { exceptionsOf } from './core/egress-policy.ts';
+import { listNetworks } from './core/networks.ts';
+import type { NetworkDiagnostics } from './network-diagnostics.ts';
+import type { NetworkHandle } from './network-extension.ts';
+import { serviceAddressRecords } from './records.ts';
+
+/** Creates the functions that the routes call. */
+export function createNetworkApi(
+  catalog: CatalogView,
+  network: Pick<NetworkHandle, 'services'>,
+  diagnostics: Pick<NetworkDiagnostics, 'run'>,
+): NetworkApi {
+  // Only the endpoints come from the controller, so that a host with the network turned off still reports the rest.
+  const serviceOf = (app: App): Service => {
+    const { group, name } = app;
+    const allocation = catalog.get(serviceAddressRecords.key(group, name));
+    const routed = network.services().get(`${group}/${name}`);
+    return {
+      group,
+      app: name,
+      ...(allocation?.appUid === app.uid ? { address: allocation.address } : {}),
+      networks: [...deployedAttachments(catalog, app)],
+      ...(routed?.isDnsrr && { endpointMode: 'dnsrr' }),
+      endpoints: [...(routed?.endpoints ?? [])],
+      ...(routed?.roles && {
+        roles: routed.roles.map(({ isShared: _, ...role }) => ({ ...role, endpoints: [...role.endpoints] })),
+      }),
+      ...exceptionsOf(catalog, { group, app: name, appUid: app.uid }),
+    };
+  };
+  return {
+    networks: () => listNetworks(catalog),
+    services: (group) =>
+      catalog
+        .list(group === undefined ? appRecords.prefix() : appRecords.prefix(group))
+        .map(({ value }) => serviceOf(value)),
+    service(group, name) {
+      const app = catalog.get(appRecords.key(group, name));
+      return app && serviceOf(app);
+    },
+    checkNetwork: () => diagnostics.run(),
+  };
+}

@@ -1,0 +1,133 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import type { NetworkReport } from '../../../protocol/schemas/traffic/network-health.ts';
+import { allowListRecords } from '../../foundation/access/records.ts';
+import { specCommands } from '../../workloads/apps/core/command-spec.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { CatalogServices } from '../../foundation/catalog/index.ts';
+import type { EventsServices } from '../../foundation/events/index.ts';
+import type { HostsServices } from '../../foundation/hosts/index.ts';
+import { subnetRecords } from '../../foundation/hosts/records.ts';
+import type { MeshServices } from '../../foundation/mesh/index.ts';
+import type { ContainerNetwork } from '../../workloads/runtime/container-network.ts';
+import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
+import { bypassDockerResolver } from './bypass-docker-resolver.ts';
+import { networkCommands } from './commands.ts';
+import { checkAttachments } from './core/check-attachments.ts';
+import { legacyAccessChecks } from './core/egress-policy.ts';
+import { createNetworkApi } from './create-api.ts';
+import type { Dataplane } from './dataplane.ts';
+import { DesiredServices } from './desired-services.ts';
+import { egressRoutes } from './egress-routes.ts';
+import { LanContainers } from './lan-containers.ts';
+import { LanLeases } from './lan-leases.ts';
+import { LocalContainers } from './local-containers.ts';
+import { NatPaths } from './nat-paths.ts';
+import { NetworkController } from './network-controller.ts';
+import { type ExtraCheck, NetworkDiagnostics } from './network-diagnostics.ts';
+import type { NetworkHandle } from './network-extension.ts';
+import { NetworkHealth } from './network-health.ts';
+import { NetworkHosts } from './network-hosts.ts';
+import { PortBinder } from './port-binder.ts';
+import { exceptionRecords, lanLeaseRecords, networkRecords, serviceAddressRecords } from './records.ts';
+import { networkRoutes, serviceRoutes } from './routes.ts';
+import { ServiceAddresses } from './service-addresses.ts';
+import { SubnetAllocator } from './subnet-allocator.ts';
+import { Withdrawals } from './withdrawals.ts';
+import { WorkerSubnets } from './worker-subnets.ts';
+
+export const networkModule = {
+  records: [networkRecords, subnetRecords, serviceAddressRecords, lanLeaseRecords, allowListRecords, exceptionRecords],
+  commands: networkCommands,
+  routes: [networkRoutes, serviceRoutes, egressRoutes],
+};
+
+/** What the network module needs from the machine and from the agent's configuration. */
+export interface NetworkAdapters {
+  readonly dataplane: Dataplane;
+  /** The UDP port of this host's WireGuard tunnel. Undefined turns the container network off on this host. */
+  readonly tunnelPort: number | undefined;
+  /** The TCP ports on which other agents connect to this one. */
+  readonly agentPorts: readonly number[];
+}
+
+export type NetworkModuleDeps = NetworkAdapters &
+  RuntimeAdapters &
+  MeshServices &
+  CatalogServices &
+  EventsServices &
+  HostsServices &
+  RuntimeServices & { readonly hostId: HostId };
+
+/** Creates the services that connect this host's containers to the container network. */
+export function createNetworkModule(deps: NetworkModuleDeps) {
+  const { tunnelPort, catalog, hostChanges } = deps;
+  const subnets = new SubnetAllocator(deps);
+  const attachedLocally = () => local.attached();
+  const hosts = new NetworkHosts({ ...deps, subnets, isTunnelDown: (hostId) => health.isTunnelDown(hostId) });
+  const desired = new DesiredServices({ ...deps, addresses: new ServiceAddresses(deps), attachedLocally });
+  const nat = new NatPaths({ ...deps, hosts });
+  const controller: NetworkController = new NetworkController({
+    ...deps,
+    tunnelPort: tunnelPort ?? 0,
+    subnets: new WorkerSubnets({ ...deps, subnets }),
+    hosts,
+    nat,
+    desired,
+    attachedLocally,
+    dnsClients: () => local.dnsClients(),
+  });
+  const health: NetworkHealth = new NetworkHealth({ ...deps, tunnelPort: tunnelPort ?? 0, controller, subnets, hosts });
+  const lan = new LanContainers({ ...deps, controller, leases: new LanLeases(deps) });
+  const ports = new PortBinder(deps);
+  const local: LocalContainers = new LocalContainers({
+    ...deps,
+    controller,
+    desired,
+    lan,
+    ports,
+    withdrawals: new Withdrawals({ ...deps, controller, subnets }),
+    bypassDockerResolver: (engineId, address, signal) =>
+      void bypassDockerResolver({ ...deps, controller }, { engineId, address }, signal),
+  });
+  const isOn = tunnelPort !== undefined;
+
+  // Their replacements get addresses in the new subnet.
+  controller.onApplied(({ subnet }) => {
+    for (const containerId of local.stranded(subnet)) deps.removeLocalContainer(containerId, 'subnet changed');
+  });
+  hostChanges.record.on(({ hostId, containers }) => {
+    if (hostId === deps.hostId) ports.observe(containers);
+  });
+
+  const catalogView = catalogViewOf(catalog);
+  for (const kind of specCommands) deps.runner.check(kind, (command) => checkAttachments(command, catalogView));
+
+  const containerNetwork: ContainerNetwork | undefined = isOn ? local : undefined;
+  const networkReport = (): NetworkReport | undefined => (isOn ? health.report : { hasOwnFault: true });
+  const network: NetworkHandle = controller;
+  const diagnostics = new NetworkDiagnostics({ ...deps, controller, isOn });
+  diagnostics.add(async () => legacyAccessChecks(catalogView, deps.view.nameOf(deps.hostId)));
+  return {
+    services: {
+      addNetworkCheck: (check: ExtraCheck) => diagnostics.add(check),
+      network,
+      tunnelAddressOf: (hostId: HostId) => subnets.gatewayOf(hostId),
+      containerNetwork,
+      networkReport,
+      pathReport: () => nat.settings?.report,
+    },
+    api: createNetworkApi(catalogView, network, diagnostics),
+    start() {
+      if (!isOn) return;
+      nat.start();
+      controller.start();
+      health.start();
+    },
+    stop() {
+      ports.stop();
+      controller.stop();
+    },
+  };
+}
+
+export type NetworkServices = ReturnType<typeof createNetworkModule>['services'];

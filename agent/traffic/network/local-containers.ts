@@ -1,0 +1,222 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { ContainerId } from '../../../protocol/ids.ts';
+import { contains, gatewayOf, numberToAddress } from '../../../protocol/ipv4.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { groupRecords } from '../../workloads/apps/records.ts';
+import type { Catalog } from '../../foundation/catalog/catalog.ts';
+import type { Engine } from '../../foundation/docker/engine.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import { compareText } from '../../foundation/lib/core/order.ts';
+import { pause } from '../../foundation/lib/pause.ts';
+import type { ContainerNetwork, NetworkSetup } from '../../workloads/runtime/container-network.ts';
+import type { ContainerAddresses, ContainerIdentity } from '../../workloads/runtime/core/container.ts';
+import { capacityOf, nextContainerAddress } from './core/address-plan.ts';
+import type { AttachedContainer } from './core/desired-state.ts';
+import { REPLICA_TTL_S } from './core/name-resolver.ts';
+import { keyOf } from './core/network-model.ts';
+import { BRIDGE, type DnsClient, DOCKER_NETWORK } from './core/network-state.ts';
+import { ownResolvConfPath } from './core/resolv-conf.ts';
+import type { DesiredServices } from './desired-services.ts';
+import type { LanContainers } from './lan-containers.ts';
+import type { Applied, NetworkController } from './network-controller.ts';
+import type { PortBinder } from './port-binder.ts';
+import type { Withdrawals } from './withdrawals.ts';
+
+/** How long a create or start waits for the network service, which may be restarting. */
+const NETWORK_WAIT_MS = 30_000;
+
+const GROUP_POLL_MS = 50;
+
+const NOT_STARTED = { phase: 'creating', wanted: 'running', ready: false } as const;
+
+const findIn = (applied: Applied | undefined, identity: ContainerIdentity) =>
+  applied?.services.get(keyOf(identity))?.containers.find(({ id }) => id === identity.containerId);
+
+const exhausted = (subnet: string): Message =>
+  msg('network.container-addresses-exhausted', { subnet, count: capacityOf(subnet) });
+
+const hasDnsSettings = ({ dns, dnsSearch, dnsOptions }: ContainerIdentity['spec']): boolean =>
+  [dns, dnsSearch, dnsOptions].some((list) => list !== undefined && list.length > 0);
+
+export interface LocalContainersDeps {
+  readonly catalog: Pick<Catalog, 'get'>;
+  readonly engine: Pick<Engine, 'ensureNetwork'>;
+  readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing' | 'wake' | 'waitFor' | 'services'>;
+  readonly desired: Pick<DesiredServices, 'leaseChanged'>;
+  readonly lan: Pick<LanContainers, 'attach' | 'adopt' | 'release' | 'connect' | 'addRoute'>;
+  readonly ports: Pick<PortBinder, 'add' | 'remove' | 'guardStart'>;
+  readonly withdrawals: Pick<Withdrawals, 'withdraw'>;
+  readonly clock: Clock;
+  readonly bypassDockerResolver: (engineId: string, address: string, signal: AbortSignal) => void;
+}
+
+/** Gives this host's containers their addresses, and ties their starts and stops to the network's configuration. */
+export class LocalContainers implements ContainerNetwork {
+  readonly #deps: LocalContainersDeps;
+  readonly #leases = new Map<ContainerId, ContainerAddresses & { readonly identity: ContainerIdentity }>();
+  #lastAddress: string;
+  /** Docker 20.10 creates duplicates if it is asked twice at once, so concurrent creates share one call. */
+  #ensuring: Promise<void> | undefined;
+
+  constructor(deps: LocalContainersDeps) {
+    this.#deps = deps;
+    // A random start makes it unlikely that a restarted agent reuses an address that was just freed.
+    this.#lastAddress = numberToAddress(Math.floor(deps.clock.random() * 2 ** 32));
+  }
+
+  /** Returns the containers that have an address. Only the host record says whether they run. */
+  attached(): readonly AttachedContainer[] {
+    return [...this.#leases.values()].flatMap(({ address, identity }) => {
+      const { containerId: id, group, app, appUid, cluster, replica, version, spec } = identity;
+      const { networks, hostname } = spec;
+      if (address === undefined) return [];
+      const names = { ...(networks && { networks }), ...(hostname && { hostname }) };
+      return { id, group, app, appUid, cluster, replica, version, address, ...names, ...NOT_STARTED };
+    });
+  }
+
+  /** Returns the containers that have DNS settings of their own, sorted by address. */
+  dnsClients(): readonly DnsClient[] {
+    return [...this.#leases.values()]
+      .flatMap(({ address, identity: { spec } }) => {
+        const { dns = [], dnsSearch, dnsOptions = [] } = spec;
+        if (address === undefined || !hasDnsSettings(spec)) return [];
+        return { address, dns, dnsOptions, ...(dnsSearch === undefined ? {} : { dnsSearch }) };
+      })
+      .sort((a, b) => compareText(a.address, b.address));
+  }
+
+  /** Returns the containers whose address is outside this host's subnet, because the host has lost its earlier subnet to another. */
+  stranded(subnet: string): readonly ContainerId[] {
+    return [...this.#leases].flatMap(([id, { address }]) =>
+      address === undefined || contains(subnet, address) ? [] : id,
+    );
+  }
+
+  problem(): Message | undefined {
+    const { isFailing, problem, applied } = this.#deps.controller;
+    if (isFailing) return msg('network.not-ready', { reason: problem });
+    const subnet = applied?.state.subnet;
+    return subnet !== undefined && this.#leases.size >= capacityOf(subnet) ? exhausted(subnet) : undefined;
+  }
+
+  addressCount(): number | undefined {
+    const subnet = this.#deps.controller.applied?.state.subnet;
+    return subnet === undefined ? undefined : capacityOf(subnet);
+  }
+
+  async attach(identity: ContainerIdentity, signal: AbortSignal): Promise<NetworkSetup> {
+    if (identity.spec.networkMode === 'none') return {};
+    await this.#awaitGroup(identity.group, signal);
+    const { state, status } = await this.#waitFor(({ state }) => this.stranded(state.subnet).length === 0);
+    const { subnet } = state;
+    const gateway = gatewayOf(subnet);
+    const resolver = { address: gateway, resolvConfPath: status.resolvConfPath };
+    if (identity.spec.networkMode === 'host') {
+      if (!hasDnsSettings(identity.spec)) return { resolver };
+      // In host mode, Docker writes the settings to the container's resolv.conf as they are.
+      return identity.spec.dns?.length ? {} : { resolver: { address: gateway } };
+    }
+    const address = this.#leases.get(identity.containerId)?.address ?? this.#assign(identity, subnet);
+    this.#ensuring ??= this.#deps.engine
+      .ensureNetwork({ name: DOCKER_NETWORK, bridge: BRIDGE, subnet, gateway, mtu: status.mtu }, signal)
+      .finally(() => {
+        this.#ensuring = undefined;
+      });
+    await this.#ensuring;
+    const lanAddress = await this.#deps.lan.attach(identity, signal);
+    if (lanAddress !== undefined) this.adopt(identity, { address, lanAddress });
+    const network = { network: DOCKER_NETWORK, address };
+    if (!hasDnsSettings(identity.spec)) return { network, resolver };
+    // Docker refuses to create a container with a mount whose source does not exist yet.
+    await this.#waitFor(({ state: { dnsClients = [] } }) => dnsClients.some((client) => client.address === address));
+    return { network, resolver: { ...resolver, resolvConfPath: ownResolvConfPath(status.resolvConfPath, address) } };
+  }
+
+  adopt(identity: ContainerIdentity, addresses: ContainerAddresses): void {
+    if (addresses.address === undefined) return;
+    this.#leases.set(identity.containerId, { ...addresses, identity });
+    this.#deps.ports.add(identity, addresses.address);
+    if (addresses.lanAddress !== undefined) this.#deps.lan.adopt(identity.containerId);
+    this.#leaseChanged(identity);
+  }
+
+  addressesOf(containerId: ContainerId): ContainerAddresses {
+    const { identity: _identity, ...addresses } = this.#leases.get(containerId) ?? {};
+    return addresses;
+  }
+
+  async beforeStart(identity: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void> {
+    const { containerId } = identity;
+    const { address, lanAddress } = this.addressesOf(containerId);
+    if (address !== undefined && lanAddress !== undefined)
+      await this.#deps.lan.connect(identity, engineId, { address, lanAddress }, signal);
+    if (this.#leases.has(containerId)) await this.#waitFor((applied) => findIn(applied, identity) !== undefined);
+  }
+
+  guardStart(identity: ContainerIdentity, start: () => Promise<void>): Promise<void> {
+    return this.#deps.ports.guardStart(identity, start);
+  }
+
+  async afterStart({ containerId }: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void> {
+    const { address, lanAddress } = this.addressesOf(containerId);
+    if (address !== undefined) this.#deps.bypassDockerResolver(engineId, address, signal);
+    if (address !== undefined && lanAddress !== undefined) await this.#deps.lan.addRoute(engineId, address, signal);
+  }
+
+  async beforeStop(identity: ContainerIdentity, graceMs: number): Promise<void> {
+    const { controller, withdrawals, clock } = this.#deps;
+    const container = findIn(controller.applied, identity);
+    if (container === undefined) return;
+    const service = controller.services().get(keyOf(identity));
+    // Without another replica, waiting for idle pooled connections would only lengthen the outage.
+    const hasOthers = service?.endpoints.some((endpoint) => endpoint.containerId !== container.id);
+    if (hasOthers && service?.isDnsrr) {
+      // Clients may use an answer until it expires.
+      await withdrawals.withdraw({ container, drainMs: 0 });
+      await new Promise<void>((resolve) => clock.after(REPLICA_TTL_S * 1_000, resolve));
+    }
+    // Containers in host mode share one address, so their requests cannot be counted separately.
+    await withdrawals.withdraw({ container, drainMs: hasOthers && !container.isHostMode ? graceMs : 0 });
+  }
+
+  release(containerId: ContainerId): void {
+    this.#deps.ports.remove(containerId);
+    this.#deps.lan.release(containerId);
+    const lease = this.#leases.get(containerId);
+    this.#leases.delete(containerId);
+    if (lease !== undefined) this.#leaseChanged(lease.identity);
+  }
+
+  #leaseChanged(identity: ContainerIdentity): void {
+    this.#deps.desired.leaseChanged(keyOf(identity));
+    this.#deps.controller.wake();
+  }
+
+  #assign(identity: ContainerIdentity, subnet: string): string {
+    const taken = new Set(this.attached().flatMap(({ address }) => address ?? []));
+    const address = nextContainerAddress(subnet, this.#lastAddress, taken);
+    if (address === undefined) throw new ShoalError('create-failed', exhausted(subnet));
+    this.#lastAddress = address;
+    this.adopt(identity, { address });
+    return address;
+  }
+
+  /** A host that was away can win an auction before it has the group, whose record may confine a fork. @throws ShoalError create-failed */
+  async #awaitGroup(group: string, signal: AbortSignal): Promise<void> {
+    const { catalog, clock } = this.#deps;
+    const deadlineMs = clock.monotonicMs() + NETWORK_WAIT_MS;
+    while (catalog.get(groupRecords.key(group)) === undefined) {
+      if (signal.aborted || clock.monotonicMs() >= deadlineMs)
+        throw new ShoalError('create-failed', msg('catalog.not-synced'));
+      await pause(clock, GROUP_POLL_MS, signal);
+    }
+  }
+
+  async #waitFor(condition: (applied: Applied) => boolean): Promise<Applied> {
+    const { controller } = this.#deps;
+    const applied = await controller.waitFor(condition, NETWORK_WAIT_MS);
+    if (applied !== undefined) return applied;
+    throw new ShoalError('create-failed', msg('network.not-ready', { reason: controller.problem }));
+  }
+}

@@ -1,0 +1,361 @@
+import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { gatewayOf } from '../../../protocol/ipv4.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import type { SubnetRecord } from '../../../protocol/schemas/traffic/network.ts';
+import { ownerOf } from '../../foundation/access/core/access.ts';
+import { teamCountOf } from '../../foundation/access/core/tenants.ts';
+import { ownerRecords, teamRecords } from '../../foundation/access/records.ts';
+import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import type { HostChanges } from '../../foundation/hosts/host-changes.ts';
+import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
+import { hostIntentRecords, networkSettingsRecord } from '../../foundation/hosts/records.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import { type Controller, type Controllers, type Result, watch } from '../../foundation/lib/controllers/controller.ts';
+import { compareText } from '../../foundation/lib/core/order.ts';
+import { serviceRangeOf } from './core/address-plan.ts';
+import { type AttachedContainer, canSendTo, peerOf } from './core/desired-state.ts';
+import { changedSettings, isEmptyUpdate, joinState, keyOf, setService } from './core/network-model.ts';
+import type {
+  DnsClient,
+  HostSettings,
+  NetworkContainer,
+  NetworkService,
+  NetworkUpdate,
+  Peer,
+  ServiceState,
+} from './core/network-state.ts';
+import type { Locality } from './core/prefer-zone.ts';
+import type { PublicDns } from './core/public-dns.ts';
+import type { Dataplane, DataplaneStatus } from './dataplane.ts';
+import type { DesiredServices } from './desired-services.ts';
+import type { NatPaths } from './nat-paths.ts';
+import type { NetworkExtension, NetworkHandle } from './network-extension.ts';
+import type { NetworkHosts } from './network-hosts.ts';
+import { networkRecords } from './records.ts';
+import { rangeOf } from './subnet-allocator.ts';
+import type { WorkerSubnets } from './worker-subnets.ts';
+
+/** How often the network service is asked for its status when nothing changes. */
+const STATUS_EVERY_MS = 5_000;
+const RETRY_MS = 500;
+const FAILING_AFTER_MS = 10_000;
+
+export interface NetworkControllerDeps {
+  readonly hostId: HostId;
+  readonly dataplane: Dataplane;
+  /** The UDP port of this host's tunnel. */
+  readonly tunnelPort: number;
+  readonly subnets: Pick<WorkerSubnets, 'ensure'>;
+  readonly catalog: Catalog;
+  readonly view: Pick<MeshView, 'recordOf' | 'liveHostIds' | 'isWorker'>;
+  readonly hostChanges: HostChanges;
+  readonly hosts: NetworkHosts;
+  readonly nat: Pick<NatPaths, 'changed' | 'settings' | 'resume'>;
+  readonly desired: DesiredServices;
+  readonly attachedLocally: () => readonly AttachedContainer[];
+  readonly dnsClients: () => readonly DnsClient[];
+  readonly clock: Clock;
+  readonly controllers: Controllers;
+}
+
+/** A state that is in effect on this host. */
+export interface Applied {
+  readonly state: HostSettings;
+  /** By `group/app`. */
+  readonly services: ReadonlyMap<string, ServiceState>;
+  readonly status: DataplaneStatus;
+}
+
+/** Sends what has changed to this host's network service, and to the extensions. */
+export class NetworkController implements NetworkHandle {
+  readonly #deps: NetworkControllerDeps;
+  #rounds: Controller | undefined;
+  readonly #extensions: NetworkExtension[] = [];
+  readonly #waiters = new Set<() => void>();
+  readonly #stopped = new AbortController();
+  #previous: Partial<HostSettings> | undefined;
+  #tunnel: { readonly peers: readonly Peer[]; readonly mtu: number } = { peers: [], mtu: Number.POSITIVE_INFINITY };
+  /** Undefined when they must be computed again. */
+  #settings: HostSettings | undefined;
+  #applied: (Applied & { readonly services: Map<string, ServiceState> }) | undefined;
+  /** Present while the network service is known to have the applied state. */
+  #sent: { readonly sequence: number | undefined } | undefined;
+  #publicDnsSource: ((served: PublicDns | undefined) => PublicDns | undefined) | undefined;
+  #publicDns: PublicDns | undefined;
+  #statusDueMs = 0;
+  /** If it is true, the holder of that address may get all visitors. */
+  #hasFloatingIngress = false;
+  #failingSinceMs: number | undefined;
+  #problem: Message = msg('network.starting');
+
+  constructor(deps: NetworkControllerDeps) {
+    this.#deps = deps;
+  }
+
+  /** The state that is in effect, or undefined until the first one has been applied. */
+  get applied(): Applied | undefined {
+    return this.#applied;
+  }
+
+  /** Why the last failed round failed. */
+  get problem(): Message {
+    return this.#problem;
+  }
+
+  /** Whether the kernel could not be configured for longer than a restart of the network service takes. */
+  get isFailing(): boolean {
+    return (
+      this.#failingSinceMs !== undefined && this.#deps.clock.monotonicMs() - this.#failingSinceMs > FAILING_AFTER_MS
+    );
+  }
+
+  start(): void {
+    const { hostId, catalog, hostChanges, controllers, hosts, desired } = this.#deps;
+    const settingsChanged = () => {
+      this.#settings = undefined;
+      return [''];
+    };
+    hosts.start(() => this.#applied !== undefined);
+    desired.start();
+    this.#rounds = controllers.define({
+      name: 'network',
+      watches: [
+        watch(desired.changed, () => ['']),
+        watch(hosts.changed, settingsChanged),
+        watch(this.#deps.nat.changed, settingsChanged),
+        watch(hostChanges.record, (record) => (record.hostId === hostId ? settingsChanged() : [])),
+        watchRecords(catalog, [ownerRecords, teamRecords, networkSettingsRecord], settingsChanged),
+        // Containers wait for their networks, and the extensions follow this host's labels.
+        watchRecords(catalog, [networkRecords, hostIntentRecords], () => ['']),
+      ],
+      debounceMs: 5,
+      reconcile: (_key, signal) => this.#round(signal),
+    });
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+    for (const check of this.#waiters) check();
+  }
+
+  extend(extension: NetworkExtension): void {
+    // A worker serves no routes and holds no floating address.
+    if (!this.#deps.view.isWorker(this.#deps.hostId)) this.#extensions.push(extension);
+  }
+
+  servePublicDns(source: (served: PublicDns | undefined) => PublicDns | undefined): void {
+    this.#publicDnsSource = source;
+  }
+
+  publicDns() {
+    return { served: this.#applied?.state.publicDns, status: this.#applied?.status.publicDns };
+  }
+
+  wake(): void {
+    this.#settings = undefined;
+    this.#rounds?.wake();
+  }
+
+  /** Calls back at the end of every round in which the kernel is up to date. */
+  onApplied(handler: (state: HostSettings) => void): void {
+    this.#waiters.add(() => {
+      if (this.#applied !== undefined && !this.#stopped.signal.aborted) handler(this.#applied.state);
+    });
+  }
+
+  /** Returns the live hosts whose containers or routes can send traffic to a local container. */
+  sendersTo(container: NetworkContainer): readonly HostId[] {
+    const { view, hostId: self } = this.#deps;
+    const key = keyOf(container);
+    return view.liveHostIds().filter((hostId) => {
+      const senders = view.recordOf(hostId)?.containers;
+      if (hostId === self) return true;
+      // A worker serves no routes, and its containers in host mode reach only the default network of their group.
+      if (view.isWorker(hostId))
+        return senders?.some(
+          ({ networkMode, ...sender }) => networkMode !== 'none' && canSendTo(sender, container.networks),
+        );
+      return (
+        container.isHostMode ||
+        // A worker does not know which hosts route to it.
+        view.isWorker(self) ||
+        this.#extensions.some((extension) => extension.canSend(hostId, key)) ||
+        (senders?.some((sender) => canSendTo(sender, container.networks)) ?? true)
+      );
+    });
+  }
+
+  services(): ReadonlyMap<string, NetworkService> {
+    return this.#deps.desired.services;
+  }
+
+  localityOf(isSender: (hostId: HostId) => boolean): Locality | undefined {
+    return this.#hasFloatingIngress ? undefined : this.#deps.desired.localityOf(isSender);
+  }
+
+  /** Waits until the state in effect meets a condition. Resolves to undefined after the timeout, or when the agent stops. */
+  waitFor(condition: (applied: Applied) => boolean, timeoutMs: number): Promise<Applied | undefined> {
+    const { promise, resolve } = Promise.withResolvers<Applied | undefined>();
+    const finish = (applied: Applied | undefined): void => {
+      cancel();
+      this.#waiters.delete(check);
+      resolve(applied);
+    };
+    const check = (): void => {
+      if (this.#stopped.signal.aborted) finish(undefined);
+      else if (this.#applied !== undefined && condition(this.#applied)) finish(this.#applied);
+    };
+    const cancel = this.#deps.clock.after(timeoutMs, () => finish(undefined));
+    this.#waiters.add(check);
+    check();
+    return promise;
+  }
+
+  /** Counts the connections and requests in flight from this host to these containers. A service that is down has none. */
+  async countInFlight(addresses: readonly string[]): Promise<number> {
+    const { signal } = this.#stopped;
+    const counts = await Promise.allSettled([
+      this.#deps.dataplane.countConnections(addresses, signal),
+      ...this.#extensions.map((extension) => extension.countRequests?.(addresses, signal) ?? 0),
+    ]);
+    return counts.reduce((sum, count) => sum + (count.status === 'fulfilled' ? count.value : 0), 0);
+  }
+
+  async #round(signal: AbortSignal): Promise<Result> {
+    this.#failingSinceMs ??= this.#deps.clock.monotonicMs();
+    try {
+      await this.#reconcile(signal);
+      return { requeueAfterMs: Math.ceil(this.#statusDueMs - this.#deps.clock.monotonicMs()) };
+    } catch (error) {
+      this.#problem = messageOfError(error);
+      if (!(error instanceof ShoalError)) throw error;
+      // The host record reports the problems of the network service and of the proxy.
+      return { requeueAfterMs: RETRY_MS };
+    }
+  }
+
+  async #reconcile(signal: AbortSignal): Promise<void> {
+    const { dataplane, subnets, tunnelPort, desired } = this.#deps;
+    const reading = this.#readStatus(signal);
+    // While the network service is down, the proxy must still follow the endpoints.
+    const status = await reading.catch((error: unknown) => this.#applied?.status ?? Promise.reject(error));
+    if (this.#previous === undefined) {
+      const { containers = [], services = [], ...previous } = (await dataplane.lastState(signal)) ?? {};
+      desired.resume({ containers, services });
+      this.#previous = previous;
+      this.#deps.nat.resume(this.#previous.nat);
+      this.#publicDns = this.#previous.publicDns;
+    }
+    const self = await subnets.ensure({ publicKey: status.publicKey, mtu: status.mtu, port: tunnelPort });
+    const isCurrent =
+      self.subnet === this.#settings?.subnet &&
+      status.resolvers?.join() === this.#settings.resolvers?.join() &&
+      (status.publicDns?.addresses ?? []).join() === (this.#settings.openDnsAddresses ?? []).join();
+    const settings = (isCurrent && this.#settings) || this.#computeSettings(self, status);
+    this.#settings = settings;
+    const changes = desired.takeChanges();
+    const [keys, gateway] = [changes.map(([key]) => key), gatewayOf(settings.subnet)];
+    const [kernel, ...extensions] = await Promise.allSettled([
+      reading.then(() => this.#send(settings, changes, status, signal)),
+      ...this.#extensions.map((extension) => extension.apply?.(desired.services, keys, gateway, signal)),
+    ]);
+    // A proxy that is down sends no traffic, so it must not hold up starts and stops.
+    if (kernel.status === 'fulfilled') {
+      const services = this.#applied?.services ?? new Map<string, ServiceState>();
+      for (const [key, state] of changes) setService(services, key, state);
+      // The service takes its MTU from the routes to its peers.
+      if (settings.peers !== this.#applied?.state.peers) this.#statusDueMs = 0;
+      // A new name server reports the addresses that the firewall must open.
+      if (!settings.publicDns !== !this.#applied?.state.publicDns) this.#statusDueMs = 0;
+      this.#applied = { state: settings, services, status };
+      this.#failingSinceMs = undefined;
+      for (const check of this.#waiters) check();
+    } else {
+      this.#sent = undefined;
+      desired.returnChanges(keys);
+    }
+    for (const result of [kernel, ...extensions]) if (result.status === 'rejected') throw result.reason;
+  }
+
+  /** An update shows whether the service has restarted, so it needs no status of its own. */
+  async #readStatus(signal: AbortSignal): Promise<DataplaneStatus> {
+    const { dataplane, clock } = this.#deps;
+    if (this.#applied && this.#sent?.sequence && clock.monotonicMs() < this.#statusDueMs) return this.#applied.status;
+    const status = await dataplane.status(signal);
+    this.#statusDueMs = clock.monotonicMs() + STATUS_EVERY_MS;
+    if (!status.hasState || status.sequence !== this.#sent?.sequence) this.#sent = undefined;
+    return status;
+  }
+
+  async #send(
+    settings: HostSettings,
+    services: NetworkUpdate['services'],
+    status: DataplaneStatus,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { dataplane, desired } = this.#deps;
+    let sequence: number | undefined;
+    if (this.#sent !== undefined && this.#applied !== undefined) {
+      const update = { settings: changedSettings(this.#applied.state, settings), services };
+      if (isEmptyUpdate(update) && status.problem === undefined) return;
+      if (this.#sent.sequence !== undefined) sequence = await dataplane.update(this.#sent.sequence, update, signal);
+    }
+    this.#sent = { sequence: sequence ?? (await dataplane.apply(joinState(settings, desired.states), signal)) };
+  }
+
+  #computeSettings({ subnet, port, mtu }: SubnetRecord, { resolvers, publicDns }: DataplaneStatus): HostSettings {
+    const { hostId, catalog, view, hosts, desired, nat } = this.#deps;
+    if (hosts.all() !== desired.hosts) {
+      desired.setHosts(hosts.all());
+      const others = [...hosts.all().values()].filter(({ allocation }) => allocation.hostId !== hostId);
+      const peers = others.map(peerOf).sort((a, b) => compareText(a.hostId, b.hostId));
+      // A worker must not lower the MTU of other hosts. It clamps the segments of its own TCP connections.
+      const mtus = others.flatMap(({ allocation, isWorker }) => (isWorker ? [] : allocation.mtu));
+      this.#tunnel = { peers, mtu: Math.min(...mtus) };
+    }
+    const rules = this.#extensions.map((extension) =>
+      extension.rules(this.#previous?.openPorts ?? [], this.#previous?.floating),
+    );
+    const floating = rules.flatMap((each) => each.floating ?? []);
+    const portForwards = rules.flatMap((each) => each.portForwards);
+    this.#hasFloatingIngress = floating.some(({ proxyPorts }) => proxyPorts);
+    desired.setBehindFloating(
+      new Set(portForwards.flatMap(({ address, service }) => (address || this.#hasFloatingIngress ? service : []))),
+    );
+    const openPorts = rules.flatMap((each) => each.openPorts ?? []);
+    // Until the engine's containers have been listed, those of the previous state keep their settings.
+    if (view.recordOf(hostId)?.engine.state === 'ready') this.#previous = this.#containerSettings();
+    const { dnsClients = [], dnsTeams } = this.#previous ?? {};
+    this.#publicDns = this.#publicDnsSource?.(this.#publicDns);
+    return {
+      range: rangeOf(catalog),
+      serviceRange: serviceRangeOf(rangeOf(catalog)),
+      subnet,
+      port,
+      mtu: Math.min(mtu, this.#tunnel.mtu),
+      peers: this.#tunnel.peers,
+      ...(nat.settings && { nat: nat.settings }),
+      portForwards,
+      proxyRedirects: rules.flatMap(({ proxyRedirects }) => proxyRedirects),
+      ...(dnsTeams && { dnsTeams }),
+      ...(dnsClients.length > 0 && { dnsClients }),
+      ...(openPorts.length > 0 && { openPorts }),
+      ...(floating.length > 0 && { floating }),
+      ...(resolvers && { resolvers }),
+      ...(this.#publicDns && { publicDns: this.#publicDns }),
+      ...(publicDns?.addresses[0] !== undefined && { openDnsAddresses: publicDns.addresses }),
+    };
+  }
+
+  #containerSettings(): Pick<HostSettings, 'dnsClients' | 'dnsTeams'> {
+    const [catalog, dnsClients] = [catalogViewOf(this.#deps.catalog), this.#deps.dnsClients()];
+    if (teamCountOf(catalog) < 2) return { dnsClients };
+    const teams = this.#deps.attachedLocally().flatMap(({ address, group }) => {
+      const team = ownerOf(catalog, 'group', group);
+      return address && team ? [[address, team] as const] : [];
+    });
+    return { dnsClients, dnsTeams: Object.fromEntries(teams.sort()) };
+  }
+}

@@ -1,0 +1,54 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import type { NetworkService, NetworkState } from './core/network-state.ts';
+import type { Locality } from './core/prefer-zone.ts';
+import type { PublicDns, PublicDnsStatus } from './core/public-dns.ts';
+
+/** Lets a later module, the ingress, route traffic to the same endpoints as the container network. */
+export interface NetworkExtension {
+  /**
+   * Returns what the kernel must forward and let in for it. Call `network.wake()` when the result may have changed.
+   *
+   * @param openAtStart the ports that were open when the agent started
+   * @param floatingAtStart the floating addresses at that time
+   */
+  rules(
+    openAtStart: readonly number[],
+    floatingAtStart: NetworkState['floating'],
+  ): Pick<NetworkState, 'portForwards' | 'proxyRedirects' | 'openPorts' | 'floating'>;
+  /**
+   * Makes it use these services, by `group/app`. It is called in every round, whether or not something changed, and at least every
+   * 5 seconds. It is not called before the view of the mesh is good enough to act on.
+   *
+   * @param changed the services that may have changed since the last call
+   * @param gateway this host's address on the container network
+   * @throws ShoalError if that failed. The round is then retried.
+   */
+  apply?(
+    services: ReadonlyMap<string, NetworkService>,
+    changed: readonly string[],
+    gateway: string,
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** Checks whether it may send traffic from a host to a service. A planned stop waits for such hosts. */
+  canSend(hostId: HostId, service: string): boolean;
+  /** Counts the requests in flight from this host to these containers, without WebSockets. A replica is stopped only after they end. */
+  countRequests?(addresses: readonly string[], signal: AbortSignal): Promise<number>;
+}
+
+/** What the network module offers to later modules, as the service `network`. */
+export interface NetworkHandle {
+  extend(extension: NetworkExtension): void;
+  /**
+   * Makes this host a name server while `source` returns zones. Call `wake()` when its result may have changed.
+   * It gets what is served now, also after a restart of the agent, to fill in for hosts that have not reported yet.
+   */
+  servePublicDns(source: (served: PublicDns | undefined) => PublicDns | undefined): void;
+  /** Returns what this host's name server has taken, and its status of at most 5 seconds ago. */
+  publicDns(): { readonly served: PublicDns | undefined; readonly status: PublicDnsStatus | undefined };
+  /** Starts a round soon. */
+  wake(): void;
+  /** Returns the current services, by `group/app`. */
+  services(): ReadonlyMap<string, NetworkService>;
+  /** Returns the zones of the hosts that get visitors, for `preferZone`. It is undefined if there is no zone to prefer. */
+  localityOf(isSender: (hostId: HostId) => boolean): Locality | undefined;
+}

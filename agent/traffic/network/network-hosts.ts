@@ -1,0 +1,94 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import type { SubnetRecord } from '../../../protocol/schemas/traffic/network.ts';
+import type { HostChanges } from '../../foundation/hosts/host-changes.ts';
+import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
+import { type Controllers, watch } from '../../foundation/lib/controllers/controller.ts';
+import { Emitter } from '../../foundation/lib/emitter.ts';
+import type { NetworkHost } from './core/desired-state.ts';
+import type { Dataplane } from './dataplane.ts';
+import { PeerProber } from './peer-prober.ts';
+import type { SubnetAllocator } from './subnet-allocator.ts';
+
+const PROBE_EVERY_MS = 2_000;
+const STARTING_CHECK_MS = 500;
+
+export interface NetworkHostsDeps {
+  readonly dataplane: Dataplane;
+  readonly subnets: SubnetAllocator;
+  readonly view: Pick<MeshView, 'host' | 'zoneOf' | 'directAddressOf' | 'isWorker'>;
+  readonly hostChanges: HostChanges;
+  readonly controllers: Controllers;
+  readonly isTunnelDown: (hostId: HostId) => boolean;
+}
+
+/** Decides which hosts are in the network, and whether their containers get traffic. */
+export class NetworkHosts {
+  readonly changed = new Emitter();
+  readonly #deps: NetworkHostsDeps;
+  readonly #prober: PeerProber;
+  #hosts: ReadonlyMap<HostId, NetworkHost> = new Map();
+  #isStale = true;
+
+  constructor(deps: NetworkHostsDeps) {
+    this.#deps = deps;
+    this.#prober = new PeerProber(deps.dataplane);
+  }
+
+  /** @param hasTunnel whether this host's tunnel has been configured */
+  start(hasTunnel: () => boolean): void {
+    const { subnets, hostChanges, controllers } = this.#deps;
+    const compare = (hostId: HostId): void => {
+      const known = this.#hosts.get(hostId);
+      if (known !== undefined && known !== this.#hostOf(known.allocation)) this.invalidate();
+    };
+    hostChanges.record.on(({ hostId }) => compare(hostId));
+    hostChanges.liveness.on(compare);
+    hostChanges.status.on(compare);
+    subnets.changed.on(() => this.invalidate());
+    controllers.define({
+      name: 'silent-hosts',
+      watches: [watch(hostChanges.liveness), watch(subnets.changed)],
+      reconcile: async (_key, signal) => {
+        if (!hasTunnel()) return { requeueAfterMs: STARTING_CHECK_MS };
+        const silent = [...subnets.winners().values()].filter(({ hostId }) => this.#isSilent(hostId));
+        if (await this.#prober.probe(silent, signal)) this.invalidate();
+        return { requeueAfterMs: silent.length > 0 ? PROBE_EVERY_MS : undefined };
+      },
+    });
+  }
+
+  invalidate(): void {
+    this.#isStale = true;
+    this.changed.emit();
+  }
+
+  /** Returns all hosts, including this one. The map and each host stay the same object until they may have changed. */
+  all(): ReadonlyMap<HostId, NetworkHost> {
+    if (!this.#isStale) return this.#hosts;
+    const winners = [...this.#deps.subnets.winners().values()];
+    this.#hosts = new Map(winners.map((allocation) => [allocation.hostId, this.#hostOf(allocation)]));
+    this.#isStale = false;
+    return this.#hosts;
+  }
+
+  #hostOf(allocation: SubnetRecord): NetworkHost {
+    const { view, isTunnelDown } = this.#deps;
+    const { hostId } = allocation;
+    const [record, isSilent] = [view.host(hostId)?.record, this.#isSilent(hostId)];
+    // A host that has not reported since this agent started keeps its traffic for as long as it responds.
+    const isDegraded = record !== undefined && (isSilent || isTunnelDown(hostId) || record.engine.state !== 'ready');
+    const condition = isSilent && this.#prober.isUnreachable(hostId) ? 'lost' : isDegraded ? 'standby' : 'up';
+    const isWorker = view.isWorker(hostId);
+    const address = view.directAddressOf(hostId);
+    const zone = record && view.zoneOf(hostId);
+    const old = this.#hosts.get(hostId);
+    const isSame =
+      old?.allocation === allocation && old.address === address && old.condition === condition && old.zone === zone;
+    return isSame ? old : { allocation, address, condition, zone, isWorker };
+  }
+
+  #isSilent(hostId: HostId): boolean {
+    const status = this.#deps.view.host(hostId)?.status;
+    return status !== 'alive' && status !== 'suspect';
+  }
+}

@@ -1,0 +1,49 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import type { SubnetRecord } from '../../../protocol/schemas/traffic/network.ts';
+import type { Dataplane } from './dataplane.ts';
+
+/** Limit on concurrent probes. */
+const PROBES_MAX = 16;
+
+/**
+ * Finds out which hosts respond through the tunnel. That tells a host without power from one whose agent is dead: the containers of the
+ * second still work, and their connections must not be reset.
+ */
+export class PeerProber {
+  readonly #dataplane: Pick<Dataplane, 'probe'>;
+  #unreachable: ReadonlySet<HostId> = new Set();
+
+  constructor(dataplane: Pick<Dataplane, 'probe'>) {
+    this.#dataplane = dataplane;
+  }
+
+  isUnreachable(hostId: HostId): boolean {
+    return this.#unreachable.has(hostId);
+  }
+
+  /** Probes these hosts and forgets all others. Returns whether any result changed. */
+  async probe(hosts: readonly SubnetRecord[], signal: AbortSignal): Promise<boolean> {
+    const unreachable = new Set<HostId>();
+    const queue = [...hosts];
+    const work = async (): Promise<void> => {
+      for (let allocation = queue.pop(); allocation !== undefined; allocation = queue.pop()) {
+        if (!(await this.#isReachable(allocation, signal))) unreachable.add(allocation.hostId);
+      }
+    };
+    await Promise.all(Array.from({ length: Math.min(PROBES_MAX, queue.length) }, work));
+    const hasChanged = unreachable.symmetricDifference(this.#unreachable).size > 0;
+    this.#unreachable = unreachable;
+    return hasChanged;
+  }
+
+  async #isReachable({ hostId, subnet }: SubnetRecord, signal: AbortSignal): Promise<boolean> {
+    try {
+      return (await this.#dataplane.probe(subnet, 'quick', signal)).isReachable;
+    } catch (error) {
+      if (!(error instanceof ShoalError)) throw error;
+      // The local network service is down, which says nothing about the peer.
+      return !this.#unreachable.has(hostId);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+import type { ContainerId } from '../../../protocol/ids.ts';
+import { DatabaseLinkRecord } from '../../../protocol/schemas/data/database-link.ts';
+import { NetworkExceptionsRecord } from '../../../protocol/schemas/traffic/egress.ts';
+import { LanLeaseRecord, NetworkRecord, ServiceAddressRecord } from '../../../protocol/schemas/traffic/network.ts';
+import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+
+/** Named networks. The default network of a group has no record. */
+export const networkRecords = defineRecordKind({
+  name: 'networks',
+  schema: NetworkRecord,
+  path: (name: string) => name,
+  idOf: (network) => [network.name] as const,
+  topics: ['apps'],
+});
+
+/** The virtual IP address allocated to each app, and to each of its roles. */
+export const serviceAddressRecords = defineRecordKind({
+  name: 'vips',
+  schema: ServiceAddressRecord,
+  path: (group: string, app: string, role?: string | undefined) =>
+    `${group}/${app}${role === undefined ? '' : `/${role}`}`,
+  idOf: ({ group, app, role }): [string, string, (string | undefined)?] => [group, app, role],
+  topics: ['apps'],
+});
+
+/** The addresses that containers hold on macvlan networks. */
+export const lanLeaseRecords = defineRecordKind({
+  name: 'leases',
+  schema: LanLeaseRecord,
+  path: (network: string, containerId: ContainerId) => `${network}/${containerId}`,
+  idOf: (lease) => [lease.network, lease.containerId] as const,
+});
+
+/** The network exceptions of apps. They are stored apart from the app, so that no deploy or rollback changes them. */
+export const exceptionRecords = defineRecordKind({
+  name: 'networkexceptions',
+  schema: NetworkExceptionsRecord,
+  path: (group: string, app: string) => `${group}/${app}`,
+  idOf: ({ group, app }) => [group, app] as const,
+  topics: ['apps'],
+});
+
+/** The links of databases, by the group that uses them. The `links` module writes them, and the network and stacks read them. */
+export const linkRecords = defineRecordKind({
+  name: 'dblinks',
+  schema: DatabaseLinkRecord,
+  path: ({ group, env, app }: Pick<DatabaseLinkRecord, 'group' | 'env' | 'app'>) =>
+    app === undefined ? `${group}/${env}` : `${group}/${env}/${app}`,
+  idOf: (link) => [link] as const,
+  topics: ['apps'],
+});
+
+/** Returns `group/app` from the key of an app, or of its version, address or exceptions. */
+export const serviceOfKey = (key: string): string => key.split('/', 3).slice(1).join('/');

@@ -1,0 +1,69 @@
+import type { Digest } from '../../../protocol/digest.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import type { CapacityRequest, CapacityResponse } from '../../../protocol/schemas/workloads/capacity.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { Group, GroupDefaults } from '../../../protocol/schemas/workloads/group.ts';
+import type { Move } from '../../../protocol/schemas/foundation/operation.ts';
+import type { DeploymentPlan } from '../../../protocol/schemas/workloads/plan.ts';
+import type { Version } from '../../../protocol/schemas/workloads/version.ts';
+import type { VersionDiff } from '../../../protocol/schemas/workloads/version-diff.ts';
+import type { Revisioned } from '../../foundation/catalog/api.ts';
+import type { Actor } from '../../foundation/catalog/core/permission.ts';
+import type { HostsApi } from '../../foundation/hosts/api.ts';
+import type { OperationsPlatform } from '../../foundation/operations/api.ts';
+
+/** Who requests a dry run of a deployment. */
+export interface PlanContext {
+  readonly actor: Actor;
+  readonly signal: AbortSignal;
+}
+
+/** The functions of the apps module that routes call. */
+export interface AppsApi {
+  groups(): readonly Revisioned<Group>[];
+  group(name: string): Revisioned<Group> | undefined;
+  groupDefaults(): GroupDefaults;
+  apps(group?: string): readonly Revisioned<App>[];
+  app(group: string, name: string): Revisioned<App> | undefined;
+  versions(group: string, app: string): readonly Version[];
+  /** Compares two versions. Returns undefined when either does not exist. */
+  diffVersions(group: string, app: string, from: number, to: number): VersionDiff | undefined;
+  /** Returns the content of a configuration file by its SHA-256. */
+  file(group: string, app: string, sha256: string): Uint8Array | undefined;
+  /** Computes what a deployment would do now, without changing or reserving anything. @throws ShoalError as the command would */
+  plan(command: CommandOf<'app.deploy'>, context: PlanContext): Promise<DeploymentPlan>;
+  /** Counts how many more replicas would fit. @throws ShoalError not-found, invalid-request */
+  capacity(request: CapacityRequest): CapacityResponse;
+  /** Proposes at most `maxMoves` moves that would even out the hosts' load, best first. */
+  rebalancePlan(maxMoves: number): readonly Move[];
+}
+
+/** An image reference, pinned to a digest. */
+export interface ResolvedImage {
+  /** The name in the mesh's registry, such as `team/app` or `docker.io/library/nginx`. */
+  readonly repository: string;
+  readonly digest: Digest;
+  /** For example `linux/arm64`. Absent if they are unknown. */
+  readonly platforms?: string[];
+}
+
+/** Says on whose behalf an image is resolved. */
+export interface ImageUser {
+  readonly actor: Actor;
+  /** The group that will run the image. Its team decides which repositories and upstream logins apply. */
+  readonly group?: string;
+  readonly signal: AbortSignal;
+}
+
+/** Pins image references. The `images` module provides it. */
+export interface ImageResolution {
+  /**
+   * Resolves an image reference to its current digest. Returns undefined for an image that exists only in a Docker engine.
+   *
+   * @throws ShoalError image-not-found, upstream-denied, upstream-unavailable
+   */
+  resolve(image: string, user: ImageUser): Promise<ResolvedImage | undefined>;
+}
+
+/** What the routes of this module need. */
+export type AppsPlatform = AppsApi & HostsApi & OperationsPlatform & { readonly images: ImageResolution };

@@ -1,0 +1,285 @@
+import { fromAllContainers } from '../../../protocol/extra-containers.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { isAppOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import { type CommandEvent, defineCommand } from '../../foundation/catalog/core/command.ts';
+import { appResource, meshResource, type Resource } from '../../foundation/catalog/core/permission.ts';
+import type { Accepted } from '../../foundation/catalog/core/verdict.ts';
+import { operationRecords } from '../../foundation/catalog/records.ts';
+import { onCluster, onHost } from '../../foundation/hosts/commands.ts';
+import { clusterRecords, rebalanceRecord } from '../../foundation/hosts/records.ts';
+import { deleteApp, putApp } from './core/apps.ts';
+import { deleteUnusedCluster } from './core/clusters.ts';
+import { deleteVersion } from './core/delete-versions.ts';
+import { deploy, scale, undeploy } from './core/deployments.ts';
+import { cancelDrain, drainHost } from './core/drains.ts';
+import { chunkKeysOf } from './core/file-chunks.ts';
+import { deleteGroup, putGroup, setGroupDefaults } from './core/groups.ts';
+import { cancelOperation } from './core/operations.ts';
+import { cancelRebalance, startRebalance } from './core/rebalances.ts';
+import { restart } from './core/restart.ts';
+import { actOnRollout, rollback, setTraffic } from './core/rollouts.ts';
+import { createVersion } from './core/versions.ts';
+import { appRecords, groupDefaultsRecord, groupRecords, versionRecords } from './records.ts';
+
+interface OnGroup {
+  readonly group: string;
+}
+
+interface OnApp extends OnGroup {
+  readonly app: string;
+}
+
+const onGroup = {
+  resource: ({ group }: OnGroup): Resource => ({ type: 'group', group }),
+  stewardKey: ({ group }: OnGroup) => groupRecords.key(group),
+  references: ({ group }: OnGroup) => [groupRecords.key(group)],
+};
+
+/** All records of an app share one steward, so that its versions, deployments and operations change in one order. */
+const onApp = {
+  resource: appResource,
+  stewardKey: ({ group, app }: OnApp) => appRecords.key(group, app),
+  references: ({ group, app }: OnApp) => [groupRecords.key(group), appRecords.key(group, app)],
+  responseKeys: ({ operation }: Accepted) =>
+    operation !== undefined && isAppOperation(operation) && operation.version !== undefined
+      ? [versionRecords.key(operation.group, operation.app, operation.version)]
+      : [],
+};
+
+export const onDeployment = {
+  ...onApp,
+  references: (command: OnApp & { readonly cluster: string }) => [
+    ...onApp.references(command),
+    clusterRecords.key(command.cluster),
+  ],
+};
+
+const groupCommands = [
+  defineCommand('group.put', {
+    ...onGroup,
+    action: 'group.put',
+    decide: putGroup,
+    event: ({ group }) => ({ kind: 'group.set', message: msg('apps.event-group-set', { group }), group }),
+  }),
+  defineCommand('group.delete', {
+    ...onGroup,
+    action: 'group.delete',
+    decide: deleteGroup,
+    event: ({ group }) => ({ kind: 'group.deleted', message: msg('apps.event-group-deleted', { group }), group }),
+  }),
+  defineCommand('group-defaults.set', {
+    action: 'group-defaults.set',
+    resource: meshResource,
+    stewardKey: () => groupDefaultsRecord.key(),
+    references: () => [groupDefaultsRecord.key()],
+    decide: setGroupDefaults,
+    event: () => ({ kind: 'group-defaults.set', message: msg('apps.event-group-defaults-set') }),
+  }),
+  // Declared here and not in `hosts`, because a cluster with deployments cannot be deleted.
+  defineCommand('cluster.delete', {
+    ...onCluster,
+    action: 'cluster.delete',
+    decide: deleteUnusedCluster,
+    event: ({ cluster }) => ({ kind: 'cluster.deleted', message: msg('apps.event-cluster-deleted', { cluster }) }),
+  }),
+];
+
+const deploymentCommands = [
+  defineCommand('app.put', {
+    ...onApp,
+    action: 'app.put',
+    decide: putApp,
+    event: (command) => {
+      const params = { app: nameOf(command) };
+      if (command.suspended === true) return appEvent(command, 'cron.suspended', msg('cron.event-suspended', params));
+      if (command.suspended === false) return appEvent(command, 'cron.resumed', msg('cron.event-resumed', params));
+      return appEvent(command, 'app.set', msg('apps.event-app-set', params));
+    },
+  }),
+  defineCommand('app.delete', {
+    ...onApp,
+    action: 'app.delete',
+    decide: deleteApp,
+    event: (command) => appEvent(command, 'app.deleting', msg('apps.event-app-deleting', { app: nameOf(command) })),
+  }),
+  defineCommand('version.create', {
+    ...onApp,
+    action: 'version.create',
+    references: (command) => [...onApp.references(command), groupDefaultsRecord.key(), ...fileKeys(command)],
+    decide: createVersion,
+    event: (command) =>
+      appEvent(
+        command,
+        'version.created',
+        msg('apps.event-version-created', { app: nameOf(command), image: command.spec.image }),
+      ),
+  }),
+  defineCommand('version.delete', {
+    ...onApp,
+    action: 'version.delete',
+    references: (command) => [
+      ...onApp.references(command),
+      versionRecords.key(command.group, command.app, command.version),
+    ],
+    decide: deleteVersion,
+    event: (command) =>
+      appEvent(
+        command,
+        'version.deleted',
+        msg('integrity.event-version-deleted', { app: nameOf(command), version: command.version }),
+      ),
+  }),
+  defineCommand('app.deploy', {
+    ...onDeployment,
+    action: 'app.deploy',
+    references: (command) => [
+      ...onDeployment.references(command),
+      ...(command.version === undefined ? [] : [versionRecords.key(command.group, command.app, command.version)]),
+      groupDefaultsRecord.key(),
+      ...fileKeys(command),
+    ],
+    decide: deploy,
+    event: (command) =>
+      command.startsRun === true
+        ? appEvent(command, 'run.requested', msg('apps.event-run', { app: nameOf(command) }))
+        : appEvent(
+            command,
+            'app.deployed',
+            msg('apps.event-deploy', { ...namesOf(command), target: deployTarget(command) }),
+          ),
+  }),
+  defineCommand('app.scale', {
+    ...onDeployment,
+    action: 'app.scale',
+    decide: scale,
+    event: (command) =>
+      appEvent(command, 'app.scaled', msg('apps.event-scale', { ...namesOf(command), count: command.replicas })),
+  }),
+  defineCommand('app.undeploy', {
+    ...onDeployment,
+    action: 'app.undeploy',
+    decide: undeploy,
+    event: (command) => appEvent(command, 'app.undeployed', msg('apps.event-undeploy', namesOf(command))),
+  }),
+  defineCommand('app.rollback', {
+    ...onDeployment,
+    action: 'app.rollback',
+    decide: rollback,
+    event: (command) => {
+      const target = command.to === undefined ? msg('apps.target-previous-version') : `v${command.to}`;
+      return appEvent(command, 'app.rolled-back', msg('apps.event-rollback', { ...namesOf(command), target }));
+    },
+  }),
+  defineCommand('app.restart', {
+    ...onDeployment,
+    action: 'app.restart',
+    decide: restart,
+    event: (command) => appEvent(command, 'app.restarted', msg('apps.event-restart', namesOf(command))),
+  }),
+  defineCommand('app.rollout', {
+    ...onDeployment,
+    action: 'app.rollout',
+    decide: actOnRollout,
+    event: (command) =>
+      appEvent(command, `rollout.${command.action}`, msg(rolloutEvents[command.action], namesOf(command))),
+  }),
+  defineCommand('app.traffic', {
+    ...onDeployment,
+    action: 'app.rollout',
+    decide: setTraffic,
+    event: (command) => appEvent(command, 'rollout.traffic', msg('apps.event-rollout-traffic', namesOf(command))),
+  }),
+  defineCommand('operation.cancel', {
+    ...onApp,
+    action: 'operation.cancel',
+    references: (command) => [...onApp.references(command), operationRecords.key(command.operationId)],
+    decide: cancelOperation,
+    event: (command) =>
+      appEvent(
+        command,
+        'operation.cancel',
+        msg('apps.event-cancel-operation', { id: command.operationId, app: nameOf(command) }),
+      ),
+  }),
+];
+
+const moveCommands = [
+  defineCommand('host.drain', {
+    ...onHost,
+    action: 'host.drain',
+    decide: drainHost,
+    event: ({ hostId }, hostName) => ({
+      kind: 'host.draining',
+      message: msg('apps.event-drain', { host: hostName(hostId) }),
+      host: hostId,
+    }),
+  }),
+  defineCommand('drain.cancel', {
+    ...onHost,
+    action: 'drain.cancel',
+    references: (command) => [...onHost.references(command), operationRecords.key(command.operationId)],
+    decide: cancelDrain,
+    event: ({ hostId }, hostName) => ({
+      kind: 'host.drain-cancelled',
+      message: msg('apps.event-cancel-drain', { host: hostName(hostId) }),
+      host: hostId,
+    }),
+  }),
+  defineCommand('rebalance.start', {
+    action: 'rebalance.start',
+    resource: meshResource,
+    stewardKey: () => rebalanceRecord.key(),
+    references: () => [],
+    decide: startRebalance,
+    event: ({ moves }) => ({
+      kind: 'mesh.rebalance',
+      message: msg('apps.event-rebalance', { count: moves.length }),
+    }),
+  }),
+  defineCommand('rebalance.cancel', {
+    action: 'rebalance.cancel',
+    resource: meshResource,
+    stewardKey: () => rebalanceRecord.key(),
+    references: ({ operationId }) => [operationRecords.key(operationId)],
+    decide: cancelRebalance,
+    event: ({ operationId }) => ({
+      kind: 'operation.cancel',
+      message: msg('apps.event-cancel-rebalance', { id: operationId }),
+    }),
+  }),
+];
+
+export const appCommands = [...groupCommands, ...deploymentCommands, ...moveCommands];
+
+const nameOf = ({ group, app }: OnApp): string => `${group}/${app}`;
+
+const namesOf = (command: OnApp & { readonly cluster: string }) => ({ app: nameOf(command), cluster: command.cluster });
+
+const rolloutEvents = {
+  continue: 'apps.event-rollout-continue',
+  pause: 'apps.event-rollout-pause',
+  resume: 'apps.event-rollout-resume',
+  abort: 'apps.event-rollout-abort',
+} as const;
+
+const appEvent = ({ group, app }: OnApp, kind: string, message: CommandEvent['message']): CommandEvent => ({
+  kind,
+  message,
+  group,
+  app,
+});
+
+/** Returns the keys of the file contents that a spec refers to by digest. */
+function fileKeys({ group, app, spec }: CommandOf<'version.create'> | CommandOf<'app.deploy'>): string[] {
+  const digests = new Set(
+    (spec === undefined ? [] : fromAllContainers(spec, ({ files }) => files)).flatMap(({ sha256 }) => sha256 ?? []),
+  );
+  return [...digests].flatMap((sha256) => chunkKeysOf({ group, app, sha256 }, limits.fileBytes));
+}
+
+function deployTarget({ replicas, version, spec, image }: CommandOf<'app.deploy'>): Message | string {
+  const target = image ?? spec?.image ?? (version === undefined ? msg('apps.target-current-version') : `v${version}`);
+  return replicas === undefined ? target : msg('apps.target-replicas', { count: replicas, target });
+}

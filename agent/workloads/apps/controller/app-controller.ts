@@ -1,0 +1,142 @@
+import { isJob } from '../../../../protocol/run-state.ts';
+import { isAsleep } from '../../../../protocol/sleep.ts';
+import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { isGone, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
+import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
+import type { Log } from '../../../foundation/lib/log.ts';
+import type { Auctioneer } from '../../placement/auctioneer.ts';
+import type { HostCalls } from '../../runtime/host-calls.ts';
+import { planRemoval } from '../core/deploy/plan.ts';
+import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
+import { controlledAmong } from '../core/restore-pause.ts';
+import type { CronScheduler } from '../cron/cron-scheduler.ts';
+import { appRecords } from '../records.ts';
+import type { StepContext } from './define-per-app.ts';
+import { DeploymentDriver } from './deployment-driver.ts';
+import type { RosterView } from './observe-roster.ts';
+import type { OperationWriter } from './operation-writer.ts';
+import { ReadyTimes } from './ready-times.ts';
+import { Removals } from './removals.ts';
+import { type Stuck, StuckReporter, type StuckReporterDeps } from './stuck-reporter.ts';
+
+export interface AppControllerDeps extends StepContext, StuckReporterDeps, WithVolumePlacement {
+  readonly catalog: Catalog;
+  readonly view: Pick<
+    MeshView,
+    'containersOf' | 'conditions' | 'liveHostIds' | 'memberIds' | 'nameOf' | 'isWorker' | 'host'
+  > &
+    RosterView;
+  readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
+  readonly hosts: Pick<HostCalls, 'power'>;
+  readonly operations: OperationWriter;
+  readonly cron: Pick<CronScheduler, 'step'>;
+  readonly log: Log;
+}
+
+/** How long to wait before removing orphaned containers. The catalog converges within this time after a partition heals. */
+const ORPHAN_GRACE_MS = 10_000;
+
+/**
+ * Reconciles the containers of one app with its desired state. All durable state is in the catalog and the host records, so a new
+ * steward can continue at any point. The state in memory only avoids repeated work.
+ */
+export class AppController {
+  readonly #group: string;
+  readonly #app: string;
+  readonly #deps: AppControllerDeps;
+  readonly #removals: Removals;
+  readonly #readyTimes: ReadyTimes;
+  readonly #stuckReporter: StuckReporter;
+  /** When orphaned containers were first seen, and the app's uid at that time. */
+  #orphans: { readonly ownUid: string | undefined; readonly sinceMs: number } | undefined;
+  /** One driver per cluster. */
+  readonly #drivers = new Map<string, DeploymentDriver>();
+
+  constructor(group: string, app: string, deps: AppControllerDeps) {
+    this.#group = group;
+    this.#app = app;
+    this.#deps = deps;
+    this.#removals = new Removals(deps);
+    this.#readyTimes = new ReadyTimes(deps.clock);
+    this.#stuckReporter = new StuckReporter(group, app, deps);
+  }
+
+  async step(): Promise<void> {
+    const { view, catalog } = this.#deps;
+    const containers = this.#removals.applied(
+      controlledAmong(catalogViewOf(catalog), view.containersOf(this.#group, this.#app)),
+    );
+    this.#readyTimes.observe(containers);
+    const stuck = await this.#reconcile(containers);
+    const { mustLeave } = view.conditions();
+    const byId = new Map(containers.map((c) => [c.id, c]));
+    await this.#stuckReporter.update(stuck, (id) => {
+      const container = byId.get(id);
+      return container !== undefined && mustLeave(container) && !containers.some((c) => replaces(c, container));
+    });
+  }
+
+  async #reconcile(containers: readonly PlacedContainer[]): Promise<readonly Stuck[]> {
+    const { catalog, operations } = this.#deps;
+    const key = appRecords.key(this.#group, this.#app);
+    await operations.endConflictLosers(this.#group, this.#app);
+    const app = catalog.get(key)?.value;
+    if (app === undefined) {
+      this.#drivers.clear();
+      // Only a tombstone proves that the app was deleted. A missing record may just not have reached this member yet.
+      if (catalog.record(key)?.deleted === true) await this.#removeOrphans(containers, undefined);
+      return [];
+    }
+    await this.#removeOrphans(
+      containers.filter((c) => c.appUid !== app.uid),
+      app.uid,
+    );
+    const own = containers.filter((c) => c.appUid === app.uid);
+    if (app.state === 'deleting') {
+      const plan = planRemoval(own);
+      await this.#removals.execute(plan.actions);
+      if (plan.isSettled) await operations.finishDeletion(app);
+      return [];
+    }
+    if (app.mode === 'cron') this.#deps.requeueAfter(await this.#deps.cron.step(app, this.#deps.signal()));
+    // The `jobs` module starts and removes the containers of runs.
+    if (isJob(app)) return [];
+    const deployments = isAsleep(app) ? [] : app.deployments;
+    const deployed = new Set(deployments.map((d) => d.cluster));
+    await this.#removals.execute(planRemoval(own.filter((c) => !deployed.has(c.cluster))).actions);
+    for (const cluster of this.#drivers.keys()) if (!deployed.has(cluster)) this.#drivers.delete(cluster);
+    const stuck: Stuck[] = [];
+    for (const deployment of deployments) {
+      const inCluster = own.filter((c) => c.cluster === deployment.cluster);
+      stuck.push(...(await this.#driverOf(deployment.cluster).step(app, deployment, inCluster)));
+    }
+    return stuck;
+  }
+
+  /**
+   * Removes the containers of another app that had the same name. It waits first: after a partition they may belong to the app
+   * that wins the conflict, whose record can arrive later than the host records.
+   */
+  async #removeOrphans(orphans: readonly PlacedContainer[], ownUid: string | undefined): Promise<void> {
+    const { clock, requeueAfter } = this.#deps;
+    const nowMs = clock.monotonicMs();
+    const known = this.#orphans?.ownUid === ownUid ? this.#orphans : undefined;
+    this.#orphans = orphans.length === 0 ? undefined : (known ?? { ownUid, sinceMs: nowMs });
+    if (this.#orphans === undefined) return;
+    const waitMs = this.#orphans.sinceMs + ORPHAN_GRACE_MS - nowMs;
+    if (waitMs > 0) requeueAfter(waitMs);
+    else await this.#removals.execute(planRemoval(orphans).actions);
+  }
+
+  #driverOf(cluster: string): DeploymentDriver {
+    const known = this.#drivers.get(cluster);
+    if (known !== undefined) return known;
+    const created = new DeploymentDriver({ ...this.#deps, removals: this.#removals, readyTimes: this.#readyTimes });
+    this.#drivers.set(cluster, created);
+    return created;
+  }
+}
+
+/** Checks whether one container is the replacement of another. */
+const replaces = (one: PlacedContainer, other: PlacedContainer): boolean =>
+  one.id !== other.id && one.replica === other.replica && one.cluster === other.cluster && !isGone(one);

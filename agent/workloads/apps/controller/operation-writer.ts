@@ -1,0 +1,398 @@
+import type { OperationId } from '../../../../protocol/ids.ts';
+import { newId } from '../../../../protocol/ids.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import { copyDetail, fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import { problemOf } from '../../../../protocol/problem.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
+import { type AppOperationRecord, type Decision, isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Probation } from '../../../../protocol/schemas/workloads/rollout.ts';
+import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { historyOf, type KeyPrefix } from '../../../foundation/catalog/core/record-kind.ts';
+import type { Write } from '../../../foundation/catalog/core/verdict.ts';
+import { operationRecords } from '../../../foundation/catalog/records.ts';
+import type { Steward } from '../../../foundation/catalog/steward.ts';
+import type { EventRecorder } from '../../../foundation/events/event-recorder.ts';
+import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
+import type { Clock } from '../../../foundation/lib/clock.ts';
+import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
+import { changeOperation } from '../../../foundation/operations/change-operation.ts';
+import { endOperation, operationWrite, supersedeOperation } from '../../../foundation/operations/core/lifecycle.ts';
+import { dropVersions } from '../core/delete-versions.ts';
+import { restoreDeployments } from '../core/deploy/plan.ts';
+import { withDeployment } from '../core/deployments.ts';
+import { newOperation, supersede } from '../core/operations.ts';
+import { failProbation } from '../core/rollout/probation.ts';
+import { isRolling, type Rolling, rescale } from '../core/rollout/rollout.ts';
+import { type ReplicaCap, replicaCap } from '../core/team-quota.ts';
+import { appRecords, fileRecords, lastTickRecords, runRecords, versionRecords } from '../records.ts';
+
+const MAX_DECISIONS = 16;
+const MAX_FAILURES = 32;
+/** The size limit for an operation's decisions, and for its failures. The whole record is limited to 256 KiB. */
+const MAX_LIST_BYTES = 96 * 1024;
+/** The most offers stored per decision. Winning offers are kept first. */
+const MAX_OFFERS = 64;
+
+export interface OperationWriterDeps {
+  readonly catalog: Catalog;
+  readonly steward: Pick<Steward, 'change' | 'refusalOf'>;
+  readonly events: Pick<EventRecorder, 'record'>;
+  readonly clock: Clock;
+}
+
+type Failure = AppOperationRecord['failures'][number];
+
+/**
+ * Writes the progress of operations and their apps to the catalog. Each method makes one change, serialized with the app's other
+ * changes.
+ */
+export class OperationWriter {
+  readonly #deps: OperationWriterDeps;
+
+  constructor(deps: OperationWriterDeps) {
+    this.#deps = deps;
+  }
+
+  running(operationId: string): AppOperationRecord | undefined {
+    const operation = this.#deps.catalog.get(operationRecords.key(operationId as OperationId))?.value;
+    return operation?.state === 'running' && isAppOperation(operation) ? operation : undefined;
+  }
+
+  async succeed(app: App, operation: AppOperationRecord, probation?: Probation): Promise<void> {
+    await this.#finish(app, operation, undefined, (current) => {
+      const reached = current.deployments.find(({ operationId }) => operationId === operation.id);
+      if (reached === undefined) return [];
+      const changed =
+        operation.kind === 'undeploy'
+          ? { ...current, deployments: current.deployments.filter(({ cluster }) => cluster !== reached.cluster) }
+          : {
+              ...current,
+              deployments: current.deployments.map((d) =>
+                d === reached ? { ...reachedNow(d, operation), ...(probation && { probation }) } : d,
+              ),
+            };
+      return [{ key: appKey(app), value: { ...changed, updatedAt: this.#now() } }];
+    });
+  }
+
+  /**
+   * Removes a rollout whose operation has already ended, and applies the outcome of that operation. This happens when the
+   * operation ends on one side of a partition while the app is changed on the other. The rollout would otherwise never finish.
+   *
+   * @returns true if the rollout was removed
+   */
+  async endOrphan(app: App, rolling: Rolling): Promise<boolean> {
+    const key = operationRecords.key(rolling.operationId as OperationId);
+    const operation = this.#deps.catalog.get(key)?.value;
+    if (operation === undefined || !isAppOperation(operation) || operation.state === 'running') return false;
+    return this.changeDeployment(app, rolling, (current) => {
+      if (!isRolling(current)) return undefined;
+      if (operation.state === 'succeeded') return reachedNow(current, operation);
+      return withoutRollout({ ...current, ...(current.rollout.reverting === undefined ? current.rollout.from : {}) });
+    });
+  }
+
+  /** Returns how far the team's quota lets a deployment grow, or undefined if it allows `wanted` replicas. */
+  replicaCap(app: App, deployment: Deployment, wanted: number): ReplicaCap | undefined {
+    const { steward, clock } = this.#deps;
+    return replicaCap(deployment.replicas, wanted, (replicas) => {
+      const scaled = isRolling(deployment) ? rescale(deployment, replicas) : { ...deployment, replicas };
+      return steward.refusalOf([withDeployment(app, scaled, { nowMs: clock.nowMs() })]);
+    });
+  }
+
+  /**
+   * Starts the rollback of a version that crashed soon after its rollout, unless the deployment has changed since `seen` was read.
+   *
+   * @throws ShoalError quota-exceeded if the previous version no longer fits
+   */
+  async rollBackCrashed(app: App, seen: Deployment, previous: number, reason: Message): Promise<void> {
+    const { catalog, clock } = this.#deps;
+    const id = newId<OperationId>('operation', clock.nowMs(), () => clock.random());
+    let started: AppOperationRecord | undefined;
+    await this.#changeGuarded(app, () => {
+      const current = catalog.get(appKey(app))?.value;
+      const deployment = current?.deployments.find((d) => d.operationId === seen.operationId);
+      const last = catalog.get(operationRecords.key(seen.operationId as OperationId))?.value;
+      if (current?.state !== 'active' || deployment === undefined || last === undefined) return [];
+      const context = { nowMs: clock.nowMs(), actor: { id: 'shoal' }, acceptedBy: last.acceptedBy };
+      const { cluster, version, replicas } = deployment;
+      const fields = {
+        id,
+        kind: 'rollback',
+        cluster,
+        version: previous,
+        replicas,
+        previous: { version, replicas },
+      } as const;
+      started = newOperation(current, fields, context);
+      const failure = { previous, reason, operationId: id, policy: current.rollout ?? {}, nowMs: context.nowMs };
+      const running = this.running(seen.operationId);
+      return [
+        withDeployment(current, failProbation(deployment, failure), context),
+        operationWrite(started),
+        ...(running === undefined ? [] : [supersede(running, id, context)]),
+      ];
+    });
+    if (started === undefined) return;
+    const message = msg('apps.event-rollback-crashed', { app: `${app.group}/${app.name}`, version: previous, reason });
+    this.reportRollout(started, 'app.rolled-back', message);
+  }
+
+  /** Ends an operation as failed or cancelled with `problem`, after its rollout has reverted. */
+  async endRevert(app: App, operation: AppOperationRecord, problem: Problem): Promise<void> {
+    const writes = (current: App): Write[] => {
+      const deployments = current.deployments.map((deployment) =>
+        deployment.operationId === operation.id ? withoutRollout(deployment) : deployment,
+      );
+      return [{ key: appKey(app), value: { ...current, deployments, updatedAt: this.#now() } }];
+    };
+    const version = app.deployments.find((d) => d.operationId === operation.id)?.version;
+    const lines = [fromDetail(problem), ...(version === undefined ? [] : [msg('apps.rolled-back', { version })])];
+    const reverted = problemOf(problem.code, msg('common.lines', { lines }), problem.instance);
+    await this.#finish(app, operation, reverted, writes);
+  }
+
+  /**
+   * Changes a deployment, unless its app or its operation has been replaced since `seen` was read.
+   *
+   * @returns true if the change was written
+   */
+  async changeDeployment(
+    app: App,
+    seen: Deployment,
+    change: (current: Deployment) => Deployment | undefined,
+  ): Promise<boolean> {
+    const { catalog } = this.#deps;
+    let isDone = false;
+    await this.#changeGuarded(app, () => {
+      const current = catalog.get(appKey(app))?.value;
+      const deployment = current?.deployments.find(
+        (d) => d.cluster === seen.cluster && d.operationId === seen.operationId,
+      );
+      const changed = deployment === undefined ? undefined : change(deployment);
+      if (current?.uid !== app.uid || changed === undefined) return [];
+      isDone = true;
+      const deployments = current.deployments.map((d) => (d === deployment ? changed : d));
+      return [{ key: appKey(app), value: { ...current, deployments, updatedAt: this.#now() } }];
+    });
+    return isDone;
+  }
+
+  #changeGuarded(app: App, computeWrites: () => readonly Write[]): Promise<void> {
+    return this.#deps.steward.change(appKey(app), computeWrites, { isGuarded: true });
+  }
+
+  /** Updates a rollout, unless it has changed since `seen` was read. */
+  changeRollout(app: App, seen: Deployment, next: Deployment): Promise<boolean> {
+    const before = canonicalJson(seen.rollout ?? {});
+    return this.changeDeployment(app, seen, (current) =>
+      canonicalJson(current.rollout ?? {}) === before
+        ? {
+            ...current,
+            version: next.version,
+            replicas: next.replicas,
+            ...(next.rollout ? { rollout: next.rollout } : {}),
+          }
+        : undefined,
+    );
+  }
+
+  /** Records an event about the rollout of an operation. */
+  reportRollout({ id, group, app }: AppOperationRecord, kind: string, message: Message): void {
+    this.#deps.events.record({ kind, message, group, app, operation: id });
+  }
+
+  /** Fails the operation, restores the previous deployment, and deletes the app or version if the operation created it. */
+  async fail(app: App, operation: AppOperationRecord, problem: Problem): Promise<void> {
+    await this.#finish(app, operation, problem, (current) => this.#undo(current, operation));
+  }
+
+  /** Deletes the app with its versions and files. Call it once no container is left on a reachable host. */
+  async finishDeletion(app: App): Promise<void> {
+    const { catalog, steward, events, clock } = this.#deps;
+    let isDone = false;
+    await steward.change(appKey(app), () => {
+      const current = catalog.get(appKey(app))?.value;
+      if (current?.uid !== app.uid || current.state !== 'deleting') return [];
+      isDone = true;
+      const operation = this.running(app.deletedBy ?? '');
+      return [
+        { key: appKey(app), value: undefined },
+        ...this.#keysBelow(app).map((key) => ({ key, value: undefined })),
+        ...(operation === undefined ? [] : [operationWrite(endOperation(operation, undefined, clock.nowMs()))]),
+      ];
+    });
+    if (!isDone) return;
+    const message = msg('apps.event-app-deleted', { app: `${app.group}/${app.name}` });
+    events.record({ kind: 'app.deleted', message, group: app.group, app: app.name });
+  }
+
+  /**
+   * Cancels the running operations that only the losing side of a conflict refers to. The app was also changed on the other side of
+   * a partition, so these operations would never finish.
+   */
+  async endConflictLosers(group: string, name: string): Promise<void> {
+    const { catalog, steward } = this.#deps;
+    const key = appRecords.key(group, name);
+    const lost = catalog.list(historyOf(key)).flatMap(({ value }) => operationsOf(value));
+    if (!lost.some((id) => this.running(id) !== undefined)) return;
+    await steward.change(key, () => {
+      const current = catalog.get(key)?.value;
+      const wanted = new Set(current === undefined ? [] : operationsOf(current));
+      return [...new Set(lost)].flatMap((id) => {
+        const operation = wanted.has(id) ? undefined : this.running(id);
+        if (operation === undefined) return [];
+        return supersedeOperation(operation, msg('apps.superseded-in-partition'), this.#deps.clock.nowMs());
+      });
+    });
+  }
+
+  /** Appends auction decisions. Repeated ones are skipped, because every write wakes the controller, which would retry at once. */
+  async addDecisions(operation: AppOperationRecord, decisions: readonly Decision[]): Promise<void> {
+    if (decisions.length === 0) return;
+    await this.#update(operation, (current) => {
+      const recorded = new Set(current.decisions.slice(-decisions.length).map(withoutTime));
+      const added = decisions.map(shortened).filter((decision) => !recorded.has(withoutTime(decision)));
+      if (added.length === 0) return undefined;
+      return { ...current, decisions: newest([...current.decisions, ...added], MAX_DECISIONS) };
+    });
+  }
+
+  /** Records which pools an operation is waiting for. */
+  async setAwaitedMachines(operation: AppOperationRecord, reason: Message): Promise<void> {
+    const awaitedMachines = toDetail(reason, 1_024);
+    if (operation.awaitedMachines?.detail !== awaitedMachines.detail)
+      await this.#update(operation, (current) => ({ ...current, awaitedMachines }));
+  }
+
+  /** Records how many hosts an operation on a global app covers, and which ones it skips. */
+  async setHosts(
+    operation: AppOperationRecord,
+    hosts: Pick<AppOperationRecord, 'replicas' | 'skipped'>,
+  ): Promise<void> {
+    const { replicas = 0, skipped = [] } = operation;
+    if (canonicalJson({ replicas, skipped }) === canonicalJson(hosts)) return;
+    await this.#update(operation, (current) => ({ ...current, ...hosts }));
+  }
+
+  /** Records failed containers. Returns all failures of the operation, including these. */
+  async addFailures(operation: AppOperationRecord, failed: readonly PlacedContainer[]): Promise<readonly Failure[]> {
+    let all: readonly Failure[] = operation.failures;
+    await this.#update(operation, (current) => {
+      const known = new Set(current.failures.map((f) => f.containerId));
+      const added = failed.filter((c) => c.operationId === operation.id && !known.has(c.id)).map(failureOf);
+      all = newest([...current.failures, ...added], MAX_FAILURES);
+      return added.length === 0 ? undefined : { ...current, failures: [...all] };
+    });
+    return all;
+  }
+
+  /** Records an event that explains why an app has fewer replicas than desired. */
+  reportUnplaced(app: App, message: Message): void {
+    this.#deps.events.record({ kind: 'app.unplaced', message, group: app.group, app: app.name });
+  }
+
+  async #update(
+    operation: AppOperationRecord,
+    change: (current: AppOperationRecord) => AppOperationRecord | undefined,
+  ): Promise<void> {
+    await this.#deps.steward.change(appRecords.key(operation.group, operation.app), () => {
+      const current = this.running(operation.id);
+      const next = current === undefined ? undefined : change(current);
+      return next === undefined ? [] : [operationWrite(next)];
+    });
+  }
+
+  async #finish(
+    app: App,
+    operation: AppOperationRecord,
+    problem: Problem | undefined,
+    alsoWrite: (current: App) => readonly Write[],
+  ): Promise<void> {
+    const { catalog, clock } = this.#deps;
+    await changeOperation(this.#deps, appKey(app), () => {
+      const running = this.running(operation.id);
+      if (running === undefined) return [];
+      const current = catalog.get(appKey(app))?.value;
+      // If the app was recreated in the meantime, the operation must not change it.
+      const writes = current?.uid === app.uid ? alsoWrite(current) : [];
+      return [operationWrite(endOperation(running, problem, clock.nowMs())), ...writes];
+    });
+  }
+
+  #undo(current: App, operation: AppOperationRecord): Write[] {
+    const deployments = restoreDeployments(current, operation);
+    if (operation.created?.app === true && deployments.length === 0) {
+      return [appKey(current), ...this.#keysBelow(current)].map((key) => ({ key, value: undefined }));
+    }
+    const restored = { ...current, deployments, updatedAt: this.#now() };
+    const isUsed = deployments.some((d) => d.version === operation.version);
+    if (operation.created?.version !== true || isUsed) return [{ key: appKey(current), value: restored }];
+    return dropVersions(catalogViewOf(this.#deps.catalog), restored, [operation.version ?? 0]);
+  }
+
+  /** Returns the keys of the app's versions, file contents, ticks and runs. */
+  #keysBelow({ group, name }: App): string[] {
+    const { catalog } = this.#deps;
+    const prefixes: KeyPrefix<unknown>[] = [versionRecords, fileRecords, lastTickRecords, runRecords].map((kind) =>
+      kind.prefix(group, name),
+    );
+    return prefixes.flatMap((prefix) => catalog.list(prefix).map(({ key }) => key));
+  }
+
+  #now(): string {
+    return new Date(this.#deps.clock.nowMs()).toISOString();
+  }
+}
+
+const withoutRollout = ({ rollout: _over, ...deployment }: Deployment): Deployment => deployment;
+
+/**
+ * Ends the rollout and adds the deployed version to `reached`, the list of rollback targets. The copy that a restart made takes
+ * the place of its original.
+ */
+function reachedNow(deployment: Deployment, { kind, previous }: AppOperationRecord): Deployment {
+  const { reached = [], version } = deployment;
+  const original = kind === 'restart' ? previous?.version : undefined;
+  const all = [...reached.filter((number) => number !== version && number !== original), version];
+  const { probation: _ended, ...rest } = withoutRollout(deployment);
+  return { ...(deployment.rollout === undefined ? deployment : rest), reached: all.slice(-limits.reachedVersions) };
+}
+
+const appKey = (app: App) => appRecords.key(app.group, app.name);
+
+/** Returns the ids of the operations that an app refers to. */
+const operationsOf = ({ deployments, deletedBy }: App): string[] => [
+  ...deployments.map(({ operationId }) => operationId),
+  ...(deletedBy === undefined ? [] : [deletedBy]),
+];
+
+/** Returns the last `count` items, or fewer if they exceed `MAX_LIST_BYTES`. The last item is always kept. */
+function newest<T>(items: readonly T[], count: number): T[] {
+  const kept: T[] = [];
+  let bytes = 0;
+  for (const item of items.slice(-count).reverse()) {
+    bytes += Buffer.byteLength(JSON.stringify(item));
+    if (kept.length > 0 && bytes > MAX_LIST_BYTES) break;
+    kept.unshift(item);
+  }
+  return kept;
+}
+
+const shortened = (decision: Decision): Decision => ({
+  ...decision,
+  offers: [...decision.offers].sort((a, b) => b.awarded - a.awarded).slice(0, MAX_OFFERS),
+});
+
+const withoutTime = (decision: Decision): string => canonicalJson({ ...decision, at: '' });
+
+const failureOf = (container: PlacedContainer): Failure => ({
+  containerId: container.id,
+  replica: container.replica,
+  hostId: container.hostId,
+  version: container.version,
+  code: container.reason?.code ?? 'internal',
+  ...(container.reason === undefined ? toDetail(msg('apps.failed-without-reason')) : copyDetail(container.reason)),
+});

@@ -1,0 +1,102 @@
+import { endedOf } from '../../../../../protocol/ended-replicas.ts';
+import { limits } from '../../../../../protocol/limits.ts';
+import { fromDetail, type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
+import type { App, Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
+import type { ContainerState } from '../../../../../protocol/schemas/foundation/host.ts';
+import type { AppOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
+import { isReachable, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
+import { healthyDeadlineOf } from '../../../placement/core/resolved-spec.ts';
+import { HEALTHY_DEADLINE_MS } from '../../../runtime/core/startup.ts';
+import { duration } from '../rollout/rollout.ts';
+
+/** A container with the status of its host. */
+export type Reported = ContainerState & Pick<PlacedContainer, 'hostStatus'>;
+
+interface Observed {
+  readonly app: App;
+  readonly deployment: Deployment;
+  readonly version: Version | undefined;
+  readonly operation: AppOperationRecord | undefined;
+  readonly containers: readonly PlacedContainer[];
+}
+
+const isFirstDeploy = ({ reached = [], rollout }: Deployment): boolean => reached.length === 0 && rollout === undefined;
+
+const hasGivenUp = ({ phase, reason }: PlacedContainer): boolean => phase === 'completed' && reason !== undefined;
+
+/** Returns the containers of a Compose service's first deploy that are running and not ready yet. They may be importing data. */
+export function firstStarts({
+  deployment,
+  version,
+  containers,
+}: Pick<Observed, 'deployment' | 'version'> & { readonly containers: readonly Reported[] }): Reported[] {
+  if (version?.spec.compose !== true || !isFirstDeploy(deployment)) return [];
+  return containers.filter(
+    (c) => c.version === version.number && isReachable(c) && c.phase === 'running' && !c.ready && c.health !== 'none',
+  );
+}
+
+/** Says that a container has missed its health deadline, and what it is waiting for. */
+export const lateMessage = ({ name, reason }: ContainerState, deadlineMs: number): Message =>
+  msg('apps.not-ready-in-time', {
+    name,
+    deadline: duration(deadlineMs),
+    reason: reason ? fromDetail(reason) : msg('runtime.not-healthy-yet'),
+  });
+
+/** Returns the containers to remove as failed: those that their hosts have discarded, and those for which an operation would wait in vain. */
+export function failedContainers({ app, deployment, version, operation, containers }: Observed): PlacedContainer[] {
+  const { healthyDeadlineMs = HEALTHY_DEADLINE_MS } = healthyDeadlineOf(app, deployment, deployment.version);
+  return containers.flatMap((c) => {
+    if (c.hostStatus !== 'alive') return [];
+    const isAwaited = c.operationId === operation?.id && c.version === deployment.version;
+    if (c.phase === 'failed' || (isAwaited && hasGivenUp(c))) return c;
+    if (c.phase !== 'running' || isFirstDeploy(deployment)) return [];
+    if (c.isOverdue && (isAwaited || version?.spec.restartRules?.whenUnhealthy))
+      return { ...c, reason: { code: 'container-unhealthy', ...toDetail(lateMessage(c, healthyDeadlineMs), 4_096) } };
+    return isAwaited && c.isLeftUnhealthy ? c : [];
+  });
+}
+
+/** Returns a deployment's `ended` with the completed containers added, so that they stay ended without their hosts. */
+export function observeEnded({
+  app,
+  deployment,
+  version,
+  operation,
+  containers,
+}: Observed): NonNullable<Deployment['ended']> {
+  const { ended = [], rollout, replicas } = deployment;
+  const isValid = (c: PlacedContainer) =>
+    c.version !== deployment.version ||
+    (c.specHash === version?.specHash && !(hasGivenUp(c) && c.operationId === operation?.id));
+  const completed = containers.filter((c) => c.phase === 'completed' && isValid(c));
+  const previous = rollout?.from.version ?? ended.findLast((each) => each.version !== deployment.version)?.version;
+  // The replica count of a global app drops while a host is away.
+  const max = app.mode === 'global' || rollout !== undefined ? limits.replicas : replicas;
+  return [...new Set([previous ?? deployment.version, deployment.version])].flatMap((number) => {
+    const merge = (known: readonly number[], isFailed: boolean) => {
+      const added = completed.filter((c) => c.version === number && hasGivenUp(c) === isFailed).map((c) => c.replica);
+      return [...new Set([...known, ...added])].sort((a, b) => a - b).slice(0, max);
+    };
+    const known = endedOf(deployment, number);
+    const [finished, failed] = [merge(known.finished, false), merge(known.failed, true)];
+    return finished.length + failed.length === 0 ? [] : { version: number, finished, failed };
+  });
+}
+
+/**
+ * Lets the replicas of a version run again when a deployment changes to it.
+ *
+ * @param keepsFinished true for a request that names a version, as the undo of a stack's deploy does. It must not repeat an old migration.
+ */
+export function resetEnded(
+  current: Deployment | undefined,
+  version: number,
+  keepsFinished: boolean,
+): Pick<Deployment, 'ended'> {
+  if (current?.ended === undefined || current.version === version) return {};
+  const finished = keepsFinished ? endedOf(current, version).finished : [];
+  return { ended: current.ended.map((each) => (each.version === version ? { version, finished, failed: [] } : each)) };
+}

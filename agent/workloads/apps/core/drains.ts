@@ -1,0 +1,82 @@
+import type { HostId } from '../../../../protocol/ids.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { HostIntent } from '../../../../protocol/schemas/foundation/host.ts';
+import { isMoveOperation, type MoveOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
+import { activeMember } from '../../../foundation/hosts/core/members.ts';
+import { hostIntentRecords, memberRecords } from '../../../foundation/hosts/records.ts';
+import { beginOperation, operationWrite, readOperation, requestCancel } from '../../../foundation/operations/core/lifecycle.ts';
+
+const DEADLINE_MS = 10 * 60_000;
+
+/** Reads a drain or rebalance operation. */
+export function readMoveOperation(view: Pick<CatalogView, 'get'>, id: string): MoveOperationRecord | undefined {
+  const operation = readOperation(view, id);
+  return operation !== undefined && isMoveOperation(operation) ? operation : undefined;
+}
+
+/**
+ * Starts draining a host. The host is cordoned, and the steward of each app replaces its containers on other hosts. If the host
+ * is already being drained, that operation is returned, with the options that the command sets.
+ */
+export function drainHost(command: CommandOf<'host.drain'>, view: CatalogView, context: DecideContext): Verdict {
+  const found = activeMember(view, command.hostId);
+  if (!found.ok) return found;
+  const key = hostIntentRecords.key(command.hostId);
+  const before = intentOf(view, command.hostId);
+  const running = before.drain === undefined ? undefined : readMoveOperation(view, before.drain.operationId);
+  if (running?.state === 'running') return joined(running, command, context);
+  if (isLast(view, command.hostId)) return refuse('conflict', msg('apps.drain-last-host'));
+  const operation: MoveOperationRecord = {
+    kind: 'drain',
+    ...beginOperation(context),
+    hostId: command.hostId,
+    hostName: found.member.name,
+    deadlineAt: deadlineAt(command, context.nowMs),
+    ...(command.moveVolumes && { moveVolumes: true }),
+    moves: command.moves,
+    unmoved: [],
+  };
+  const { drainedAt: _before, ...kept } = before;
+  const drain = { operationId: operation.id, wasCordoned: before.cordoned };
+  const intent: HostIntent = { ...kept, cordoned: true, drain };
+  const writes = [{ key, value: intent }, operationWrite(operation)];
+  return { ok: true, writes, body: operation, primaryKey: key, operation };
+}
+
+function joined(running: MoveOperationRecord, command: CommandOf<'host.drain'>, context: DecideContext): Verdict {
+  const primaryKey = hostIntentRecords.key(command.hostId);
+  if (command.deadlineMs === undefined && command.moveVolumes !== true) {
+    return { ok: true, writes: [], body: running, primaryKey, operation: running };
+  }
+  const nowMs = context.nowSinceMs?.(running.createdAt) ?? context.nowMs;
+  const operation = {
+    ...running,
+    ...(command.deadlineMs !== undefined && { deadlineAt: deadlineAt(command, nowMs) }),
+    ...(command.moveVolumes && { moveVolumes: true }),
+  };
+  const writes = [operationWrite(operation)];
+  return { ok: true, writes, body: operation, primaryKey, operation };
+}
+
+const deadlineAt = ({ deadlineMs = DEADLINE_MS }: CommandOf<'host.drain'>, nowMs: number): string =>
+  new Date(nowMs + deadlineMs).toISOString();
+
+/** Checks whether every other host is cordoned. Draining and drained hosts are cordoned too. */
+function isLast(view: CatalogView, hostId: string): boolean {
+  return view.list(memberRecords.prefix()).every(({ value: { hostId: id } }) => {
+    const member = activeMember(view, id as HostId);
+    return id === hostId || !member.ok || intentOf(view, id as HostId).cordoned;
+  });
+}
+
+/** Cancels a drain. The host returns to its earlier cordon state, and moved containers stay on their new hosts. Idempotent. */
+export function cancelDrain(command: CommandOf<'drain.cancel'>, view: CatalogView): Verdict {
+  const before = readMoveOperation(view, command.operationId);
+  if (before === undefined || before.hostId !== command.hostId) {
+    return refuse('not-found', msg('apps.drain-not-found', { id: command.operationId }));
+  }
+  return requestCancel(before);
+}

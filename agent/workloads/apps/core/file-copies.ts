@@ -1,0 +1,76 @@
+import type { HostId } from '../../../../protocol/ids.ts';
+import { isJob } from '../../../../protocol/run-state.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
+import type { Container, ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
+import { isAsleep } from '../../../../protocol/sleep.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { hashHex } from '../../../foundation/lib/core/hash.ts';
+import { writableFilesOf } from '../../runtime/core/changed-files.ts';
+import { readApp } from './apps.ts';
+import { readVersion } from './versions.ts';
+
+type Replica = Pick<Container, 'cluster' | 'replica'>;
+type Placed = Replica & Pick<Container, 'hostId' | 'version' | 'ready'>;
+
+/** Identifies a replica across replacements. That of a global app is identified by its host. */
+export const slotOf = ({ mode }: App, { cluster, replica }: Replica): string =>
+  mode === 'global' ? 'host' : `${cluster}.${replica}`;
+
+const fileIdOf = ({ uid }: App, { path, sha256 }: StoredFile, extra = ''): string =>
+  hashHex(`${uid} ${extra} ${path} ${sha256}`);
+
+/** Names a replica's copy of a writable file. The name changes with the user's content. */
+export const copyNameOf = (app: App, replica: Replica, file: StoredFile, extra: string | undefined): string =>
+  [app.group, app.name, slotOf(app, replica), fileIdOf(app, file, extra)].join('+');
+
+/** Checks whether a version changes the mode or owner of a file. Otherwise those that the app set are kept. */
+export function isAccessNew(
+  view: CatalogView,
+  app: App,
+  { cluster, version }: Pick<Placed, 'cluster' | 'version'>,
+  { path, writable }: StoredFile,
+): boolean {
+  const from = app.deployments.find((each) => each.cluster === cluster)?.rollout?.from.version ?? version - 1;
+  return writableFilesOf(readVersion(view, app, from)?.spec ?? {}).some(
+    ({ file }) =>
+      file.path === path && (['mode', 'uid', 'gid'] as const).some((key) => file.writable?.[key] !== writable?.[key]),
+  );
+}
+
+/** Checks whether a replica with writable files is between two containers. The next one fetches the copies when it is created. */
+export function awaitsCopies(
+  view: CatalogView,
+  move: Replica & Pick<Container, 'group' | 'app'>,
+  containers: readonly ContainerState[],
+): boolean {
+  const app = readApp(view, move.group, move.app);
+  const deployment = app?.deployments.find(({ cluster }) => cluster === move.cluster);
+  if (app === undefined || deployment === undefined || app.mode === 'global' || isJob(app) || deployment.ended?.length)
+    return false;
+  if (isAsleep(app) || writableFilesOf(readVersion(view, app, deployment.version)?.spec ?? {}).length === 0)
+    return false;
+  const created = containers.filter((c) => c.appUid === app.uid && c.cluster === move.cluster && c.engineId);
+  return created.length < deployment.replicas && created.every(({ replica }) => replica !== move.replica);
+}
+
+/** Checks whether a host must keep a copy: a container there mounts it, or the replica's next container will take it over. */
+export function isCopyNeeded(
+  view: CatalogView,
+  { name, isMovable }: { readonly name: string; readonly isMovable: boolean },
+  hostId: HostId,
+  containersOf: (group: string, app: string) => readonly Placed[],
+): boolean {
+  const [group = '', appName = '', slot, fileId] = name.split('+');
+  const app = readApp(view, group, appName);
+  if (app === undefined) return false;
+  const hasFile = ({ version }: { readonly version: number }) => {
+    const spec = readVersion(view, app, version)?.spec;
+    if (spec === undefined) return true;
+    return writableFilesOf(spec).some(({ file, extra }) => fileIdOf(app, file, extra) === fileId);
+  };
+  const users = containersOf(group, appName).filter((each) => slotOf(app, each) === slot && hasFile(each));
+  if (users.some((user) => user.hostId === hostId)) return true;
+  const hasMoved = isMovable && app.mode !== 'global' && users.some(({ ready }) => ready);
+  return !hasMoved && app.deployments.some((each) => hasFile(each) || (each.rollout && hasFile(each.rollout.from)));
+}

@@ -1,0 +1,117 @@
+import Type from 'typebox';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
+import { LastTick } from '../../../../protocol/schemas/workloads/cron.ts';
+import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
+import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { storeCall } from '../../../foundation/catalog/replicator.ts';
+import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
+import { dropOldest } from '../../../foundation/lib/core/drop-oldest.ts';
+import type { Calls } from '../../../foundation/mesh/calls.ts';
+import { defineCall } from '../../../foundation/mesh/define-call.ts';
+import { lastTickMs } from '../core/cron/ticks.ts';
+import { type CronKnowledge, type GrantedTick, isVoteWon, type Vote, voteOn, votersOf } from '../core/cron/votes.ts';
+import { appRecords, runRecords } from '../records.ts';
+
+/** Above this number of cron jobs, the vote that was cast longest ago is forgotten. */
+const GRANTS_MAX = 20_000;
+
+const VoteRequest = Type.Object({
+  group: Name,
+  app: AppName,
+  revision: Type.String({ maxLength: 128 }),
+  lastTickMs: LastTick.properties.tickMs,
+  tickMs: Type.Optional(LastTick.properties.tickMs),
+});
+type VoteRequest = Type.Static<typeof VoteRequest>;
+const voteCall = defineCall('cron.claim', {
+  request: VoteRequest,
+  response: Type.Enum(['granted', 'taken', 'stale']),
+  timeoutMs: 1_500,
+});
+
+export interface TickVotesDeps {
+  readonly calls: Calls;
+  readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
+  readonly view: Pick<MeshView, 'memberIds' | 'aliveIds' | 'conditions'>;
+}
+
+/**
+ * Lets only one member fire a tick. The catalog alone cannot ensure that: a steward may be cut off without knowing it yet, or be
+ * back from a partition with old records. So the steward first asks the members, and each of them grants a tick only once.
+ */
+export class TickVotes {
+  readonly #deps: TickVotesDeps;
+  /** This member's last vote for each cron job, oldest first. */
+  readonly #granted = new Map<string, GrantedTick>();
+
+  constructor(deps: TickVotesDeps) {
+    this.#deps = deps;
+    deps.calls.serve(voteCall, (request, { from }) => this.#vote(from, request));
+  }
+
+  /** Returns whether a majority confirms that this member is up to date, and grants it the tick if one is given. */
+  async win(app: App, tickMs: number | undefined, signal: AbortSignal): Promise<boolean> {
+    const { calls } = this.#deps;
+    const names = { group: app.group, app: app.name };
+    const request: VoteRequest = { ...names, ...this.#knowledgeOf(names), ...(tickMs === undefined ? {} : { tickMs }) };
+    const ownVote = () => this.#vote(calls.hostId, request);
+    return this.#poll(app, ownVote, (hostId) => calls.call(hostId, voteCall, request, { signal }));
+  }
+
+  /**
+   * Stores a run's record on a majority, and returns whether that succeeded. An attempt is stored this way before its container
+   * starts. Otherwise the majority side of a new partition would see a run that still waits, and start it again.
+   */
+  async storeOnMajority({ group, app, id }: Run, signal: AbortSignal): Promise<boolean> {
+    const { calls, catalog } = this.#deps;
+    const job = catalog.get(appRecords.key(group, app))?.value;
+    const record = catalog.record(runRecords.key(group, app, id));
+    if (job === undefined || record === undefined) return false;
+    return this.#poll(
+      job,
+      () => 'granted',
+      async (hostId) => {
+        await calls.call(hostId, storeCall, [record], { signal });
+        return 'granted';
+      },
+    );
+  }
+
+  async #poll(app: App, ownVote: () => Vote, ask: (hostId: HostId) => Promise<Vote>): Promise<boolean> {
+    const { calls, view } = this.#deps;
+    const self = calls.hostId;
+    const alive = view.aliveIds();
+    const mesh = { self, alive, members: view.memberIds(), isIsolated: view.conditions().isolated };
+    const voters = votersOf(appRecords.key(app.group, app.name), mesh, app.onHostLoss);
+    if (voters === undefined || ownVote() !== 'granted') return false;
+    const votes = new Map<HostId, Vote>([[self, 'granted']]);
+    const collect = async (hostId: HostId): Promise<void> => {
+      try {
+        votes.set(hostId, await ask(hostId));
+      } catch (error) {
+        if (!(error instanceof ShoalError)) throw error;
+      }
+    };
+    await Promise.all(voters.filter((hostId) => hostId !== self && alive.includes(hostId)).map(collect));
+    return isVoteWon(self, voters, votes);
+  }
+
+  #vote(candidate: HostId, request: VoteRequest): Vote {
+    const key = appRecords.key(request.group, request.app);
+    const vote = voteOn({ ...request, candidate }, this.#knowledgeOf(request), this.#granted.get(key));
+    if (vote !== 'granted' || request.tickMs === undefined) return vote;
+    this.#granted.delete(key);
+    this.#granted.set(key, { tickMs: request.tickMs, candidate });
+    dropOldest(this.#granted, GRANTS_MAX);
+    return vote;
+  }
+
+  #knowledgeOf({ group, app }: Pick<VoteRequest, 'group' | 'app'>): CronKnowledge {
+    const { catalog } = this.#deps;
+    const revision = catalog.record(appRecords.key(group, app))?.hlc ?? '';
+    return { revision, lastTickMs: lastTickMs(catalogViewOf(catalog), group, app) };
+  }
+}

@@ -1,0 +1,269 @@
+import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { extraNameIn } from '../../../protocol/extra-containers.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import { StoredFile } from '../../../protocol/schemas/workloads/file.ts';
+import { isStackOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import { sha256Of } from '../../../protocol/seed-archive.ts';
+import { formatBytes } from '../../../protocol/units.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { CatalogServices } from '../../foundation/catalog/index.ts';
+import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import type { EventsServices } from '../../foundation/events/index.ts';
+import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
+import type { HostsServices } from '../../foundation/hosts/index.ts';
+import { type Controller, watch } from '../../foundation/lib/controllers/controller.ts';
+import { KeyedQueue } from '../../foundation/lib/keyed-queue.ts';
+import { pause } from '../../foundation/lib/pause.ts';
+import { type CallDefinition, defineCall, rawBytes } from '../../foundation/mesh/define-call.ts';
+import type { OperationsServices } from '../../foundation/operations/index.ts';
+import type { ContainerIdentity } from '../runtime/core/container.ts';
+import type { RuntimeAdapters } from '../runtime/index.ts';
+import { appOfKey } from './controller/define-per-app.ts';
+import { readApp } from './core/apps.ts';
+import { copyNameOf, isAccessNew, isCopyNeeded, slotOf } from './core/file-copies.ts';
+import type { FileContents } from './file-contents.ts';
+import { appRecords, versionRecords } from './records.ts';
+
+const ATTEMPTS = 3;
+const RETRY_MS = 2_000;
+const APP_WAIT_MS = 30_000;
+const CHUNK_BYTES = 512 * 1024;
+
+const Request = Type.Object({
+  name: Type.String({ pattern: '^\\w[\\w.+-]{0,250}$' }),
+  offset: Type.Integer({ minimum: 0, maximum: limits.fileCopyBytes }),
+});
+const Found = Type.Union([
+  Type.Null(),
+  Type.Object({
+    sizeBytes: Type.Integer({ minimum: 0 }),
+    changedAtMs: Type.Number(),
+    access: StoredFile.properties.writable,
+  }),
+]);
+const findCall = defineCall('files.find-copy', {
+  request: Request,
+  response: Found,
+  timeoutMs: 5_000,
+  toWorkers: true,
+});
+const readCall = defineCall('files.read-copy', {
+  request: Request,
+  response: rawBytes,
+  timeoutMs: 5_000,
+  toWorkers: true,
+});
+type Source = NonNullable<Type.Static<typeof Found>> & { readonly hostId: HostId };
+
+export type FileCopiesDeps = Pick<RuntimeAdapters, 'mountFiles' | 'clock' | 'log'> &
+  Pick<CatalogServices, 'catalog' | 'calls'> &
+  Pick<OperationsServices, 'runningOperations'> &
+  Pick<EventsServices, 'events'> &
+  Pick<HostsServices, 'view' | 'controllers' | 'hostChanges'>;
+
+/** Keeps each replica's copies of its writable files, and hands them to its next container, on this host or another. */
+export class FileCopies {
+  readonly #deps: FileCopiesDeps;
+  readonly #contents: FileContents;
+  readonly #queue = new KeyedQueue(limits.containersPerHost);
+  /** The change time at which each copy last had the user's content. */
+  readonly #intactAtMs = new Map<string, number>();
+  /** The names of this host's copies. */
+  readonly #names = new Set<string>();
+  readonly #cleanup: Controller;
+
+  constructor(deps: FileCopiesDeps, contents: FileContents) {
+    this.#deps = deps;
+    this.#contents = contents;
+    const { calls, mountFiles, view } = deps;
+    const allowWorker = ({ name }: { readonly name: string }, from: HostId) => {
+      const [group = '', app = ''] = name.split('+');
+      const isOwn = (each: { readonly hostId: HostId; readonly group: string; readonly app: string }) =>
+        each.hostId === from && each.group === group && each.app === app;
+      // A worker has no assignments of other workers.
+      return view.assignmentsOn(from).some(isOwn) || view.containersOf(group, app).some(isOwn);
+    };
+    calls.serve(findCall, async ({ name }) => (await mountFiles.findCopy(name)) ?? null, { allowWorker });
+    calls.serve(readCall, ({ name, offset }) => mountFiles.readCopy(name, offset, CHUNK_BYTES), { allowWorker });
+    this.#cleanup = this.#defineCleanup();
+  }
+
+  /** Returns the host path of a container's copy. @throws ShoalError if a live host has the copy but does not hand it over */
+  async provide(identity: ContainerIdentity, file: StoredFile, isNew: boolean, signal: AbortSignal): Promise<string> {
+    const { mountFiles, calls } = this.#deps;
+    const { writable: access, sha256 } = file;
+    if (access === undefined) throw new Error(`${file.path} is not writable`);
+    const app = await this.#appOf(identity, signal);
+    const name = copyNameOf(app, identity, file, extraNameIn(identity.name));
+    const keepsAccess = !isAccessNew(catalogViewOf(this.#deps.catalog), app, identity, file);
+    return this.#queue.run(name, async () => {
+      this.#names.add(name);
+      let source = isNew && app.mode !== 'global' ? await this.#locate(app, identity, name, signal) : undefined;
+      for (let attempt = 1; source !== undefined && source.hostId !== calls.hostId; attempt++) {
+        if (this.#leaveBehind(source, identity, file, name)) break;
+        const path = await mountFiles.putCopy(
+          name,
+          (keepsAccess && source.access) || access,
+          this.#download(source, name, signal),
+        );
+        // The old container may have been in the middle of a write.
+        const after = await this.#find(source.hostId, name, signal);
+        if (after?.changedAtMs === source.changedAtMs || attempt === ATTEMPTS) return path;
+        source = after;
+      }
+      const local = await mountFiles.findCopy(name);
+      if (local === undefined)
+        return mountFiles.putCopy(name, access, [
+          await this.#contents.fetch({ group: app.group, app: app.name, sha256 }, signal),
+        ]);
+      if (isNew && !keepsAccess) await mountFiles.setCopyAccess(name, access);
+      return local.path;
+    });
+  }
+
+  /** Checks whether a copy differs from the user's content. It reads the copy only after a write that kept its size. */
+  async isChanged(replica: ContainerIdentity, file: StoredFile, extra: string | undefined): Promise<boolean> {
+    const { catalog, mountFiles } = this.#deps;
+    const app = readApp(catalogViewOf(catalog), replica.group, replica.app);
+    if (app?.uid !== replica.appUid) return false;
+    const name = copyNameOf(app, replica, file, extra);
+    const copy = await mountFiles.findCopy(name);
+    if (copy === undefined || this.#intactAtMs.get(name) === copy.changedAtMs) return false;
+    if (copy.sizeBytes !== file.sizeBytes) return true;
+    if ((await sha256Of([await mountFiles.readCopy(name, 0, copy.sizeBytes)])) !== file.sha256) return true;
+    this.#intactAtMs.set(name, copy.changedAtMs);
+    return false;
+  }
+
+  /** Gives up a copy that is too large to move, if its replica cannot stay with it. Otherwise a container could block a drain. */
+  #leaveBehind(
+    { hostId, sizeBytes }: Source,
+    identity: ContainerIdentity,
+    { path }: StoredFile,
+    copy: string,
+  ): boolean {
+    const { view, events } = this.#deps;
+    if (sizeBytes <= limits.fileCopyBytes || view.conditions().takesContainers(hostId)) return false;
+    const { group, app, name, containerId: container } = identity;
+    const params = { name, path, copy, host: view.nameOf(hostId), max: formatBytes(limits.fileCopyBytes) };
+    const message = msg('apps.file-copy-left', params);
+    events.record({ kind: 'container.file-dropped', message, group, app, container, host: hostId });
+    return true;
+  }
+
+  /** An award can arrive before the app's record. */
+  async #appOf({ group, app: name, appUid }: ContainerIdentity, signal: AbortSignal): Promise<App> {
+    const { catalog, clock } = this.#deps;
+    const deadlineMs = clock.monotonicMs() + APP_WAIT_MS;
+    while (clock.monotonicMs() < deadlineMs && !signal.aborted) {
+      const app = readApp(catalogViewOf(catalog), group, name);
+      if (app?.uid === appUid) return app;
+      await pause(clock, 50, signal);
+    }
+    throw new ShoalError('not-ready', msg('catalog.not-synced'));
+  }
+
+  /** Finds the copy of the container that is being replaced. If that container is gone already, any host may have it. */
+  async #locate(app: App, identity: ContainerIdentity, name: string, signal: AbortSignal): Promise<Source | undefined> {
+    const { view, log } = this.#deps;
+    const newest = async (lookups: Promise<Source | undefined>[]) =>
+      (await Promise.all(lookups)).flatMap((found) => found ?? []).sort((a, b) => b.changedAtMs - a.changedAtMs)[0];
+    const predecessors = view
+      .containersOf(app.group, app.name)
+      .filter((other) => other.id !== identity.containerId && slotOf(app, other) === slotOf(app, identity))
+      .filter((other) => isReachable(other) && other.phase !== 'failed' && other.phase !== 'completed');
+    // One faulty host must not stop the containers of all others.
+    const tryHost = (hostId: HostId) =>
+      this.#find(hostId, name, signal).catch((error: unknown) => {
+        if (signal.aborted) throw error;
+        log.warn({ hostId, name, error }, 'failed to ask a host for its copy of a writable file');
+        return undefined;
+      });
+    return (
+      (await newest(predecessors.map(({ hostId }) => this.#find(hostId, name, signal)))) ??
+      newest(
+        view
+          .liveHostIds()
+          .filter((hostId) => view.hasRun(hostId, identity))
+          .map(tryHost),
+      )
+    );
+  }
+
+  async #find(hostId: HostId, name: string, signal: AbortSignal): Promise<Source | undefined> {
+    const found = await this.#call(hostId, findCall, { name, offset: 0 }, signal);
+    return found ? { ...found, hostId } : undefined;
+  }
+
+  async *#download({ hostId, sizeBytes }: Source, name: string, signal: AbortSignal): AsyncIterable<Uint8Array> {
+    if (sizeBytes > limits.fileCopyBytes)
+      throw new ShoalError(
+        'too-large',
+        msg('apps.file-copy-too-large', {
+          host: this.#deps.view.nameOf(hostId),
+          max: formatBytes(limits.fileCopyBytes),
+        }),
+      );
+    for (let offset = 0; offset < sizeBytes; offset += CHUNK_BYTES)
+      yield await this.#call(hostId, readCall, { name, offset }, signal);
+  }
+
+  async #call<Q, R>(to: HostId, call: CallDefinition<Q, R>, request: Q, signal: AbortSignal): Promise<R> {
+    const { calls, clock } = this.#deps;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await calls.call(to, call, request, { signal });
+      } catch (error) {
+        if (attempt === ATTEMPTS || signal.aborted) throw error;
+        await pause(clock, RETRY_MS, signal);
+      }
+    }
+  }
+
+  /** Each key is the name of a copy. The empty key reads the names from the disk. */
+  #defineCleanup(): Controller {
+    const { controllers, catalog, hostChanges, view, mountFiles, runningOperations } = this.#deps;
+    const copiesOf = (owners: readonly string[]) =>
+      [...this.#names].filter((name) => owners.some((owner) => name.startsWith(`${owner.replace('/', '+')}+`)));
+    return controllers.define({
+      name: 'file-copies',
+      watches: [
+        watchRecords(catalog, [appRecords, versionRecords], (key) => copiesOf([appOfKey(key)])),
+        runningOperations.watch(isStackOperation, ({ group }) => copiesOf([group])),
+        watch(hostChanges.record, (_record, apps) => copiesOf([...apps])),
+        watch(hostChanges.status, (hostId) => copiesOf(view.appsOn(hostId))),
+      ],
+      keys: () => ['', ...this.#names],
+      requires: ['synced', 'host-records'],
+      debounceMs: 200,
+      reconcile: async (key) => {
+        if (key !== '') return this.#queue.run(key, () => this.#deleteIfUnused(key));
+        for (const name of await mountFiles.listCopies()) {
+          this.#names.add(name);
+          this.#cleanup.wake(name);
+        }
+      },
+    });
+  }
+
+  async #deleteIfUnused(name: string): Promise<void> {
+    const { mountFiles, catalog, view, calls } = this.#deps;
+    const records = catalogViewOf(catalog);
+    const containersOf = (group: string, app: string) => view.containersOf(group, app).filter(isReachable);
+    const isMovable = ((await mountFiles.findCopy(name))?.sizeBytes ?? 0) <= limits.fileCopyBytes;
+    if (isCopyNeeded(records, { name, isMovable }, calls.hostId, containersOf)) return;
+    // An app leaves a worker's view with its last replica, but its next one may still need the copy.
+    const [group = '', app = ''] = name.split('+');
+    if (view.isWorker(calls.hostId) && !readApp(records, group, app) && view.hasRun(calls.hostId, { group, app }))
+      return;
+    // A stack that fails goes back to the old versions, even of the services that it had finished.
+    if (this.#deps.runningOperations.list(isStackOperation).some(({ group }) => name.startsWith(`${group}+`))) return;
+    await mountFiles.removeCopy(name);
+    this.#intactAtMs.delete(name);
+    this.#names.delete(name);
+  }
+}

@@ -1,0 +1,64 @@
+import { createHash } from 'node:crypto';
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { AnyCommand, CommandTable } from '../../foundation/catalog/core/command.ts';
+import { overlay } from '../../foundation/catalog/core/overlay.ts';
+import type { Actor } from '../../foundation/catalog/core/permission.ts';
+import type { Accepted, CatalogView, DecideContext, Verdict } from '../../foundation/catalog/core/verdict.ts';
+import type { Steward } from '../../foundation/catalog/steward.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import { readGroup } from './core/groups.ts';
+
+export interface LocalDecisionDeps {
+  readonly hostId: HostId;
+  readonly catalog: Pick<Catalog, 'get' | 'list'>;
+  readonly commandTable: CommandTable;
+  readonly steward: Pick<Steward, 'refusalOf'>;
+  readonly clock: Clock;
+}
+
+/** Returns the context for deciding a command on this member. */
+export const localContext = ({ hostId, clock }: LocalDecisionDeps, actor: Actor): DecideContext => ({
+  nowMs: clock.nowMs(),
+  rng: () => clock.random(),
+  actor,
+  acceptedBy: hostId,
+  hash: (content) => createHash('sha256').update(content).digest('hex'),
+});
+
+/** Decides a command as its steward would, including the check of quotas. */
+export function predictVerdict(
+  deps: LocalDecisionDeps,
+  command: AnyCommand,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const verdict = deps.commandTable.decide(command, view, context);
+  return (verdict.ok && deps.steward.refusalOf(verdict.writes, view, { command, actor: context.actor })) || verdict;
+}
+
+/**
+ * Decides a command on this member's catalog, as if its group existed. Nothing is written.
+ *
+ * @returns the verdict, and the catalog that it was decided on
+ * @throws ShoalError as the command itself would
+ */
+export function decideLocally(
+  deps: LocalDecisionDeps,
+  command: AnyCommand & { readonly group: string },
+  actor: Actor,
+): { readonly before: CatalogView; readonly verdict: Accepted } {
+  const { catalog } = deps;
+  const context = localContext(deps, actor);
+  const decide = (one: AnyCommand, view: CatalogView): Accepted => {
+    const verdict = predictVerdict(deps, one, view, context);
+    if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
+    return verdict;
+  };
+  const { group } = command;
+  const view = catalogViewOf(catalog);
+  const before =
+    readGroup(view, group) === undefined ? overlay(view, decide({ kind: 'group.put', group }, view).writes) : view;
+  return { before, verdict: decide(command, before) };
+}

@@ -1,0 +1,47 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import { isAppOperation, isMoveOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Catalog } from '../../foundation/catalog/catalog.ts';
+import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
+import { hostIntentRecords, rebalanceRecord } from '../../foundation/hosts/records.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import type { OperationPresenter } from '../../foundation/operations/index.ts';
+import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
+import { composeMoves } from './core/moves/compose-moves.ts';
+import { composeOperation } from './core/operation-view.ts';
+import { type ObserveMovesDeps, observeMoves } from './moves/observe-moves.ts';
+import { appRecords } from './records.ts';
+
+/** Adds live progress from the host records to deploys, rollouts, drains and rebalances. */
+export function appOperationPresenter(
+  deps: WithVolumePlacement &
+    Pick<ObserveMovesDeps, 'dnsLeaveDelayMs'> & {
+      readonly catalog: Catalog;
+      readonly view: MeshView;
+      readonly clock: Clock;
+    },
+): OperationPresenter {
+  const { catalog, view, clock } = deps;
+  const nameOf = (hostId: HostId) => view.nameOf(hostId);
+  return (record, hasSteps) => {
+    if (isMoveOperation(record)) {
+      const stewardKey = record.hostId === undefined ? rebalanceRecord.key() : hostIntentRecords.key(record.hostId);
+      const observed = { ...observeMoves(record, deps, clock.nowMs()), nameOf };
+      const operation = composeMoves(record, observed, view.stewardOf(stewardKey), hasSteps);
+      if (!hasSteps) return { ...operation, steps: [] };
+      const volumeMoves = deps.volumePlacement().movesOf(record);
+      return volumeMoves.length === 0 ? operation : { ...operation, volumeMoves };
+    }
+    if (!isAppOperation(record)) return undefined;
+    const key = appRecords.key(record.group, record.app);
+    const containers = hasSteps ? view.containersOf(record.group, record.app) : [];
+    return composeOperation(
+      record,
+      containers.map((container) => ({ ...container, hostName: nameOf(container.hostId) })),
+      {
+        steward: view.stewardOf(key),
+        deployment: catalog.get(key)?.value.deployments.find(({ operationId }) => operationId === record.id),
+        nameOf: (hostId) => view.host(hostId)?.name,
+      },
+    );
+  };
+}

@@ -1,0 +1,53 @@
+import { isUtf8 } from 'node:buffer';
+import Type from 'typebox';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
+import { FileDigest } from '../../../../protocol/schemas/workloads/file.ts';
+import { requires } from '../../../foundation/http/permission.ts';
+import type { Routes } from '../../../foundation/http/route-context.ts';
+import { responses } from '../../../foundation/http/schemas.ts';
+import type { AppsPlatform } from '../api.ts';
+
+/** File contents are untrusted. These headers make a browser download them, without sniffing their type or running them. */
+const downloadHeaders = {
+  'content-disposition': 'attachment',
+  'content-security-policy': "default-src 'none'; sandbox",
+  'x-content-type-options': 'nosniff',
+  'cross-origin-resource-policy': 'same-origin',
+} as const;
+
+const bytes = {
+  description: 'The raw content of the file.',
+  content: {
+    'text/plain': { schema: Type.String() },
+    'application/octet-stream': { schema: Type.String() },
+  },
+};
+
+const typeOf = (content: Uint8Array): string =>
+  isUtf8(content) && !content.includes(0) ? 'text/plain; charset=utf-8' : 'application/octet-stream';
+
+export const fileRoutes: Routes<AppsPlatform> = (app, { platform }) => {
+  app.get(
+    '/v1/groups/:group/apps/:app/files/:sha256',
+    {
+      config: requires('config.read', 'app'),
+      schema: {
+        operationId: 'getFile',
+        summary: 'Get a configuration file',
+        description: 'Returns the content of a configuration file by its SHA-256 digest.',
+        tags: ['versions'],
+        params: Type.Object({ group: Name, app: AppName, sha256: FileDigest }),
+        response: responses({ 200: bytes }),
+      },
+    },
+    (request, reply) => {
+      const { group, app: name, sha256 } = request.params;
+      const content = platform.file(group, name, sha256);
+      if (content === undefined)
+        throw new ShoalError('not-found', msg('apps.file-not-found', { group, app: name, sha256 }));
+      return reply.headers(downloadHeaders).header('etag', `"${sha256}"`).type(typeOf(content)).send(content);
+    },
+  );
+};

@@ -1,0 +1,84 @@
+import Type from 'typebox';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { TAG_PATTERN } from '../../../../protocol/image-reference.ts';
+import { parseSelector } from '../../../../protocol/label-selector.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { BulkAction, SelectedApp } from '../../../../protocol/schemas/workloads/app-selection.ts';
+import { Name } from '../../../../protocol/schemas/foundation/common.ts';
+import { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { pageOfItems } from '../../../foundation/http/pages.ts';
+import { inReadableGroups, requires } from '../../../foundation/http/permission.ts';
+import type { Routes } from '../../../foundation/http/route-context.ts';
+import { pageOf, pageQuery, query, responses } from '../../../foundation/http/schemas.ts';
+import type { AppsPlatform } from '../api.ts';
+import { type Match, planSelection } from '../core/plan-selection.ts';
+
+export const Selector = Type.String({
+  maxLength: 1_024,
+  description: 'Rules for the labels of the deployed version, as in kubectl: `tier=web,env in (a,b),!legacy`.',
+});
+
+/** Returns the apps whose deployed version has the selected labels. @throws ShoalError invalid-request */
+export function matchApps(
+  platform: AppsPlatform,
+  apps: readonly App[],
+  selector: string,
+  cluster = 'default',
+): Omit<Match, 'operation'>[] {
+  const isSelected = parseSelector(selector);
+  if (isSelected === undefined) throw new ShoalError('invalid-request', msg('selection.invalid', { selector }));
+  return apps.flatMap((app) => {
+    const deployment = app.deployments.find((each) => each.cluster === cluster) ?? app.deployments[0];
+    if (app.state !== 'active' || deployment === undefined) return [];
+    const versions = platform.versions(app.group, app.name);
+    const version = versions.find(({ number }) => number === deployment.version);
+    return version && isSelected(version.spec.labels ?? {}) ? { app, deployment, version, versions } : [];
+  });
+}
+
+export const selectionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
+  app.get(
+    '/v1/app-selection',
+    {
+      config: requires('read', 'app'),
+      schema: {
+        operationId: 'selectApps',
+        summary: 'Plan an action on many apps',
+        description:
+          'Lists the apps that a selector matches, and what the action would do to each. To perform it, call `deploy` (with one ' +
+          '`bulkUpgradeId` for all), `restartApp` or `rollBack` for each app that is not skipped. An upgrade takes `image`, or a ' +
+          "`tag` for each app's own repository.",
+        tags: ['rollouts'],
+        querystring: query({
+          ...pageQuery,
+          selector: Selector,
+          action: BulkAction,
+          group: Type.Optional(Name),
+          cluster: Type.Optional(Name),
+          image: Type.Optional(VersionSpec.properties.image),
+          tag: Type.Optional(Type.String({ pattern: TAG_PATTERN })),
+        }),
+        response: responses({ 200: pageOf(SelectedApp) }),
+      },
+    },
+    (request) => {
+      const { selector, group, cluster = 'default', image, tag } = request.query;
+      if (image !== undefined && tag !== undefined)
+        throw new ShoalError('invalid-request', msg('selection.image-or-tag'));
+      const apps = inReadableGroups(
+        request,
+        platform.apps(group).map(({ item }) => item),
+      );
+      const matches = matchApps(platform, apps, selector, cluster).map((match) => ({
+        ...match,
+        operation: platform.operation(match.deployment.operationId),
+      }));
+      return pageOfItems(
+        planSelection(matches, { ...request.query, cluster }),
+        (each) => `${each.group}/${each.app}`,
+        request.query,
+      );
+    },
+  );
+};

@@ -1,0 +1,34 @@
+import { mapExtras } from '../../../../protocol/extra-containers.ts';
+import type { ResolvedSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { expandTemplates, type TemplateHost, templateValuesOf } from '../../../../protocol/swarm-templates.ts';
+import type { ContainerIdentity } from './container.ts';
+import { defaultHostname, fitHostname } from './hostname.ts';
+
+/** Returns the spec of one replica: with its host name, the variables that identify it, and its templates expanded. */
+export function replicaSpec(identity: ContainerIdentity, host: TemplateHost): ResolvedSpec {
+  const { spec, group, app, replica } = identity;
+  const values = templateValuesOf(identity, host);
+  const labels = new Map(Object.entries({ 'com.docker.stack.namespace': group, ...spec.labels }));
+  const variables = {
+    SHOAL_GROUP: group,
+    SHOAL_APP: app,
+    SHOAL_REPLICA: String(replica),
+    SHOAL_HOST: host.hostName,
+    SHOAL_ZONE: host.labels.zone ?? '',
+  };
+  const expand = <Container extends Pick<ResolvedSpec, 'env' | 'binds'>>(container: Container): Container => {
+    const { env = {}, binds } = container;
+    const own = Object.entries(env).map(([name, value]) => [name, expandTemplates(value, values, labels)]);
+    return {
+      ...container,
+      env: { ...variables, ...Object.fromEntries(own) },
+      // A version from 0.2.0 keeps its data in a directory that has the braces in its name.
+      ...(binds && spec.compose && { binds: binds.map((bind) => expandTemplates(bind, values)) }),
+    };
+  };
+  const expanded = { ...expand(spec), ...mapExtras(spec, expand) };
+  if (spec.hostname !== undefined)
+    return { ...expanded, hostname: fitHostname(expandTemplates(spec.hostname, values)) };
+  // As in Docker, a container in host mode has the name of its host.
+  return spec.networkMode === 'host' ? expanded : { ...expanded, hostname: defaultHostname(identity) };
+}

@@ -1,0 +1,133 @@
+import { msg, toDetail } from '../../../../protocol/messages/message.ts';
+import { replicaCpuLimitOf, replicaLimitOf, replicaReservationOf } from '../../../../protocol/replica-resources.ts';
+import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
+import {
+  type ContainerIdentity,
+  type Lifecycle,
+  type ManagedContainer,
+  type Reason,
+  type Running,
+  restartsWhenUnhealthy,
+} from './container.ts';
+import { withLastCheck } from './health.ts';
+
+/** The `maxLength` of `reason.detail` in the host record. */
+const DETAIL_MAX = 4_096;
+
+/** Converts a container to its entry in the host record. A failed or completed container reserves no memory, CPU or ports. */
+export function report(c: ManagedContainer): ContainerState {
+  const { identity, lifecycle } = c;
+  const reason = statusReason(c);
+  const running = lifecycle.phase === 'running' && lifecycle.isPaused !== true ? lifecycle : undefined;
+  return {
+    ...described(identity),
+    ...(c.isFreed ? {} : held(identity)),
+    ...('engineId' in lifecycle && lifecycle.engineId !== undefined ? { engineId: lifecycle.engineId } : {}),
+    phase: visiblePhase(lifecycle),
+    wanted: c.wantedAfterBoot ?? c.wanted,
+    health: running?.health ?? 'none',
+    ready: running?.isReady === true,
+    restarts: c.restarts,
+    ...(c.attempts > 0 && { attempts: c.attempts }),
+    ...(running?.isOverdue === true && !c.hasBeenReady && { isOverdue: true }),
+    ...(running?.health === 'unhealthy' && isLeftUnhealthy(c) && { isLeftUnhealthy: true }),
+    ...(c.lastExit !== undefined && lifecycle.phase !== 'running' ? { exitCode: c.lastExit.code } : {}),
+    ...(c.lastCrash && {
+      lastCrash: { at: new Date(c.lastCrash.atMs).toISOString(), ...toDetail(c.lastCrash.detail, 256) },
+    }),
+    ...(reason === undefined ? {} : { reason: { code: reason.code, ...toDetail(reason.detail, DETAIL_MAX) } }),
+    ...(lifecycle.phase === 'pulling' ? { pull: lifecycle.progress } : {}),
+    ...(lifecycle.phase === 'running' ? { startedAt: new Date(lifecycle.startedAtMs).toISOString() } : {}),
+  };
+}
+
+const described = (identity: ContainerIdentity) => ({
+  id: identity.containerId,
+  name: identity.name,
+  group: identity.group,
+  app: identity.app,
+  appUid: identity.appUid,
+  cluster: identity.cluster,
+  version: identity.version,
+  replica: identity.replica,
+  specHash: identity.specHash,
+  operationId: identity.operationId,
+  image: identity.spec.image,
+  ...(identity.spec.resolvedImage === undefined ? {} : { resolvedImage: identity.spec.resolvedImage }),
+  ...(identity.spec.networkMode === undefined ? {} : { networkMode: identity.spec.networkMode }),
+  ...(identity.spec.networks === undefined ? {} : { networks: identity.spec.networks }),
+  ...(identity.spec.hostname === undefined ? {} : { hostname: identity.spec.hostname }),
+  ...(identity.spec.priority === undefined ? {} : { priority: identity.spec.priority }),
+  memoryBytes: 0,
+  cpuMilli: 0,
+  ports: [],
+  createdAt: new Date(identity.createdAtMs).toISOString(),
+});
+
+function held({ spec, ports }: ContainerIdentity) {
+  const { memoryReservationBytes, cpuMilli } = replicaReservationOf(spec);
+  const memoryLimitBytes = replicaLimitOf(spec);
+  const cpuLimitMilli = spec.cpuMilli || spec.cpuReservationMilli === undefined ? replicaCpuLimitOf(spec) : 0;
+  return {
+    memoryBytes: memoryReservationBytes,
+    cpuMilli,
+    ...(memoryLimitBytes === undefined ? {} : { memoryLimitBytes }),
+    ...(cpuLimitMilli === cpuMilli ? {} : { cpuLimitMilli }),
+    ports: [...ports],
+  };
+}
+
+/** A container that is being discarded shows as `backoff`. It shows as `failed` only once its reason includes the last output. */
+function visiblePhase(lifecycle: Lifecycle): ContainerState['phase'] {
+  switch (lifecycle.phase) {
+    case 'running':
+      return lifecycle.isPaused === true ? 'paused' : 'running';
+    case 'discarding':
+      return 'backoff';
+    case 'removed':
+      return 'removing';
+    default:
+      return lifecycle.phase;
+  }
+}
+
+type Status = Pick<Reason, 'detail'> & {
+  readonly code: Reason['code'] | 'health-pending' | 'host-shut-down' | 'displaced';
+};
+
+const isLeftUnhealthy = (c: ManagedContainer): boolean => c.hasBeenReady && !restartsWhenUnhealthy(c);
+
+function healthReason(c: ManagedContainer, running: Running): Status | undefined {
+  if (running.health === 'unhealthy') {
+    const text = isLeftUnhealthy(c) ? msg('runtime.became-unhealthy') : msg('runtime.not-healthy-yet');
+    return { code: 'container-unhealthy', detail: withLastCheck(running, text) };
+  }
+  // The agent's own checks begin at once, so their first failures are normal.
+  if (running.health !== 'starting' || running.lastCheck === undefined || c.checkedBy !== 'engine') return undefined;
+  return { code: 'health-pending', detail: withLastCheck(running, msg('runtime.not-healthy-yet')) };
+}
+
+function statusReason(c: ManagedContainer): Status | undefined {
+  const { lifecycle, lastExit, restartReason, attempts } = c;
+  if (c.displacement !== undefined) return { code: 'displaced', detail: c.displacement };
+  if (lifecycle.phase === 'failed' || lifecycle.phase === 'discarding') return lifecycle.reason;
+  if (lifecycle.phase === 'running' && lifecycle.isPaused !== true) return healthReason(c, lifecycle);
+  if (restartReason?.code === 'host-shut-down') return restartReason;
+  if (lifecycle.phase === 'completed' && restartReason !== undefined) return restartReason;
+  if (lifecycle.phase === 'completed' && lastExit !== undefined && lastExit.code !== 0) {
+    const exit = lastExit.isOomKilled ? msg('runtime.exit-oom') : msg('runtime.exit-code', { code: lastExit.code });
+    return {
+      code: 'container-exited',
+      detail: attempts === 0 ? exit : msg('runtime.no-restarts-left', { exit, count: attempts }),
+    };
+  }
+  const isDown = lifecycle.phase === 'backoff' || (lifecycle.phase === 'stopping' && lifecycle.next === 'backoff');
+  if (isDown && restartReason !== undefined) {
+    return { code: restartReason.code, detail: msg('runtime.will-restart', { reason: restartReason.detail }) };
+  }
+  if (lifecycle.phase === 'backoff' && lastExit !== undefined) {
+    const reason = lastExit.isOomKilled ? msg('runtime.exit-oom') : msg('runtime.exit-code', { code: lastExit.code });
+    return { code: 'container-exited', detail: msg('runtime.will-restart', { reason }) };
+  }
+  return undefined;
+}

@@ -1,0 +1,214 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { formatBytes } from '../../../protocol/units.ts';
+import type { ListedImage } from '../../foundation/docker/core/engine-usage.ts';
+import { type Engine, isLost } from '../../foundation/docker/engine.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import type { Controllers } from '../../foundation/lib/controllers/controller.ts';
+import { Limiter } from '../../foundation/lib/limiter.ts';
+import type { Log } from '../../foundation/lib/log.ts';
+import type { Store } from '../../foundation/mesh/store.ts';
+import { type ImageFacts, isGarbage, isInUse } from './core/engine-garbage.ts';
+import { digestsOf, type ImageUse } from './core/image-digests.ts';
+import type { DiskShortage } from './disk-guard/disk-shortage.ts';
+import type { HostImages } from './options.ts';
+import { OwnItems } from './own-items.ts';
+
+/** Docker is busy enough while the agent starts. After the first run, each resync is one. */
+const START_DELAY_MS = 600_000;
+const IMAGE_KEPT_MS = 24 * 3_600_000;
+/** Stands for the build cache among the references. None of them has a space. */
+const BUILD_CACHE = 'build cache';
+
+export interface EngineCleanerDeps {
+  readonly engine: Pick<Engine, 'findImage' | 'pull' | 'listImages' | 'list' | 'removeImage' | 'pruneBuildCache'>;
+  readonly images: Pick<HostImages, 'needed'>;
+  /** Lists this host's replicas, including those that Docker does not have yet. */
+  readonly replicas: () => readonly ImageUse[];
+  readonly diskShortage: DiskShortage;
+  readonly onRemoved: (what: readonly Message[]) => void;
+  readonly store: Store;
+  readonly controllers: Controllers;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Keeps images from being removed until it is disposed of. */
+export interface ImageHold extends Disposable {
+  add(reference: string): void;
+}
+
+/** Removes the images and the build cache that Shoal has put into Docker. All pulls go through it, so that it knows its own images. */
+export class EngineCleaner {
+  readonly #deps: EngineCleanerDeps;
+  readonly #own: OwnItems;
+  readonly #holds = new Set<Set<string>>();
+  readonly #sweeps = new Limiter(1);
+  #removal: { readonly image: ListedImage; readonly done: Promise<unknown> } | undefined;
+
+  constructor(deps: EngineCleanerDeps) {
+    this.#deps = deps;
+    this.#own = new OwnItems(deps.store, deps.clock);
+    const controller = deps.controllers.define({
+      name: 'engine-cleanup',
+      debounceMs: START_DELAY_MS,
+      reconcile: async (_key, signal) => {
+        const graceMs = deps.diskShortage.bytesOf('engine') > 0 ? 0 : undefined;
+        await this.sweep(graceMs, signal).catch((error: unknown) => {
+          // The host record already shows that Docker is down.
+          if (!(error instanceof ShoalError && isLost(error))) throw error;
+        });
+      },
+    });
+    deps.diskShortage.whileShort('engine', () => controller.wake('', 0));
+  }
+
+  load(): Promise<void> {
+    return this.#own.load();
+  }
+
+  /** Works like `Engine.findImage`, but never finds an image that is being removed. */
+  async findImage(reference: string, signal: AbortSignal): ReturnType<Engine['findImage']> {
+    if (this.#removal?.image.references.includes(reference)) await this.#removal.done;
+    return this.#deps.engine.findImage(reference, signal);
+  }
+
+  /** Works like `Engine.pull`. The image becomes Shoal's if it was absent. A tag never does, because a user may pull it again. */
+  async pull(...request: Parameters<Engine['pull']>): Promise<void> {
+    const [reference, , signal] = request;
+    using hold = this.#hold();
+    hold.add(reference);
+    const isNew = reference.includes('@') && (await this.findImage(reference, signal)) === undefined;
+    // Docker may finish the pull after the agent has died.
+    if (isNew) this.#noteUse(reference);
+    try {
+      await this.#deps.engine.pull(...request);
+    } catch (error) {
+      if (isNew && error instanceof ShoalError && !isLost(error) && !signal.aborted) this.#own.delete(reference);
+      throw error;
+    }
+    if (isNew) this.#noteUse(reference);
+  }
+
+  /** Keeps the build cache, and the images that are added, until a build ends. */
+  holdForBuild(): ImageHold {
+    const hold = this.#hold();
+    hold.add(BUILD_CACHE);
+    this.#noteUse(BUILD_CACHE);
+    return hold;
+  }
+
+  #hold(): ImageHold {
+    const references = new Set<string>();
+    this.#holds.add(references);
+    return {
+      add: (reference) => {
+        references.add(reference);
+        if (this.#own.has(reference)) this.#own.set(reference, true);
+      },
+      [Symbol.dispose]: () => void this.#holds.delete(references),
+    };
+  }
+
+  #noteUse(name: string): void {
+    this.#own.set(name, true);
+    void this.#save();
+  }
+
+  #save(): Promise<void> {
+    return this.#own
+      .save()
+      .catch((error) => this.#deps.log.warn({ error }, 'could not store which images Shoal pulled'));
+  }
+
+  /** Returns what the next sweeps decide by. Without `needed`, the catalog is incomplete and no image is removed. */
+  facts(containers: readonly ImageUse[]) {
+    const { images, replicas } = this.#deps;
+    const held = new Set([...this.#holds].flatMap((hold) => [...hold]));
+    const pulled = this.#own.unusedMs();
+    const hasOwnBuildCache = pulled.delete(BUILD_CACHE);
+    return {
+      pulled,
+      held,
+      hasOwnBuildCache,
+      needed: images.needed()?.union(digestsOf([...containers, ...replicas()])),
+    };
+  }
+
+  /** Removes what has been unused for `graceMs`, and says what that was. The default is a day. The build cache goes only with a grace of 0. */
+  sweep(graceMs: number | undefined, signal: AbortSignal): Promise<Message[]> {
+    return this.#sweeps.run(async () => {
+      const removed: Message[] = [];
+      // On a full disk, Docker may fail at one of them until the other has made room.
+      const errors: unknown[] = [];
+      const attempt = (work: Promise<void>) => work.catch((error: unknown) => void errors.push(error));
+      if (graceMs === 0) await attempt(this.#pruneCache(removed, signal));
+      await attempt(this.#removeImages(graceMs ?? IMAGE_KEPT_MS, removed, signal));
+      if (removed.length > 0) this.#deps.onRemoved(removed);
+      await this.#save();
+      if (errors.length > 0) throw errors[0];
+      return removed;
+    });
+  }
+
+  /** BuildKit cannot tell Shoal's cache from that of other builds. So it is pruned at most once after Shoal's last build. */
+  async #pruneCache(removed: Message[], signal: AbortSignal): Promise<void> {
+    const isBuilding = () => [...this.#holds].some((hold) => hold.has(BUILD_CACHE));
+    if (!this.#own.has(BUILD_CACHE) || isBuilding()) return;
+    const freedBytes = await this.#deps.engine.pruneBuildCache(signal);
+    // BuildKit releases the last records of a build with a delay, so the cache stays Shoal's until a prune finds nothing.
+    if (freedBytes > 0) removed.push(msg('runtime.removed-build-cache', { size: formatBytes(freedBytes) }));
+    else if (!isBuilding()) this.#own.delete(BUILD_CACHE);
+  }
+
+  async #removeImages(graceMs: number, removed: Message[], signal: AbortSignal): Promise<void> {
+    const { engine } = this.#deps;
+    const before = this.facts([]);
+    const images = await engine.listImages(signal);
+    const containers = await engine.list(signal);
+    const readFacts = (): ImageFacts | undefined => {
+      const { needed, ...others } = this.facts(containers);
+      return needed && { ...others, needed };
+    };
+    const facts = readFacts();
+    if (facts === undefined) return;
+    const present = new Set(images.flatMap(({ references }) => references));
+    for (const reference of before.pulled.keys()) {
+      if (present.has(reference)) this.#own.set(reference, isInUse(reference, facts));
+      else if (!before.held.has(reference) && !facts.held.has(reference)) this.#own.delete(reference);
+    }
+    let count = 0;
+    try {
+      for (const image of images.filter((each) => isGarbage(each, facts, graceMs))) {
+        // A deploy or a build may have begun during the earlier removals.
+        const current = readFacts();
+        if (current !== undefined && isGarbage(image, current, graceMs) && (await this.#remove(image, signal))) count++;
+      }
+    } finally {
+      if (count > 0) removed.push(msg('runtime.removed-images', { count }));
+    }
+  }
+
+  /** Returns false if Docker refuses, because a container uses the image or a user has just tagged it. */
+  async #remove(image: ListedImage, signal: AbortSignal): Promise<boolean> {
+    const { engine, log } = this.#deps;
+    const removeAll = async () => {
+      for (const reference of image.references) {
+        await engine.removeImage(reference, signal);
+        this.#own.delete(reference);
+      }
+    };
+    const removing = removeAll();
+    this.#removal = { image, done: removing.catch(() => undefined) };
+    try {
+      await removing;
+      log.info({ references: image.references }, 'removed an unused image from Docker');
+      return true;
+    } catch (error) {
+      if (error instanceof ShoalError && error.code === 'conflict') return false;
+      throw error;
+    } finally {
+      this.#removal = undefined;
+    }
+  }
+}

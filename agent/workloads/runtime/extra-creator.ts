@@ -1,0 +1,144 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { extraName, extrasOf, fromAllContainers, PAUSE } from '../../../protocol/extra-containers.ts';
+import type { MeshId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { CreateContainer, Engine, EngineContainer } from '../../foundation/docker/engine.ts';
+import type { ContainerIdentity } from './core/container.ts';
+import { PAUSE_IMAGE } from './core/engine-garbage.ts';
+import { identityOfExtra } from './core/extra-identity.ts';
+import { extraLabels, extraOf } from './labels.ts';
+import { PAUSE_PROGRAM, pauseArchive, scratchPath } from './pause-image.ts';
+
+/** The process needs 0.4 MiB, but the container runtime needs more to start it. */
+const PAUSE_MEMORY_BYTES = 32 * 1024 ** 2;
+
+export interface ExtraCreatorDeps {
+  readonly engine: Engine;
+  readonly meshId: MeshId;
+  readonly arch: () => string;
+}
+
+/** Builds the request that would create a container if it ran alone, without a network. */
+type RequestOf = (identity: ContainerIdentity) => Promise<CreateContainer>;
+
+/** Creates a replica's pause container, init containers and sidecars. The main container comes last, so it implies the others. */
+export class ExtraCreator {
+  readonly #deps: ExtraCreatorDeps;
+  #importing: Promise<void> | undefined;
+
+  constructor(deps: ExtraCreatorDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Creates the extra containers that do not exist yet.
+   *
+   * @param main the request that would create the main container if it ran alone
+   * @returns the request that creates the main container next to them
+   */
+  async create(
+    replica: ContainerIdentity,
+    main: CreateContainer,
+    requestOf: RequestOf,
+    signal: AbortSignal,
+  ): Promise<CreateContainer> {
+    if (extrasOf(replica.spec).length === 0) {
+      const anonymous = (replica.spec.scratch ?? []).map(({ target }) => ({ name: '', target, readOnly: false }));
+      return { ...main, volumes: [...main.volumes, ...anonymous] };
+    }
+    const { meshId } = this.#deps;
+    const scratchNames = [
+      ...new Set(fromAllContainers(replica.spec, ({ scratch }) => scratch).map(({ name }) => name)),
+    ];
+    await this.#ensureImage(signal);
+    const labels = extraLabels(replica, PAUSE, meshId);
+    const pause = await this.#ensure(replica, { ...pauseRequest(main, scratchNames.length), labels }, signal);
+    const joined = (request: CreateContainer, { spec }: ContainerIdentity): CreateContainer => ({
+      ...withoutNetwork(request),
+      network: { container: pause.engineId, isAttached: typeof main.network === 'object' },
+      ...(main.resolver === undefined ? {} : { resolver: main.resolver }),
+      scratch: (spec.scratch ?? []).map(({ name, target, readOnly = false }) => {
+        const volume = pause.volumes?.[scratchPath(scratchNames.indexOf(name))];
+        if (volume === undefined) throw new ShoalError('create-failed', msg('runtime.extra-removed', { name: PAUSE }));
+        return { name: volume, target, readOnly };
+      }),
+    });
+    for (const extra of extrasOf(replica.spec)) {
+      const identity = identityOfExtra(replica, extra);
+      const request = joined(await requestOf(identity), identity);
+      await this.#ensure(replica, { ...request, labels: extraLabels(replica, extra.name, meshId) }, signal);
+    }
+    return joined(main, replica);
+  }
+
+  /** The container exists already if the response to an earlier attempt was lost. */
+  async #ensure(replica: ContainerIdentity, request: CreateContainer, signal: AbortSignal): Promise<EngineContainer> {
+    const { engine, meshId } = this.#deps;
+    const existing = await engine.inspect(request.name, signal);
+    if (existing !== undefined && extraOf(existing, meshId)?.containerId === replica.containerId) return existing;
+    const created = await engine.inspect(await engine.create(request, signal), signal);
+    if (created !== undefined) return created;
+    throw new ShoalError('create-failed', msg('runtime.extra-removed', { name: request.name }));
+  }
+
+  /** Checks before every create, because `docker image prune` may have removed the image. */
+  #ensureImage(signal: AbortSignal): Promise<void> {
+    const { engine, arch } = this.#deps;
+    this.#importing ??= engine
+      .findImage(PAUSE_IMAGE, signal)
+      .then((found) =>
+        found === undefined ? engine.importImage(PAUSE_IMAGE, pauseArchive(arch()), signal) : undefined,
+      )
+      .finally(() => {
+        this.#importing = undefined;
+      });
+    return this.#importing;
+  }
+}
+
+/** Docker accepts these settings only on the container that owns the network. */
+function splitNetworkOptions({ options = {} }: CreateContainer) {
+  const { hostname, domainname, extraHosts, dns, dnsSearch, dnsOptions, ...own } = options;
+  const shared = {
+    ...(hostname && { hostname }),
+    ...(domainname && { domainname }),
+    ...(extraHosts && { extraHosts }),
+    ...(dns && { dns }),
+    ...(dnsSearch && { dnsSearch }),
+    ...(dnsOptions && { dnsOptions }),
+  };
+  return { shared, own };
+}
+
+const withoutNetwork = (request: CreateContainer): CreateContainer => ({
+  ...request,
+  ports: [],
+  options: splitNetworkOptions(request).own,
+});
+
+/** Its anonymous volumes are the scratch volumes, so Docker deletes them with it. */
+const pauseRequest = (main: CreateContainer, scratchCount: number): Omit<CreateContainer, 'labels'> => ({
+  name: extraName(main.name, PAUSE),
+  image: PAUSE_IMAGE,
+  entrypoint: [PAUSE_PROGRAM],
+  env: {},
+  ...(main.network === undefined ? {} : { network: main.network }),
+  ...(main.resolver === undefined ? {} : { resolver: main.resolver }),
+  ports: main.ports,
+  memoryLimitBytes: PAUSE_MEMORY_BYTES,
+  ...(main.priority === 'critical' && { priority: main.priority }),
+  cpuMilli: 0,
+  volumes: Array.from({ length: scratchCount }, (_, at) => ({ name: '', target: scratchPath(at), readOnly: false })),
+  files: [],
+  init: false,
+  stopSignal: 'SIGKILL',
+  stopGraceMs: 1_000,
+  options: {
+    ...splitNetworkOptions(main).shared,
+    user: '65534:65534',
+    readOnly: true,
+    capDrop: ['ALL'],
+    securityOpt: ['no-new-privileges'],
+  },
+  logMaxBytes: main.logMaxBytes,
+});

@@ -1,0 +1,54 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { GPU_VARIABLE, hasGpuVariable, privilegeOfBind, withoutTrailingSlash } from '../../../protocol/host-grants.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import type { ResolvedSpec } from '../../../protocol/schemas/workloads/version.ts';
+import { isNamedPrivilege, type NamedPrivilege } from '../../../protocol/team-values.ts';
+import type { CreateContainer, Engine } from '../../foundation/docker/engine.ts';
+import type { Machine } from './machine.ts';
+
+/** Checks on this host that the paths and devices of a replica's grants give no more access than they should. */
+export class GrantChecker {
+  readonly #engine: Engine;
+  readonly #machine: Pick<Machine, 'inspectGrantedFile'>;
+  /** Replicas that start together share one search of a directory. */
+  readonly #running = new Map<NamedPrivilege, Promise<Message | undefined>>();
+
+  constructor(engine: Engine, machine: Pick<Machine, 'inspectGrantedFile'>) {
+    this.#engine = engine;
+    this.#machine = machine;
+  }
+
+  /** @throws ShoalError create-failed */
+  async check({ confinedTo = [] }: ResolvedSpec, signal: AbortSignal): Promise<void> {
+    for (const grant of confinedTo.filter(isNamedPrivilege)) {
+      const running =
+        this.#running.get(grant) ?? this.#inspect(grant, signal).finally(() => this.#running.delete(grant));
+      this.#running.set(grant, running);
+      const reason = await running;
+      if (reason !== undefined) throw new ShoalError('create-failed', msg('grants.refused', { grant, reason }));
+    }
+  }
+
+  async #inspect(grant: NamedPrivilege, signal: AbortSignal): Promise<Message | undefined> {
+    return this.#machine.inspectGrantedFile(grant, await this.#engine.dataRoot(signal), signal);
+  }
+}
+
+/** Mounts a confined container's granted paths safely, and overrides a request for GPUs by its image or a secret. */
+export function confine(request: CreateContainer, spec: ResolvedSpec): CreateContainer {
+  const { confinedTo, binds = [] } = spec;
+  if (confinedTo === undefined) return request;
+  const { granted = [], others = [] } = Object.groupBy(binds, (bind) =>
+    confinedTo.includes(privilegeOfBind(bind)) ? 'granted' : 'others',
+  );
+  const grantedPaths = granted.map((bind) => {
+    const [source = '', target = ''] = bind.split(':');
+    return { source: withoutTrailingSlash(source), target };
+  });
+  const hasGpus = spec.gpus !== undefined || spec.runtime !== undefined || spec.privileged || hasGpuVariable(spec);
+  return {
+    ...request,
+    ...(!hasGpus && { env: { ...request.env, [GPU_VARIABLE]: 'void' } }),
+    ...(granted.length > 0 && { grantedPaths, options: { ...request.options, binds: others } }),
+  };
+}

@@ -1,0 +1,126 @@
+import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { ContainerId, HostId, ReservationId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { ContainerIdSchema } from '../../../protocol/schemas/foundation/common.ts';
+import type { Calls } from '../../foundation/mesh/calls.ts';
+import { defineCall, noBody } from '../../foundation/mesh/define-call.ts';
+import { askCodec, awardCodec, bidCodec, claimsCodec, releaseCodec } from '../placement/auction-codec.ts';
+import type { AwardResult } from '../placement/core/ledger.ts';
+import type { Ask, Award, Bid } from '../placement/core/types.ts';
+import type { PowerAction } from './core/messages.ts';
+
+/** Options of a start, stop, restart, kill or remove request. */
+export interface PowerOptions {
+  /** The signal for `kill`. Default: SIGKILL. */
+  readonly killSignal?: string | undefined;
+  /** The reason for `remove` to show in the timeline, such as `surplus`. */
+  readonly why?: string | undefined;
+}
+
+/** The operations that a host offers to the members of the mesh. */
+export interface HostService {
+  ask(ask: Ask): Promise<Bid>;
+  /** Returns the bid that `ask` would make, without reserving anything. */
+  quote(ask: Ask): Promise<Bid>;
+  award(award: Award): AwardResult;
+  release(reservationId: ReservationId): void;
+  /** Releases a reservation. Returns true, to one caller only, if it is certain that no container was awarded with it. */
+  revoke(reservationId: ReservationId): boolean;
+  /** @throws ShoalError not-found, conflict, engine-unavailable. Removing a container that does not exist succeeds. */
+  power(containerId: ContainerId, action: PowerAction, powerOptions?: PowerOptions): Promise<void>;
+}
+
+const PowerBody = Type.Object({
+  containerId: ContainerIdSchema,
+  action: Type.Union(
+    ['start', 'stop', 'restart', 'kill', 'remove'].map((action) => Type.Literal(action as PowerAction)),
+  ),
+  killSignal: Type.Optional(Type.String({ pattern: '^(SIG)?[A-Z0-9+-]{1,16}$' })),
+  why: Type.Optional(Type.String({ pattern: '^[a-z -]{1,64}$' })),
+});
+type PowerRequest = PowerOptions & { readonly containerId: ContainerId; readonly action: PowerAction };
+
+const toWorkers = true;
+const askCall = defineCall('host.ask', { request: askCodec, response: bidCodec, timeoutMs: 2_000, toWorkers });
+const quoteCall = defineCall('host.quote', { request: askCodec, response: bidCodec, timeoutMs: 2_000, toWorkers });
+const awardCall = defineCall('host.award', { request: awardCodec, response: claimsCodec, timeoutMs: 1_500, toWorkers });
+const releaseCall = defineCall('host.release', {
+  request: releaseCodec,
+  response: noBody,
+  timeoutMs: 2_000,
+  toWorkers,
+});
+const revokeCall = defineCall('host.revoke', {
+  request: releaseCodec,
+  response: Type.Boolean(),
+  timeoutMs: 5_000,
+  toWorkers,
+});
+/** The host responds once it has accepted the request, so the timeout excludes the stop grace period. */
+const powerCall = defineCall('host.power', {
+  request: Type.Unsafe<PowerRequest>(PowerBody),
+  response: noBody,
+  timeoutMs: 10_000,
+  toWorkers,
+});
+
+/** Gives auctions and controllers the `HostService` of any host, and serves that of this host. */
+export class HostCalls {
+  readonly #calls: Calls;
+
+  constructor(calls: Calls, own: HostService) {
+    this.#calls = calls;
+    calls.serve(askCall, (ask) => own.ask(ask));
+    calls.serve(quoteCall, (ask) => own.quote(ask));
+    calls.serve(awardCall, (award) => {
+      const result = own.award(award);
+      if (!result.ok) throw new ShoalError(result.reason, msg('runtime.award-mismatch'));
+      return result;
+    });
+    calls.serve(releaseCall, ({ reservationId }) => own.release(reservationId));
+    calls.serve(revokeCall, ({ reservationId }) => own.revoke(reservationId));
+    calls.serve(powerCall, ({ containerId, action, ...options }) => own.power(containerId, action, options));
+  }
+
+  ask(hostId: HostId, ask: Ask): Promise<Bid> {
+    return this.#calls.call(hostId, askCall, ask);
+  }
+
+  quote(hostId: HostId, ask: Ask, signal?: AbortSignal): Promise<Bid> {
+    return this.#calls.call(hostId, quoteCall, ask, { signal });
+  }
+
+  /** @throws ShoalError host-unreachable or timeout, in which case the host may or may not have accepted the award */
+  async award(hostId: HostId, award: Award): Promise<AwardResult> {
+    try {
+      return { ok: true, claims: (await this.#calls.call(hostId, awardCall, award)).claims };
+    } catch (error) {
+      if (!(error instanceof ShoalError)) throw error;
+      if (error.code === 'reservation-expired' || error.code === 'invalid-request')
+        return { ok: false, reason: error.code };
+      throw error;
+    }
+  }
+
+  release(hostId: HostId, reservationId: ReservationId): Promise<void> {
+    return this.#calls.call(hostId, releaseCall, { reservationId });
+  }
+
+  /** Resolves to false if the host does not respond, and to `unsupported` if it runs 0.2.0. */
+  revoke(hostId: HostId, reservationId: ReservationId): Promise<boolean | 'unsupported'> {
+    return this.#calls.call(hostId, revokeCall, { reservationId }).catch((error: unknown) => {
+      if (!(error instanceof ShoalError)) throw error;
+      return error.codedMessage.code === 'mesh.unknown-method' && 'unsupported';
+    });
+  }
+
+  power(
+    hostId: HostId,
+    containerId: ContainerId,
+    action: PowerAction,
+    { signal, ...options }: PowerOptions & { readonly signal?: AbortSignal } = {},
+  ): Promise<void> {
+    return this.#calls.call(hostId, powerCall, { containerId, action, ...options }, { signal });
+  }
+}

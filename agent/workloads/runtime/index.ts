@@ -1,0 +1,241 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { ContainerId, HostId, MeshId } from '../../../protocol/ids.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { cpuOvercommitOf } from '../../../protocol/private-cluster.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { HostRecord } from '../../../protocol/schemas/foundation/host.ts';
+import { teamCountOf } from '../../foundation/access/core/tenants.ts';
+import type { AccessServices } from '../../foundation/access/index.ts';
+import type { CommandResult } from '../../foundation/catalog/api.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { CatalogServices } from '../../foundation/catalog/index.ts';
+import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import type { EventsServices } from '../../foundation/events/index.ts';
+import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
+import type { HostsServices } from '../../foundation/hosts/index.ts';
+import { clusterRecords, hostIntentRecords } from '../../foundation/hosts/records.ts';
+import { gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
+import type { MeshServices } from '../../foundation/mesh/index.ts';
+import type { Transport } from '../../foundation/mesh/transport.ts';
+import { runtimeCommands } from './commands.ts';
+import { defineAssignments } from './define-assignments.ts';
+import { DiskShortage } from './disk-guard/disk-shortage.ts';
+import { EngineCleaner } from './engine-cleaner.ts';
+import { GuardedHostCalls, type GuardedHostCallsDeps } from './guarded-host-calls.ts';
+import { HostAgent } from './host-agent.ts';
+import type { HostCalls } from './host-calls.ts';
+import type { HostAgentOptions, HostImages } from './options.ts';
+import { containerRoutes } from './routes.ts';
+import { shutDownHost } from './shut-down-host.ts';
+
+export const runtimeModule = { commands: runtimeCommands, routes: [containerRoutes] };
+
+/** What the runtime needs from the machine and from the agent's configuration. */
+export interface RuntimeAdapters
+  extends Omit<
+    HostAgentOptions,
+    | 'identity'
+    | 'controllers'
+    | 'addresses'
+    | 'intent'
+    | 'teams'
+    | 'teamOf'
+    | 'siblingsOf'
+    | 'onEvent'
+    | keyof RuntimeUpcalls
+    | 'beforeRemove'
+    | 'diskShortage'
+    | 'engineCleaner'
+  > {
+  readonly name: string;
+  readonly meshId: MeshId;
+  /** The mesh id in the labels of this host's containers, if it has rejoined a restored mesh. */
+  readonly labelMeshId?: MeshId | undefined;
+  readonly agentVersion: string;
+  readonly zone: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly transport: Transport;
+}
+
+/** Functions of the `apps`, `secrets`, `images`, `volumes`, `network`, `ingress` and `logs` modules. They are created later, so none of these is called before the agent starts. */
+export type RuntimeUpcalls = Required<
+  Pick<
+    HostAgentOptions,
+    | 'contentOf'
+    | 'copyOf'
+    | 'confinementOf'
+    | 'volumeQuotaBytesOf'
+    | 'isCopyChanged'
+    | 'containerNetwork'
+    | 'containerSecrets'
+    | 'containerLogs'
+    | 'containerVolumes'
+    | 'routePorts'
+    | 'awaitedPorts'
+    | 'isWaking'
+    | 'proxyReport'
+    | 'networkReport'
+    | 'pathReport'
+    | 'alertReport'
+  >
+> &
+  Pick<GuardedHostCallsDeps, 'specOfAsk' | 'needsOwnHost'> & {
+    readonly images: () => HostImages;
+  };
+
+export type RuntimeModuleDeps = RuntimeAdapters &
+  RuntimeUpcalls &
+  MeshServices &
+  CatalogServices &
+  AccessServices &
+  EventsServices &
+  HostsServices & { readonly hostId: HostId };
+
+/** Runs before a container is removed, while its output can still be read. */
+type PreRemoveHook = NonNullable<HostAgentOptions['beforeRemove']>;
+
+/** Creates the services that run this host's containers and publish its host record. */
+export function createRuntimeModule(deps: RuntimeModuleDeps) {
+  const { hostId, mesh, transport, view, hostChanges, events } = deps;
+  const preRemoveHooks: PreRemoveHook[] = [];
+  const images = lateBound(deps.images);
+  const localContainers = () => view.recordOf(hostId)?.containers ?? [];
+  const diskShortage = new DiskShortage(deps.clock);
+  const recordCleanup = (what: readonly Message[]): void =>
+    events.record({ kind: 'host.cleaned', message: msg('runtime.cleaned', { host: deps.name, what }), host: hostId });
+  const engineCleaner = new EngineCleaner({
+    ...deps,
+    images,
+    diskShortage,
+    replicas: localContainers,
+    onRemoved: recordCleanup,
+  });
+  const host = new HostAgent({
+    ...deps,
+    images,
+    diskShortage,
+    engineCleaner,
+    identity: { ...deps, hostName: deps.name, meshId: deps.labelMeshId ?? deps.meshId },
+    addresses: () => transport.addresses(),
+    intent: () => ({ labels: view.addedLabelsOf(hostId), isCordoned: view.intentOf(hostId)?.cordoned ?? false }),
+    teams: () => ({
+      teamCount: teamCountOf(catalogViewOf(deps.catalog)),
+      teamOf: deps.teamOf,
+      addressCount: deps.containerNetwork()?.addressCount(),
+    }),
+    siblingsOf: ({ group, app, appUid }) =>
+      view
+        .containersOf(group, app)
+        .flatMap((each) => (each.appUid === appUid ? { ...each, isReachable: isReachable(each) } : [])),
+    onEvent: (event) => events.record({ ...event, host: hostId }),
+    beforeRemove: async (...args) => void (await Promise.all(preRemoveHooks.map((hook) => hook(...args)))),
+  });
+  const hostCalls = new GuardedHostCalls(deps, host);
+  defineAssignments(deps, hostCalls);
+  deps.runner.handle('container.power', (command, { signal }) => powerContainer(deps, hostCalls, command, signal));
+
+  // The other hosts replace the containers of an evicted host, so it must not keep running them.
+  const removeContainersIfEvicted = (): void => {
+    if (!view.isEvicted(hostId)) return;
+    for (const { id, phase } of view.recordOf(hostId)?.containers ?? []) {
+      if (phase !== 'removing') void host.remove(id, 'the host was evicted from the mesh');
+    }
+  };
+  hostChanges.members.on(removeContainersIfEvicted);
+  const applyOvercommit = (): void => {
+    const labels = { ...view.recordOf(hostId)?.labels, ...view.addedLabelsOf(hostId) };
+    const clusters = deps.catalog.list(clusterRecords.prefix()).map(({ value }) => value);
+    host.setCpuOvercommit(cpuOvercommitOf(labels, clusters));
+  };
+  watchRecords(deps.catalog, [clusterRecords, hostIntentRecords])(applyOvercommit);
+  hostChanges.record.on((record) => {
+    if (record.hostId !== hostId) return;
+    removeContainersIfEvicted();
+    applyOvercommit();
+  });
+
+  return {
+    services: {
+      hostCalls,
+      diskShortage,
+      engineCleaner,
+      /** Records an event that says what this host has removed by itself. */
+      recordCleanup,
+      /** The managed containers of this host, as last published. */
+      localContainers,
+      /** The same containers with their specs. Undefined until Docker has listed them. */
+      localIdentities: () => host.identities(),
+      findLocalContainer: (id: string) => localContainers().find((container) => container.id === id),
+      /** Publishes the host record again, because something that another module adds to it has changed. */
+      hostRecordChanged: () => host.changed(),
+      setMemoryUse: (usedBytes: ReadonlyMap<ContainerId, number>) => host.setMemoryUse(usedBytes),
+      shutDownHost: shutDownHost.bind(undefined, host, deps),
+      setSuspended: host.setSuspended.bind(host),
+      claimReservation: host.claimReservation.bind(host),
+      listeningPorts: host.listeningPorts.bind(host),
+      freeDiskBytes: host.freeDiskBytes.bind(host),
+      localDisks: () => host.disks(),
+      fetchImage: host.fetchImage.bind(host),
+      removeLocalContainer: (id: ContainerId, why: string): void => void host.remove(id, why),
+      beforeContainerRemoval: (hook: PreRemoveHook): void => void preRemoveHooks.push(hook),
+    },
+    metrics: runtimeMetrics(() => view.recordOf(hostId)),
+    async start() {
+      host.onChange((record, json) => void mesh.publishHost(record, json));
+      await engineCleaner.load();
+      await host.start();
+    },
+    stop: () => host.stop(),
+  };
+}
+
+export type RuntimeServices = ReturnType<typeof createRuntimeModule>['services'];
+
+function lateBound(images: () => HostImages): HostImages {
+  return {
+    engineReference: (resolved) => images().engineReference(resolved),
+    engineLogin: () => images().engineLogin(),
+    progressOf: (resolved) => images().progressOf(resolved),
+    needed: () => images().needed(),
+    blobs: () => images().blobs(),
+    tasks: () => images().tasks(),
+  };
+}
+
+async function powerContainer(
+  { hostsApi, view }: HostsServices,
+  hostCalls: HostCalls,
+  command: CommandOf<'container.power'>,
+  signal: AbortSignal,
+): Promise<CommandResult> {
+  const container = hostsApi.container(command.containerId);
+  if (container === undefined || container.group !== command.group || container.app !== command.app) {
+    throw new ShoalError(
+      'not-found',
+      msg('runtime.container-not-in-app', { app: `${command.group}/${command.app}`, container: command.containerId }),
+    );
+  }
+  if (container.hostStatus === 'dead' || container.hostStatus === 'left') {
+    throw new ShoalError(
+      'host-unreachable',
+      msg(container.hostStatus === 'dead' ? 'runtime.host-dead' : 'runtime.host-left', { host: container.hostName }),
+    );
+  }
+  await hostCalls.power(container.hostId, container.id, command.action, { killSignal: command.signal, signal });
+  const body = view.container(command.containerId) ?? { ...container, phase: 'removing' };
+  return { body, isNew: false, replayed: false };
+}
+
+function runtimeMetrics(record: () => HostRecord | undefined): MetricDefinition[] {
+  const containersByPhase = () => (record()?.containers ?? []).map(({ phase }) => [{ phase }, 1] as const);
+  const memoryByKind = () => {
+    const capacity = record()?.capacity;
+    if (capacity === undefined) return [];
+    const { memoryBytes: total, allocatableBytes: allocatable, promisedBytes: promised, heldBytes: held } = capacity;
+    return Object.entries({ total, allocatable, promised, held }).map(([kind, bytes]) => [{ kind }, bytes] as const);
+  };
+  return [
+    gauge('shoal_containers', 'Managed containers on this host, by phase', containersByPhase, ['phase']),
+    gauge('shoal_memory_bytes', 'Memory of this host', memoryByKind, ['kind']),
+  ];
+}

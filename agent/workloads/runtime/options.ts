@@ -1,0 +1,159 @@
+import type { Digest } from '../../../protocol/digest.ts';
+import type { ContainerId, HostId, MeshId } from '../../../protocol/ids.ts';
+import type { Message } from '../../../protocol/messages/message.ts';
+import type { AlertReport } from '../../../protocol/schemas/health/alert.ts';
+import type { StoredFile } from '../../../protocol/schemas/workloads/file.ts';
+import type { HostBlobs, HostTask, PullProgress } from '../../../protocol/schemas/foundation/host.ts';
+import type { PathReport } from '../../../protocol/schemas/traffic/nat-paths.ts';
+import type { NetworkReport } from '../../../protocol/schemas/traffic/network-health.ts';
+import type { ProxyReport } from '../../../protocol/schemas/traffic/route-health.ts';
+import type { BriefPauses } from '../../foundation/docker/brief-pauses.ts';
+import type { Engine, RegistryLogin } from '../../foundation/docker/engine.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import type { Controllers } from '../../foundation/lib/controllers/controller.ts';
+import type { Log } from '../../foundation/lib/log.ts';
+import type { Store } from '../../foundation/mesh/store.ts';
+import type { PortKey, PortRange } from '../placement/core/ports.ts';
+import type { ContainerFilesDeps } from './container-files.ts';
+import type { ContainerLogs } from './container-logs.ts';
+import type { ContainerNetwork } from './container-network.ts';
+import type { ContainerSecrets } from './container-secrets.ts';
+import type { ContainerVolumes } from './container-volumes.ts';
+import type { ContainerIdentity } from './core/container.ts';
+import type { TimelineKind } from './core/messages.ts';
+import type { DiskMeter } from './disk-guard/disk-meter.ts';
+import type { DiskShortage } from './disk-guard/disk-shortage.ts';
+import type { Machine, MachineFacts } from './machine.ts';
+import type { MountFiles } from './mount-files.ts';
+import type { PortWaiterDeps } from './port-waiter.ts';
+import type { Prober } from './prober.ts';
+import type { RoleWatcherDeps } from './role-watcher.ts';
+import type { HostTeams } from './team-shares.ts';
+
+/** A timeline event that originates on this host. */
+export interface HostEvent {
+  readonly kind: TimelineKind | 'engine.lost' | 'engine.back' | 'host.disk-low';
+  readonly message: Message;
+  readonly container?: ContainerId;
+  readonly group?: string;
+  readonly app?: string;
+  readonly operation?: string;
+}
+
+/** The identity and startup configuration of this host. */
+export interface HostIdentity {
+  readonly hostId: HostId;
+  readonly hostName: string;
+  readonly meshId: MeshId;
+  readonly agentVersion: string;
+  readonly zone: string;
+  /** The labels that the agent was started with. */
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+/** The capacity of the host, before unmanaged containers are subtracted. */
+export interface CapacityOptions {
+  readonly memoryCapacityBytes: number;
+  readonly reserveBytes: number;
+  readonly cpuMilli: number;
+}
+
+export interface HostAgentOptions {
+  readonly identity: HostIdentity;
+  readonly engine: Engine;
+  readonly briefPauses?: BriefPauses | undefined;
+  readonly machine: Machine;
+  /** Without it, no container is removed for filling a disk. */
+  readonly diskMeter?: DiskMeter;
+  readonly diskShortage?: DiskShortage;
+  /** Pulls images in place of `engine`, and remembers them for their removal. */
+  readonly engineCleaner?: Pick<Engine, 'findImage' | 'pull'>;
+  readonly prober: Prober;
+  readonly store: Store;
+  readonly controllers: Controllers;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Overrides the measured capacity of the machine. */
+  readonly capacity?: Partial<CapacityOptions>;
+  readonly portRange?: PortRange;
+  /** Returns the multiaddrs at which other members can reach this agent. */
+  readonly addresses?: () => readonly string[];
+  /** Returns the `ADDRESS:PORT` of the HTTP API to advertise. */
+  readonly api?: () => string | undefined;
+  /** Returns the labels and cordon state that operators have set for this host. */
+  readonly intent?: () => { readonly labels: Readonly<Record<string, string>>; readonly isCordoned: boolean };
+  readonly onEvent?: (event: HostEvent) => void;
+  /** Connects to the images module. Without it, Docker pulls each image directly by the reference that the user gave. */
+  readonly images?: HostImages;
+  /** Connects to the network module. Without it, containers use Docker's default bridge. Not called before `start`. */
+  readonly containerNetwork?: () => ContainerNetwork | undefined;
+  /** Connects to the secrets module. Not called before `start`. */
+  readonly containerSecrets?: () => ContainerSecrets;
+  /** Connects to the logs module. Not called before `start`. */
+  readonly containerLogs?: () => ContainerLogs | undefined;
+  /** Connects to the volumes module. Not called before `start`. */
+  readonly containerVolumes?: () => ContainerVolumes;
+  /** Returns the `confinedTo` of a new replica, given its team's current grants. */
+  readonly confinementOf?: (replica: ContainerIdentity, awardedTeam: string | undefined) => string[] | undefined;
+  readonly volumeQuotaBytesOf?: (team: string) => number | undefined;
+  /** Returns the host ports that routes occupy. Not called before `start`. */
+  readonly routePorts?: () => readonly PortKey[];
+  readonly teams?: () => HostTeams;
+  readonly teamOf?: (group: string) => string | undefined;
+  readonly siblingsOf?: RoleWatcherDeps['siblingsOf'];
+  readonly awaitedPorts?: PortWaiterDeps['awaitedPorts'];
+  readonly isWaking?: PortWaiterDeps['isWaking'];
+  /** Returns what is wrong with this host's proxy, for the host record. */
+  readonly proxyReport?: () => ProxyReport | undefined;
+  readonly alertReport?: () => AlertReport | undefined;
+  readonly networkReport?: () => NetworkReport | undefined;
+  readonly pathReport?: () => PathReport | undefined;
+  /** Stores configuration files for Docker to mount. `contentOf` fetches their contents. */
+  readonly mountFiles: MountFiles;
+  readonly contentOf: ContainerFilesDeps['contentOf'];
+  readonly copyOf?: ContainerFilesDeps['copyOf'];
+  /** Checks whether a replica's copy of a writable file differs from the user's content. */
+  readonly isCopyChanged?: (
+    replica: ContainerIdentity,
+    file: StoredFile,
+    extra: string | undefined,
+  ) => Promise<boolean>;
+  /** Runs before a container is removed, so that its last log lines can be saved. `extra` names a sidecar or init container. */
+  readonly beforeRemove?: (container: ContainerIdentity, engineId: string, extra?: string) => Promise<void>;
+}
+
+/** What the runtime needs from the images module. */
+export interface HostImages {
+  /** Returns the reference by which Docker pulls `repository@digest` through the mesh, or undefined if it cannot. */
+  engineReference(resolved: string): string | undefined;
+  /** Returns the login with which Docker pulls an `engineReference`. */
+  engineLogin(): RegistryLogin | undefined;
+  /** Returns the bytes received and the number of source peers, or undefined if the image is not being transferred. */
+  progressOf(resolved: string): PullProgress | undefined;
+  /** Returns the digests of the images that apps may need, or undefined while this member's catalog is incomplete. */
+  needed(): ReadonlySet<Digest> | undefined;
+  /** Returns the blob store's usage, for the host record. */
+  blobs(): HostBlobs | undefined;
+  /** Returns this host's progress in each image operation, for the host record. */
+  tasks(): readonly HostTask[];
+}
+
+/** Returns the host's built-in labels, for cluster selectors and placement constraints. Startup labels override them. */
+export const hostLabels = (
+  identity: HostIdentity,
+  facts: MachineFacts,
+  engineVersion: string,
+): Record<string, string> => ({
+  host: identity.hostName,
+  zone: identity.zone,
+  arch: facts.arch,
+  os: facts.os,
+  distro: facts.distro,
+  kernel: facts.kernel,
+  cores: String(facts.cores),
+  /** Whole GiB. */
+  memory: String(Math.floor(facts.memoryCapacityBytes / 1024 ** 3)),
+  virtual: String(facts.isVirtual),
+  engine: engineVersion,
+  ...identity.labels,
+});

@@ -1,0 +1,197 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { ContainerId } from '../../../protocol/ids.ts';
+import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
+import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
+import type { ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
+import type { Engine, EngineContainer } from '../../foundation/docker/engine.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import { Limiter } from '../../foundation/lib/limiter.ts';
+import { pause } from '../../foundation/lib/pause.ts';
+import type { ContainerIdentity, ManagedContainer, Reason, Running } from './core/container.ts';
+import { describeListening } from './core/describe-listening.ts';
+import { healthyDeadlineMs } from './core/startup.ts';
+import { seconds } from './core/transitions.ts';
+import { probeAddressOf } from './health-checker.ts';
+import type { Prober } from './prober.ts';
+
+/** The ports are tried often at first, so that a fast app is not held up. */
+const EARLY = { untilMs: 5_000, everyMs: 100 } as const;
+const LATER_EVERY_MS = 500;
+/** The list of a container's ports is read again after this time. */
+const LISTING_TTL_MS = 1_000;
+const LISTINGS_AT_ONCE = 8;
+
+export interface PortWaiterDeps {
+  readonly engine: Pick<Engine, 'inspect'>;
+  readonly prober: Prober;
+  readonly clock: Clock;
+  /** Returns the ports that a deploy waits for, or undefined if the container's version is not the deployed one. */
+  readonly awaitedPorts: (container: ContainerIdentity) => readonly number[] | undefined;
+  /** Checks whether requests are waiting for a container. Without a health check, it is then ready as soon as its ports are open. */
+  readonly isWaking?: ((container: ContainerIdentity) => boolean) | undefined;
+  readonly fail: (containerId: ContainerId, reason: Reason) => void;
+  readonly changed: () => void;
+}
+
+interface Wait {
+  /** When the container first ran, on the monotonic clock. */
+  readonly sinceMs: number;
+  readonly open: Set<number>;
+  ports: readonly number[];
+  isPolling: boolean;
+  detail?: Message;
+  isOverdue?: boolean;
+  isReadyEarly?: boolean;
+}
+
+const runOf = ({ lifecycle }: ManagedContainer): Running | undefined =>
+  lifecycle.phase === 'running' && lifecycle.isPaused !== true ? lifecycle : undefined;
+
+/**
+ * Keeps a container of a running deploy from being reported as ready until the ports of its routes accept connections, and fails it
+ * at its health deadline. A container that was once reported as ready is never held again.
+ */
+export class PortWaiter {
+  readonly #deps: PortWaiterDeps;
+  readonly #stopped = new AbortController();
+  readonly #limiter = new Limiter(LISTINGS_AT_ONCE);
+  readonly #waits = new Map<ContainerId, Wait>();
+  readonly #passed = new Set<ContainerId>();
+  readonly #listings = new Map<ContainerId, { atMs: number; ports: Promise<ListeningPorts | undefined> }>();
+
+  constructor(deps: PortWaiterDeps) {
+    this.#deps = deps;
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+  }
+
+  /** Exempts a container that an earlier agent process reported as ready. */
+  pass(containerId: ContainerId): void {
+    this.#passed.add(containerId);
+    this.#waits.delete(containerId);
+  }
+
+  /** Must be called after each change of a container, before it is reported. */
+  follow(container: ManagedContainer): void {
+    const { identity, lifecycle, wanted } = container;
+    const id = identity.containerId;
+    if (lifecycle.phase === 'removed' || lifecycle.phase === 'failed') {
+      for (const each of [this.#waits, this.#passed, this.#listings]) each.delete(id);
+      return;
+    }
+    // The time during which a user holds the container does not count toward its deadline.
+    if (wanted === 'stopped' || (lifecycle.phase === 'running' && lifecycle.isPaused === true)) this.#waits.delete(id);
+    if (runOf(container) === undefined && this.#waits.get(id)?.isReadyEarly) this.#waits.delete(id);
+    if (this.#passed.has(id) || runOf(container) === undefined) return;
+    const wait = this.#waits.get(id) ?? {
+      sinceMs: this.#deps.clock.monotonicMs(),
+      open: new Set(),
+      ports: [],
+      isPolling: false,
+    };
+    this.#waits.set(id, wait);
+    if (this.#closedPort(container, wait) === undefined) this.#passIfReady(container);
+    else if (!wait.isPolling) void this.#poll(container, wait);
+  }
+
+  /** Changes the report of a container that is ready apart from its ports. */
+  report(state: ContainerState): ContainerState {
+    const wait = this.#waits.get(state.id);
+    if (wait?.isReadyEarly && state.extras === undefined) return { ...state, ready: true };
+    if (wait === undefined || !state.ready) return state;
+    const reason = wait.detail && { code: 'port-closed', ...toDetail(wait.detail, 512) };
+    return {
+      ...state,
+      ready: false,
+      health: 'starting',
+      ...(reason && { reason }),
+      ...(wait.isOverdue && { isOverdue: true }),
+    };
+  }
+
+  /** Returns the ports on which a container listens, or undefined if it is not running or they cannot be read. */
+  async listeningPorts(container: ManagedContainer): Promise<ListeningPorts | undefined> {
+    const { clock, prober } = this.#deps;
+    const [id, run] = [container.identity.containerId, runOf(container)];
+    if (run === undefined) return undefined;
+    const known = this.#listings.get(id);
+    if (known !== undefined && clock.monotonicMs() - known.atMs < LISTING_TTL_MS) return known.ports;
+    const ports = this.#limiter.run(async () => {
+      const { pid } = (await this.#inspect(run)) ?? {};
+      return pid === undefined ? undefined : prober.listeningPorts(pid);
+    });
+    this.#listings.set(id, { atMs: clock.monotonicMs(), ports });
+    return ports;
+  }
+
+  /** A version that is being rolled back keeps its ports, so that its containers get no traffic on their way out. */
+  #closedPort({ identity }: ManagedContainer, wait: Wait): number | undefined {
+    wait.ports = this.#deps.awaitedPorts(identity) ?? wait.ports;
+    return wait.ports.find((port) => !wait.open.has(port));
+  }
+
+  #passIfReady(container: ManagedContainer): void {
+    if (runOf(container)?.isReady === true) this.pass(container.identity.containerId);
+  }
+
+  async #poll(container: ManagedContainer, wait: Wait): Promise<void> {
+    const { clock, prober, changed } = this.#deps;
+    const { signal } = this.#stopped;
+    const isCurrent = () => !signal.aborted && this.#waits.get(container.identity.containerId) === wait;
+    let inspected: { runMs: number; container: EngineContainer | undefined } | undefined;
+    wait.isPolling = true;
+    for (let run = runOf(container); run !== undefined && isCurrent(); run = runOf(container)) {
+      const port = this.#closedPort(container, wait);
+      if (port === undefined) {
+        this.#passIfReady(container);
+        wait.isReadyEarly = run.health === 'none' && this.#deps.isWaking?.(container.identity) === true;
+        if (run.isReady || wait.isReadyEarly) changed();
+        break;
+      }
+      if (inspected?.container === undefined || inspected.runMs !== run.issuedAtMs)
+        inspected = { runMs: run.issuedAtMs, container: await this.#inspect(run) };
+      const address = inspected.container && probeAddressOf(container.identity.spec, inspected.container);
+      if (address !== undefined && (await prober.accepts(address, port, signal))) {
+        wait.open.add(port);
+        continue;
+      }
+      // Until the container is otherwise ready, its health check explains the wait and enforces the deadline.
+      if (run.isReady && inspected.container) {
+        const listening = describeListening(port, await this.listeningPorts(container));
+        if (isCurrent()) this.#onClosed(container, wait, { port: String(port), listening });
+      }
+      await pause(clock, clock.monotonicMs() - wait.sinceMs < EARLY.untilMs ? EARLY.everyMs : LATER_EVERY_MS, signal);
+    }
+    wait.isPolling = false;
+  }
+
+  #onClosed(container: ManagedContainer, wait: Wait, params: { port: string; listening: Message }): void {
+    const { clock, fail, changed } = this.#deps;
+    const deadlineMs = healthyDeadlineMs(container);
+    const detail = msg('health.waiting-for-port', params);
+    if (JSON.stringify(detail) !== JSON.stringify(wait.detail)) {
+      wait.detail = detail;
+      changed();
+    }
+    if (clock.monotonicMs() - wait.sinceMs < deadlineMs || wait.isOverdue) return;
+    if (container.identity.spec.compose === true) {
+      wait.isOverdue = true;
+      changed();
+      return;
+    }
+    fail(container.identity.containerId, {
+      code: 'container-unhealthy',
+      detail: msg('health.port-never-opened', { ...params, seconds: seconds(deadlineMs) }),
+    });
+  }
+
+  #inspect({ engineId }: Running): Promise<EngineContainer | undefined> {
+    const { signal } = this.#stopped;
+    return this.#deps.engine.inspect(engineId, signal).catch((error: unknown) => {
+      if (error instanceof ShoalError || signal.aborted) return undefined;
+      throw error;
+    });
+  }
+}

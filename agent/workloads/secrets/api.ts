@@ -1,0 +1,15 @@
+import type { Secret } from '../../../protocol/schemas/workloads/secret.ts';
+import type { AppsApi } from '../apps/api.ts';
+import type { CatalogApi } from '../../foundation/catalog/api.ts';
+
+/** What routes use of the secrets module. It has no way to read a value. */
+export interface SecretsApi {
+  readonly secrets: {
+    /** Lists the secrets of one group, or of all groups. */
+    list(group?: string): readonly Secret[];
+    /** Encrypts a value for the command `secret.set`. @throws ShoalError not-ready if this host has no mesh key */
+    encrypt(group: string, name: string, value: Buffer): string;
+  };
+}
+
+export type SecretsPlatform = SecretsApi & CatalogApi & Pick<AppsApi, 'app'>;

@@ -1,0 +1,92 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { specCommands, specOfCommand } from '../apps/core/command-spec.ts';
+import { appRecords, runRecords, versionRecords } from '../apps/records.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { CatalogServices } from '../../foundation/catalog/index.ts';
+import { RecordIndex } from '../../foundation/catalog/record-index.ts';
+import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import type { EventsServices } from '../../foundation/events/index.ts';
+import type { HostsServices } from '../../foundation/hosts/index.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
+import type { Log } from '../../foundation/lib/log.ts';
+import type { ContainerSecrets } from '../runtime/container-secrets.ts';
+import type { SecretsApi } from './api.ts';
+import { secretCommands } from './commands.ts';
+import { settleDeleted } from './core/deleted-secrets.ts';
+import { listSecrets } from './core/secrets.ts';
+import { checkHasNoSecrets, checkSecretsExist } from './core/usage.ts';
+import { LocalSecrets } from './local-secrets.ts';
+import { secretRecords, secretVersionRecords, stewardKeyOf } from './records.ts';
+import { secretRoutes } from './routes.ts';
+import type { SecretFiles } from './secret-files.ts';
+import { SecretValues } from './secret-values.ts';
+import { checkFitsVariables } from './variables.ts';
+
+export const secretsModule = {
+  records: [secretRecords, secretVersionRecords],
+  commands: secretCommands,
+  routes: [secretRoutes],
+};
+
+/** What the secrets module needs from the machine. */
+export interface SecretsAdapters {
+  readonly secretFiles: SecretFiles;
+}
+
+export type SecretsModuleDeps = SecretsAdapters &
+  CatalogServices &
+  EventsServices &
+  HostsServices & { readonly hostId: HostId; readonly clock: Clock; readonly log: Log };
+
+/** Creates the services that store secrets and give them to this host's containers. */
+export function createSecretsModule(deps: SecretsModuleDeps) {
+  const { catalog, runner } = deps;
+  const catalogView = catalogViewOf(catalog);
+  const values = new SecretValues(deps);
+  defineDeletedSecrets(deps);
+
+  for (const kind of specCommands)
+    runner.check(kind, (command) => checkSecretsExist(catalogView, command.group, specOfCommand(command, catalogView)));
+  runner.check('secret.set', (command) => checkFitsVariables(catalogView, command, (value) => values.decrypt(value)));
+  runner.check('group.delete', ({ group }) => checkHasNoSecrets(catalogView, group));
+
+  const containerSecrets: ContainerSecrets = new LocalSecrets(values, deps.secretFiles);
+  const api: SecretsApi = {
+    secrets: {
+      list: (group) => listSecrets(catalogView, group),
+      encrypt: (group, name, value) => values.encrypt(group, name, value),
+    },
+  };
+  return { services: { containerSecrets, secretValues: values }, api };
+}
+
+export type SecretsServices = ReturnType<typeof createSecretsModule>['services'];
+
+/** Restores or purges each deleted secret. A purge is not urgent, so it waits for the next resync. */
+function defineDeletedSecrets({ controllers, catalog, steward, events, clock }: SecretsModuleDeps): void {
+  const deleted = new RecordIndex(catalog, secretRecords.prefix(), ({ group, deletedAt }) =>
+    deletedAt === undefined ? [] : [group],
+  );
+  const deletedIn = (group = '') => deleted.get(group).map(({ value }) => `${group}/${value.name}`);
+  const kinds = [secretRecords, appRecords, versionRecords, runRecords];
+  controllers.define({
+    name: 'deleted-secrets',
+    watches: [watchRecords(catalog, kinds, (key) => deletedIn(key.split('/')[1]))],
+    keys: () => deleted.terms().flatMap(deletedIn),
+    stewardKey: (secret) => stewardKeyOf(secret.split('/')[0] ?? ''),
+    requires: ['synced'],
+    debounceMs: 500,
+    reconcile(secret) {
+      const [group = '', name = ''] = secret.split('/');
+      return steward.change(stewardKeyOf(group), () => {
+        const nowMs = nowSinceMs(clock, catalog.get(secretRecords.key(group, name))?.value.deletedAt ?? '');
+        const { writes, apps } = settleDeleted(catalogViewOf(catalog), group, name, nowMs);
+        const message = msg('secrets.event-restored', { secret, apps });
+        if (apps.length > 0) events.record({ kind: 'secret.restored', message, group });
+        return writes;
+      });
+    },
+  });
+}

@@ -1,0 +1,36 @@
+import { databaseEngines } from '../../../../protocol/database-engines.ts';
+import type { Database } from '../../../../protocol/schemas/data/database.ts';
+import type { DatabaseLink } from '../../../../protocol/schemas/data/database-link.ts';
+import type { Tone } from '../../../format/tone.ts';
+import { linkTo } from '../../../store/link.ts';
+import { useList } from '../../../store/resource.ts';
+import { databaseText } from '../../../text/database-text.ts';
+import { Status } from '../../../ui/status.tsx';
+
+export type DatabaseId = DatabaseLink['database'];
+
+export const nameOf = ({ group, name }: DatabaseId): string => `${group}/${name}`;
+export const paramsOf = ({ group, name }: DatabaseId) => ({ group, database: name });
+export const targetOf = ({ group, app }: DatabaseLink): string => (app ? `${group}/${app}` : group);
+export const linkKeyOf = (link: DatabaseLink): string => `${targetOf(link)} ${link.env}`;
+export const engineOf = ({ engine, version }: Database): string => `${databaseEngines[engine].label} ${version}`;
+export const databaseHref = ({ group, name }: DatabaseId): string => linkTo(['databases', group, name]);
+
+export const databaseTopics = ['apps', 'containers', 'operations'] as const;
+export const useDatabases = () => useList('listDatabases', { topics: databaseTopics, keyOf: nameOf });
+/** Loads the links of one group's stack and apps, or all links. */
+export const useLinks = (group?: string) =>
+  useList('listDatabaseLinks', { query: { group }, topics: ['apps'], keyOf: linkKeyOf });
+
+const tones: Readonly<Record<Database['status'], Tone>> = {
+  ready: 'ok',
+  starting: 'busy',
+  busy: 'busy',
+  unavailable: 'bad',
+  stopped: 'idle',
+  removed: 'idle',
+};
+
+export const DatabaseStatus = ({ status }: Pick<Database, 'status'>) => (
+  <Status tone={tones[status]}>{databaseText(`status.${status}`)}</Status>
+);

@@ -1,0 +1,128 @@
+import { useState } from 'preact/hooks';
+import { call } from '../../../api/client.ts';
+import { formatDateTime } from '../../../format/time.ts';
+import { refresh, useItem } from '../../../store/resource.ts';
+import { language, t } from '../../../text/text.ts';
+import { trustText as text } from '../../../text/trust-text.ts';
+import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
+import { Copyable } from '../../../ui/copy-button.tsx';
+import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
+import { IfAllowed } from '../../../ui/if-allowed.tsx';
+import { Facts, Panel } from '../../../ui/panel.tsx';
+import { ResourceView } from '../../../ui/resource-view.tsx';
+import { TextField } from '../../../ui/text-field.tsx';
+
+/** Shows the mesh key and the HTTPS settings to mesh admins. */
+export const TrustPanels = () => (
+  <IfAllowed permission="key.rotate">
+    <div class="grid is-even">
+      <KeyPanel />
+      <HttpsPanel />
+    </div>
+  </IfAllowed>
+);
+
+const RotateDialog = () => (
+  <ConfirmDialog
+    title={text('rotate')}
+    action={text('rotate')}
+    description={text('rotateDescription')}
+    onSubmit={() => call('rotateMeshKey').then(() => refresh('getMeshKey'))}
+  />
+);
+
+const ReplaceDialog = () => (
+  <ConfirmDialog
+    title={text('replace')}
+    action={text('replace')}
+    description={text('replaceDescription')}
+    name="ca"
+    onSubmit={() => call('replaceCa').then(() => refresh('getCa'))}
+  />
+);
+
+function KeyPanel() {
+  const status = useItem('getMeshKey', { topics: ['members'] });
+  return (
+    <Panel
+      title={text('key')}
+      actions={
+        <button type="button" onClick={() => openDialog(RotateDialog)}>
+          {text('rotate')}
+        </button>
+      }
+    >
+      <ResourceView of={status}>
+        {({ isRotationSuggested, rotatedAt, pendingRecords, pendingHosts }) => (
+          <div class="stack">
+            <p class={isRotationSuggested ? 'note' : 'muted'}>
+              {text(isRotationSuggested ? 'suggested' : 'keyDescription')}
+            </p>
+            <Facts
+              facts={[
+                [
+                  text('rotatedAt'),
+                  rotatedAt === undefined ? text('never') : formatDateTime(rotatedAt, language.value),
+                ],
+                [text('pendingRecords'), String(pendingRecords)],
+                [text('pendingHosts'), pendingHosts.join(', ') || '0'],
+              ]}
+            />
+          </div>
+        )}
+      </ResourceView>
+    </Panel>
+  );
+}
+
+function HttpsPanel() {
+  const settings = useItem('getConsole', { topics: ['apps'] });
+  const authority = useItem('getCa', { topics: ['apps'] });
+  return (
+    <ResourceView of={settings}>
+      {({ name = '' }) => (
+        <Panel
+          title={text('https')}
+          actions={
+            <>
+              <button type="button" onClick={() => openDialog(() => <NameDialog current={name} />)}>
+                {text('setName')}
+              </button>
+              <button type="button" class="danger" onClick={() => openDialog(ReplaceDialog)}>
+                {text('replace')}
+              </button>
+            </>
+          }
+        >
+          <ResourceView of={authority}>
+            {({ fingerprint }) => (
+              <Facts
+                facts={[
+                  [text('name'), name || '–'],
+                  [text('fingerprint'), <Copyable key="ca" value={fingerprint} name={text('fingerprint')} />],
+                ]}
+              />
+            )}
+          </ResourceView>
+        </Panel>
+      )}
+    </ResourceView>
+  );
+}
+
+function NameDialog({ current }: { readonly current: string }) {
+  const [name, setName] = useState(current);
+  const save = () =>
+    call('setConsole', { body: { name: name.trim().toLowerCase() || undefined } }).then(() => refresh('getConsole'));
+  return (
+    <ActionDialog title={text('setName')} action={t('action.save')} canSubmit onSubmit={save}>
+      <TextField
+        label={text('name')}
+        hint={text('nameHint')}
+        placeholder="shoal.example.com"
+        value={name}
+        onText={setName}
+      />
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,117 @@
+import { useState } from 'preact/hooks';
+import { call, open } from '../../../api/client.ts';
+import { saveFile } from '../../../api/files.ts';
+import { can } from '../../../store/permissions.ts';
+import { refresh, useItem, useOnce } from '../../../store/resource.ts';
+import { auditText } from '../../../text/audit-text.ts';
+import { detailText, t } from '../../../text/text.ts';
+import { ActionDialog, closeDialog, openDialog } from '../../../ui/dialog.tsx';
+import { ResourceView } from '../../../ui/resource-view.tsx';
+import { Status } from '../../../ui/status.tsx';
+import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
+
+const EXPORT_TIMEOUT_MS = 600_000;
+
+interface FilterProps {
+  readonly filter: Readonly<Record<string, string>>;
+}
+
+/** The buttons that export and verify the audit log, and set its retention. */
+export function AuditActions({ filter }: FilterProps) {
+  const days = useItem('getAuditSettings', {}).value?.retentionDays;
+  return (
+    <>
+      <button type="button" onClick={() => openDialog(() => <ExportDialog filter={filter} />)}>
+        {auditText('export')}
+      </button>
+      {can('audit.verify') && (
+        <button type="button" onClick={() => openDialog(() => <VerifyDialog />)}>
+          {auditText('verify')}
+        </button>
+      )}
+      {can('audit.set') && days !== undefined && (
+        <button type="button" onClick={() => openDialog(() => <RetentionDialog days={days} />)}>
+          {auditText('retention')}
+        </button>
+      )}
+    </>
+  );
+}
+
+export function MissingHosts({ missing }: { readonly missing: readonly { readonly hostName: string }[] }) {
+  const hosts = missing.map(({ hostName }) => hostName).join(', ');
+  return hosts === '' ? null : <p class="note">{auditText('missing', { hosts })}</p>;
+}
+
+function ExportDialog({ filter }: FilterProps) {
+  const [format, setFormat] = useState<'csv' | 'jsonl'>('csv');
+  const download = async () => {
+    const response = await open('exportAudit', { query: { ...filter, format }, timeoutMs: EXPORT_TIMEOUT_MS });
+    saveFile(await response.blob(), `audit.${format}`);
+  };
+  return (
+    <ActionDialog title={auditText('export')} action={auditText('export')} onSubmit={download}>
+      <ChoiceField
+        label={auditText('format')}
+        hint={auditText('exportHint')}
+        value={format}
+        choices={[
+          { value: 'csv', label: 'CSV' },
+          { value: 'jsonl', label: 'JSON Lines' },
+        ]}
+        onChoice={(value) => setFormat(value === 'csv' ? value : 'jsonl')}
+      />
+    </ActionDialog>
+  );
+}
+
+function VerifyDialog() {
+  return (
+    <form>
+      <h2 id="dialog-title">{auditText('verify')}</h2>
+      <ResourceView of={useOnce('verifyAudit', {})}>
+        {({ isIntact, hosts, missing }) => (
+          <>
+            <Status tone={isIntact ? 'ok' : 'bad'}>{auditText(isIntact ? 'intact' : 'damaged')}</Status>
+            <MissingHosts missing={missing} />
+            {hosts.map(({ hostId, hostName, entries, copies, problems }) => (
+              <div key={hostId} class="wrap">
+                <strong>{hostName}</strong> {auditText('checked', { entries, copies })}
+                {problems.map((problem) => (
+                  <p key={problem.detail} class="note">
+                    {detailText(problem)}
+                  </p>
+                ))}
+              </div>
+            ))}
+          </>
+        )}
+      </ResourceView>
+      <footer>
+        <button type="button" onClick={closeDialog}>
+          {t('action.close')}
+        </button>
+      </footer>
+    </form>
+  );
+}
+
+function RetentionDialog({ days }: { readonly days: number }) {
+  const [text, setText] = useState(String(days));
+  const save = async () => {
+    await call('setAuditSettings', { body: { retentionDays: Number(text) } });
+    refresh('getAuditSettings');
+    refresh('listAudit');
+  };
+  return (
+    <ActionDialog
+      title={auditText('retention')}
+      action={t('action.save')}
+      isDanger={Number(text) < days}
+      canSubmit={/^[1-9]\d*$/.test(text)}
+      onSubmit={save}
+    >
+      <TextField label={auditText('days')} hint={auditText('daysHint')} value={text} onText={setText} />
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,138 @@
+import { useState } from 'preact/hooks';
+import type { Loss, LossFinding } from '../../../../protocol/schemas/fleet/whatif.ts';
+import { call } from '../../../api/client.ts';
+import { linkTo } from '../../../store/link.ts';
+import { useAsync, useOnce } from '../../../store/resource.ts';
+import { detailText, language, t } from '../../../text/text.ts';
+import { whatIfText } from '../../../text/whatif-text.ts';
+import { Icon } from '../../../ui/icon.tsx';
+import { Panel } from '../../../ui/panel.tsx';
+import { ProblemBox } from '../../../ui/problem-box.tsx';
+import { Status } from '../../../ui/status.tsx';
+
+/** Home accepts a result of this age, so that opening it rarely starts a computation. */
+const CACHED_MS = 60_000;
+const SHOWN_HOSTS = 5;
+const SHOWN_FINDINGS = 10;
+const tones = { critical: 'bad', warning: 'warn', info: 'idle' } as const;
+
+/** Returns the screen of the app, volume or name that a finding is about. */
+const linkOf = ({ kind, subject }: LossFinding): string =>
+  kind === 'name' ? '#/settings?tab=domains' : linkTo([kind === 'volume' ? 'volumes' : 'apps', ...subject.split('/')]);
+
+function Findings({ loss: { subject, findings, omitted } }: { readonly loss: Loss }) {
+  const more = omitted + Math.max(0, findings.length - SHOWN_FINDINGS);
+  return (
+    <ul class="findings">
+      {findings.slice(0, SHOWN_FINDINGS).map((finding) => (
+        <li key={finding.detail}>
+          <Status tone={tones[finding.severity]}>{whatIfText(finding.severity)}</Status>
+          <div>
+            <div>{detailText(finding)}</div>
+            <a href={linkOf(finding)}>{detailText(finding.remedy)}</a>
+
+            {finding.command && (
+              <div class="muted">
+                <code>{finding.command}</code>
+              </div>
+            )}
+          </div>
+        </li>
+      ))}
+      {more > 0 && (
+        <li class="muted">
+          <span />
+          {whatIfText('more', { count: more, name: subject })}
+        </li>
+      )}
+    </ul>
+  );
+}
+
+const Verdict = ({ loss: { subject: name, isSurvivable } }: { readonly loss: Loss }) => (
+  <Status tone={isSurvivable ? 'ok' : 'bad'}>
+    <span class="verdict">{whatIfText(isSurvivable ? 'hostSafe' : 'hostUnsafe', { name })}</span>
+  </Status>
+);
+
+/** Shows what the loss of every single host would do. It is computed when the panel opens or the user asks, not on each change. */
+export function WhatIfPanel() {
+  const [checks, setChecks] = useState(0);
+  const [isExpanded, setExpanded] = useState(false);
+  const { value, problem } = useAsync(`${checks}`, async (signal) => ({
+    checks,
+    ...(await call('getWhatIf', { query: { maxAgeMs: checks === 0 ? CACHED_MS : 0 }, signal })),
+  }));
+  const isLoading = problem === undefined && value?.checks !== checks;
+  const unsafe = value?.losses.filter(({ isSurvivable }) => !isSurvivable) ?? [];
+  const affected = [...unsafe, ...(value?.losses.filter(({ isSurvivable }) => isSurvivable) ?? [])].filter(
+    ({ findings }) => findings.length > 0,
+  );
+  const isSingle = value?.hostCount === 1;
+  return (
+    <Panel
+      title={whatIfText('title')}
+      actions={
+        <button type="button" disabled={isLoading} onClick={() => setChecks(checks + 1)}>
+          {isLoading ? t('state.loading') : whatIfText('check')}
+        </button>
+      }
+    >
+      {problem !== undefined && <ProblemBox problem={problem} />}
+      {value !== undefined && (
+        <div class="whatif">
+          <strong>
+            <Status tone={isSingle ? 'warn' : unsafe.length === 0 ? 'ok' : 'bad'}>
+              {whatIfText(isSingle ? 'single' : unsafe.length === 0 ? 'safe' : 'unsafe', {
+                count: unsafe.length,
+                total: value.hostCount,
+              })}
+            </Status>
+          </strong>
+          {isSingle && <p class="muted">{whatIfText('singleHint')}</p>}
+          {affected.slice(0, isExpanded ? undefined : SHOWN_HOSTS).map((loss) => (
+            <details key={loss.subject}>
+              <summary>
+                <Verdict loss={loss} />
+                <span class="muted small">
+                  {whatIfText('findings', { count: loss.findings.length + loss.omitted })}
+                </span>
+                <Icon name="chevron" size={12} />
+              </summary>
+              <Findings loss={loss} />
+            </details>
+          ))}
+          {!isExpanded && affected.length > SHOWN_HOSTS && (
+            <button type="button" onClick={() => setExpanded(true)}>
+              {whatIfText('moreHosts', { count: affected.length })}
+            </button>
+          )}
+          {value.downHosts.length > 0 && (
+            <p class="muted small">{whatIfText('down', { names: value.downHosts.join(', ') })}</p>
+          )}
+          {value.uncheckedNames.length > 0 && (
+            <p class="muted small">{whatIfText('unchecked', { names: value.uncheckedNames.join(', ') })}</p>
+          )}
+          <p class="muted small">
+            {whatIfText('checked', { time: new Date(value.computedAt).toLocaleTimeString(language.value) })}
+          </p>
+        </div>
+      )}
+    </Panel>
+  );
+}
+
+/** Shows what the loss of one host would do, before it is drained. */
+export function HostLoss({ host }: { readonly host: string }) {
+  const { value, problem } = useOnce('getWhatIf', { query: { host } });
+  const loss = value?.losses[0];
+  if (loss === undefined)
+    return <p class="muted">{problem === undefined ? t('state.loading') : detailText(problem)}</p>;
+  return (
+    <div class="whatif">
+      <Verdict loss={loss} />
+      <Findings loss={loss} />
+      {loss.findings.length > 0 && <p class="muted small">{whatIfText('drainHint')}</p>}
+    </div>
+  );
+}

@@ -1,0 +1,37 @@
+import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { useList } from '../../../store/resource.ts';
+import { Notices } from '../../../ui/notices.tsx';
+import { CertificateNotes } from '../../traffic/network/certificate-notes.tsx';
+
+const DEPLOYS: readonly Operation['kind'][] = ['deploy', 'upgrade', 'stack-deploy'];
+const POLL_MS = 5_000;
+/** The ports of today say nothing about an older deploy. */
+const RECENT_MS = 10 * 60_000;
+
+/** Shows why users may see errors although a deploy has succeeded: proxies that are out of date, closed ports and failed certificate orders. */
+export function DeployWarnings({ operation }: { readonly operation: Operation }) {
+  const { state, kind, finishedAt = '', warnings = [] } = operation;
+  const isRecent = state === 'succeeded' && DEPLOYS.includes(kind) && Date.now() - Date.parse(finishedAt) < RECENT_MS;
+  return (
+    <>
+      <Notices of={warnings} />
+      {isRecent && 'group' in operation && (
+        <ClosedPorts group={operation.group} app={'app' in operation ? operation.app : undefined} />
+      )}
+    </>
+  );
+}
+
+function ClosedPorts(query: { readonly group: string; readonly app: string | undefined }) {
+  const { value: routes = [] } = useList('listRoutes', {
+    query: { ...query, ports: true },
+    pollMs: POLL_MS,
+    keyOf: ({ id }) => id,
+  });
+  return (
+    <>
+      <Notices of={routes.flatMap(({ portWarning }) => portWarning ?? [])} />
+      <CertificateNotes routes={routes} />
+    </>
+  );
+}

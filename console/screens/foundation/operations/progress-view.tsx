@@ -1,0 +1,185 @@
+import type { ComponentChildren } from 'preact';
+import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
+import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { linkTo } from '../../../store/link.ts';
+import { useEach } from '../../../store/resource.ts';
+import { route } from '../../../store/router.ts';
+import { newText } from '../../../text/new-text.ts';
+import { stackText } from '../../../text/stack-text.ts';
+import { detailText, t } from '../../../text/text.ts';
+import { Collapsible } from '../../../ui/collapsible.tsx';
+import { IfAllowed } from '../../../ui/if-allowed.tsx';
+import { Progress } from '../../../ui/meter.tsx';
+import { Empty, Panel } from '../../../ui/panel.tsx';
+import { ProblemBox } from '../../../ui/problem-box.tsx';
+import { ResourceView } from '../../../ui/resource-view.tsx';
+import { Shape } from '../../../ui/status.tsx';
+import { SkippedHosts } from '../../workloads/apps/skipped-hosts.tsx';
+import { StackPlanView } from '../../stacks/deploys/stack-plan-view.tsx';
+import { ImageVolumesPanel } from '../../storage/volumes/related-volumes.tsx';
+import { Decisions } from './decisions.tsx';
+import { ReleaseOutput, ServiceBuild } from './deploy-logs.tsx';
+import { DeployResult } from './deploy-result.tsx';
+import { DeployWarnings } from './deploy-warnings.tsx';
+import { RolloutPanel } from './rollout-panel.tsx';
+import { stagesOf } from './stages.ts';
+import { startedDeploys } from './started-deploys.ts';
+import { Steps } from './steps.tsx';
+import { isAppOperation, isStackOperation } from './subject.tsx';
+import '../../../style/new.css';
+
+const DEPLOYS: readonly Operation['kind'][] = [
+  'deploy',
+  'upgrade',
+  'rollback',
+  'stack-deploy',
+  'stack-rollback',
+  'stack-fork',
+];
+/** For these errors the failed containers are already removed, so the screen links to their last logs. */
+const EXITS: readonly string[] = ['container-exited', 'container-unhealthy'];
+const SERVICES_EXPLAINED_MAX = 32;
+const tones = { waiting: 'idle', running: 'busy', done: 'ok', failed: 'bad', skipped: 'idle' } as const;
+
+interface Props {
+  readonly group: string;
+  readonly push: Push | undefined;
+  /** A push has none until its images are built. */
+  readonly operation: Operation | undefined;
+}
+
+/** Follows an operation or a push. For a deploy it shows the stages, the logs and then the URL. `children` say who started it. */
+export function ProgressView({ children, ...props }: Props & { readonly children: ComponentChildren }) {
+  const { group, push, operation } = props;
+  const ofApp = operation && isAppOperation(operation) ? operation : undefined;
+  const services = operation && isStackOperation(operation) ? operation.services : [];
+  const isDeploy = operation === undefined || DEPLOYS.includes(operation.kind);
+  const { notices = push?.notices ?? [], retryLink, linking } = startedDeploys.find(linkTo(route.value.parts)) ?? {};
+  const state = push?.state ?? operation?.state;
+  const placed = services.flatMap(({ operationId, change }) => (operationId && change !== 'remove' ? operationId : []));
+  return (
+    <div class="stack progress-view">
+      <div>{children}</div>
+      {isDeploy && (
+        <ol class="panel stages" aria-label={t('column.progress')}>
+          {stagesOf(push, operation).map((stage) => (
+            <li key={stage.name} class={`stage-${stage.state}`}>
+              <Shape tone={tones[stage.state]} size={20} />
+              <strong>{newText(`stage.${stage.name}`)}</strong>
+              <span class="muted small">{stackText(`step.${stage.state}`)}</span>
+            </li>
+          ))}
+        </ol>
+      )}
+      {isDeploy && state === 'succeeded' && <DeployResult group={group} app={ofApp?.app} linking={linking} />}
+      {linking && state === 'running' && <p class="note">{newText('willLink')}</p>}
+      <Failure {...props} retryLink={retryLink} />
+      {operation && <DeployWarnings operation={operation} />}
+      <PlanNotices title={newText('warnings')} of={notices.filter(({ level }) => level !== 'note')} />
+      {ofApp?.rollout && (
+        <RolloutPanel
+          group={group}
+          app={ofApp.app}
+          cluster={ofApp.cluster ?? 'default'}
+          operationId={ofApp.id}
+          rollout={ofApp.rollout}
+        />
+      )}
+      {operation && (
+        <Panel
+          title={t('operation.steps')}
+          isFlush
+          actions={<Progress done={operation.done} total={operation.total} label={t('column.progress')} />}
+        >
+          <Steps operation={operation} />
+        </Panel>
+      )}
+      {services.map(
+        ({ name, releaseOf, operationId }) =>
+          releaseOf && operationId && <ReleaseOutput key={name} service={releaseOf} operationId={operationId} />,
+      )}
+      {push?.builds.map((each) => (
+        <ServiceBuild key={each.buildId} group={group} {...each} />
+      ))}
+      {ofApp && (ofApp.kind === 'deploy' || ofApp.kind === 'upgrade') && (
+        <ImageVolumesPanel group={group} app={ofApp.app} />
+      )}
+      <PlanNotices title={newText('notes')} of={notices.filter(({ level }) => level === 'note')} />
+      {ofApp && <SkippedHosts skipped={ofApp.skipped} />}
+      {(ofApp?.decisions ?? (isDeploy ? placed : [])).length > 0 && (
+        <Collapsible title={newText('why')} summary={newText('whyHint')} isLazy>
+          <div class="stack">{ofApp ? <Decisions operation={ofApp} /> : <ServiceDecisions ids={placed} />}</div>
+        </Collapsible>
+      )}
+    </div>
+  );
+}
+
+const PlanNotices = ({ title, of }: { readonly title: string; readonly of: Push['notices'] }) =>
+  of.length > 0 && (
+    <Panel title={title}>
+      <StackPlanView plan={{ notices: of, services: [], seeds: [] }} />
+    </Panel>
+  );
+
+/** Says why a deploy has failed, waits or was cancelled, and links to the form that has its input. */
+function Failure({ retryLink, ...props }: Props & { readonly retryLink: string | undefined }) {
+  const { group, push, operation } = props;
+  const { problem } = operation ?? {};
+  // An operation has its problem while it still undoes its changes, and refuses another deploy until then.
+  const link = operation?.state === 'running' ? undefined : (retryLink ?? formLinkOf(props));
+  const next = (
+    <div class="row next-steps">
+      {link && (
+        <IfAllowed permission={operation && isAppOperation(operation) ? 'app.deploy' : 'stack.deploy'}>
+          <a class="button" href={link}>
+            {t('operation.again')}
+          </a>
+        </IfAllowed>
+      )}
+      {operation && isAppOperation(operation) && EXITS.includes(problem?.code ?? '') && (
+        <a href={linkTo(['apps', group, operation.app, 'logs'], { previous: 'true' })}>{t('operation.lastOutput')}</a>
+      )}
+    </div>
+  );
+  if (problem && operation?.state !== 'cancelled') return <ProblemBox problem={problem}>{next}</ProblemBox>;
+  const text = detailText(problem ?? push);
+  if (text === '' && operation?.state !== 'cancelled') return null;
+  return (
+    <div class={push?.state === 'failed' && !problem ? 'problem' : 'note'} role="status">
+      <div class="grow">
+        <p class="lines wrap">{text}</p>
+        {(push === undefined || push.state === 'failed') && next}
+      </div>
+    </div>
+  );
+}
+
+function formLinkOf({ group, push, operation }: Props): string | undefined {
+  // A preview takes its settings from its parent.
+  if (push) return push.ref.startsWith('refs/heads/') ? linkTo(['deploy-stack', group]) : undefined;
+  if (operation?.kind === 'stack-deploy') return linkTo(['deploy-stack', group]);
+  if (operation?.kind !== 'deploy' && operation?.kind !== 'upgrade') return undefined;
+  const { kind, app, cluster, version, id } = operation;
+  // A failed upgrade keeps its version, but a failed first deployment deletes it.
+  const from = kind === 'upgrade' && version !== undefined ? { version: String(version) } : {};
+  return linkTo(['deploy'], { group, app, cluster, ...from, after: id });
+}
+
+function ServiceDecisions({ ids }: { readonly ids: readonly string[] }) {
+  const requests = ids.slice(0, SERVICES_EXPLAINED_MAX).map((operation) => ({ params: { operation } }));
+  return (
+    <ResourceView of={useEach('getOperation', requests, { topics: ['operations'] })}>
+      {(all) => {
+        const decided = all.flatMap((each) => (each && isAppOperation(each) && each.decisions.length > 0 ? each : []));
+        if (decided.length === 0) return <Empty title={newText('noAuction')} />;
+        return decided.map((each) => (
+          <div key={each.id} class="stack-tight">
+            <h3>{each.app}</h3>
+            <Decisions operation={each} />
+          </div>
+        ));
+      }}
+    </ResourceView>
+  );
+}

@@ -1,0 +1,40 @@
+import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
+import type { Operation, ServiceStep } from '../../../../protocol/schemas/foundation/operation.ts';
+
+export interface Stage {
+  readonly name: 'fetch' | 'build' | 'release' | 'rollout' | 'live';
+  readonly state: 'waiting' | 'running' | 'done' | 'failed' | 'skipped';
+}
+
+type Deploy = Pick<Operation, 'state'> & { readonly services?: readonly Pick<ServiceStep, 'releaseOf' | 'state'>[] };
+
+/** Lists the stages of a deploy. The first one that is not done has the state of the whole deploy. */
+export function stagesOf(
+  push: Pick<Push, 'state' | 'builds' | 'operationId'> | undefined,
+  operation: Deploy | undefined,
+): Stage[] {
+  const state = push?.state ?? operation?.state;
+  const releases = operation?.services?.filter(({ releaseOf }) => releaseOf !== undefined) ?? [];
+  const builds = push?.builds.length ?? 0;
+  const isBuilt = push?.operationId !== undefined || state === 'waiting' || state === 'deploying';
+  const isReleasing = releases.some((step) => step.state === 'running' || step.state === 'failed');
+  const isReleased = releases.every((step) => step.state === 'done');
+  const all = [
+    { name: 'fetch', isShown: push !== undefined, isDone: isBuilt || builds > 0 },
+    { name: 'build', isShown: builds > 0, isDone: isBuilt },
+    { name: 'release', isShown: releases.length > 0, isDone: isReleased },
+    { name: 'rollout', isShown: true, isDone: false },
+    { name: 'live', isShown: true, isDone: false },
+  ] as const;
+  const shown = all.filter(({ isShown }) => isShown);
+  // The services that a release command depends on roll out before it.
+  const current = shown.find(({ name, isDone }) => !isDone && (name !== 'release' || isReleasing));
+  const hasEnded = state === 'failed' || state === 'cancelled' || state === 'superseded';
+  return shown.map((stage) => {
+    const { name, isDone } = stage;
+    if (isDone || state === 'succeeded') return { name, state: 'done' };
+    if (stage === current && state === 'failed') return { name, state: 'failed' };
+    if (hasEnded) return { name, state: 'skipped' };
+    return { name, state: stage === current && state !== 'waiting' ? 'running' : 'waiting' };
+  });
+}

@@ -1,0 +1,193 @@
+import { parseFloatingPort } from '../../../../protocol/floating-ports.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { formatRoute } from '../../../../protocol/route-syntax.ts';
+import type { FloatingAddress, FloatingPool } from '../../../../protocol/schemas/traffic/floating.ts';
+import { call } from '../../../api/client.ts';
+import { FieldReader, words } from '../../../format/field-reader.ts';
+import { pair, route } from '../../../format/row-formats.ts';
+import { eachLine, parseConstraint, writeConstraint } from '../../../format/rules.ts';
+import { useApps } from '../../../store/lists.ts';
+import { can } from '../../../store/permissions.ts';
+import { refresh, useItem } from '../../../store/resource.ts';
+import { fieldText } from '../../../text/field-text.ts';
+import { floatingText } from '../../../text/floating-text.ts';
+import { detailText, t } from '../../../text/text.ts';
+import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
+import { EditAndDelete } from '../../../ui/edit-and-delete.tsx';
+import { IfAllowed } from '../../../ui/if-allowed.tsx';
+import { Facts, Panel } from '../../../ui/panel.tsx';
+import { ResourceView } from '../../../ui/resource-view.tsx';
+import { Status } from '../../../ui/status.tsx';
+import { type Column, Table } from '../../../ui/table.tsx';
+import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
+import { asChoices, ConstraintRows } from '../../workloads/fields/common-rows.tsx';
+import { checkPort } from '../../workloads/fields/route-rows.tsx';
+import { LineRows } from '../../workloads/fields/rows.tsx';
+import { POLL_MS } from '../../traffic/network/display.ts';
+import { useForm } from '../../traffic/network/use-form.ts';
+
+const INGRESS = 'ingress';
+const targetOf = ({ group, app }: FloatingAddress) => (group ? `${group}/${app}` : INGRESS);
+const rangeOf = (pool: FloatingPool | undefined) => (pool ? `${pool.first}-${pool.last}` : '');
+const controlOf = ({ pointer }: { readonly pointer: string }) =>
+  /^\/(range|selector|address|ports)\b/.exec(pointer)?.[1];
+const reload = () => refresh('getFloatingAddresses');
+
+/** Shows the pool of floating addresses, and the host that holds each address. */
+export function FloatingPanel() {
+  return (
+    <ResourceView of={useItem('getFloatingAddresses', { pollMs: POLL_MS })}>
+      {({ pool, items }) => (
+        <Panel
+          title={floatingText('title')}
+          actions={
+            <>
+              <IfAllowed permission="ingress.set">
+                <button type="button" onClick={() => openDialog(() => <PoolDialog pool={pool} />)}>
+                  {floatingText('pool')}
+                </button>
+              </IfAllowed>
+              {pool && (
+                <IfAllowed permission="route.put">
+                  <button type="button" onClick={() => openDialog(() => <AddressDialog />)}>
+                    {floatingText('take')}
+                  </button>
+                </IfAllowed>
+              )}
+            </>
+          }
+        >
+          <p class="muted small wrap">{floatingText('about')}</p>
+          {pool && <Facts facts={[[floatingText('pool'), rangeOf(pool)]]} />}
+          {items.length > 0 && (
+            <Table caption={floatingText('title')} columns={columns()} items={items} keyOf={targetOf} />
+          )}
+        </Panel>
+      )}
+    </ResourceView>
+  );
+}
+
+const columns = (): readonly Column<FloatingAddress>[] => [
+  { label: t('column.address'), cell: ({ address }) => <span class="mono">{address}</span> },
+  { label: floatingText('target'), cell: targetOf },
+  { label: floatingText('ports'), cell: ({ ports }) => ports.map(formatRoute).join(', ') || floatingText('allRoutes') },
+  {
+    label: t('column.state'),
+    cell: ({ state }) => (
+      <Status tone={state === 'held' ? 'ok' : state === 'unknown' ? 'warn' : 'bad'}>{floatingText(state)}</Status>
+    ),
+  },
+  { label: floatingText('holder'), cell: ({ holders }) => holders.join(', ') || '–' },
+  {
+    label: t('ingress.problem'),
+    cell: ({ problems }) => <span class="wrap">{problems.map((each) => detailText(each)).join(' ') || '–'}</span>,
+  },
+  { label: t('column.actions'), isActions: true, cell: (item) => <Actions item={item} /> },
+];
+
+function Actions({ item }: { readonly item: FloatingAddress }) {
+  const { group, app = '', address } = item;
+  return (
+    <EditAndDelete
+      edits={group ? 'route.put' : 'ingress.set'}
+      deletes={group ? 'route.delete' : 'ingress.set'}
+      edit={() => <AddressDialog item={item} />}
+      title={`${floatingText('release')} ${address}`}
+      description={floatingText('releaseHint')}
+      onDelete={async () => {
+        await (group ? call('releaseAppAddress', { params: { group, app } }) : call('releaseIngressAddress'));
+        reload();
+      }}
+    />
+  );
+}
+
+function PoolDialog({ pool }: { readonly pool: FloatingPool | undefined }) {
+  const { draft, bind, submit } = useForm({
+    range: rangeOf(pool),
+    selector: pool?.selector.map(writeConstraint).join('\n') ?? '',
+  });
+  const reader = new FieldReader();
+  const selector = eachLine(parseConstraint)(draft.selector);
+  if (selector === undefined) reader.refuse('selector', 'selector');
+  const value = { range: pool ? draft.range.trim() : reader.required('range', draft.range), selector: selector ?? [] };
+  const send = async (body: typeof value) => {
+    await (body.range === '' ? call('deleteFloatingPool') : call('setFloatingPool', { body }));
+    reload();
+  };
+  const onSubmit = () => submit({ value, faults: reader.faults }, send, controlOf);
+  return (
+    <ActionDialog title={floatingText('title')} action={t('action.save')} onSubmit={onSubmit}>
+      <LineRows
+        isSingle
+        format={pair('-', true)}
+        columns={() => [
+          { key: 'name', label: fieldText('first'), placeholder: '192.168.1.240' },
+          { key: 'value', label: fieldText('last'), placeholder: '192.168.1.249' },
+        ]}
+        label={floatingText('pool')}
+        hint={floatingText('poolHint')}
+        {...bind('range')}
+      />
+      <ConstraintRows label={floatingText('selector')} hint={floatingText('selectorHint')} {...bind('selector')} />
+    </ActionDialog>
+  );
+}
+
+function AddressDialog({ item }: { readonly item?: FloatingAddress }) {
+  const { draft, bind, submit } = useForm({
+    target: item ? targetOf(item) : can('ingress.set') ? INGRESS : '',
+    address: item === undefined || item.state === 'conflict' ? '' : item.address,
+    ports: item?.ports.map(formatRoute).join('\n') ?? '',
+  });
+  const reader = new FieldReader();
+  const targets = [
+    can('ingress.set')
+      ? { value: INGRESS, label: floatingText('allRoutes') }
+      : { value: '', label: fieldText('select') },
+    ...asChoices((useApps().value ?? []).map(({ group, name }) => `${group}/${name}`)),
+  ];
+  const isIngress = draft.target.trim() === INGRESS;
+  const [, group = '', app = ''] = /^([^/]+)\/([^/]+)$/.exec(draft.target.trim()) ?? [];
+  if (!isIngress) reader.required('target', app);
+  const ports = words(isIngress ? '' : reader.required('ports', draft.ports)).flatMap((text) => {
+    const port = parseFloatingPort(text);
+    if (port === undefined) reader.refuse('ports', msg('floating.port-invalid', { text }));
+    return port ?? [];
+  });
+  const value = draft.address.trim() === '' ? {} : { address: draft.address.trim() };
+  const send = async (body: typeof value) => {
+    if (isIngress) await call('takeIngressAddress', { body });
+    else await call('takeAppAddress', { params: { group, app }, body: { ...body, ports } });
+    reload();
+  };
+  const onSubmit = () => submit({ value, faults: reader.faults }, send, controlOf);
+  return (
+    <ActionDialog title={item ? targetOf(item) : floatingText('take')} action={t('action.save')} onSubmit={onSubmit}>
+      {!item && (
+        <ChoiceField
+          label={floatingText('target')}
+          choices={targets}
+          {...bind('target')}
+          onChoice={bind('target').onText}
+        />
+      )}
+      {!isIngress && (
+        <LineRows
+          add={fieldText('addPort')}
+          format={route}
+          newRow={{ protocol: 'tcp' }}
+          columns={() => [
+            { key: 'targetPort', label: fieldText('containerPort'), check: checkPort, isRequired: true },
+            { key: 'port', label: fieldText('publicPort'), check: checkPort },
+            { key: 'protocol', label: fieldText('protocol'), choices: asChoices(['tcp', 'udp']), isNarrow: true },
+          ]}
+          label={floatingText('ports')}
+          {...bind('ports')}
+        />
+      )}
+      <TextField label={t('column.address')} hint={floatingText('addressHint')} {...bind('address')} />
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,164 @@
+import { useState } from 'preact/hooks';
+import { limits } from '../../../../protocol/limits.ts';
+import { isName } from '../../../../protocol/names.ts';
+import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
+import type { ListedAccessToken } from '../../../../protocol/schemas/foundation/user.ts';
+import { call } from '../../../api/client.ts';
+import { isCount } from '../../../format/name.ts';
+import { formatDateTime } from '../../../format/time.ts';
+import { can, me } from '../../../store/permissions.ts';
+import { useList } from '../../../store/resource.ts';
+import { language, t } from '../../../text/text.ts';
+import { userText } from '../../../text/user-text.ts';
+import { Age } from '../../../ui/age.tsx';
+import { CheckField } from '../../../ui/check-field.tsx';
+import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
+import { ActionDialog } from '../../../ui/dialog.tsx';
+import { Empty, Panel } from '../../../ui/panel.tsx';
+import { ResourceView } from '../../../ui/resource-view.tsx';
+import { type Column, Table, TwoLines } from '../../../ui/table.tsx';
+import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
+import { showSecret } from '../access/show-secret.tsx';
+import { DialogButton, RoleField, teamRoles, useTeamChoices } from './parts.tsx';
+
+const DAY_MS = 86_400_000;
+const DAYS_MAX = limits.accessTokenMaxMs / DAY_MS;
+
+/** Lists the sessions, personal tokens and robots that the user may revoke. */
+export function TokensPanel() {
+  const tokens = useList('listAccessTokens', { topics: ['members'], keyOf: ({ id }) => id });
+  const others = (tokens.value ?? []).filter(
+    ({ type, user, isCurrent }) => type === 'session' && user === me.value?.id && !isCurrent,
+  );
+  const endOthers = () =>
+    Promise.all(others.map(({ id }) => call('revokeAccessToken', { params: { accessToken: id } })));
+  const actions = (
+    <div class="row">
+      {others.length > 0 && (
+        <DialogButton label={userText('endOthers')}>
+          <ConfirmDialog
+            title={userText('endOthers')}
+            action={userText('endOthers')}
+            description={userText('endOthersDescription')}
+            onSubmit={endOthers}
+          />
+        </DialogButton>
+      )}
+      {me.value?.signedInWith !== undefined && (
+        <DialogButton label={userText('createToken')}>
+          <NewToken isRobot={false} />
+        </DialogButton>
+      )}
+      {can('robot.create') && (
+        <DialogButton label={userText('createRobot')}>
+          <NewToken isRobot />
+        </DialogButton>
+      )}
+    </div>
+  );
+  return (
+    <Panel title={userText('tokens')} actions={actions} isFlush>
+      <ResourceView of={tokens}>
+        {(all) =>
+          all.length === 0 ? (
+            <Empty title={userText('noTokens')}>{userText('noTokensHint')}</Empty>
+          ) : (
+            <Table caption={userText('tokens')} columns={columns()} items={all} keyOf={({ id }) => id} />
+          )
+        }
+      </ResourceView>
+    </Panel>
+  );
+}
+
+const columns = (): readonly Column<ListedAccessToken>[] => [
+  {
+    label: userText('type'),
+    cell: ({ type, isCurrent, name }) => (
+      <TwoLines detail={name}>
+        <span>{userText(isCurrent && type === 'session' ? 'thisSession' : type)}</span>
+      </TwoLines>
+    ),
+  },
+  {
+    label: userText('user'),
+    cell: ({ user, address }) => (
+      <TwoLines detail={address && <span title={userText('address')}>{address}</span>}>
+        <span>{user ?? '–'}</span>
+      </TwoLines>
+    ),
+  },
+  {
+    label: userText('scope'),
+    cell: ({ team, role, scope }) =>
+      [team, role && userText(role), scope && userText('registryOnly')].filter(Boolean).join(', '),
+  },
+  { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
+  { label: userText('expires'), cell: ({ expiresAt }) => formatDateTime(expiresAt, language.value) },
+  {
+    label: t('column.actions'),
+    isActions: true,
+    cell: ({ id, name, type }) => (
+      <DialogButton label={t('token.revoke')} tone="danger">
+        <ConfirmDialog
+          title={userText('revokeTitle', { name: name ?? userText(type) })}
+          action={t('token.revoke')}
+          description={userText('revokeDescription')}
+          onSubmit={() => call('revokeAccessToken', { params: { accessToken: id } })}
+        />
+      </DialogButton>
+    ),
+  },
+];
+
+function NewToken({ isRobot }: { readonly isRobot: boolean }) {
+  const teams = [...(isRobot ? [] : [{ value: '', label: userText('allTeams') }]), ...useTeamChoices(isRobot)];
+  const [name, setName] = useState('');
+  const [team = teams[0]?.value ?? '', setTeam] = useState<string>();
+  const [role, setRole] = useState<TeamRole>(isRobot ? 'developer' : 'admin');
+  const [isRegistryOnly, setRegistryOnly] = useState(false);
+  const [days, setDays] = useState('90');
+  const onSubmit = async (): Promise<void> => {
+    const body = {
+      name,
+      role,
+      expiresInMs: Number(days) * DAY_MS,
+      scope: isRegistryOnly ? 'registry' : undefined,
+    } as const;
+    const { token } = await (isRobot
+      ? call('createRobot', { params: { team }, body })
+      : call('createAccessToken', { body: { ...body, team: team || undefined } }));
+    showSecret(userText('tokenCreated'), userText('shownOnce'), token);
+  };
+  const isValid = isName(name) && isCount(days, DAYS_MAX) && (!isRobot || team !== '');
+  return (
+    <ActionDialog
+      title={userText(isRobot ? 'createRobot' : 'createToken')}
+      action={userText('create')}
+      canSubmit={isValid}
+      onSubmit={onSubmit}
+    >
+      <p>{userText(isRobot ? 'robotDescription' : 'tokenDescription')}</p>
+      <TextField
+        label={t('form.name')}
+        error={name === '' || isName(name) ? undefined : t('deploy.nameError')}
+        value={name}
+        onText={setName}
+      />
+      <ChoiceField label={userText('team')} choices={teams} value={team} onChoice={setTeam} />
+      <RoleField
+        label={userText(isRobot ? 'teamRole' : 'highestRole')}
+        roles={teamRoles}
+        value={role}
+        onRole={setRole}
+      />
+      <TextField
+        label={userText('days')}
+        error={isCount(days, DAYS_MAX) ? undefined : t('form.wholeNumber', { max: DAYS_MAX })}
+        value={days}
+        onText={setDays}
+      />
+      <CheckField label={userText('registryOnly')} isChecked={isRegistryOnly} onCheck={setRegistryOnly} />
+    </ActionDialog>
+  );
+}

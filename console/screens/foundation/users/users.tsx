@@ -1,0 +1,126 @@
+import { useState } from 'preact/hooks';
+import type { ListedUser, User } from '../../../../protocol/schemas/foundation/user.ts';
+import { call } from '../../../api/client.ts';
+import { SectionHead } from '../../../shell/section-head.tsx';
+import { can, canReadMesh } from '../../../store/permissions.ts';
+import { useList } from '../../../store/resource.ts';
+import { t } from '../../../text/text.ts';
+import { userText } from '../../../text/user-text.ts';
+import { Age } from '../../../ui/age.tsx';
+import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
+import { ActionDialog } from '../../../ui/dialog.tsx';
+import { Empty, Panel } from '../../../ui/panel.tsx';
+import { ResourceView } from '../../../ui/resource-view.tsx';
+import { type Column, Table } from '../../../ui/table.tsx';
+import { InvitationsPanel, showLink } from './invitations-panel.tsx';
+import { OidcPanel } from './oidc-panel.tsx';
+import { DialogButton, meshRoles, RoleField } from './parts.tsx';
+import { SignInPolicyPanel } from './sign-in-policy-panel.tsx';
+
+/** Manages users, invitations and single sign-on. A team admin sees only the invitations. */
+export function UsersScreen() {
+  return (
+    <>
+      <SectionHead />
+      <div class="stack">
+        {canReadMesh() && <UsersPanel />}
+        <InvitationsPanel />
+        {canReadMesh() && (
+          <div class="grid is-even">
+            <SignInPolicyPanel />
+            <OidcPanel />
+          </div>
+        )}
+      </div>
+    </>
+  );
+}
+
+function UsersPanel() {
+  const users = useList('listUsers', { topics: ['members'], keyOf: ({ id }) => id });
+  return (
+    <Panel title={userText('allUsers')} isFlush>
+      <ResourceView of={users}>
+        {(all) =>
+          all.length === 0 ? (
+            <Empty title={userText('noUsers')}>{userText('noUsersHint')}</Empty>
+          ) : (
+            <Table caption={userText('allUsers')} columns={columns()} items={all} keyOf={({ id }) => id} />
+          )
+        }
+      </ResourceView>
+    </Panel>
+  );
+}
+
+const columns = (): readonly Column<ListedUser>[] => [
+  { label: userText('user'), cell: ({ name }) => name },
+  { label: userText('meshRole'), cell: ({ role }) => userText(role) },
+  {
+    label: userText('method'),
+    cell: ({ oidc, hasSecondFactor }) =>
+      oidc?.issuer ?? (hasSecondFactor ? userText('passwordAndCode') : t('signIn.password')),
+  },
+  { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
+  { label: t('column.actions'), isActions: true, cell: (user) => can('user.update') && <Actions user={user} /> },
+];
+
+function Actions({ user }: { readonly user: ListedUser }) {
+  const { name, oidc } = user;
+  const params = { user: name };
+  return (
+    <>
+      {user.hasSecondFactor && (
+        <DialogButton label={userText('resetFactor')}>
+          <ConfirmDialog
+            title={userText('resetFactor')}
+            action={userText('resetFactor')}
+            description={userText('resetFactorDescription', { name })}
+            onSubmit={() => call('resetSecondFactor', { params })}
+          />
+        </DialogButton>
+      )}{' '}
+      {oidc === undefined && (
+        <DialogButton label={userText('resetPassword')}>
+          <ConfirmDialog
+            title={userText('resetPassword')}
+            action={userText('createLink')}
+            description={userText('resetDescription', { name })}
+            onSubmit={() => call('resetPassword', { params, body: {} }).then(showLink)}
+          />
+        </DialogButton>
+      )}{' '}
+      <DialogButton label={t('action.edit')}>
+        <EditRole user={user} />
+      </DialogButton>{' '}
+      <DialogButton label={userText('remove')} tone="danger">
+        <ConfirmDialog
+          title={userText('removeTitle', { name })}
+          action={userText('remove')}
+          description={userText('removeDescription')}
+          name={name}
+          onSubmit={() => call('deleteUser', { params })}
+        />
+      </DialogButton>
+    </>
+  );
+}
+
+function EditRole({ user }: { readonly user: User }) {
+  const [role, setRole] = useState(user.role);
+  return (
+    <ActionDialog
+      title={user.name}
+      action={t('action.save')}
+      onSubmit={() => call('updateUser', { params: { user: user.name }, body: { role } })}
+    >
+      <RoleField
+        label={userText('meshRole')}
+        hint={userText('meshRoleHint')}
+        roles={meshRoles}
+        value={role}
+        onRole={setRole}
+      />
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,49 @@
+import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
+import type { HostUsage } from '../../../../protocol/schemas/inspection/usage.ts';
+import { formatBytes, formatCores } from '../../../../protocol/units.ts';
+import { formatCpu } from '../../../format/cpu.ts';
+import { useUsage } from '../../../store/usage.ts';
+import { t } from '../../../text/text.ts';
+import { Meter } from '../../../ui/meter.tsx';
+import { Facts, Panel } from '../../../ui/panel.tsx';
+
+/** Shows the total, reserved and used capacity of the alive hosts. */
+export function CapacityPanel({ hosts }: { readonly hosts: readonly Host[] }) {
+  const all = hosts.filter(({ status }) => status === 'alive').map(({ capacity }) => capacity);
+  const sum = (of: (capacity: Host['capacity']) => number): number => all.reduce((total, one) => total + of(one), 0);
+  const memory = {
+    used: sum((c) => c.promisedBytes),
+    held: sum((c) => c.heldBytes),
+    total: sum((c) => c.allocatableBytes),
+  };
+  const cpu = { used: sum((c) => c.promisedCpuMilli), total: sum((c) => c.cpuMilli) };
+  const usage = useUsage();
+  const usedNow = (of: (host: HostUsage) => number, format: (amount: number) => string): string =>
+    usage === undefined ? '–' : format(Math.round(usage.hosts.reduce((total, host) => total + of(host), 0)));
+  const memoryText = t('capacity.of', { used: formatBytes(memory.used), total: formatBytes(memory.total) });
+  const cpuText = t('capacity.of', { used: formatCores(cpu.used), total: formatCpu(cpu.total) });
+  return (
+    <Panel title={t('capacity.title')}>
+      <div class="stack">
+        <div>
+          <h3>{t('capacity.memory')}</h3>
+          <Meter label={t('capacity.memory')} {...memory} text={memoryText} />
+        </div>
+        <div>
+          <h3>{t('capacity.cpu')}</h3>
+          <Meter label={t('capacity.cpu')} {...cpu} text={cpuText} />
+        </div>
+        <Facts
+          facts={[
+            [t('capacity.memoryUsed'), usedNow(({ memoryBytes }) => memoryBytes, formatBytes)],
+            [t('capacity.cpuUsed'), usedNow(({ cpuMilli }) => cpuMilli, formatCpu)],
+            [t('capacity.free'), formatBytes(Math.max(0, memory.total - memory.used - memory.held))],
+            [t('capacity.held'), formatBytes(memory.held)],
+            [t('capacity.reserve'), formatBytes(sum((c) => c.reserveBytes))],
+            [t('capacity.unmanaged'), formatBytes(sum((c) => c.unmanagedBytes))],
+          ]}
+        />
+      </div>
+    </Panel>
+  );
+}

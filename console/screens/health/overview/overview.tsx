@@ -1,0 +1,244 @@
+import { useMemo, useState } from 'preact/hooks';
+import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { appState, hostState, operationState } from '../../../format/state.ts';
+import { minuteMs } from '../../../store/clock.ts';
+import { linkTo } from '../../../store/link.ts';
+import { useAlerts, useApps, useContainers, useHosts, useRoutes, useStacks } from '../../../store/lists.ts';
+import { canCreate, canManage, canReadMesh, me } from '../../../store/permissions.ts';
+import { type ResourceState, useList } from '../../../store/resource.ts';
+import { route, setQuery } from '../../../store/router.ts';
+import { homeText } from '../../../text/home-text.ts';
+import { detailText, t } from '../../../text/text.ts';
+import { Age } from '../../../ui/age.tsx';
+import { Icon } from '../../../ui/icon.tsx';
+import { lazy } from '../../../ui/lazy.tsx';
+import { Empty, Loading, PageHead, Panel } from '../../../ui/panel.tsx';
+import { ProblemBox } from '../../../ui/problem-box.tsx';
+import { SearchField } from '../../../ui/search-field.tsx';
+import { Status } from '../../../ui/status.tsx';
+import { useDatabases } from '../../data/databases/display.tsx';
+import { Subject } from '../../foundation/operations/subject.tsx';
+import { CapacityPanel } from './capacity-panel.tsx';
+import { Checklist } from './checklist.tsx';
+import { useTraffic } from './traffic-chart.tsx';
+import { isStepOfStack, type Warning, warningsOf } from './warnings.ts';
+import { WorkloadCard } from './workload-card.tsx';
+import { matches, type Workload, workloadsOf } from './workloads.ts';
+
+const WhatIfPanel = lazy(async () => (await import('../../foundation/hosts/whatif.tsx')).WhatIfPanel);
+const NewChoices = lazy(async () => (await import('../../stacks/new/new-choices.tsx')).NewChoices);
+
+const CARDS = 12;
+const CARDS_MAX = 48;
+const WARNINGS = 6;
+const WARNINGS_MAX = 100;
+const OPERATIONS = 6;
+/** Failed operations are looked for among this many of the newest. */
+const OPERATIONS_READ = 30;
+
+/** The home page: the user's stacks, apps and databases, then what needs attention and the state of the mesh. */
+export function OverviewScreen() {
+  if (me.value === undefined) return <Loading />;
+  if (canReadMesh() || (me.value.teams ?? []).length > 0) return <Home />;
+  return (
+    <>
+      <PageHead title={t('nav.home')} />
+      <Empty
+        icon="teams"
+        title={homeText('noTeam')}
+        action={
+          <a class="button" href="#/teams">
+            {homeText('seeInvitations')}
+          </a>
+        }
+      >
+        {homeText('noTeamHint')}
+      </Empty>
+    </>
+  );
+}
+
+/** Loads what Home shows. A list that fails to load counts as empty, unless every state depends on it. */
+function useHome() {
+  const lists = [useHosts(), useApps(), useContainers(), useStacks(), useDatabases(), useRoutes()] as const;
+  const orEmpty = <T,>({ value, problem }: ResourceState<readonly T[]>) => value ?? (problem && []);
+  const [{ value: hosts }, { value: apps }, { value: containers }] = lists;
+  const [stacks, databases, routes] = [orEmpty(lists[3]), orEmpty(lists[4]), orEmpty(lists[5])] as const;
+  const { value: alerts } = useAlerts();
+  const query = { limit: OPERATIONS_READ };
+  const { value: operations } = useList('listOperations', { query, topics: ['operations'], keyOf: ({ id }) => id });
+  const nowMs = minuteMs.value;
+  const workloads = useMemo(() => {
+    if (!apps || !containers || !stacks || !databases || !routes) return undefined;
+    const containersOf = Map.groupBy(containers, ({ group, app }) => `${group}/${app}`);
+    const failing = routes.filter(({ problem }) => problem !== undefined);
+    const items = workloadsOf({ stacks, apps, databases, routes }, (app) => {
+      const own = containersOf.get(`${app.group}/${app.name}`) ?? [];
+      return { ...appState(app, own, nowMs, failing), image: own.at(-1)?.image };
+    });
+    return { items, state: { apps, stacks, containersOf, routes: failing, nowMs } };
+  }, [apps, containers, stacks, databases, routes, nowMs]);
+  const problem = lists.find((list) => list.problem !== undefined)?.problem;
+  if (hosts === undefined || workloads === undefined) return { problem };
+  const warnings = warningsOf({ ...workloads.state, hosts: hosts.filter(canManage), alerts, operations }, detailText);
+  return { problem, home: { hosts, workloads: workloads.items, warnings, operations } };
+}
+
+function Home() {
+  const { problem, home } = useHome();
+  const search = route.value.query.get('q') ?? '';
+  if (home === undefined) return problem === undefined ? <Loading lines={6} /> : <ProblemBox problem={problem} />;
+  const { hosts, workloads, warnings, operations } = home;
+  const ready = hosts.filter((host) => hostState(host).tone === 'ok').length;
+  return (
+    <div class="home">
+      <PageHead
+        title={t('nav.home')}
+        actions={
+          <>
+            {warnings.length > 0 && (
+              <button type="button" class="quiet" onClick={() => document.getElementById('attention')?.focus()}>
+                <Status tone={warnings[0]?.shown.tone ?? 'warn'}>
+                  {homeText(warnings.length === 1 ? 'problem' : 'problems', { count: warnings.length })}
+                </Status>
+              </button>
+            )}
+            {canReadMesh() && (
+              <a class="button quiet" href="#/hosts">
+                <Status tone={ready === hosts.length ? 'ok' : 'warn'}>
+                  {homeText('hostsReady', { ready, total: hosts.length })}
+                </Status>
+              </a>
+            )}
+            {(workloads.length > 3 || search !== '') && (
+              <SearchField label={homeText('filter')} value={search} onText={(text) => setQuery({ q: text })} />
+            )}
+          </>
+        }
+      />
+      <div class="stack">
+        {problem !== undefined && <ProblemBox problem={problem} />}
+        {workloads.length > 0 ? <Workloads workloads={workloads} search={search} /> : <Start />}
+        <Checklist hostCount={hosts.length} />
+        <div id="attention" class="home-panels" tabIndex={-1}>
+          <div class="stack">
+            <Attention warnings={warnings} />
+            {canReadMesh() && <RecentOperations operations={operations} />}
+          </div>
+          <div class="stack">
+            {canReadMesh() ? <WhatIfPanel /> : <RecentOperations operations={operations} />}
+            {canReadMesh() && <CapacityPanel hosts={hosts} />}
+          </div>
+        </div>
+      </div>
+    </div>
+  );
+}
+
+const Start = () =>
+  canCreate() ? (
+    <section class="stack" aria-label={homeText('start')}>
+      <h2 class="section-title">{homeText('start')}</h2>
+      <NewChoices />
+    </section>
+  ) : (
+    <Empty icon="apps" title={homeText('nothing')}>
+      {homeText('nothingHint')}
+    </Empty>
+  );
+
+function Workloads({ workloads, search }: { readonly workloads: readonly Workload[]; readonly search: string }) {
+  const [limit, setLimit] = useState(CARDS);
+  const found = workloads.filter((workload) => matches(workload, search));
+  const shown = found.slice(0, limit);
+  const traffic = useTraffic(shown.flatMap(({ servingApps }) => servingApps));
+  if (found.length === 0) return <Empty icon="search" title={t('filter.noResults')} />;
+  return (
+    <section class="stack" aria-label={homeText('workloads')}>
+      <ul class="workloads">
+        {shown.map((workload) => (
+          <WorkloadCard key={`${workload.kind} ${workload.name}`} workload={workload} traffic={traffic} />
+        ))}
+        {workloads.length < 3 && canCreate() && (
+          <li class="add-workload">
+            <a class="card" href="#/new">
+              <Icon name="plus" size={20} />
+              {homeText('add')}
+            </a>
+          </li>
+        )}
+      </ul>
+      {found.length > shown.length && (
+        <div class="row more-workloads">
+          <span class="muted">{homeText('shown', { count: shown.length, total: found.length })}</span>
+          {limit < CARDS_MAX && (
+            <button type="button" class="compact" onClick={() => setLimit(CARDS_MAX)}>
+              {homeText('more')}
+            </button>
+          )}
+          <a href={linkTo(['stacks'], { q: search })}>{homeText('allStacks')}</a>
+          <a href={linkTo(['apps'], { q: search })}>{homeText('allApps')}</a>
+        </div>
+      )}
+    </section>
+  );
+}
+
+function Attention({ warnings }: { readonly warnings: readonly Warning[] }) {
+  const [limit, setLimit] = useState(WARNINGS);
+  const shown = warnings.slice(0, limit);
+  const more = warnings.length > limit && (
+    <>
+      <span class="muted small">{homeText('shown', { count: shown.length, total: warnings.length })}</span>
+      {limit < WARNINGS_MAX && (
+        <button type="button" onClick={() => setLimit(WARNINGS_MAX)}>
+          {homeText('more')}
+        </button>
+      )}
+    </>
+  );
+  return (
+    <Panel title={t('overview.attention')} isFlush actions={more}>
+      {warnings.length === 0 && (
+        <p class="all-clear">
+          <Status tone="ok">{t('overview.noIssues')}</Status>
+        </p>
+      )}
+      <ul class="item-list">
+        {shown.map(({ key, href, name, shown: { tone, label }, detail }) => (
+          <li key={key}>
+            <a class="truncate" href={href}>
+              {typeof name === 'string' ? name : t(name.key)}
+            </a>
+            <Status tone={tone}>{t(label)}</Status>
+            {detail && <p title={detail}>{detail}</p>}
+          </li>
+        ))}
+      </ul>
+    </Panel>
+  );
+}
+
+const RecentOperations = ({ operations }: { readonly operations: readonly Operation[] | undefined }) => (
+  <Panel title={homeText('recent')} isFlush actions={<a href="#/operations">{t('action.all')}</a>}>
+    {operations?.length === 0 && <p class="all-clear muted">{t('operation.none')}</p>}
+    <ul class="item-list">
+      {operations
+        ?.filter((one) => !isStepOfStack(one, operations))
+        .slice(0, OPERATIONS)
+        .map((operation) => {
+          const { tone, label } = operationState(operation);
+          return (
+            <li key={operation.id}>
+              <div class="operation">
+                <a href={linkTo(['operations', operation.id])}>{t(`kind.${operation.kind}`)}</a>
+                <Subject operation={operation} />
+                <Age at={operation.createdAt} />
+              </div>
+              <Status tone={tone}>{t(label)}</Status>
+            </li>
+          );
+        })}
+    </ul>
+  </Panel>
+);

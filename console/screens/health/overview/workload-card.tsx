@@ -1,0 +1,165 @@
+import type { ComponentChildren } from 'preact';
+import { isJob } from '../../../../protocol/run-state.ts';
+import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import type { RecentTraffic } from '../../../../protocol/schemas/traffic/traffic.ts';
+import { formatImage } from '../../../format/image.ts';
+import { linkTo } from '../../../store/link.ts';
+import { homeText } from '../../../text/home-text.ts';
+import { stackText } from '../../../text/stack-text.ts';
+import { t } from '../../../text/text.ts';
+import { Age } from '../../../ui/age.tsx';
+import { Icon, type IconName } from '../../../ui/icon.tsx';
+import { Status } from '../../../ui/status.tsx';
+import { DatabaseStatus, databaseHref, engineOf } from '../../data/databases/display.tsx';
+import { canOpen } from '../../traffic/network/display.ts';
+import { stackTones } from '../../stacks/deploys/display.ts';
+import { TrafficChart } from './traffic-chart.tsx';
+import { urlsOfStack, type Workload } from './workloads.ts';
+
+export const StackStatus = ({ stack: { status } }: { readonly stack: Stack }) => (
+  <Status tone={stackTones[status]}>{stackText(`status.${status}`)}</Status>
+);
+
+/** Shows the first URL on one line, as a link if a browser can open it, and how many others there are. */
+export function MainUrl({ urls: [url, ...others] }: { readonly urls: readonly string[] }) {
+  if (url === undefined) return <span class="muted">{homeText('noUrl')}</span>;
+  return (
+    <span class="main-url">
+      {canOpen({}, url) ? (
+        <a class="truncate" href={url} title={url} target="_blank" rel="noreferrer">
+          {url.replace(/^https?:\/\/|\/$/g, '')}
+        </a>
+      ) : (
+        <span class="truncate">{url}</span>
+      )}
+      {others.length > 0 && (
+        <span class="badge" title={others.join('\n')}>
+          +{others.length}
+        </span>
+      )}
+    </span>
+  );
+}
+
+/** Shows the commit that a stack runs, or where else its files came from. */
+export function StackSource({ stack: { git, fork, revisions } }: { readonly stack: Stack }) {
+  const commit = revisions.at(-1)?.commit;
+  const other = git?.branch ?? (fork ? homeText('forkOf', { source: fork.source }) : stackText('compose'));
+  if (commit === undefined) return <span class="truncate muted">{other}</span>;
+  return (
+    <span class="truncate" title={[git?.url, git?.branch, git?.subject].filter(Boolean).join('\n')}>
+      <code title={commit}>{commit.slice(0, 7)}</code> {git?.subject ?? git?.branch}
+    </span>
+  );
+}
+
+interface CardContent {
+  readonly icon: IconName;
+  readonly href: string;
+  readonly status: ComponentChildren;
+  readonly address: ComponentChildren;
+  readonly source: ComponentChildren;
+  readonly summary: string;
+  readonly changedAt: string;
+}
+
+function contentOf(workload: Workload): CardContent {
+  const address = <MainUrl urls={workload.urls} />;
+  if (workload.kind === 'stack') {
+    const { stack } = workload;
+    const count = stack.services.length;
+    return {
+      icon: 'stacks',
+      href: linkTo(['stacks', stack.name]),
+      status: <StackStatus stack={stack} />,
+      address,
+      source: <StackSource stack={stack} />,
+      summary: homeText(count === 1 ? 'service' : 'services', { count }),
+      changedAt: stack.revisions.at(-1)?.createdAt ?? stack.createdAt,
+    };
+  }
+  if (workload.kind === 'app') {
+    const { app, state } = workload;
+    const versions = [...new Set(app.deployments.map(({ version }) => version))].join(', v');
+    return {
+      icon: 'apps',
+      href: linkTo(['apps', app.group, app.name]),
+      status: <Status tone={state.tone}>{t(state.label)}</Status>,
+      address,
+      source: (
+        <span class="truncate" title={state.image}>
+          {versions ? <code>v{versions}</code> : t('app.notDeployed')}{' '}
+          {app.description ?? (state.image && formatImage(state.image))}
+        </span>
+      ),
+      summary: isJob(app)
+        ? homeText(app.cron ? 'cronJob' : 'job')
+        : homeText('replicas', { ready: state.ready, wanted: state.wanted }),
+      changedAt: app.updatedAt,
+    };
+  }
+  const { database } = workload;
+  return {
+    icon: 'volumes',
+    href: databaseHref(database),
+    status: <DatabaseStatus status={database.status} />,
+    address: <span class="truncate muted mono">{`${database.host}:${database.port}`}</span>,
+    source: <span class="truncate">{engineOf(database)}</span>,
+    summary: homeText('database'),
+    changedAt: database.createdAt,
+  };
+}
+
+interface WorkloadCardProps {
+  readonly workload: Workload;
+  readonly traffic: RecentTraffic | undefined;
+}
+
+/** Shows a stack, an app or a database with its state, URL, source and traffic. */
+export function WorkloadCard({ workload, traffic }: WorkloadCardProps) {
+  const { icon, href, status, address, source, summary, changedAt } = contentOf(workload);
+  return (
+    <li class="card workload" aria-label={workload.name}>
+      <header>
+        <span class="icon-box">
+          <Icon name={icon} size={18} />
+        </span>
+        <a class="card-link truncate" href={href} title={workload.name}>
+          {workload.name}
+        </a>
+        {status}
+        <div class="address">{address}</div>
+      </header>
+      <div class="source">{source}</div>
+      {workload.kind === 'stack' && workload.previews.length > 0 && <Previews previews={workload.previews} />}
+      <footer>
+        <div>
+          <div>{summary}</div>
+          <Age at={changedAt} />
+        </div>
+        {traffic && <TrafficChart apps={workload.servingApps} traffic={traffic} />}
+      </footer>
+    </li>
+  );
+}
+
+function Previews({ previews }: { readonly previews: readonly Stack[] }) {
+  const failing = previews.filter(({ status }) => status === 'failed' || status === 'degraded').length;
+  return (
+    <details class="previews">
+      <summary>
+        {homeText(previews.length === 1 ? 'preview' : 'previews', { count: previews.length })}
+        {failing > 0 && ` · ${homeText('failing', { count: failing })}`}
+      </summary>
+      <ul>
+        {previews.map((preview) => (
+          <li key={preview.name}>
+            <a href={linkTo(['stacks', preview.name])}>#{preview.preview?.number}</a>
+            <MainUrl urls={urlsOfStack(preview)} />
+            <StackStatus stack={preview} />
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}

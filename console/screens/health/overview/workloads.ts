@@ -1,0 +1,101 @@
+import { urlToOpen } from '../../../../protocol/main-url.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import type { Database } from '../../../../protocol/schemas/data/database.ts';
+import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import type { appState } from '../../../format/state.ts';
+import { severityOf } from '../../../format/tone.ts';
+
+/** `image` is that of one of the app's containers. */
+type AppState = ReturnType<typeof appState> & { readonly image?: string | undefined };
+
+/** What Home shows as one card. */
+export type Workload = {
+  readonly name: string;
+  /** The main URL of each of its apps. */
+  readonly urls: readonly string[];
+  /** Its apps that have an HTTP route, as `GROUP/APP`. */
+  readonly servingApps: readonly string[];
+} & (
+  | { readonly kind: 'stack'; readonly stack: Stack; readonly previews: readonly Stack[] }
+  | { readonly kind: 'app'; readonly app: App; readonly state: AppState }
+  | { readonly kind: 'database'; readonly database: Database }
+);
+
+interface Inventory {
+  readonly stacks: readonly Stack[];
+  readonly apps: readonly App[];
+  readonly databases: readonly Database[];
+  readonly routes: readonly Route[];
+}
+
+const fullName = ({ group, name }: { readonly group: string; readonly name: string }): string => `${group}/${name}`;
+const isHttp = (url: string): boolean => url.startsWith('http');
+
+/** Ranks a stack for sorting: failed ones first, then degraded ones. */
+export const stackSeverity = ({ status }: Stack): number =>
+  severityOf(status === 'failed' ? 'bad' : status === 'degraded' ? 'warn' : 'ok');
+
+function severity(workload: Workload): number {
+  if (workload.kind === 'stack') return stackSeverity(workload.stack);
+  if (workload.kind === 'app') return severityOf(workload.state.tone);
+  return severityOf(workload.database.status === 'unavailable' ? 'bad' : 'ok');
+}
+
+/** Returns the main URL of each service of a stack, those that a browser can open first. */
+export const urlsOfStack = ({ services }: Stack): string[] =>
+  [...new Set(services.flatMap((service) => urlToOpen(service) ?? []))].sort(
+    (a, b) => Number(isHttp(b)) - Number(isHttp(a)) || a.length - b.length,
+  );
+
+export const stackWorkload = (stack: Stack, previews: readonly Stack[] = []): Workload => ({
+  kind: 'stack',
+  name: stack.name,
+  urls: urlsOfStack(stack),
+  servingApps: stack.services.filter(({ urls }) => urls.some(isHttp)).map(({ name }) => `${stack.name}/${name}`),
+  stack,
+  previews: previews.toSorted((a, b) => (b.preview?.number ?? 0) - (a.preview?.number ?? 0)),
+});
+
+/**
+ * Returns the stacks, the apps outside stacks and the databases, failing ones first. A preview is part of its parent's card, and
+ * so are its databases.
+ */
+export function workloadsOf({ stacks, apps, databases, routes }: Inventory, stateOf: (app: App) => AppState) {
+  const names = new Set(stacks.map(({ name }) => name));
+  const byParent = Map.groupBy(stacks, ({ preview }) => (preview && names.has(preview.parent) ? preview.parent : ''));
+  const previews = new Set(stacks.flatMap(({ name, preview }) => (preview ? name : [])));
+  const covered = new Set([
+    ...stacks.flatMap(({ name, services }) =>
+      services.flatMap((service) => [service.name, service.releaseJob].flatMap((app) => (app ? `${name}/${app}` : []))),
+    ),
+    ...databases.map(fullName),
+  ]);
+  const routesOf = Map.groupBy(
+    routes.filter(({ internal }) => internal !== true),
+    ({ group, app }) => `${group}/${app}`,
+  );
+  const ofApp = (app: App): Workload => {
+    const name = fullName(app);
+    const urls = routesOf.get(name)?.flatMap((route) => route.urls) ?? [];
+    const url = urlToOpen({ urls });
+    const servingApps = urls.some(isHttp) ? [name] : [];
+    return { kind: 'app', name, urls: url ? [url] : [], servingApps, app, state: stateOf(app) };
+  };
+  return [
+    ...(byParent.get('') ?? []).map((stack) => stackWorkload(stack, byParent.get(stack.name))),
+    ...apps.filter((app) => !covered.has(fullName(app)) && !previews.has(app.group)).map(ofApp),
+    ...databases
+      .filter(({ group, status }) => status !== 'removed' && !previews.has(group))
+      .map(
+        (database): Workload => ({ kind: 'database', name: fullName(database), urls: [], servingApps: [], database }),
+      ),
+  ].sort((a, b) => severity(b) - severity(a));
+}
+
+/** Checks whether the text is in a workload's name or URLs, or in the name of one of its services or previews. */
+export function matches(workload: Workload, text: string): boolean {
+  const parts = workload.kind === 'stack' ? [...workload.stack.services, ...workload.previews] : [];
+  const wanted = text.trim().toLowerCase();
+  return [workload.name, ...workload.urls, ...parts.map(({ name }) => name)].some((one) => one.includes(wanted));
+}

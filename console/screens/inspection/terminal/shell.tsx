@@ -1,0 +1,60 @@
+import { useState } from 'preact/hooks';
+import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { ShellTicket } from '../../../../protocol/schemas/inspection/shell.ts';
+import { route, setQuery } from '../../../store/router.ts';
+import '../../../style/terminal.css';
+import { t } from '../../../text/text.ts';
+import { ShellChooser } from './chooser.tsx';
+import { ReplayView } from './replay.tsx';
+import { SessionView } from './session.tsx';
+
+interface ShellViewProps {
+  readonly container: Container;
+  readonly isRemoved: boolean;
+  /** The ticket of a session that the caller has opened. */
+  readonly ticket?: ShellTicket | undefined;
+}
+
+/** The Shell tab of a container. The URL holds the session id, so the same link works on every member. */
+export function ShellView({ container, isRemoved, ticket: first }: ShellViewProps) {
+  const sessionId = route.value.query.get('session');
+  const [opened, setOpened] = useState(first);
+  const recordingId = route.value.query.get('recording');
+  if (recordingId !== null) {
+    return (
+      <ReplayView
+        key={recordingId}
+        recordingId={recordingId}
+        closeLabel={t('terminal.another')}
+        onLeave={() => setQuery({ recording: '' })}
+      />
+    );
+  }
+  if (sessionId === null) {
+    if (isRemoved) return null;
+    return (
+      <ShellChooser
+        container={container}
+        onOpened={(ticket) => {
+          setOpened(ticket);
+          setQuery({ session: ticket.sessionId });
+        }}
+        onJoin={(session) => setQuery({ session })}
+        onPlay={(recording) => setQuery({ recording })}
+      />
+    );
+  }
+  return (
+    <SessionView
+      key={sessionId}
+      containerId={container.id}
+      isStopping={isRemoved || container.phase === 'stopping' || container.phase === 'removing'}
+      sessionId={sessionId}
+      first={opened?.sessionId === sessionId ? opened : undefined}
+      onLeave={() => {
+        setOpened(undefined);
+        setQuery({ session: '' });
+      }}
+    />
+  );
+}

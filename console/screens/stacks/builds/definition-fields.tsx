@@ -1,0 +1,240 @@
+import { SETTING_EXAMPLES, specOf } from '../../../../protocol/build-settings.ts';
+import { call } from '../../../api/client.ts';
+import { useApps, useClusters, useGroups } from '../../../store/lists.ts';
+import { useList } from '../../../store/resource.ts';
+import { buildText } from '../../../text/build-text.ts';
+import { t } from '../../../text/text.ts';
+import { CheckField } from '../../../ui/check-field.tsx';
+import { Collapsible } from '../../../ui/collapsible.tsx';
+import { Panel } from '../../../ui/panel.tsx';
+import { TextField } from '../../../ui/text-field.tsx';
+import { PairRows, SecretNames } from '../../workloads/fields/common-rows.tsx';
+import { QuantityField } from '../../workloads/fields/quantity-field.tsx';
+import { type Draft, type DraftErrors, tokenSecretName } from './definition-draft.ts';
+import { DockerfileEditor } from './dockerfile-editor.tsx';
+import { GitLoginFields } from './git-login-fields.tsx';
+
+interface Form {
+  readonly draft: Draft;
+  readonly errors: DraftErrors;
+  readonly onChange: (change: Partial<Draft>) => void;
+}
+
+type Props = { readonly form: Form };
+type TextName = { [K in keyof Draft]: string extends Draft[K] ? K : never }[keyof Draft];
+
+/** Connects a text field to a value of the draft. Only scripts may have surrounding spaces. */
+const bind = ({ draft, errors, onChange }: Form, name: Exclude<TextName, 'token'>) => ({
+  label: name === 'definition' ? t('form.name') : buildText(name),
+  value: draft[name],
+  error: errors[name],
+  onText: (text: string) => onChange({ [name]: name.endsWith('Script') ? text : text.trim() }),
+});
+
+const namesIn = (group: string, items: readonly { readonly group: string; readonly name: string }[] = []) =>
+  items.filter((item) => item.group === group).map(({ name }) => name);
+
+export function SourceFields({ form, isNew }: Props & { readonly isNew: boolean }) {
+  const { draft, onChange } = form;
+  const groups = useGroups().value ?? [];
+  return (
+    <Panel title={buildText('source')}>
+      <div class="form-grid">
+        {isNew && <TextField {...bind(form, 'group')} suggestions={groups.map(({ name }) => name)} />}
+        {isNew && <TextField {...bind(form, 'definition')} />}
+        <TextField
+          {...bind(form, 'git')}
+          hint={buildText('gitHint')}
+          placeholder="https://git.example.com/shop/web.git"
+          isWide
+        />
+        <TextField {...bind(form, 'branch')} placeholder={draft.gitTag === '' ? 'main' : ''} />
+        <TextField {...bind(form, 'gitTag')} hint={buildText('patternHint')} />
+        <GitLoginFields
+          group={draft.group}
+          login={draft}
+          errors={form.errors}
+          tokenSecret={tokenSecretName(draft)}
+          onChange={onChange}
+        />
+        <div class="whole">
+          <CheckField
+            label={buildText('submodules')}
+            isChecked={draft.submodules}
+            onCheck={(submodules) => onChange({ submodules })}
+          />
+        </div>
+      </div>
+    </Panel>
+  );
+}
+
+export function RecipeFields({ form }: Props) {
+  const { draft, onChange } = form;
+  const bases = useList('listBaseImages', { topics: ['images'], keyOf: ({ image }) => image }).value ?? [];
+  const isEdited = draft.recipe !== 'script' && draft.dockerfileInline !== '';
+  const hint = (name: 'baseImage' | 'buildScript' | 'startScript') =>
+    buildText(draft.recipe === 'detect' ? 'detectedHint' : `${name}Hint`);
+  const methods = (['dockerfile', 'detect', 'script'] as const).map((recipe) => (
+    <button key={recipe} type="button" aria-pressed={draft.recipe === recipe} onClick={() => onChange({ recipe })}>
+      {buildText(`recipe.${recipe}`)}
+    </button>
+  ));
+  return (
+    <Panel title={buildText('recipe')} actions={<div class="segments">{methods}</div>}>
+      <div class="form-grid">
+        {draft.recipe !== 'dockerfile' ? (
+          <fieldset class="contents" disabled={isEdited}>
+            <TextField
+              {...bind(form, 'baseImage')}
+              hint={hint('baseImage')}
+              suggestions={bases.map(({ image }) => image)}
+              isWide
+            />
+            <TextField
+              {...bind(form, 'buildScript')}
+              hint={hint('buildScript')}
+              placeholder={draft.recipe === 'script' ? 'npm ci\nnpm run build' : ''}
+              rows={4}
+              isWide
+            />
+            <TextField
+              {...bind(form, 'startScript')}
+              hint={hint('startScript')}
+              placeholder="exec node server.js"
+              rows={2}
+              isWide
+            />
+          </fieldset>
+        ) : (
+          <>
+            <TextField
+              {...bind(form, 'dockerfile')}
+              hint={buildText('dockerfileHint')}
+              isReadOnly={isEdited}
+              placeholder="Dockerfile"
+            />
+            <TextField {...bind(form, 'target')} />
+          </>
+        )}
+        <TextField {...bind(form, 'contextDir')} placeholder="." />
+        {draft.recipe !== 'script' && <GeneratedDockerfile form={form} />}
+      </div>
+    </Panel>
+  );
+}
+
+function GeneratedDockerfile({ form: { draft, errors, onChange } }: Props) {
+  const { group, dockerfileInline } = draft;
+  const { git, recipe } = specOf({ ...draft, dockerfileInline: '' });
+  if (dockerfileInline === '' && (group === '' || git.url === '')) return null;
+  if (dockerfileInline === '' && draft.auth !== 'none' && draft.authSecret === '')
+    return <p class="note whole">{buildText('saveLoginFirst')}</p>;
+  return (
+    <DockerfileEditor
+      key={JSON.stringify([git, recipe])}
+      generated={async () => (await call('detectBuild', { params: { group }, body: { git, recipe } })).dockerfile}
+      value={dockerfileInline}
+      error={errors.dockerfileInline}
+      onText={(text) => onChange({ dockerfileInline: text })}
+    />
+  );
+}
+
+const LISTS = ['buildArg', 'secret'] as const;
+const LIMITS = ['memory', 'cpu', 'disk', 'buildTimeout'] as const;
+
+export function OptionalFields({ form }: Props) {
+  const { draft, errors, onChange } = form;
+  const clusters = useClusters().value ?? [];
+  const listed = LISTS.flatMap((name) => draft[name]).flatMap((line) => line.split('=')[0] || []);
+  const list = (name: (typeof LISTS)[number]) => ({
+    label: buildText(name),
+    hint: buildText(`${name}Hint`),
+    error: errors[name],
+    value: draft[name].join('\n'),
+    onText: (text: string) => onChange({ [name]: text.split('\n') }),
+  });
+  const limits = LIMITS.map((name) => `${buildText(name)} ${draft[name] || SETTING_EXAMPLES[name]}`);
+  return (
+    <>
+      <Collapsible
+        title={buildText('advanced')}
+        summary={listed.join(', ')}
+        hasError={LISTS.some((name) => name in errors)}
+      >
+        <div class="form-grid">
+          <PairRows {...list('buildArg')} />
+          <SecretNames {...list('secret')} group={draft.group} />
+        </div>
+      </Collapsible>
+      <Collapsible
+        title={buildText('limits')}
+        summary={limits.join(' · ')}
+        hasError={[...LIMITS, 'cluster'].some((name) => name in errors)}
+      >
+        <div class="form-grid">
+          {LIMITS.map((name) =>
+            name === 'cpu' ? (
+              <TextField key={name} {...bind(form, name)} placeholder={SETTING_EXAMPLES[name]} />
+            ) : (
+              <QuantityField
+                key={name}
+                unit={name === 'buildTimeout' ? 'duration' : 'size'}
+                {...bind(form, name)}
+                placeholder={SETTING_EXAMPLES[name]}
+              />
+            ),
+          )}
+          <TextField {...bind(form, 'cluster')} placeholder="default" suggestions={clusters.map(({ name }) => name)} />
+          <CheckField
+            label={buildText('allowWorkers')}
+            isChecked={draft.allowWorkers}
+            onCheck={(allowWorkers) => onChange({ allowWorkers })}
+          />
+        </div>
+      </Collapsible>
+    </>
+  );
+}
+
+export function AutomationFields({ form }: Props) {
+  const { draft, onChange } = form;
+  const apps = namesIn(draft.group, useApps().value);
+  // An empty field at the end adds the next app.
+  const targets = [...draft.deploy.slice(0, draft.deploy.findLastIndex(Boolean) + 1), ''];
+  return (
+    <Panel title={buildText('automation')}>
+      <div class="stack">
+        <TextField
+          {...bind(form, 'repository')}
+          hint={buildText('repositoryHint')}
+          placeholder={`${draft.group || 'GROUP'}/${draft.definition || 'NAME'}`}
+        />
+        {targets.map((app, index) => (
+          <TextField
+            key={index}
+            label={buildText(index === 0 ? 'deploy' : 'deployAlso')}
+            {...(index === 0 && { hint: buildText('deployHint'), error: form.errors.deploy })}
+            value={app}
+            onText={(text) => onChange({ deploy: targets.with(index, text.trim()) })}
+            suggestions={apps}
+          />
+        ))}
+        {draft.deploy.some(Boolean) && (
+          <div class="form-grid">
+            <TextField {...bind(form, 'canary')} hint={t('deploy.canaryHint')} />
+            {draft.canary + draft.canaryWeight !== '' && <TextField {...bind(form, 'canaryWeight')} />}
+            <TextField {...bind(form, 'deployCluster')} hint={buildText('deployClusterHint')} />
+          </div>
+        )}
+        <QuantityField unit="duration" suffix="m" {...bind(form, 'poll')} hint={buildText('pollHint')} />
+        <CheckField
+          label={buildText('rebuildOnBaseChange')}
+          isChecked={draft.rebuildOnBaseChange}
+          onCheck={(rebuildOnBaseChange) => onChange({ rebuildOnBaseChange })}
+        />
+      </div>
+    </Panel>
+  );
+}

@@ -1,0 +1,114 @@
+import type { AccessAction } from '../../../../protocol/actions.ts';
+import { refName } from '../../../../protocol/build-summary.ts';
+import { publicOrigin } from '../../../../protocol/public-origin.ts';
+import type { BuildWebhook, WebhookDelivery } from '../../../../protocol/schemas/stacks/build-trigger.ts';
+import { useHosts } from '../../../store/lists.ts';
+import type { ResourceState } from '../../../store/resource.ts';
+import { buildText } from '../../../text/build-text.ts';
+import { detailText, t } from '../../../text/text.ts';
+import { Age } from '../../../ui/age.tsx';
+import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
+import { ActionDialog, closeDialog, openDialog } from '../../../ui/dialog.tsx';
+import { Panel } from '../../../ui/panel.tsx';
+import { ResourceView } from '../../../ui/resource-view.tsx';
+import { type Column, Table } from '../../../ui/table.tsx';
+import { BuildStatus } from './build-table.tsx';
+import { CopyField } from './copy-field.tsx';
+import { DialogButton } from './dialog-button.tsx';
+
+interface WebhookActions {
+  readonly permission: AccessAction;
+  /** Generates a new secret. */
+  readonly enable: () => Promise<BuildWebhook>;
+  readonly disable: () => Promise<unknown>;
+}
+
+/** Shows the webhook of a definition or a stack, its latest deliveries, and any problem with polling. */
+export function WebhookPanel({
+  result,
+  ...actions
+}: WebhookActions & { readonly result: ResourceState<BuildWebhook> }) {
+  return (
+    <ResourceView of={result}>
+      {({ path, isEnabled, deliveries, pollProblem }) => (
+        <>
+          {pollProblem && (
+            <p class="note">
+              {buildText('trigger.poll')}: {detailText(pollProblem)}
+            </p>
+          )}
+          <Panel title={buildText('trigger.webhook')} actions={<Actions {...actions} isEnabled={isEnabled} />} isFlush>
+            <div class="panel-body stack-tight">
+              {isEnabled && <WebhookUrl path={path} />}
+              {(!isEnabled || deliveries.length === 0) && (
+                <p class="muted">{buildText(isEnabled ? 'noDeliveries' : 'webhookHint')}</p>
+              )}
+            </div>
+            {deliveries.length > 0 && (
+              <Table caption={buildText('deliveries')} columns={columns()} items={deliveries} keyOf={({ id }) => id} />
+            )}
+          </Panel>
+        </>
+      )}
+    </ResourceView>
+  );
+}
+
+function Actions({ permission, enable, disable, isEnabled }: WebhookActions & { readonly isEnabled: boolean }) {
+  const label = buildText(isEnabled ? 'rotate' : 'enable');
+  const generate = async (): Promise<void> => {
+    const webhook = await enable();
+    openDialog(() => <NewSecret {...webhook} />);
+  };
+  return (
+    <>
+      <DialogButton permission={permission} label={label}>
+        <ActionDialog title={label} action={label} isDanger={isEnabled} onSubmit={generate}>
+          <p>{buildText(isEnabled ? 'rotateHint' : 'webhookHint')}</p>
+        </ActionDialog>
+      </DialogButton>
+      {isEnabled && (
+        <DialogButton permission={permission} label={buildText('disable')}>
+          <ConfirmDialog
+            title={buildText('trigger.webhook')}
+            action={buildText('disable')}
+            description={buildText('disableHint')}
+            onSubmit={disable}
+          />
+        </DialogButton>
+      )}
+    </>
+  );
+}
+
+/** Returns an address of the API that other machines can reach. */
+export const usePublicOrigin = (): string =>
+  publicOrigin(
+    location.origin,
+    useHosts().value?.find(({ status, isBehindNat }) => status === 'alive' && !isBehindNat)?.api,
+  );
+
+const WebhookUrl = ({ path }: { readonly path: string }) => (
+  <CopyField label={buildText('webhookUrl')} value={usePublicOrigin() + path} />
+);
+
+const NewSecret = ({ path, secret = '' }: BuildWebhook) => (
+  <div>
+    <h2 id="dialog-title">{buildText('trigger.webhook')}</h2>
+    <p>{buildText('secretOnce')}</p>
+    <WebhookUrl path={path} />
+    <CopyField label={buildText('webhookSecret')} value={secret} />
+    <footer>
+      <button type="button" onClick={closeDialog}>
+        {t('action.close')}
+      </button>
+    </footer>
+  </div>
+);
+
+const columns = (): readonly Column<WebhookDelivery>[] => [
+  { label: buildText('received'), cell: ({ receivedAt }) => <Age at={receivedAt} /> },
+  { label: buildText('ref'), cell: ({ refs }) => refs.map(refName).join(', ') || '–' },
+  { label: t('column.state'), cell: ({ state }) => <BuildStatus state={state} /> },
+  { label: t('column.detail'), cell: (delivery) => <span class="wrap">{detailText(delivery)}</span> },
+];

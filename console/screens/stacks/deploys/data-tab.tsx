@@ -1,0 +1,106 @@
+import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { formatDateTime } from '../../../format/time.ts';
+import { linkTo } from '../../../store/link.ts';
+import { can } from '../../../store/permissions.ts';
+import { useItem } from '../../../store/resource.ts';
+import { drillText } from '../../../text/drill-text.ts';
+import { offsiteText } from '../../../text/offsite-text.ts';
+import { stackPageText as text } from '../../../text/stack-page-text.ts';
+import { language, t } from '../../../text/text.ts';
+import { Age } from '../../../ui/age.tsx';
+import { Notices } from '../../../ui/notices.tsx';
+import { Facts, Panel } from '../../../ui/panel.tsx';
+import { ResourceView } from '../../../ui/resource-view.tsx';
+import { Status } from '../../../ui/status.tsx';
+import { LeftOutList } from '../../data/backups/backup-list.tsx';
+import { RestoreStackDialog } from '../../data/backups/restore-stack-dialog.tsx';
+import { DialogButton } from '../builds/dialog-button.tsx';
+import { useLinks } from '../../data/databases/display.tsx';
+import { StackDatabasesPanel } from '../../data/databases/links-panel.tsx';
+import { useVolumes } from '../../storage/volumes/use-volumes.ts';
+import { VolumeTable } from '../../storage/volumes/volume-table.tsx';
+import { DrillsPanel } from './drills-panel.tsx';
+import { StackSnapshotsPanel } from './snapshots-panel.tsx';
+
+type Group = { readonly group: string };
+
+/** Shows where a stack keeps its data, and how that data is protected. */
+export function DataTab({ stack: { name: group, preview } }: { readonly stack: Stack }) {
+  const hasNoLinks = useLinks(group).value?.length === 0;
+  return (
+    <>
+      <ResourceView of={useVolumes({ group })}>
+        {(volumes) =>
+          volumes.length > 0 ? (
+            <Panel title={t('nav.volumes')} isFlush>
+              <VolumeTable volumes={volumes} />
+            </Panel>
+          ) : (
+            hasNoLinks && <p class="muted">{text('noData')}</p>
+          )
+        }
+      </ResourceView>
+      <StackDatabasesPanel stack={group} isPreview={preview !== undefined} />
+      {hasNoLinks && !preview && can('database.link') && (
+        <p>
+          <a class="button" href={linkTo(['new', 'database'], { for: group })}>
+            {text('linkDatabase')}
+          </a>
+        </p>
+      )}
+      <BackupsPanel group={group} />
+      <StackSnapshotsPanel stack={group} />
+      <DrillsPanel stack={group} />
+    </>
+  );
+}
+
+function BackupsPanel({ group }: Group) {
+  const result = useItem('listStackBackups', { params: { group }, query: { limit: 1 }, topics: ['volumes'] });
+  const [last] = result.value?.items ?? [];
+  const canSchedule = can('backup.schedule');
+  const actions = (
+    <>
+      {last && (
+        <DialogButton permission="snapshot.restore" label={drillText('restore')}>
+          <RestoreStackDialog stack={group} />
+        </DialogButton>
+      )}
+      {canSchedule && (
+        <a class="button" href={linkTo(['settings', 'backups'])}>
+          {text('setUpBackups')}
+        </a>
+      )}
+    </>
+  );
+  const lastBackup = last ? (
+    <span key="last">
+      <Age at={last.startedAt} /> · {last.target} {last.isProven && <Status tone="ok">{drillText('proven')}</Status>}
+    </span>
+  ) : (
+    <Status key="last" tone="warn">
+      {text('noBackup')}
+    </Status>
+  );
+  const schedule = canSchedule ? [[offsiteText('schedule'), <Schedule key="schedule" group={group} />] as const] : [];
+  return (
+    <Panel title={text('backups')} actions={actions}>
+      <ResourceView of={result}>{() => <Facts facts={[[text('lastBackup'), lastBackup], ...schedule]} />}</ResourceView>
+    </Panel>
+  );
+}
+
+/** The mesh has one schedule, which only its admins can read. It covers all data that it does not list as left out. */
+const Schedule = ({ group }: Group) => (
+  <ResourceView of={useItem('getBackupSchedule', { topics: ['volumes'] })}>
+    {({ nextAt, leftOut, problems }) => (
+      <div class="stack-tight">
+        <Status tone={nextAt ? 'ok' : 'warn'}>
+          {nextAt ? text('scheduled', { time: formatDateTime(nextAt, language.value) }) : text('notScheduled')}
+        </Status>
+        <LeftOutList items={leftOut.filter((each) => each.group === group)} />
+        <Notices of={problems} />
+      </div>
+    )}
+  </ResourceView>
+);

@@ -1,0 +1,20 @@
+import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { formatDateTime } from '../../../format/time.ts';
+import type { Tone } from '../../../format/tone.ts';
+import { linkTo } from '../../../store/link.ts';
+import { stackText } from '../../../text/stack-text.ts';
+import { language } from '../../../text/text.ts';
+
+export const stackTones: Readonly<Record<Stack['status'], Tone>> = {
+  deploying: 'busy',
+  removing: 'busy',
+  running: 'ok',
+  degraded: 'warn',
+  failed: 'bad',
+};
+
+/** Formats the time at which a stack is removed automatically. */
+export const formatExpiry = ({ expiresAt, preview }: Pick<Stack, 'expiresAt' | 'preview'>): string =>
+  expiresAt === undefined ? stackText(preview ? 'withPreview' : 'never') : formatDateTime(expiresAt, language.value);
+
+export const pushLink = (stack: string, push: string): string => linkTo(['stacks', stack, 'pushes', push]);

@@ -1,0 +1,28 @@
+import { refName } from '../../../../../protocol/build-summary.ts';
+import type { Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
+import type { Tone } from '../../../../format/tone.ts';
+import { sourceText } from '../../../../text/source-text.ts';
+import { Badge, Status } from '../../../../ui/status.tsx';
+
+const tones: Readonly<Record<Push['state'], Tone>> = {
+  queued: 'busy',
+  building: 'busy',
+  waiting: 'warn',
+  deploying: 'busy',
+  succeeded: 'ok',
+  failed: 'bad',
+  superseded: 'idle',
+};
+
+export function PushStatus({ push: { state }, isBadge }: { readonly push: Push; readonly isBadge?: boolean }) {
+  const View = isBadge ? Badge : Status;
+  return <View tone={tones[state]}>{sourceText(`push.${state}`)}</View>;
+}
+
+export const CommitId = ({ commit }: { readonly commit: string }) => <code title={commit}>{commit.slice(0, 7)}</code>;
+
+export const Commit = ({ of: { ref, commit, subject } }: { readonly of: Pick<Push, 'ref' | 'commit' | 'subject'> }) => (
+  <span class="wrap">
+    {refName(ref)} <CommitId commit={commit} /> {subject}
+  </span>
+);

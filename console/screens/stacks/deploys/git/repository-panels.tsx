@@ -1,0 +1,91 @@
+import { refName, STACK_POLL_MS } from '../../../../../protocol/build-summary.ts';
+import type { GitSettings, GitStack } from '../../../../../protocol/schemas/stacks/git-stack.ts';
+import { writeDuration } from '../../../../../protocol/units.ts';
+import { call } from '../../../../api/client.ts';
+import { linkTo } from '../../../../store/link.ts';
+import { useItem } from '../../../../store/resource.ts';
+import { buildText } from '../../../../text/build-text.ts';
+import { sourceText } from '../../../../text/source-text.ts';
+import { stackText } from '../../../../text/stack-text.ts';
+import { ConfirmDialog } from '../../../../ui/confirm-dialog.tsx';
+import { IfAllowed } from '../../../../ui/if-allowed.tsx';
+import { Facts, Panel } from '../../../../ui/panel.tsx';
+import { ResourceView } from '../../../../ui/resource-view.tsx';
+import { CopyField } from '../../builds/copy-field.tsx';
+import { DialogButton } from '../../builds/dialog-button.tsx';
+import { WebhookPanel } from '../../builds/webhook-panel.tsx';
+import { ForgePanel } from '../previews/forge-panel.tsx';
+
+export const useGitStack = (group: string) => useItem('getGitStack', { params: { group }, topics: ['apps'] });
+
+export const pollingText = ({ pollIntervalMs = STACK_POLL_MS }: GitSettings): string =>
+  pollIntervalMs === 0 ? sourceText('noPolling') : sourceText('polling', { interval: writeDuration(pollIntervalMs) });
+
+/** Shows the repository, the webhook and the forge of a git stack. */
+export function RepositoryPanels({ name }: { readonly name: string }) {
+  return (
+    <ResourceView of={useGitStack(name)}>
+      {(git) => (
+        <div class="grid">
+          <SettingsPanel git={git} />
+          <div class="stack">
+            <StackWebhook group={name} />
+            <ForgePanel group={name} />
+          </div>
+        </div>
+      )}
+    </ResourceView>
+  );
+}
+
+function SettingsPanel({ git: { name, settings, head, allowed } }: { readonly git: GitStack }) {
+  const { url, branch, auth, composeFiles = [] } = settings;
+  const facts = [
+    [buildText('git'), url],
+    [buildText('branch'), branch ?? (head ? refName(head.ref) : sourceText('defaultBranch'))],
+    [buildText('auth'), buildText(`auth.${auth?.type ?? 'none'}`)],
+    [buildText('authSecret'), auth?.secret],
+    [sourceText('composeFiles'), composeFiles.join(', ')],
+    [buildText('trigger.poll'), pollingText(settings)],
+    [sourceText('allowed'), allowed.join(', ')],
+  ] as const;
+  const disconnect = (
+    <DialogButton permission="git-stack.delete" label={sourceText('disconnect')}>
+      <ConfirmDialog
+        title={sourceText('disconnectTitle', { name })}
+        action={sourceText('disconnect')}
+        description={sourceText('disconnectHint')}
+        onSubmit={() => call('disconnectStack', { params: { group: name } })}
+      />
+    </DialogButton>
+  );
+  const actions = (
+    <>
+      <IfAllowed permission="git-stack.put">
+        <a class="button" href={linkTo(['deploy-stack', name])}>
+          {stackText('redeploy')}
+        </a>
+      </IfAllowed>
+      {disconnect}
+    </>
+  );
+  return (
+    <Panel title={sourceText('repository')} actions={actions}>
+      <div class="stack">
+        <Facts facts={facts.filter(([, value]) => value)} />
+        {auth?.type === 'deploy-key' && auth.publicKey && (
+          <CopyField label={buildText('keyHint')} value={auth.publicKey} />
+        )}
+      </div>
+    </Panel>
+  );
+}
+
+const StackWebhook = (params: { readonly group: string }) => (
+  <WebhookPanel
+    result={useItem('getStackWebhook', { params, topics: ['apps', 'builds'] })}
+    permission="git-stack.set-webhook"
+    enable={() => call('setStackWebhook', { params })}
+    disable={() => call('deleteStackWebhook', { params })}
+  />
+);

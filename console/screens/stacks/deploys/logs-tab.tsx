@@ -1,0 +1,48 @@
+import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { route, setQuery } from '../../../store/router.ts';
+import { stackPageText as text } from '../../../text/stack-page-text.ts';
+import { stackText } from '../../../text/stack-text.ts';
+import { Empty } from '../../../ui/panel.tsx';
+import { LazyAccessLog } from '../../inspection/logs/lazy-access-log.tsx';
+import { LazyLogs } from '../../inspection/logs/lazy-logs.tsx';
+
+/** Shows the output of all services or of one, or the requests to a service. The choices are stored in the URL. */
+export function LogsTab({ stack: { name: group, services } }: { readonly stack: Stack }) {
+  const { query } = route.value;
+  const routed = services.filter(({ urls }) => urls.some((url) => url.startsWith('http')));
+  const view = query.get('view') === 'requests' && routed.length > 0 ? 'requests' : 'output';
+  const names = (view === 'requests' ? routed : services).map(({ name }) => name);
+  const app = names.find((name) => name === query.get('service')) ?? (view === 'requests' ? names[0] : undefined);
+  if (services.length === 0) return <Empty icon="events" title={stackText('noServices')} />;
+  return (
+    <>
+      <div class="row">
+        {routed.length > 0 && (
+          <div class="segments">
+            {(['output', 'requests'] as const).map((id) => (
+              <button key={id} type="button" aria-pressed={id === view} onClick={() => setQuery({ view: id })}>
+                {text(id)}
+              </button>
+            ))}
+          </div>
+        )}
+        <select
+          class="service-choice"
+          aria-label={stackText('service')}
+          value={app ?? ''}
+          onChange={({ currentTarget }) => setQuery({ service: currentTarget.value, previous: '' })}
+        >
+          {view === 'output' && <option value="">{text('allServices')}</option>}
+          {names.map((name) => (
+            <option key={name}>{name}</option>
+          ))}
+        </select>
+      </div>
+      {app === undefined && <LazyLogs source={{ group, apps: names }} name={group} />}
+      {app !== undefined && view === 'output' && (
+        <LazyLogs source={{ group, app }} name={`${group}-${app}`} replicas={[]} />
+      )}
+      {app !== undefined && view === 'requests' && <LazyAccessLog app={{ group, app }} />}
+    </>
+  );
+}

@@ -1,0 +1,90 @@
+import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { can } from '../../../store/permissions.ts';
+import { forkText } from '../../../text/fork-text.ts';
+import { sourceText } from '../../../text/source-text.ts';
+import { stackPageText } from '../../../text/stack-page-text.ts';
+import { stackText } from '../../../text/stack-text.ts';
+import { t } from '../../../text/text.ts';
+import { Age } from '../../../ui/age.tsx';
+import { openDialog } from '../../../ui/dialog.tsx';
+import { Facts, Panel } from '../../../ui/panel.tsx';
+import { CompareDialog } from './compare-dialog.tsx';
+import { formatExpiry } from './display.ts';
+import { ForkDialog } from './forks/fork-dialog.tsx';
+import { ForkPanel } from './forks/fork-panel.tsx';
+import { RepositoryPanels } from './git/repository-panels.tsx';
+import { OverridesPanel } from './overrides-panel.tsx';
+import { PromoteDialog } from './source/promote-dialog.tsx';
+import { RemoveDialog } from './stack-dialogs.tsx';
+import { TemplatePanel } from './templates/template-panel.tsx';
+
+type Props = { readonly stack: Stack };
+
+/** Shows where a stack comes from, its overrides, and the actions that are rarely needed. */
+export function SettingsTab({ stack }: Props) {
+  const { name, git, preview, fork, hasSource } = stack;
+  return (
+    <>
+      {fork && <ForkPanel name={name} fork={fork} />}
+      {git && !preview && <RepositoryPanels name={name} />}
+      {hasSource && !git && <TemplatePanel stack={name} />}
+      <OverridesPanel stack={stack} />
+      <Panel title={stackText('one')}>
+        <Facts
+          facts={[
+            [t('column.created'), <Age key="created" at={stack.createdAt} />],
+            [stackText('expires'), formatExpiry(stack)],
+          ]}
+        />
+        <Actions stack={stack} />
+      </Panel>
+    </>
+  );
+}
+
+function Actions({ stack }: Props) {
+  const { name, preview, hasSource, revisions } = stack;
+  const canDeploy = !preview && can('stack.deploy');
+  const actions = [
+    {
+      isShown: canDeploy && can('config.read'),
+      label: stackText('compare'),
+      hint: stackPageText('compareHint'),
+      dialog: () => <CompareDialog name={name} />,
+    },
+    {
+      isShown: canDeploy && hasSource,
+      label: sourceText('promote'),
+      hint: sourceText('promoteHint'),
+      dialog: () => <PromoteDialog stack={stack} />,
+    },
+    {
+      isShown: !preview && revisions.length > 0 && can('stack.fork'),
+      label: forkText('fork'),
+      hint: stackPageText('forkHint'),
+      dialog: () => <ForkDialog source={name} />,
+    },
+    {
+      isShown: can('stack.delete'),
+      isDanger: true,
+      label: t('kind.stack-remove'),
+      hint: stackPageText('removeHint'),
+      dialog: () => <RemoveDialog stack={stack} />,
+    },
+  ];
+  return (
+    <ul class="stack-actions">
+      {actions.map(
+        ({ isShown, isDanger, label, hint, dialog }) =>
+          isShown && (
+            <li key={label}>
+              <button type="button" class={isDanger ? 'danger' : undefined} onClick={() => openDialog(dialog)}>
+                {label}
+              </button>
+              <p class="muted">{hint}</p>
+            </li>
+          ),
+      )}
+    </ul>
+  );
+}

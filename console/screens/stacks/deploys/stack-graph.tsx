@@ -1,0 +1,184 @@
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { isJob } from '../../../../protocol/run-state.ts';
+import type { DatabaseLink } from '../../../../protocol/schemas/data/database-link.ts';
+import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
+import { linkTo } from '../../../store/link.ts';
+import { can } from '../../../store/permissions.ts';
+import { useList } from '../../../store/resource.ts';
+import '../../../style/topology.css';
+import { stackPageText as text } from '../../../text/stack-page-text.ts';
+import { t } from '../../../text/text.ts';
+import { Icon } from '../../../ui/icon.tsx';
+import { ProblemBox } from '../../../ui/problem-box.tsx';
+import { DatabaseStatus, databaseHref, engineOf, nameOf, useDatabases, useLinks } from '../../data/databases/display.tsx';
+import { AppBox } from '../../workloads/topology/app-box.tsx';
+import { Dependencies } from '../../workloads/topology/dependencies.tsx';
+import {
+  BOX_WIDTH,
+  boxSizeOf,
+  type Card,
+  cardsOf,
+  dependencyEdges,
+  EMPTY_BOX_HEIGHT,
+  ROW_HEIGHT,
+} from '../../workloads/topology/graph-of.ts';
+import { arrange, type Edge } from '../../workloads/topology/layout.ts';
+import { StartedOperation } from '../../workloads/topology/started-operation.tsx';
+import type { AppNode } from '../../workloads/topology/tree-of.ts';
+import { boxStyle } from '../../workloads/topology/viewport.tsx';
+import { useVolumes } from '../../storage/volumes/use-volumes.ts';
+import { sizeOf, volumeTones } from '../../storage/volumes/volume-table.tsx';
+import { JobState } from './job-state.tsx';
+
+/** In a narrower space, the boxes form a list. */
+const GRAPH_WIDTH_MIN = 600;
+/** This matches `.graph-links`. */
+const LINKS_HEIGHT = 32;
+
+/** Draws the services of a stack and its linked databases, with the boxes and the layout of the topology. */
+export function StackGraph({ stack, trees }: { readonly stack: Stack; readonly trees: readonly AppNode[] }) {
+  const { name: group } = stack;
+  const routes = useList('listRoutes', { query: { group }, topics: ['apps', 'members'], keyOf: ({ id }) => id });
+  const [volumes, links] = [useVolumes({ group }), useLinks(group)];
+  const [operationId, setOperationId] = useState<string>();
+  const [width, setWidth] = useState(0);
+  const ref = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    const measure = () => setWidth(ref.current?.clientWidth ?? 0);
+    measure();
+    window.addEventListener('resize', measure);
+    return () => window.removeEventListener('resize', measure);
+  }, []);
+
+  const cards = cardsOf(trees, routes.value ?? [], [stack]).sort((a, b) => b.routes.length - a.routes.length);
+  const volumesOf = ({ tree }: Card) =>
+    volumes.value?.filter(({ users }) => users.some(({ app }) => app === tree.app.name)) ?? [];
+  const databases = [...Map.groupBy(links.value ?? [], ({ database }) => nameOf(database)).values()];
+  const sizes = [
+    ...cards.map((card) => boxSizeOf(card).height + ROW_HEIGHT * volumesOf(card).length + LINKS_HEIGHT),
+    ...databases.map(({ length }) => EMPTY_BOX_HEIGHT + ROW_HEIGHT * length),
+  ].map((height) => ({ width: BOX_WIDTH, height }));
+  const layout = arrange(sizes, edgesOf(cards, databases), width);
+  const isList = width < GRAPH_WIDTH_MIN;
+  const place = (index: number) => (isList ? {} : boxStyle(layout.boxes[index]));
+  const problem = routes.problem ?? volumes.problem ?? links.problem;
+  return (
+    <>
+      {problem && <ProblemBox problem={problem} />}
+      {operationId && <StartedOperation id={operationId} onDismiss={() => setOperationId(undefined)} />}
+      <section ref={ref} class={isList ? 'stack-graph is-list' : 'stack-graph'} aria-label={text('graph')}>
+        <div style={isList ? {} : boxStyle(layout)}>
+          {!isList && <Dependencies layout={layout} id={group} />}
+          {cards.map((card, index) => (
+            <section key={card.name} class="graph-node graph-app" aria-label={card.name} style={place(index)}>
+              <Service stack={stack} card={card} volumes={volumesOf(card)} onStarted={setOperationId} />
+            </section>
+          ))}
+          {databases.map((own, index) => (
+            <div key={index} class="graph-node graph-app" style={place(cards.length + index)}>
+              <LinkedDatabase links={own} />
+            </div>
+          ))}
+        </div>
+      </section>
+    </>
+  );
+}
+
+/** A link of the whole stack gets arrows only from the services that no other one depends on, which keeps the graph readable. */
+function edgesOf(cards: readonly Card[], databases: readonly (readonly DatabaseLink[])[]): Edge[] {
+  const edges = dependencyEdges(cards);
+  const uses = (from: number, { app }: DatabaseLink) =>
+    app === undefined ? edges.every(([, to]) => to !== from) : app === cards[from]?.tree.app.name;
+  const toDatabases = databases.flatMap((links, index) =>
+    cards.flatMap((_, from): Edge[] => (links.some((link) => uses(from, link)) ? [[from, cards.length + index]] : [])),
+  );
+  return [...edges, ...toDatabases];
+}
+
+interface ServiceProps {
+  readonly stack: Stack;
+  readonly card: Card;
+  readonly volumes: readonly Volume[];
+  readonly onStarted: (operationId: string) => void;
+}
+
+function Service({ stack: { name: group, services, revisions }, card, volumes, onStarted }: ServiceProps) {
+  const { app, containers } = card.tree;
+  const { name } = app;
+  const service = services.find((each) => each.name === name);
+  const { image = '' } = service ?? {};
+  const commit = image.startsWith(`${group}/`) && image.includes('@') ? revisions.at(-1)?.commit : undefined;
+  const running = containers.find(({ phase, hostStatus }) => phase === 'running' && hostStatus === 'alive');
+  const origin = (
+    <code class="muted" title={image}>
+      {commit?.slice(0, 7) ?? image.replace(/@.*/, '').split('/').at(-1)}
+    </code>
+  );
+  return (
+    <AppBox
+      card={card}
+      state={service && isJob(service) ? <JobState runState={service.runState} /> : undefined}
+      detail={origin}
+      onStarted={onStarted}
+    >
+      {volumes.map((volume) => (
+        <a key={volume.name} class="graph-row graph-volume" href={linkTo(['volumes', group, volume.name])}>
+          <Icon name={volumeTones[volume.status] === 'bad' ? 'warning' : 'volumes'} size={14} />
+          <span>
+            {volume.name}
+            {volumeTones[volume.status] === 'bad'
+              ? ` · ${t(`volume.status.${volume.status}`)}`
+              : volume.sizeBytes !== undefined && ` · ${sizeOf(volume)}`}
+          </span>
+        </a>
+      ))}
+      <div class="graph-links">
+        {/* The page of a job shows the output of its latest run. */}
+        <a
+          class="graph-row"
+          href={isJob(app) ? linkTo(['apps', group, name]) : linkTo(['stacks', group, 'logs'], { service: name })}
+          aria-label={text('logsOf', { name })}
+        >
+          <Icon name="events" size={14} />
+          <span>{text('logs')}</span>
+        </a>
+        {running && can('shell.open') && (
+          <a
+            class="graph-row"
+            href={linkTo(['containers', running.id, 'shell'])}
+            aria-label={text('shellOf', { name })}
+          >
+            <Icon name="terminal" size={14} />
+            <span>{text('shell')}</span>
+          </a>
+        )}
+      </div>
+    </AppBox>
+  );
+}
+
+function LinkedDatabase({ links }: { readonly links: readonly DatabaseLink[] }) {
+  const { value: all = [] } = useDatabases();
+  const id = links[0]?.database;
+  if (id === undefined) return null;
+  const database = all.find((each) => nameOf(each) === nameOf(id));
+  return (
+    <>
+      <div class="graph-title">
+        <a href={databaseHref(id)}>{nameOf(id)}</a>
+        <Icon name="volumes" />
+      </div>
+      <div class="graph-row graph-state">
+        {database && <DatabaseStatus status={database.status} />}
+        <span class="muted">{database && engineOf(database)}</span>
+      </div>
+      {links.map(({ app, env }) => (
+        <div key={`${app} ${env}`} class="graph-row muted">
+          <span>{app ? `${env} · ${app}` : text('linkedToAll', { env })}</span>
+        </div>
+      ))}
+    </>
+  );
+}

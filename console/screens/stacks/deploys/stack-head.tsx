@@ -1,0 +1,82 @@
+import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { linkTo } from '../../../store/link.ts';
+import { forkText } from '../../../text/fork-text.ts';
+import { sourceText } from '../../../text/source-text.ts';
+import { stackPageText } from '../../../text/stack-page-text.ts';
+import { stackText } from '../../../text/stack-text.ts';
+import { t } from '../../../text/text.ts';
+import { Age } from '../../../ui/age.tsx';
+import { Icon } from '../../../ui/icon.tsx';
+import { IfAllowed } from '../../../ui/if-allowed.tsx';
+import { PageHead } from '../../../ui/panel.tsx';
+import { Badge } from '../../../ui/status.tsx';
+import { canOpen } from '../../traffic/network/display.ts';
+import { formatExpiry, stackTones } from './display.ts';
+import { DeployHeadButton } from './git/deploy-head-button.tsx';
+import { CommitId } from './git/push-status.tsx';
+
+type Props = { readonly stack: Stack };
+
+const hasPath = (url: string): boolean => /\/\/[^/]+\/./.test(url);
+
+/** Shows a stack's state, its main URL, the revision that runs, and its one primary action. */
+export function StackHead({ stack }: Props) {
+  const { name, status, git, preview, fork, services, revisions, expiresAt } = stack;
+  // A whole site comes before a path of it, such as that of an API.
+  const urls = services
+    .flatMap((service) => service.urls)
+    .filter((url) => canOpen({}, url))
+    .sort((a, b) => Number(hasPath(a)) - Number(hasPath(b)));
+  const url = urls.find((each) => each.startsWith('https:')) ?? urls[0];
+  const revision = revisions.at(-1);
+  return (
+    <PageHead
+      crumbs={
+        <>
+          <a href={linkTo(['stacks'])}>{t('nav.stacks')}</a> {preview && '/ '}
+          {preview && <a href={linkTo(['stacks', preview.parent, 'previews'])}>{sourceText('previewOf', preview)}</a>}
+        </>
+      }
+      title={
+        <span class="row">
+          {name} <Badge tone={stackTones[status]}>{stackText(`status.${status}`)}</Badge>
+        </span>
+      }
+      subtitle={
+        <div class="head-facts">
+          {url && (
+            <a href={url} target="_blank" rel="noreferrer">
+              <Icon name="network" size={14} />
+              {url}
+            </a>
+          )}
+          {fork && <a href={linkTo(['stacks', name, 'settings'])}>{forkText('forkOf', { source: fork.source })}</a>}
+          {revision?.commit && (
+            <span>
+              <Icon name="builds" size={14} />
+              {git?.branch} <CommitId commit={revision.commit} />
+            </span>
+          )}
+          {revision && (
+            <span>
+              {stackPageText('revision', revision)} · <Age at={revision.createdAt} />
+            </span>
+          )}
+          {expiresAt && <span>{`${stackText('expires')} ${formatExpiry(stack)}`}</span>}
+        </div>
+      }
+      actions={preview ? undefined : <PrimaryAction stack={stack} />}
+    />
+  );
+}
+
+const PrimaryAction = ({ stack: { name, git } }: Props) =>
+  git ? (
+    <DeployHeadButton name={name} push={git.push} />
+  ) : (
+    <IfAllowed permission="stack.deploy">
+      <a class="button primary" href={linkTo(['deploy-stack', name])}>
+        {stackText('redeploy')}
+      </a>
+    </IfAllowed>
+  );

@@ -1,0 +1,97 @@
+import type { TemplateSummary } from '../../../../../protocol/schemas/stacks/template.ts';
+import { matchesSearch } from '../../../../../protocol/templates/matches-search.ts';
+import { linkTo } from '../../../../store/link.ts';
+import { useList } from '../../../../store/resource.ts';
+import { route, setQuery } from '../../../../store/router.ts';
+import { templateText } from '../../../../text/template-text.ts';
+import { IfAllowed } from '../../../../ui/if-allowed.tsx';
+import { Empty } from '../../../../ui/panel.tsx';
+import { ResourceView } from '../../../../ui/resource-view.tsx';
+import { SearchChoice, SearchField } from '../../../../ui/search-field.tsx';
+import { NewHead } from '../../new/new-parts.tsx';
+import { CatalogsPanel } from './catalogs-panel.tsx';
+import { TemplateForm } from './template-form.tsx';
+import '../../../../style/stacks.css';
+
+/** Shows the list of templates, or the form of one. */
+export function TemplateScreens({ catalog, name }: Readonly<Record<'catalog' | 'name', string | undefined>>) {
+  if (catalog !== undefined && name !== undefined)
+    return <TemplateForm catalog={catalog} template={name} stack={route.value.query.get('stack') ?? ''} />;
+  return (
+    <>
+      <NewHead title={templateText('fromTemplate')} />
+      <div class="stack">
+        <TemplateGallery shownMax={99} />
+        <IfAllowed permission="template-catalog.put">
+          <CatalogsPanel />
+        </IfAllowed>
+      </div>
+    </>
+  );
+}
+
+/** Databases come last, because New has a better way to create them. */
+const appsFirst = (all: readonly TemplateSummary[]) =>
+  all.toSorted((a, b) => Number(a.category === 'database') - Number(b.category === 'database'));
+
+/** Shows the templates that match a search, as links to their forms. */
+export function TemplateGallery({ shownMax }: { readonly shownMax: number }) {
+  const result = useList('listTemplates', { topics: ['apps'], keyOf: ({ id }) => id });
+  const [search, category] = [route.value.query.get('q') ?? '', route.value.query.get('category') ?? ''];
+  const categories = [...new Set(result.value?.flatMap((each) => each.category ?? []))].sort();
+  const filters = (
+    <div class="row">
+      <SearchField label={templateText('search')} value={search} onText={(q) => setQuery({ q })} />
+      <SearchChoice
+        label={templateText('category')}
+        all={templateText('allCategories')}
+        value={category}
+        options={categories.map((each) => [each, each])}
+        onChoice={(chosen) => setQuery({ category: chosen })}
+      />
+    </div>
+  );
+  return (
+    <section class="stack gallery" aria-label={templateText('templates')}>
+      <div class="row spread">
+        <h2 class="section-title">{templateText('templates')}</h2>
+        {filters}
+      </div>
+      <ResourceView of={result}>
+        {(all) => {
+          const found = all.filter((each) => matchesSearch(each, search) && ['', each.category].includes(category));
+          if (found.length === 0) return <Empty title={templateText('noMatch')}>{templateText('noMatchHint')}</Empty>;
+          return (
+            <>
+              <ul class="card-grid">
+                {appsFirst(found)
+                  .slice(0, shownMax)
+                  .map((template) => (
+                    <TemplateCard key={template.id} {...template} />
+                  ))}
+              </ul>
+              {found.length > shownMax && (
+                <p class="muted">{templateText('more', { count: found.length - shownMax })}</p>
+              )}
+            </>
+          );
+        }}
+      </ResourceView>
+    </section>
+  );
+}
+
+const TemplateCard = ({ catalog, name, category, description }: TemplateSummary) => (
+  <li class="card">
+    <div class="card-head">
+      <span class="icon-box" aria-hidden="true">
+        {name.slice(0, 1)}
+      </span>
+      <a class="card-link truncate" href={linkTo(['new', 'template', catalog, name])}>
+        {name}
+      </a>
+      <span class="muted small truncate">{[category, catalog].filter(Boolean).join(' · ')}</span>
+    </div>
+    <p class="muted">{description}</p>
+  </li>
+);

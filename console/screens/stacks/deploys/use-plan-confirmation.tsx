@@ -1,0 +1,27 @@
+import { useState } from 'preact/hooks';
+import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
+import { stackText } from '../../../text/stack-text.ts';
+import { detailText } from '../../../text/text.ts';
+import { CheckField } from '../../../ui/check-field.tsx';
+
+/** Asks before a plan removes something. Render `field`, and send `acceptedRisks` once `isConfirmed` is true. */
+export function usePlanConfirmation(plan: StackPlan | undefined) {
+  const [confirmed, setConfirmed] = useState('');
+  const losses = plan?.risks?.filter(({ needsConfirmation }) => needsConfirmation) ?? [];
+  const key = losses.map(({ id }) => id).join();
+  const field = losses.length > 0 && (
+    <div class="note stack-tight">
+      {losses.map((loss) => (
+        <p key={loss.id} class="wrap">
+          {detailText(loss)}
+        </p>
+      ))}
+      <CheckField
+        label={stackText('acceptLosses')}
+        isChecked={confirmed === key}
+        onCheck={(isChecked) => setConfirmed(isChecked ? key : '')}
+      />
+    </div>
+  );
+  return { isConfirmed: key === '' || confirmed === key, acceptedRisks: plan?.risks?.map(({ id }) => id) ?? [], field };
+}

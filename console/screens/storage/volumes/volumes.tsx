@@ -1,0 +1,50 @@
+import { SectionHead } from '../../../shell/section-head.tsx';
+import { t } from '../../../text/text.ts';
+import { openDialog } from '../../../ui/dialog.tsx';
+import { IfAllowed } from '../../../ui/if-allowed.tsx';
+import { Empty, Panel } from '../../../ui/panel.tsx';
+import { ResourceView } from '../../../ui/resource-view.tsx';
+import { RestoreBackupButton } from './backup-dialog.tsx';
+import { CreateDialog } from './create-dialog.tsx';
+import { PluginsPanel } from './plugins-panel.tsx';
+import { OrphanSnapshotsPanel } from './snapshots-panel.tsx';
+import { useVolumes } from './use-volumes.ts';
+import { VolumeTable } from './volume-table.tsx';
+
+/** Lists the volumes of all groups. */
+export function VolumesScreen() {
+  const result = useVolumes();
+  return (
+    <>
+      <SectionHead
+        actions={
+          <>
+            <RestoreBackupButton />
+            <IfAllowed permission="volume.create">
+              <button type="button" class="primary" onClick={() => openDialog(CreateDialog)}>
+                {t('volume.create')}
+              </button>
+            </IfAllowed>
+          </>
+        }
+      />
+      <ResourceView of={result}>
+        {(volumes) => (
+          <div class="stack">
+            <Panel title={t('volume.all')} isFlush>
+              {volumes.length === 0 ? (
+                <Empty icon="volumes" title={t('volume.none')}>
+                  {t('volume.noneDescription')}
+                </Empty>
+              ) : (
+                <VolumeTable volumes={volumes} />
+              )}
+            </Panel>
+            <OrphanSnapshotsPanel volumes={volumes} />
+            <PluginsPanel />
+          </div>
+        )}
+      </ResourceView>
+    </>
+  );
+}

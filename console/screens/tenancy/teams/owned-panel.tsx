@@ -1,0 +1,108 @@
+import { useState } from 'preact/hooks';
+import type { OwnedKind, Ownership } from '../../../../protocol/schemas/tenancy/team.ts';
+import { acquirableKinds, ownedKinds } from '../../../../protocol/team-values.ts';
+import { call } from '../../../api/client.ts';
+import { teamText } from '../../../text/team-text.ts';
+import { t } from '../../../text/text.ts';
+import { ActionDialog } from '../../../ui/dialog.tsx';
+import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
+import {
+  ConfirmButton,
+  choicesOf,
+  DialogButton,
+  isMeshAdmin,
+  ListPanel,
+  roleIn,
+  type TeamProps,
+  useTeams,
+} from './parts.tsx';
+
+export function OwnedPanel({ team }: TeamProps) {
+  const role = roleIn(team);
+  const canTransfer = (kind: OwnedKind) =>
+    isMeshAdmin() || (role === 'admin' && kind !== 'domain' && kind !== 'cluster');
+  return (
+    <ListPanel
+      title={teamText('owned')}
+      empty={teamText('noOwned')}
+      items={team.owned}
+      keyOf={({ kind, name }) => `${kind}/${name}`}
+      actions={
+        role !== 'guest' && (
+          <DialogButton label={teamText('addName')}>
+            <AddDialog team={team} />
+          </DialogButton>
+        )
+      }
+      columns={[
+        { label: t('form.name'), cell: ({ name }) => name },
+        { label: teamText('kind'), cell: ({ kind }) => teamText(`kind.${kind}`) },
+      ]}
+      rowActions={(owned) => (
+        <>
+          {canTransfer(owned.kind) && (
+            <DialogButton label={teamText('transfer')}>
+              <TransferDialog {...owned} />
+            </DialogButton>
+          )}{' '}
+          {isMeshAdmin() && (
+            <ConfirmButton
+              label={teamText('release')}
+              subject={owned.name}
+              description={teamText('releaseDescription')}
+              onSubmit={() => call('deleteOwner', { params: { kind: owned.kind, name: owned.name } })}
+            />
+          )}
+        </>
+      )}
+    />
+  );
+}
+
+function AddDialog({ team: { name: team } }: TeamProps) {
+  const [kind, setKind] = useState<OwnedKind>('group');
+  const [name, setName] = useState('');
+  const submit = async () => {
+    if (isMeshAdmin() || kind === 'domain')
+      await call('setOwner', { params: { kind, name }, body: { team, from: null } });
+    else await call('claimName', { params: { team }, body: { kind, name } });
+    if (kind === 'cluster') await call('putCluster', { params: { cluster: name }, body: { selector: [] } });
+  };
+  return (
+    <ActionDialog title={teamText('addName')} action={t('action.save')} canSubmit={name !== ''} onSubmit={submit}>
+      <ChoiceField
+        label={teamText('kind')}
+        value={kind}
+        choices={(isMeshAdmin() ? ownedKinds : acquirableKinds).map((value) => ({
+          value,
+          label: teamText(`kind.${value}`),
+        }))}
+        onChoice={(value) => setKind(value as OwnedKind)}
+      />
+      <TextField label={t('form.name')} value={name} onText={setName} />
+    </ActionDialog>
+  );
+}
+
+function TransferDialog({ kind, name, team: from }: Ownership) {
+  const others = (useTeams().value ?? []).flatMap((each) =>
+    each.name !== from && roleIn(each) === 'admin' ? each.name : [],
+  );
+  const [team, setTeam] = useState('');
+  return (
+    <ActionDialog
+      title={`${teamText('transfer')} ${name}`}
+      action={teamText('transfer')}
+      canSubmit={team !== ''}
+      onSubmit={() => call('setOwner', { params: { kind, name }, body: { team, from } })}
+    >
+      <ChoiceField
+        label={teamText('newTeam')}
+        hint={teamText('transferHint')}
+        value={team}
+        choices={choicesOf(['', ...others])}
+        onChoice={setTeam}
+      />
+    </ActionDialog>
+  );
+}

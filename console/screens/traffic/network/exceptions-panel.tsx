@@ -1,0 +1,51 @@
+import { useState } from 'preact/hooks';
+import type { Service } from '../../../../protocol/schemas/traffic/network.ts';
+import { call } from '../../../api/client.ts';
+import { refresh } from '../../../store/resource.ts';
+import { egressText } from '../../../text/egress-text.ts';
+import { t } from '../../../text/text.ts';
+import { CheckField } from '../../../ui/check-field.tsx';
+import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
+import { IfAllowed } from '../../../ui/if-allowed.tsx';
+import { Facts, Panel } from '../../../ui/panel.tsx';
+
+const exceptions = ['canReachMetadata', 'canUseAnyAddress'] as const;
+
+/** Shows which network rules an app is exempt from. A mesh admin can change that. */
+export const ExceptionsPanel = ({ service }: { readonly service: Service }) => (
+  <Panel
+    title={egressText('exceptions')}
+    actions={
+      <IfAllowed permission="network-exceptions.set">
+        <button type="button" onClick={() => openDialog(() => <ExceptionsDialog service={service} />)}>
+          {egressText('editExceptions')}
+        </button>
+      </IfAllowed>
+    }
+  >
+    <Facts facts={exceptions.map((each) => [egressText(each), egressText(service[each] ? 'allowed' : 'denied')])} />
+  </Panel>
+);
+
+function ExceptionsDialog({ service }: { readonly service: Service }) {
+  const { group, app, canReachMetadata = false, canUseAnyAddress = false } = service;
+  const [body, setBody] = useState({ canReachMetadata, canUseAnyAddress });
+  const save = async () => {
+    await call('setNetworkExceptions', { params: { group, app }, body });
+    refresh('getService');
+  };
+  return (
+    <ActionDialog title={egressText('exceptions')} action={t('action.save')} canSubmit onSubmit={save}>
+      {exceptions.map((each) => (
+        <div key={each}>
+          <CheckField
+            label={egressText(each)}
+            isChecked={body[each]}
+            onCheck={(isChecked) => setBody({ ...body, [each]: isChecked })}
+          />
+          <p class="muted small wrap">{egressText(`${each}Hint`)}</p>
+        </div>
+      ))}
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,44 @@
+import { formatRoute } from '../../../../protocol/route-syntax.ts';
+import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import { call } from '../../../api/client.ts';
+import { can } from '../../../store/permissions.ts';
+import { refresh } from '../../../store/resource.ts';
+import { domainText } from '../../../text/domain-text.ts';
+import { t } from '../../../text/text.ts';
+import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
+import { openDialog } from '../../../ui/dialog.tsx';
+import { MoreMenu } from '../../../ui/menu.tsx';
+import { LazyRouteDialog } from './add-route-button.tsx';
+import { DomainDialog, hasDomain } from './domain-status.tsx';
+
+/** The menu of a route. TCP and UDP routes have nothing to edit. */
+export function RouteActions({ route, onDeleted }: { readonly route: Route; readonly onDeleted?: () => void }) {
+  const { group, app, id, protocol } = route;
+  const confirm = () => (
+    <ConfirmDialog
+      title={t('route.deleteTitle', { route: formatRoute(route), app: `${group}/${app}` })}
+      action={t('action.delete')}
+      description={t('route.deleteDescription')}
+      onSubmit={async () => {
+        await call('deleteRoute', { params: { group, app, route: id } });
+        refresh('listRoutes');
+        onDeleted?.();
+      }}
+    />
+  );
+  const edit = () => <LazyRouteDialog group={group} app={app} route={route} />;
+  const canEdit = can('route.put') && (protocol === 'http' || protocol === 'tls');
+  return (
+    <MoreMenu
+      name={formatRoute(route)}
+      items={[
+        canEdit && { label: t('action.edit'), onChoose: () => openDialog(edit) },
+        hasDomain(route) && {
+          label: domainText('setup'),
+          onChoose: () => openDialog(() => <DomainDialog route={route} />),
+        },
+        can('route.delete') && { label: t('action.delete'), isDanger: true, onChoose: () => openDialog(confirm) },
+      ]}
+    />
+  );
+}

@@ -1,0 +1,151 @@
+import { useMemo } from 'preact/hooks';
+import { parseSelector } from '../../../../protocol/label-selector.ts';
+import { urlToOpen } from '../../../../protocol/main-url.ts';
+import { isJob } from '../../../../protocol/run-state.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import { appState } from '../../../format/state.ts';
+import { severityOf } from '../../../format/tone.ts';
+import { SectionHead } from '../../../shell/section-head.tsx';
+import { minuteMs } from '../../../store/clock.ts';
+import { linkTo } from '../../../store/link.ts';
+import { useApps, useContainers, useRoutes } from '../../../store/lists.ts';
+import { canCreate } from '../../../store/permissions.ts';
+import { route, setQuery } from '../../../store/router.ts';
+import { bulkText } from '../../../text/bulk-text.ts';
+import { t } from '../../../text/text.ts';
+import { Age } from '../../../ui/age.tsx';
+import { lazy } from '../../../ui/lazy.tsx';
+import { Empty, Panel } from '../../../ui/panel.tsx';
+import { ResourceView } from '../../../ui/resource-view.tsx';
+import { SearchField } from '../../../ui/search-field.tsx';
+import { Status } from '../../../ui/status.tsx';
+import { type Column, Table } from '../../../ui/table.tsx';
+import { MainUrl } from '../../health/overview/workload-card.tsx';
+import { BulkActions, LabelFilter } from './bulk-actions.tsx';
+
+const DatabasesTab = lazy(async () => (await import('../../data/databases/databases-tab.tsx')).DatabasesTab);
+const GroupsTab = lazy(async () => (await import('./groups-tab.tsx')).GroupsTab);
+const SecretsTab = lazy(async () => (await import('./secrets-tab.tsx')).SecretsTab);
+
+const names = ['apps', 'databases', 'groups', 'secrets'] as const;
+
+/** Lists the apps, with tabs for databases, groups and secrets. */
+export function AppsScreen() {
+  const { query } = route.value;
+  const tab = names.find((name) => name === query.get('tab')) ?? 'apps';
+  const search = query.get('q') ?? '';
+  const selector = query.get('selector') ?? '';
+  return (
+    <>
+      <SectionHead
+        filters={
+          tab === 'apps' && (
+            <>
+              <SearchField label={t('app.search')} value={search} onText={(text) => setQuery({ q: text })} />
+              <LabelFilter selector={selector} />
+            </>
+          )
+        }
+      />
+      {tab === 'apps' &&
+        (selector === '' || parseSelector(selector) ? (
+          <AppList search={search.toLowerCase()} selector={selector} />
+        ) : (
+          <Empty title={bulkText('syntax')} />
+        ))}
+      {tab === 'databases' && <DatabasesTab />}
+      {tab === 'groups' && <GroupsTab />}
+      {tab === 'secrets' && <SecretsTab />}
+    </>
+  );
+}
+
+function AppList({ search, selector }: { readonly search: string; readonly selector: string }) {
+  const all = useApps(selector || undefined);
+  const { value: containers, problem } = useContainers();
+  const { value: routes = [] } = useRoutes();
+  const byApp = useMemo(() => Map.groupBy(containers ?? [], ({ group, app }) => `${group}/${app}`), [containers]);
+  const failing = routes.filter(({ problem }) => problem !== undefined);
+  const stateOf = (app: App) => appState(app, byApp.get(nameOf(app)) ?? [], minuteMs.value, failing);
+  return (
+    // Wait for the containers too, or every app would appear to be down.
+    <ResourceView of={{ value: containers && all.value, problem: all.problem ?? problem }}>
+      {(apps) => {
+        const found = apps
+          .filter((app) => nameOf(app).includes(search))
+          .map((app) => ({ app, severity: severityOf(stateOf(app).tone) }))
+          .sort((a, b) => b.severity - a.severity)
+          .map(({ app }) => app);
+        const hasNone = apps.length === 0 && selector === '';
+        const actions =
+          selector !== '' && found.length > 0 ? <BulkActions selector={selector} apps={found} /> : undefined;
+        return (
+          <Panel actions={actions} title={t('app.count', { apps: found.length })} isFlush>
+            {found.length > 0 && (
+              <Table caption={t('nav.apps')} columns={columns(stateOf, routes)} items={found} keyOf={nameOf} />
+            )}
+            {found.length === 0 && !hasNone && <Empty title={t('filter.noResults')} />}
+            {hasNone && (
+              <Empty
+                icon="apps"
+                title={t('app.none')}
+                action={
+                  canCreate() && (
+                    <a class="button" href="#/new">
+                      {t('nav.new')}
+                    </a>
+                  )
+                }
+              >
+                {t('app.noneDescription')}
+              </Empty>
+            )}
+          </Panel>
+        );
+      }}
+    </ResourceView>
+  );
+}
+
+const nameOf = ({ group, name }: App): string => `${group}/${name}`;
+
+function columns(stateOf: (app: App) => ReturnType<typeof appState>, routes: readonly Route[]): readonly Column<App>[] {
+  const routesOf = Map.groupBy(
+    routes.filter(({ internal }) => internal !== true),
+    ({ group, app }) => `${group}/${app}`,
+  );
+  return [
+    { label: t('app.one'), cell: (app) => <a href={linkTo(['apps', app.group, app.name])}>{nameOf(app)}</a> },
+    {
+      label: t('column.state'),
+      cell: (app) => {
+        const { tone, label } = stateOf(app);
+        return <Status tone={tone}>{t(label)}</Status>;
+      },
+    },
+    {
+      label: t('column.replicas'),
+      isNumber: true,
+      cell: (app) => {
+        if (isJob(app)) return '–';
+        const { ready, wanted } = stateOf(app);
+        return app.mode === 'global' ? t('app.readyGlobal', { ready, wanted }) : `${ready}/${wanted}`;
+      },
+    },
+    {
+      label: t('route.urls'),
+      cell: (app) => {
+        const url = urlToOpen({ urls: routesOf.get(nameOf(app))?.flatMap(({ urls }) => urls) ?? [] });
+        return url === undefined ? '–' : <MainUrl urls={[url]} />;
+      },
+    },
+    {
+      label: t('column.clusters'),
+      cell: ({ deployments }) =>
+        deployments.map(({ cluster, version }) => `${cluster} v${version}`).join(', ') || t('app.notDeployed'),
+    },
+    { label: t('column.latest'), cell: ({ latestVersion }) => (latestVersion === 0 ? '–' : `v${latestVersion}`) },
+    { label: t('column.changed'), cell: ({ updatedAt }) => <Age at={updatedAt} /> },
+  ];
+}

@@ -1,0 +1,150 @@
+import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import { call } from '../../../api/client.ts';
+import { linkTo } from '../../../store/link.ts';
+import { useOperation } from '../../../store/lists.ts';
+import { goTo } from '../../../store/router.ts';
+import { t } from '../../../text/text.ts';
+import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
+import { IfAllowed } from '../../../ui/if-allowed.tsx';
+import { lazy } from '../../../ui/lazy.tsx';
+import { Empty, Panel } from '../../../ui/panel.tsx';
+import { RolloutPanel } from '../../foundation/operations/rollout-panel.tsx';
+import { Steps } from '../../foundation/operations/steps.tsx';
+import { isAppOperation } from '../../foundation/operations/subject.tsx';
+import { ContainerTable } from './container-table.tsx';
+import { RestartDialog } from './restart-dialog.tsx';
+import { ScaleDialog } from './scale-dialog.tsx';
+import { SkippedHosts } from './skipped-hosts.tsx';
+
+const AutoscaleDialog = lazy(async () => (await import('./autoscale-dialog.tsx')).AutoscaleDialog);
+const AutoscalePanel = lazy(async () => (await import('./autoscale-panel.tsx')).AutoscalePanel);
+const RollbackDialog = lazy(async () => (await import('./rollback-dialog.tsx')).RollbackDialog);
+
+interface DeploymentPanelProps {
+  readonly name: { readonly group: string; readonly app: string };
+  readonly deployment: Deployment;
+  readonly isGlobal: boolean;
+  readonly isAsleep: boolean;
+  readonly containers: readonly Container[];
+}
+
+/** Shows an app's deployment in one cluster: its containers and the current operation. */
+export function DeploymentPanel({ name, deployment, isGlobal, isAsleep, containers }: DeploymentPanelProps) {
+  const { cluster, version, replicas, operationId, reached = [], autoscale } = deployment;
+  const { value: operation } = useOperation(operationId);
+  const appOperation = operation !== undefined && isAppOperation(operation) ? operation : undefined;
+  const inOrder = containers.toSorted((a, b) => a.replica - b.replica || a.version - b.version);
+  const earlier = reached.filter((one) => one !== version).toReversed();
+  return (
+    <>
+      {appOperation?.rollout !== undefined && (
+        <RolloutPanel {...name} cluster={cluster} operationId={appOperation.id} rollout={appOperation.rollout} />
+      )}
+      {appOperation?.state === 'running' && (
+        <Panel
+          title={t(`kind.${appOperation.kind}`)}
+          isFlush
+          actions={<a href={linkTo(['operations', appOperation.id])}>{t('operation.one')}</a>}
+        >
+          <Steps operation={appOperation} />
+        </Panel>
+      )}
+      <Panel
+        title={
+          isGlobal ? t('app.inClusterGlobal', { cluster, version }) : t('app.inCluster', { cluster, version, replicas })
+        }
+        isFlush
+        actions={
+          <>
+            {!isGlobal && (
+              <IfAllowed permission="app.scale">
+                <button
+                  type="button"
+                  onClick={() =>
+                    openDialog(() => <ScaleDialog name={name} deployment={deployment} replicas={replicas} />)
+                  }
+                >
+                  {t('scale.action')}
+                </button>
+              </IfAllowed>
+            )}
+            {!isGlobal && autoscale === undefined && (
+              <AutoscaleButton name={name} cluster={cluster} replicas={replicas} />
+            )}
+            {replicas > 0 && (
+              <IfAllowed permission="app.restart">
+                <button type="button" onClick={() => openDialog(() => <RestartDialog name={name} cluster={cluster} />)}>
+                  {t('restart.action')}
+                </button>
+              </IfAllowed>
+            )}
+            {earlier.length > 0 && (
+              <IfAllowed permission="app.rollback">
+                <button
+                  type="button"
+                  onClick={() => openDialog(() => <RollbackDialog name={name} cluster={cluster} earlier={earlier} />)}
+                >
+                  {t('rollback.action')}
+                </button>
+              </IfAllowed>
+            )}
+            <IfAllowed permission="app.undeploy">
+              <button
+                type="button"
+                class="quiet"
+                onClick={() => openDialog(() => <Undeploy name={name} cluster={cluster} />)}
+              >
+                {t('undeploy.action')}
+              </button>
+            </IfAllowed>
+          </>
+        }
+      >
+        {containers.length === 0 ? (
+          <Empty title={t(isAsleep ? 'app.wakesOnRequest' : 'app.noContainers')} />
+        ) : (
+          <ContainerTable containers={inOrder} />
+        )}
+      </Panel>
+      {autoscale !== undefined && <AutoscalePanel params={{ ...name, cluster }} policy={autoscale} />}
+      <SkippedHosts skipped={deployment.skipped} />
+    </>
+  );
+}
+
+interface InClusterProps {
+  readonly name: { readonly group: string; readonly app: string };
+  readonly cluster: string;
+}
+
+function AutoscaleButton({ name, cluster, replicas }: InClusterProps & { readonly replicas: number }) {
+  const policy = { min: Math.max(1, replicas), max: Math.max(10, replicas), cpuPercent: 80 };
+  return (
+    <IfAllowed permission="autoscale.set">
+      <button
+        type="button"
+        onClick={() => openDialog(() => <AutoscaleDialog params={{ ...name, cluster }} policy={policy} />)}
+      >
+        {t('autoscale.action')}
+      </button>
+    </IfAllowed>
+  );
+}
+
+function Undeploy({ name, cluster }: InClusterProps) {
+  const onSubmit = async (): Promise<void> => {
+    const operation = await call('undeploy', { params: { ...name, cluster } });
+    goTo(linkTo(['operations', operation.id]));
+  };
+  return (
+    <ActionDialog
+      title={t('undeploy.title', { app: name.app, cluster })}
+      action={t('undeploy.action')}
+      isDanger
+      onSubmit={onSubmit}
+    >
+      <p>{t('undeploy.description')}</p>
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,8 @@
+import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
+import { PendingChanges } from '../../../../store/pending-changes.ts';
+import type { AppEdits } from './app-edits.ts';
+
+/** This file is apart from the editors, so that the app page loads them only when they are needed. */
+export const appChanges = new PendingChanges<AppEdits>();
+
+export const pageOf = ({ group, name }: App): string => `apps/${group}/${name}`;

@@ -1,0 +1,66 @@
+import { useEffect, useState } from 'preact/hooks';
+import type { ApiBody } from '../../../../protocol/api-client.ts';
+import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
+import type { DeploymentPlan } from '../../../../protocol/schemas/workloads/plan.ts';
+import type { Route, RoutePlan } from '../../../../protocol/schemas/traffic/route.ts';
+import { call } from '../../../api/client.ts';
+import { problemOf } from '../../../api/problem.ts';
+import type { AppName } from '../../../store/lists.ts';
+
+/** The debounce delay of the plan request. */
+const PAUSE_MS = 300;
+
+/** The result of a deployment's dry run. */
+export interface PlanResult {
+  /** The latest plan. While `isStale` is set, it belongs to an earlier request. */
+  readonly plan: DeploymentPlan | undefined;
+  /** The routes as they would be added. */
+  readonly routes: readonly Route[];
+  readonly isStale: boolean;
+  /** The reason why the API would reject the current request. */
+  readonly problem: Problem | undefined;
+}
+
+interface PlanResponse {
+  readonly requestKey: string;
+  readonly plan?: DeploymentPlan | undefined;
+  readonly routes?: readonly Route[];
+  readonly problem?: Problem;
+}
+
+/** Validates routes before their app is deployed, and returns them as they would be added. @throws ApiProblem */
+export async function planRoutes(app: AppName, body: ApiBody<'planRoutes'>, signal?: AbortSignal): Promise<RoutePlan> {
+  return body.routes.length === 0 ? { routes: [] } : call('planRoutes', { params: app, body, signal });
+}
+
+/** Requests the plan shortly after the body last changed. Responses to earlier requests are discarded. */
+export function usePlan(
+  app: AppName,
+  body: ApiBody<'planDeployment'> | undefined,
+  query: { readonly keepImageOf?: string | undefined } = {},
+  routeBody: ApiBody<'planRoutes'> = { routes: [] },
+): PlanResult {
+  const [response, setResponse] = useState<PlanResponse>();
+  const requestKey = body === undefined ? undefined : JSON.stringify({ app, body, query, routeBody });
+  useEffect(() => {
+    if (requestKey === undefined) return;
+    const controller = new AbortController();
+    const timer = setTimeout(() => {
+      const { signal } = controller;
+      Promise.all([call('planDeployment', { params: app, query, body, signal }), planRoutes(app, routeBody, signal)])
+        .then(([plan, { routes }]) => signal.aborted || setResponse({ requestKey, plan, routes }))
+        .catch((error: unknown) => signal.aborted || setResponse({ requestKey, problem: problemOf(error) }));
+    }, PAUSE_MS);
+    return () => {
+      clearTimeout(timer);
+      controller.abort();
+    };
+  }, [requestKey]);
+  const isStale = response?.requestKey !== requestKey;
+  return {
+    plan: response?.plan,
+    routes: response?.routes ?? [],
+    isStale,
+    problem: isStale ? undefined : response?.problem,
+  };
+}

@@ -1,0 +1,53 @@
+import { isDnsName, isPathPrefix } from '../../../../protocol/route-syntax.ts';
+import { type Cells, route, stackRoute } from '../../../format/row-formats.ts';
+import { fieldText } from '../../../text/field-text.ts';
+import { LineRows, type LinesProps, type RowColumn } from './rows.tsx';
+
+export const checkPort = (text: string): string | undefined =>
+  /^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= 65_535 ? undefined : fieldText('portError');
+
+const checkDomain = (text: string): string | undefined =>
+  isDnsName(text.toLowerCase().replace(/^\*\.|\.$/g, '')) ? undefined : fieldText('domainError');
+
+const checkPath = (text: string): string | undefined =>
+  isPathPrefix(text.replace(/\/$/, '')) ? undefined : fieldText('pathError');
+
+interface RouteRowsProps extends LinesProps {
+  /** For the routes of a stack. The names are suggestions, so the list may be empty. */
+  readonly services?: readonly string[];
+  /** The ports that the app, or a service, is known to listen on. */
+  readonly portsOf?: (service: string) => readonly number[];
+}
+
+/** Edits the routes of an app, or with `services` those of a stack. The value has the short form of each route on a line. */
+export function RouteRows({ services, portsOf = () => [], ...props }: RouteRowsProps) {
+  const columns = ({ protocol = '', service = '' }: Cells): RowColumn[] => {
+    const domain = { key: 'host', label: fieldText('domain'), check: checkDomain };
+    const address: Readonly<Record<string, RowColumn[]>> = {
+      '': [
+        { ...domain, placeholder: fieldText('automatic') },
+        { key: 'path', label: fieldText('path'), placeholder: '/', check: checkPath, isNarrow: true, isRare: true },
+      ],
+      tls: [{ ...domain, isRequired: true }],
+    };
+    return [
+      ...(services ? [{ key: 'service', label: fieldText('service'), suggestions: services, isRequired: true }] : []),
+      ...(address[protocol] ?? [{ key: 'port', label: fieldText('publicPort'), check: checkPort }]),
+      {
+        key: 'targetPort',
+        label: fieldText('containerPort'),
+        suggestions: portsOf(service).map(String),
+        check: checkPort,
+        isRequired: true,
+        isNarrow: true,
+      },
+      {
+        key: 'protocol',
+        label: fieldText('protocol'),
+        choices: ['', 'tls', 'tcp', 'udp'].map((value) => ({ value, label: (value || 'http').toUpperCase() })),
+        isNarrow: true,
+      },
+    ];
+  };
+  return <LineRows {...props} format={services ? stackRoute : route} columns={columns} add={fieldText('addRoute')} />;
+}

@@ -1,0 +1,87 @@
+import Type from 'typebox';
+import { OFFSITE_BACKUPS, requiresFeature } from '../../features.ts';
+import { limits } from '../../limits.ts';
+import { AppName, ContainerIdSchema, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
+import { command } from '../foundation/request.ts';
+import { WorkerRole } from '../foundation/worker.ts';
+
+/** The blobs that a backup includes. */
+export interface BackupOptions {
+  readonly images?: boolean;
+  readonly snapshots?: boolean;
+}
+
+/** Exists in a mesh that was restored from a backup. */
+export const RestoreRecord = Type.Object({
+  backedUpAt: Timestamp,
+  restoredAt: Timestamp,
+  /** The members and workers at the time of the backup. */
+  hosts: Type.Array(Type.Object({ hostId: HostIdSchema, name: Name, worker: Type.Optional(WorkerRole) }), {
+    maxItems: 2 * limits.members,
+  }),
+  /** While true, no container is scheduled or removed, and no image is garbage-collected. */
+  isWaiting: Type.Boolean(),
+});
+export type RestoreRecord = Type.Static<typeof RestoreRecord>;
+
+/** Exists in a mesh that was restored from an off-site backup. Until it is resumed, the mesh changes no outside system. */
+export const OutsidePause = Type.Object(
+  {
+    /** The host on which the mesh was restored. */
+    hostId: HostIdSchema,
+    hostName: Name,
+    pausedAt: Timestamp,
+    resumedAt: Type.Optional(Timestamp),
+  },
+  requiresFeature(OFFSITE_BACKUPS),
+);
+export type OutsidePause = Type.Static<typeof OutsidePause>;
+
+const Mismatch = Type.Union([
+  Type.Literal('unknown-app'),
+  Type.Literal('other-version'),
+  Type.Literal('extra-replica'),
+  Type.Literal('unknown-run'),
+]);
+export type Mismatch = Type.Static<typeof Mismatch>;
+
+/** The result of comparing the containers that a host brought into a restored mesh with the catalog. */
+export const AdoptionRecord = Type.Object({
+  hostId: HostIdSchema,
+  adopted: Type.Integer({ minimum: 0 }),
+  /** `appState` identifies what users had last requested for the container's app. */
+  unmatched: Type.Record(Type.String(), Type.Object({ reason: Mismatch, appState: Type.String({ maxLength: 64 }) })),
+});
+export type AdoptionRecord = Type.Static<typeof AdoptionRecord>;
+
+export const RestoreStatus = Type.Object(
+  {
+    state: Type.Union([Type.Literal('none'), Type.Literal('waiting'), Type.Literal('finished')]),
+    backedUpAt: Type.Optional(Timestamp),
+    hasReport: Type.Optional(
+      Type.Boolean({ description: 'True after a restore from an off-site backup. See `getRecoveryReport`.' }),
+    ),
+    missingHosts: Type.Array(Name, { description: 'Hosts of the backup that have not rejoined.' }),
+    missingWorkers: Type.Optional(Type.Array(Name, { description: 'Those of them that need a token for a worker.' })),
+    adopted: Type.Integer({ description: 'How many containers were adopted.' }),
+    unmatched: Type.Array(
+      Type.Object({
+        id: ContainerIdSchema,
+        name: Type.String(),
+        hostName: Type.String(),
+        group: Name,
+        app: AppName,
+        reason: Mismatch,
+        isAppPaused: Type.Boolean(),
+      }),
+      { description: 'Containers that do not match the backup. They keep running until a user removes them.' },
+    ),
+  },
+  { $id: 'RestoreStatus' },
+);
+export type RestoreStatus = Type.Static<typeof RestoreStatus>;
+
+export const backupCommands = [
+  command('restore.finish', {}),
+  Object.assign(command('restore.resume', {}), requiresFeature(OFFSITE_BACKUPS)),
+] as const;

@@ -1,0 +1,141 @@
+import Type from 'typebox';
+import { DATABASES, requiresFeature } from '../../features.ts';
+import { AppName, ContainerIdSchema, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
+import { Platforms, ResolvedImageName } from '../images/image.ts';
+import { command, requestBody } from '../foundation/request.ts';
+import { SecretVersionRecord } from '../workloads/secret.ts';
+import { SecretName } from '../workloads/secret-ref.ts';
+import { VersionSpec } from '../workloads/version.ts';
+import { standbySettings } from '../storage/volume.ts';
+
+/** How many earlier volumes a database can keep. */
+export const KEPT_VOLUMES_MAX = 16;
+
+export const DatabaseEngine = Type.Union([
+  Type.Literal('postgres'),
+  Type.Literal('mariadb'),
+  Type.Literal('redis'),
+  Type.Literal('valkey'),
+  Type.Literal('mongodb'),
+]);
+export type DatabaseEngine = Type.Static<typeof DatabaseEngine>;
+
+/** It is short because it becomes part of the names of volumes and temporary apps. */
+export const DatabaseName = Type.String({ ...Name, maxLength: 48 });
+
+const version = Type.String({
+  pattern: '^[0-9]{1,3}(\\.[0-9]{1,3}){0,2}$',
+  description: 'A version of the official image, such as 18 for PostgreSQL or 11.8 for MariaDB.',
+});
+const image = Type.String({
+  ...VersionSpec.properties.image,
+  description: 'A variant of the official image, such as postgis/postgis:18-3.6. Its tag must name the major version.',
+});
+
+/** A volume, with the major version that can read it and the image that it was created with. */
+export const DatabaseData = Type.Object({ volume: AppName, version, image });
+export type DatabaseData = Type.Static<typeof DatabaseData>;
+
+/** Marks the app of the same name as a database. The record outlives the app, until the data is deleted too. */
+export const DatabaseRecord = Type.Object(
+  {
+    group: Name,
+    name: DatabaseName,
+    engine: DatabaseEngine,
+    ...DatabaseData.properties,
+    user: Name,
+    databaseName: Name,
+    passwordSecret: SecretName,
+    /** The volumes that imports and upgrades have replaced, oldest first. */
+    keptVolumes: Type.Array(DatabaseData, { maxItems: KEPT_VOLUMES_MAX }),
+    /** The latest import, upgrade or removal. Only one runs at a time. */
+    operationId: Type.Optional(OperationIdSchema),
+    createdAt: Timestamp,
+  },
+  requiresFeature(DATABASES),
+);
+export type DatabaseRecord = Type.Static<typeof DatabaseRecord>;
+
+export const Database = Type.Object(
+  {
+    ...DatabaseRecord.properties,
+    status: Type.Union(
+      [
+        Type.Literal('ready'),
+        Type.Literal('starting'),
+        Type.Literal('unavailable'),
+        Type.Literal('stopped'),
+        Type.Literal('busy'),
+        Type.Literal('removed'),
+      ],
+      {
+        description: '`busy`: the operation `operationId` is running. `removed`: only the data and the password exist.',
+      },
+    ),
+    host: Type.String({ description: 'The DNS name for the apps of its group.' }),
+    port: Type.Integer(),
+    containerId: Type.Optional(ContainerIdSchema),
+    shellCommand: Type.Array(Type.String(), {
+      description: "Starts the engine's client in the container, signed in. Further arguments go to the client.",
+    }),
+  },
+  { $id: 'Database' },
+);
+export type Database = Type.Static<typeof Database>;
+
+export const DatabaseConnection = Type.Object(
+  { url: Type.String(), password: Type.String() },
+  { $id: 'DatabaseConnection' },
+);
+export type DatabaseConnection = Type.Static<typeof DatabaseConnection>;
+
+const choice = { version: Type.Optional(version), image: Type.Optional(image) };
+
+export const DatabaseRequest = requestBody(
+  'DatabaseRequest',
+  {
+    name: DatabaseName,
+    engine: DatabaseEngine,
+    ...choice,
+    cluster: Type.Optional(Name),
+    volume: Type.Optional(
+      Type.String({ ...AppName, description: 'A kept volume of the removed database to start on.' }),
+    ),
+    ...Type.Pick(VersionSpec, ['memoryBytes', 'constraints']).properties,
+    ...standbySettings,
+  },
+  'Give at most one of `version` and `image`. Default: those of the kept data, or a recent version of the official image.',
+);
+export type DatabaseRequest = Type.Static<typeof DatabaseRequest>;
+
+export const DatabaseUpgradeRequest = requestBody(
+  'DatabaseUpgradeRequest',
+  choice,
+  'Give one of `version` and `image`.',
+);
+export type DatabaseUpgradeRequest = Type.Static<typeof DatabaseUpgradeRequest>;
+
+/** The digest and platforms of an image. */
+export const databaseImagePin = {
+  resolvedImage: Type.Optional(ResolvedImageName),
+  platforms: Type.Optional(Platforms),
+};
+
+const databaseCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) => {
+  const schema = command(kind, { group: Name, database: DatabaseName, ...properties });
+  return Type.Object(schema.properties, { additionalProperties: false, ...requiresFeature(DATABASES) });
+};
+
+export const databaseCommands = [
+  // Stores the record and the password. `DatabasesApi.create` sends it, and then deploys the app.
+  databaseCommand('database.create', {
+    engine: DatabaseEngine,
+    image,
+    volume: Type.Optional(AppName),
+    encryptedPassword: SecretVersionRecord.properties.encrypted,
+  }),
+  databaseCommand('database.delete', { volumes: Type.Optional(Type.Boolean()) }),
+  databaseCommand('database.import', {}),
+  databaseCommand('database.upgrade', { image, ...databaseImagePin }),
+  databaseCommand('database-operation.cancel', { operationId: OperationIdSchema }),
+] as const;

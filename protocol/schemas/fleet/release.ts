@@ -1,0 +1,106 @@
+import Type from 'typebox';
+import { HARDENING, requiresFeature } from '../../features.ts';
+import { limits } from '../../limits.ts';
+import { Bytes, HostIdSchema, OperationIdSchema, Timestamp } from '../foundation/common.ts';
+import { command, orNull, requestBody } from '../foundation/request.ts';
+
+export const releaseLimits = { archives: 8, archiveBytes: 256 * 1024 ** 2, restartMs: 10 * 60_000 } as const;
+
+/** It is used as a directory name. */
+export const ReleaseId = Type.String({ pattern: '^[0-9][0-9A-Za-z.+_-]{0,95}$' });
+
+/** The file release.json in an archive. */
+export const ReleaseManifest = Type.Object({
+  id: ReleaseId,
+  version: ReleaseId,
+  platform: Type.String({ pattern: '^linux-[a-z0-9]{1,16}$' }),
+  features: Type.Array(Type.String({ maxLength: 64 }), { maxItems: 256 }),
+});
+export type ReleaseManifest = Type.Static<typeof ReleaseManifest>;
+
+const since = requiresFeature(HARDENING);
+const Sha256 = Type.String({ pattern: '^[0-9a-f]{64}$' });
+const Archives = Type.Array(Sha256, { maxItems: 64, ...since });
+
+/** The second line of a minisign public key file. */
+export const PublicKey = Type.String({ pattern: '^RW[Q-T][A-Za-z0-9+/]{53}$', ...since });
+
+export const ReleaseKey = requestBody(
+  'ReleaseKey',
+  { publicKey: orNull(PublicKey) },
+  'The minisign public key that releases must be signed with, or null if none is pinned.',
+);
+export type ReleaseKey = Type.Static<typeof ReleaseKey>;
+
+export const ReleaseSignature = requestBody('ReleaseSignature', {
+  checksums: Type.String({ maxLength: 65_536, description: 'The text of SHA256SUMS.' }),
+  signature: Type.String({ maxLength: 16_384, description: 'The text of SHA256SUMS.minisig.' }),
+});
+export type ReleaseSignature = Type.Static<typeof ReleaseSignature>;
+
+/** The checksums of the archives that an admin accepted for one upgrade without the pinned key's signature. */
+export const unverified = Type.Optional(Archives);
+
+export const ReleaseArchive = Type.Object(
+  {
+    ...ReleaseManifest.properties,
+    sha256: Sha256,
+    sizeBytes: Bytes,
+    createdAt: Timestamp,
+    /** The key with which an agent has verified the archive's checksum. */
+    signedBy: Type.Optional(PublicKey),
+  },
+  { $id: 'ReleaseArchive' },
+);
+export type ReleaseArchive = Type.Static<typeof ReleaseArchive>;
+
+export const UpgradeStep = Type.Object({
+  hostId: HostIdSchema,
+  hostName: Type.String({ maxLength: 63 }),
+  step: Type.Union([
+    Type.Literal('waiting'),
+    Type.Literal('downloading'),
+    Type.Literal('restarting'),
+    Type.Literal('done'),
+    Type.Literal('failed'),
+    Type.Literal('skipped'),
+  ]),
+});
+export type UpgradeStep = Type.Static<typeof UpgradeStep>;
+
+export const UpgradeRequest = Type.Object(
+  {
+    release: ReleaseId,
+    force: Type.Optional(
+      Type.Boolean({ description: 'Accept a release that lacks features of the running one. Implies allowDowngrade.' }),
+    ),
+    allowDowngrade: Type.Optional(Type.Boolean({ description: 'Accept a version that is older than that of a host.' })),
+    allowUnverified: Type.Optional(
+      Type.Boolean({ description: 'Accept a release that the pinned key has not signed.' }),
+    ),
+    skipOffline: Type.Optional(Type.Boolean({ description: 'Leave out the hosts that do not respond.' })),
+  },
+  { additionalProperties: false, $id: 'UpgradeRequest' },
+);
+export type UpgradeRequest = Type.Static<typeof UpgradeRequest>;
+
+export const releaseCommands = [
+  command('release.add', { archive: ReleaseArchive }),
+  command('mesh-upgrade.start', {
+    release: ReleaseId,
+    steps: Type.Array(UpgradeStep, { maxItems: limits.members }),
+    unverified,
+  }),
+  Type.Object(
+    { kind: Type.Literal('release.verify'), archives: Archives, signedBy: PublicKey },
+    { additionalProperties: false, ...since },
+  ),
+  Type.Object(
+    { kind: Type.Literal('release-key.set'), ...ReleaseKey.properties },
+    { additionalProperties: false, ...since },
+  ),
+  command('mesh-upgrade.control', {
+    operationId: OperationIdSchema,
+    action: Type.Union([Type.Literal('pause'), Type.Literal('resume'), Type.Literal('cancel')]),
+  }),
+] as const;

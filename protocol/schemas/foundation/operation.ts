@@ -1,0 +1,821 @@
+import Type from 'typebox';
+import {
+  DATABASES,
+  MACHINE_POOLS,
+  OFFSITE_BACKUPS,
+  POINT_IN_TIME,
+  REGISTRY_STORAGE,
+  ROLLING_REBOOTS,
+  requiresFeature,
+  STACK_FORKS,
+  STACK_SOURCES,
+  STANDBY_VOLUMES,
+  ZONE_AFFINITY,
+} from '../../features.ts';
+import type { OperationId } from '../../ids.ts';
+import { limits } from '../../limits.ts';
+import { BackupSource } from '../data/backup-source.ts';
+import {
+  AppName,
+  Bytes,
+  ContainerIdSchema,
+  HostIdSchema,
+  Name,
+  OperationIdSchema,
+  Problem,
+  Timestamp,
+  VolumeName,
+} from './common.ts';
+import { Role } from './credential.ts';
+import { DatabaseData, DatabaseName, databaseImagePin, KEPT_VOLUMES_MAX } from '../data/database.ts';
+import { ContainerPhase, PullProgress } from './host.ts';
+import { DigestSchema, RepositoryName } from '../images/image.ts';
+import { CodedMessage, codedDetail, detailOf } from './message.ts';
+import { type BackupOperationKind, backupOperationFields } from '../data/offsite-backup.ts';
+import { rebootOperationFields } from '../fleet/reboot.ts';
+import { ReleaseId, UpgradeStep, unverified } from '../fleet/release.ts';
+import { RolloutView } from '../workloads/rollout.ts';
+import { AwaitedPorts } from '../traffic/route-health.ts';
+import { RunId } from '../workloads/run.ts';
+import { SnapshotTask, StackSnapshotId } from '../storage/snapshot.ts';
+import { DataNotices, RestoreTargets, StackSnapshotRecord, snapshotOptions } from '../stacks/stack-snapshot.ts';
+
+/** The rule that made a host refuse replicas, or made the auctioneer exclude the host. */
+export const RefusalRule = Type.Union([
+  Type.Literal('not-alive'),
+  Type.Literal('cordoned'),
+  Type.Literal('draining'),
+  Type.Literal('volume'),
+  Type.Literal('affinity'),
+  Type.Literal('anti-affinity'),
+  Type.Literal('not-in-cluster'),
+  Type.Literal('constraint'),
+  Type.Literal('platform'),
+  Type.Literal('low-disk'),
+  Type.Literal('failed-before'),
+  Type.Literal('engine-unreachable'),
+  Type.Literal('network-unavailable'),
+  Type.Literal('insufficient-memory'),
+  Type.Literal('insufficient-cpu'),
+  Type.Literal('port-taken'),
+  Type.Literal('max-per-host'),
+  Type.Literal('too-many-containers'),
+  Type.Literal('no-answer'),
+  Type.Literal('lower-score'),
+  Type.Literal('quota'),
+]);
+export type RefusalRule = Type.Static<typeof RefusalRule>;
+
+/** The longest `detail` of a refusal. */
+export const REFUSAL_DETAIL_MAX = 1_024;
+
+/** Explains why a host took no replicas, or no more: the rule, a text for users, and the numbers in that text. */
+export const Refusal = Type.Object(
+  {
+    hostId: HostIdSchema,
+    hostName: Type.String({ maxLength: 63 }),
+    rule: RefusalRule,
+    detail: Type.String({ maxLength: REFUSAL_DETAIL_MAX }),
+    codedDetail,
+    numbers: Type.Record(Type.String({ maxLength: 64 }), Type.Number(), { maxProperties: 16 }),
+    /** True if a retry may succeed soon, because other auctions hold the missing capacity or the host did not respond. */
+    transient: Type.Boolean(),
+  },
+  { $id: 'Refusal' },
+);
+export type Refusal = Type.Static<typeof Refusal>;
+
+/** An eligible host that cannot take its replica of a global app for now. It keeps the container that it has, if any. */
+export const SkippedHost = Type.Object({
+  hostId: HostIdSchema,
+  hostName: Refusal.properties.hostName,
+  /** The version that it cannot take. */
+  version: Type.Integer({ minimum: 1 }),
+  rule: RefusalRule,
+  /** Present for the first 16 hosts. */
+  detail: Type.Optional(Refusal.properties.detail),
+  codedDetail,
+});
+export type SkippedHost = Type.Static<typeof SkippedHost>;
+
+/** A host's offer in an auction. */
+export const OfferView = Type.Object(
+  {
+    hostId: HostIdSchema,
+    hostName: Type.String({ maxLength: 63 }),
+    zone: Type.String({ maxLength: 128 }),
+    /** The number of replicas that the host can take. */
+    slots: Type.Integer({ minimum: 0 }),
+    /** The number of the app's replicas already on the host. */
+    appReplicas: Type.Integer({ minimum: 0 }),
+    memoryFreeBytes: Bytes,
+    memoryAllocatableBytes: Bytes,
+    imagePresent: Type.Boolean(),
+    containers: Type.Integer({ minimum: 0 }),
+    /** The host's containers that match a preferred affinity (`companions`) or a preferred anti-affinity (`rivals`). */
+    companions: Type.Optional(Type.Integer({ minimum: 0 })),
+    rivals: Type.Optional(Type.Integer({ minimum: 0 })),
+    /** Failures of this app on this host in the last five minutes. */
+    recentFailures: Type.Integer({ minimum: 0 }),
+    /** The number of replicas awarded to the host. */
+    awarded: Type.Integer({ minimum: 0 }),
+  },
+  { $id: 'OfferView' },
+);
+export type OfferView = Type.Static<typeof OfferView>;
+
+/** The record of one auction round: the offers, the refusals and the awards. */
+export const Decision = Type.Object(
+  {
+    at: Timestamp,
+    version: Type.Optional(Type.Integer({ minimum: 1, description: 'The app version that was being placed.' })),
+    auctioneer: HostIdSchema,
+    wanted: Type.Integer({ minimum: 0 }),
+    offers: Type.Array(OfferView, { maxItems: limits.members }),
+    refusals: Type.Array(Refusal, { maxItems: limits.members }),
+    placed: Type.Array(
+      Type.Object({ replica: Type.Integer({ minimum: 0 }), containerId: ContainerIdSchema, hostId: HostIdSchema }),
+      { maxItems: limits.replicas },
+    ),
+    notes: Type.Optional(
+      Type.Array(detailOf(REFUSAL_DETAIL_MAX), {
+        ...requiresFeature(ZONE_AFFINITY),
+        maxItems: limits.affinities,
+        description:
+          'What a preemption displaces, and for each `near` rule, the zones that it prefers or why it was ignored.',
+      }),
+    ),
+  },
+  { $id: 'Decision' },
+);
+export type Decision = Type.Static<typeof Decision>;
+
+const AppOperationKind = Type.Union([
+  Type.Literal('deploy'),
+  Type.Literal('upgrade'),
+  Type.Literal('restart'),
+  Type.Literal('rollback'),
+  Type.Literal('scale'),
+  Type.Literal('delete-app'),
+  Type.Literal('undeploy'),
+]);
+const MoveOperationKind = Type.Union([Type.Literal('drain'), Type.Literal('rebalance')]);
+const ImageOperationKind = Type.Union([Type.Literal('preheat'), Type.Literal('verify'), Type.Literal('collect')]);
+export const OperationState = Type.Union([
+  Type.Literal('running'),
+  Type.Literal('succeeded'),
+  Type.Literal('failed'),
+  Type.Literal('cancelled'),
+]);
+export type OperationState = Type.Static<typeof OperationState>;
+
+/** The fields that all operations share. */
+const common = {
+  id: OperationIdSchema,
+  state: OperationState,
+  createdAt: Timestamp,
+  finishedAt: Type.Optional(Timestamp),
+  actor: Type.String({ maxLength: 128 }),
+  acceptedBy: HostIdSchema,
+  cancelRequested: Type.Optional(Type.Boolean()),
+  problem: Type.Optional(Problem),
+};
+
+/** An operation on an app, as stored in the catalog. It does not include the progress of containers, which hosts report themselves. */
+export const AppOperationRecord = Type.Object({
+  ...common,
+  kind: AppOperationKind,
+  group: Name,
+  app: AppName,
+  appUid: Type.String({ maxLength: 64 }),
+  cluster: Type.Optional(Name),
+  version: Type.Optional(Type.Integer({ minimum: 1 })),
+  replicas: Type.Optional(Type.Integer({ minimum: 0 })),
+  /** Jobs only: the run that the deploy started, or the earlier run of the same version that made another one unnecessary. */
+  runId: Type.Optional(RunId),
+  /** Present for a global app only: the first 16 hosts that the operation goes on without. */
+  skipped: Type.Optional(Type.Array(SkippedHost, { maxItems: 16 })),
+  /** The deployment before this operation, which is restored if the operation fails. Absent if there was none. */
+  previous: Type.Optional(
+    Type.Object({ version: Type.Integer({ minimum: 1 }), replicas: Type.Integer({ minimum: 0 }) }),
+  ),
+  /** Whether this operation created the app or the version. If it fails, they are deleted again. */
+  created: Type.Optional(Type.Object({ app: Type.Boolean(), version: Type.Boolean() })),
+  /** The number of containers that it removes, relative to the desired state when it was accepted. Absent means 0. */
+  toRemove: Type.Optional(Type.Integer({ minimum: 0 })),
+  awaitedPorts: Type.Optional(AwaitedPorts),
+  /** Present if replicas have had to wait for a machine pool. */
+  awaitedMachines: Type.Optional(Type.Object(detailOf(1_024).properties, requiresFeature(MACHINE_POOLS))),
+  /** The latest auction rounds, newest last. */
+  decisions: Type.Array(Decision, { maxItems: 16 }),
+  /** The containers that failed, newest last. */
+  failures: Type.Array(
+    Type.Object({
+      containerId: ContainerIdSchema,
+      replica: Type.Integer({ minimum: 0 }),
+      hostId: HostIdSchema,
+      version: Type.Optional(Type.Integer({ minimum: 1 })),
+      code: Type.String({ maxLength: 64 }),
+      detail: Type.String({ maxLength: 4_096 }),
+      codedDetail,
+    }),
+    { maxItems: 32 },
+  ),
+});
+export type AppOperationRecord = Type.Static<typeof AppOperationRecord>;
+
+/** The result of one host's part of an image operation. */
+export const HostResult = Type.Object({
+  hostId: HostIdSchema,
+  ok: Type.Boolean(),
+  /** The error or the findings. Empty if there is nothing to report. */
+  detail: Type.String({ maxLength: 1_024 }),
+  codedDetail,
+  /** The bytes downloaded, verified or freed. */
+  bytes: Bytes,
+});
+export type HostResult = Type.Static<typeof HostResult>;
+
+/**
+ * An operation that several hosts perform on their images: pull an image (`preheat`), check stored blobs (`verify`), or
+ * garbage-collect (`collect`). It does not include progress, which hosts report themselves.
+ */
+export const ImageOperationRecord = Type.Object({
+  ...common,
+  kind: ImageOperationKind,
+  /** `preheat` only: the image reference as given, and the repository and digest that it resolved to. */
+  image: Type.Optional(
+    Type.Object({ reference: Type.String({ maxLength: 512 }), repository: RepositoryName, digest: DigestSchema }),
+  ),
+  /** `collect` only: content younger than this is kept. If absent, the default grace period applies. */
+  graceMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 365 * 86_400_000 })),
+  /** `verify` only: the hosts share the objects of the bucket, instead of reading their own blobs. */
+  isBucket: Type.Optional(Type.Boolean(requiresFeature(REGISTRY_STORAGE))),
+  hosts: Type.Array(HostIdSchema, { minItems: 1, maxItems: limits.members }),
+  /** One result per host. Empty until the operation ends. */
+  results: Type.Array(HostResult, { maxItems: limits.members }),
+});
+export type ImageOperationRecord = Type.Static<typeof ImageOperationRecord>;
+
+/** A container that must move to another host. */
+export const Move = Type.Object(
+  {
+    containerId: ContainerIdSchema,
+    group: Name,
+    app: AppName,
+    cluster: Name,
+    replica: Type.Integer({ minimum: 0 }),
+    /** The host that it is moving from. */
+    hostId: HostIdSchema,
+    /** The reason for the move, for users. */
+    why: Type.Optional(Type.String({ maxLength: 256 })),
+    /** Present in a rebalance plan only. An operation does not store it, so that its record stays within the size limit. */
+    codedWhy: Type.Optional(CodedMessage),
+  },
+  { additionalProperties: false, $id: 'Move' },
+);
+export type Move = Type.Static<typeof Move>;
+
+/** A container that had not moved when its operation ended. */
+const UnmovedContainer = Type.Object({
+  containerId: ContainerIdSchema,
+  /** `lost`: it was stopped before a replacement was ready. `stayed`: it is still on its host. */
+  outcome: Type.Union([Type.Literal('lost'), Type.Literal('stayed')]),
+  detail: Type.String({ maxLength: 1_024 }),
+  codedDetail,
+});
+
+/**
+ * An operation that moves containers: all containers of one host (`drain`), or enough to balance the hosts (`rebalance`). The
+ * steward of each app moves its containers. The record does not include progress.
+ */
+export const MoveOperationRecord = Type.Object({
+  ...common,
+  kind: MoveOperationKind,
+  /** The host being drained. */
+  hostId: Type.Optional(HostIdSchema),
+  /** The host's name when the drain was requested. It is stored because the host may leave the mesh afterwards. */
+  hostName: Type.Optional(Name),
+  /** `drain` only: containers that have not moved by this time are stopped. */
+  deadlineAt: Type.Optional(Timestamp),
+  /** `drain` only: the host's volumes move too. Each move is a volume operation with this `drainId`. */
+  moveVolumes: Type.Optional(Type.Boolean()),
+  /** The containers to move, as of the request. If there are more than `limits.moves`, only the first ones are listed. */
+  moves: Type.Array(Move, { maxItems: limits.moves }),
+  /** Empty until the operation ends. */
+  unmoved: Type.Array(UnmovedContainer, { maxItems: limits.moves }),
+});
+export type MoveOperationRecord = Type.Static<typeof MoveOperationRecord>;
+
+const VolumeOperationKind = Type.Union([
+  Type.Literal('volume-create'),
+  Type.Literal('volume-move'),
+  Type.Literal('volume-reset'),
+  Type.Literal('volume-snapshot'),
+  Type.Literal('volume-restore'),
+  Type.Literal('volume-failover', requiresFeature(STANDBY_VOLUMES)),
+]);
+
+/** An operation on the data of volumes. One host performs it, and writes its progress to the record. */
+export const VolumeOperationRecord = Type.Object({
+  ...common,
+  kind: VolumeOperationKind,
+  group: Name,
+  /** The requested volume. A move adds those that are mounted together with it. */
+  volumes: Type.Array(VolumeName, { minItems: 1, maxItems: limits.volumesPerMove }),
+  /** The host that performs the operation. For a move, this is the source. */
+  hostId: HostIdSchema,
+  toHostId: Type.Optional(HostIdSchema),
+  /** The drain that started this move. */
+  drainId: Type.Optional(OperationIdSchema),
+  /** The snapshot or restore of a stack that this is a part of. That operation names the snapshots and sources. */
+  parentId: Type.Optional(Type.Unsafe<OperationId>({ ...OperationIdSchema, ...requiresFeature(POINT_IN_TIME) })),
+  snapshot: Type.Optional(SnapshotTask),
+  /** The off-site backup that a restore reads, instead of a snapshot. */
+  backup: Type.Optional(BackupSource),
+  /** The Docker volume to adopt. */
+  adopt: Type.Optional(Type.String({ maxLength: 255 })),
+  /** A move is `copying` while the app runs and `finalizing` while it is stopped. Once it is `switched`, only the target is current. */
+  phase: Type.Union([
+    Type.Literal('pending'),
+    Type.Literal('copying'),
+    Type.Literal('stopping'),
+    Type.Literal('finalizing'),
+    Type.Literal('starting'),
+    Type.Literal('switched'),
+  ]),
+  bytes: Bytes,
+  /** An estimate, or 0 while unknown. */
+  totalBytes: Bytes,
+  /** How long a snapshot has paused or stopped the app. */
+  pausedMs: Type.Optional(Type.Integer({ minimum: 0, ...requiresFeature(POINT_IN_TIME) })),
+});
+export type VolumeOperationRecord = Type.Static<typeof VolumeOperationRecord>;
+
+const StackOperationKind = Type.Union([
+  Type.Literal('stack-deploy'),
+  Type.Literal('stack-rollback'),
+  Type.Literal('stack-remove'),
+  Type.Literal('stack-fork', requiresFeature(STACK_FORKS)),
+]);
+
+/** `recreate`: the app is deleted first, because its mode or cluster changes. */
+export const ServiceChange = Type.Union([
+  Type.Literal('create'),
+  Type.Literal('update'),
+  Type.Literal('recreate'),
+  Type.Literal('unchanged'),
+  Type.Literal('remove'),
+]);
+
+/** The progress of one service in a stack operation. */
+export const ServiceStep = Type.Object({
+  name: AppName,
+  change: ServiceChange,
+  /** Present if the step is the release command of this service. `name` is then the command's job. */
+  releaseOf: Type.Optional(Type.String({ ...AppName, ...requiresFeature(STACK_SOURCES) })),
+  /** The stack snapshot that is taken before the release command. */
+  snapshot: Type.Optional(Type.String({ ...StackSnapshotId, ...requiresFeature(POINT_IN_TIME) })),
+  /** `waiting` for its dependencies or a retry. Once the operation has ended, it means that the service was not touched, or was left starting. */
+  state: Type.Union([
+    Type.Literal('waiting'),
+    Type.Literal('running'),
+    Type.Literal('done'),
+    Type.Literal('failed'),
+    Type.Literal('reverting'),
+    Type.Literal('reverted'),
+  ]),
+  /** The app's own operation. */
+  operationId: Type.Optional(OperationIdSchema),
+  attempts: Type.Integer({ minimum: 0 }),
+  /** What it is waiting for, or why it failed. */
+  detail: Type.Optional(Type.String({ maxLength: 1_024 })),
+  codedDetail,
+});
+export type ServiceStep = Type.Static<typeof ServiceStep>;
+
+/** An operation on a stack, which starts one operation per service. Its `problem` is set as soon as it begins to revert. */
+export const StackOperationRecord = Type.Object({
+  ...common,
+  kind: StackOperationKind,
+  group: Name,
+  /** The role of `actor`, on whose behalf the services are deployed. */
+  actorRole: Role,
+  phase: Type.Union([
+    Type.Literal('preparing'),
+    Type.Literal('deploying'),
+    Type.Literal('removing'),
+    Type.Literal('reverting'),
+    Type.Literal('copying', requiresFeature(STACK_FORKS)),
+  ]),
+  services: Type.Array(ServiceStep),
+  /** Forks only: what the operation does before it deploys the services, or after it has removed them. */
+  activity: Type.Optional(Type.Object(detailOf(512).properties, requiresFeature(STACK_FORKS))),
+  /** A keyed hash of the request. */
+  digest: Type.Optional(Type.String({ maxLength: 64 })),
+  /** `stack-remove` only: the volumes that were created since this time are deleted too. */
+  volumesSince: Type.Optional(Timestamp),
+});
+export type StackOperationRecord = Type.Static<typeof StackOperationRecord>;
+
+const DatabaseOperationKind = Type.Union([
+  Type.Literal('database-import'),
+  Type.Literal('database-upgrade'),
+  Type.Literal('database-remove'),
+]);
+
+/** An operation on a database. Its `problem` is set as soon as it begins to revert. */
+export const DatabaseOperationRecord = Type.Object(
+  {
+    ...common,
+    kind: DatabaseOperationKind,
+    group: Name,
+    database: DatabaseName,
+    actorRole: Role,
+    /** After `preparing`, an import is `waiting` for its dump, and an upgrade is `stopping` the database. Both then go on to `loading`. */
+    phase: Type.Union([
+      Type.Literal('preparing'),
+      Type.Literal('waiting'),
+      Type.Literal('stopping'),
+      Type.Literal('loading'),
+      Type.Literal('switching'),
+      Type.Literal('reverting'),
+      Type.Literal('removing'),
+    ]),
+    /** How much of the compressed dump has been loaded. */
+    bytes: Bytes,
+    /** The deployment that a failure returns to. */
+    from: Type.Optional(Type.Object({ cluster: Name, appVersion: Type.Integer({ minimum: 1 }) })),
+    to: Type.Optional(Type.Object({ ...DatabaseData.properties, ...databaseImagePin })),
+    /** True if the operation failed after clients could reach the new volume. */
+    hasSwitched: Type.Optional(Type.Boolean()),
+    /** How often the revert has failed. */
+    attempt: Type.Optional(Type.Integer({ minimum: 0 })),
+    /** `database-remove` only: present if these volumes and the password are deleted too. */
+    deletedVolumes: Type.Optional(Type.Array(VolumeName, { maxItems: KEPT_VOLUMES_MAX + 1 })),
+  },
+  requiresFeature(DATABASES),
+);
+export type DatabaseOperationRecord = Type.Static<typeof DatabaseOperationRecord>;
+
+const StackDataOperationKind = Type.Union([Type.Literal('snapshot-stack'), Type.Literal('restore-stack')]);
+
+/** An operation on the volumes of a stack as one. Hosts perform its `parts`, and the steward decides when all may go on. */
+export const StackDataOperationRecord = Type.Object(
+  {
+    ...common,
+    kind: StackDataOperationKind,
+    group: Name,
+    /** The stack snapshot that is taken or restored. */
+    snapshot: Type.Optional(StackSnapshotId),
+    /** A restore is `copying` while the apps run. Once it is `starting`, all volumes are switched and it cannot fail. */
+    phase: Type.Union([Type.Literal('copying'), Type.Literal('stopping'), Type.Literal('starting')]),
+    /** One volume operation for each host and group. */
+    parts: Type.Array(Type.Object({ id: OperationIdSchema, hostId: HostIdSchema }), {
+      maxItems: limits.stackSnapshotVolumes,
+    }),
+    notices: DataNotices,
+    /** `snapshot-stack` only: the record to write, until it is written. */
+    draft: Type.Optional(StackSnapshotRecord),
+    ...snapshotOptions,
+    /** `restore-stack` only. */
+    targets: Type.Optional(RestoreTargets),
+  },
+  requiresFeature(POINT_IN_TIME),
+);
+export type StackDataOperationRecord = Type.Static<typeof StackDataOperationRecord>;
+
+/** An operation that upgrades Shoal itself, one host at a time and in the order of `steps`. */
+export const MeshUpgradeRecord = Type.Object({
+  ...common,
+  kind: Type.Literal('mesh-upgrade'),
+  release: ReleaseId,
+  steps: Type.Array(UpgradeStep, { maxItems: limits.members }),
+  unverified,
+  stepStartedAt: Timestamp,
+  /** Increases when the upgrade is resumed, so that a failed host tries again. */
+  attempt: Type.Integer({ minimum: 1 }),
+  /** Why the upgrade is paused. Its state is still `running`. */
+  paused: Type.Optional(Type.Object({ detail: Type.String({ maxLength: 1_024 }), codedDetail })),
+});
+export type MeshUpgradeRecord = Type.Static<typeof MeshUpgradeRecord>;
+
+/** A backup to an off-site target, or a prune or check of that target. */
+export const BackupOperationRecord = Type.Object(
+  { ...common, ...backupOperationFields },
+  requiresFeature(OFFSITE_BACKUPS),
+);
+export type BackupOperationRecord = Type.Static<typeof BackupOperationRecord>;
+
+/** Reboots hosts one at a time, in the order of `steps`. */
+export const RebootOperationRecord = Type.Object(
+  { ...common, ...rebootOperationFields },
+  requiresFeature(ROLLING_REBOOTS),
+);
+export type RebootOperationRecord = Type.Static<typeof RebootOperationRecord>;
+
+export const OperationRecord = Type.Union([
+  AppOperationRecord,
+  ImageOperationRecord,
+  MoveOperationRecord,
+  VolumeOperationRecord,
+  StackOperationRecord,
+  MeshUpgradeRecord,
+  RebootOperationRecord,
+  DatabaseOperationRecord,
+  BackupOperationRecord,
+  StackDataOperationRecord,
+]);
+export type OperationRecord = Type.Static<typeof OperationRecord>;
+
+type ImageKind = Type.Static<typeof ImageOperationKind>;
+const imageKinds: ReadonlySet<string> = new Set<ImageKind>(['preheat', 'verify', 'collect']);
+
+/** Checks whether an operation, or its record, is an image operation. */
+export const isImageOperation = <T extends Pick<OperationRecord, 'kind'>>(
+  operation: T,
+): operation is Extract<T, { kind: ImageKind }> => imageKinds.has(operation.kind);
+
+type MoveKind = Type.Static<typeof MoveOperationKind>;
+const moveKinds: ReadonlySet<string> = new Set<MoveKind>(['drain', 'rebalance']);
+
+/** Checks whether an operation moves containers between hosts. */
+export const isMoveOperation = <T extends Pick<OperationRecord, 'kind'>>(
+  operation: T,
+): operation is Extract<T, { kind: MoveKind }> => moveKinds.has(operation.kind);
+
+type VolumeKind = Type.Static<typeof VolumeOperationKind>;
+
+/** Checks whether an operation works on the data of volumes. */
+export const isVolumeOperation = <T extends Pick<OperationRecord, 'kind'>>(
+  operation: T,
+): operation is Extract<T, { kind: VolumeKind }> => operation.kind.startsWith('volume-');
+
+type StackKind = Type.Static<typeof StackOperationKind>;
+
+/** Checks whether an operation deploys or removes a stack. */
+export const isStackOperation = <T extends Pick<OperationRecord, 'kind'>>(
+  operation: T,
+): operation is Extract<T, { kind: StackKind }> => operation.kind.startsWith('stack-');
+
+type DatabaseKind = Type.Static<typeof DatabaseOperationKind>;
+
+/** Checks whether an operation imports into, upgrades or removes a database. */
+export const isDatabaseOperation = <T extends Pick<OperationRecord, 'kind'>>(
+  operation: T,
+): operation is Extract<T, { kind: DatabaseKind }> => operation.kind.startsWith('database-');
+
+type StackDataKind = Type.Static<typeof StackDataOperationKind>;
+
+/** Checks whether an operation snapshots or restores a whole stack. */
+export const isStackDataOperation = <T extends Pick<OperationRecord, 'kind'>>(
+  operation: T,
+): operation is Extract<T, { kind: StackDataKind }> =>
+  operation.kind === 'snapshot-stack' || operation.kind === 'restore-stack';
+
+const backupKinds: ReadonlySet<string> = new Set<BackupOperationKind>(['backup-run', 'backup-prune', 'backup-check']);
+
+/** Checks whether an operation works on an off-site target. */
+export const isBackupOperation = <T extends Pick<OperationRecord, 'kind'>>(
+  operation: T,
+): operation is Extract<T, { kind: BackupOperationKind }> => backupKinds.has(operation.kind);
+
+/** Checks whether an operation changes one app. */
+export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
+  operation: T,
+): operation is Exclude<
+  T,
+  {
+    kind:
+      | ImageKind
+      | MoveKind
+      | VolumeKind
+      | StackKind
+      | StackDataKind
+      | DatabaseKind
+      | BackupOperationKind
+      | 'reboot'
+      | 'mesh-upgrade';
+  }
+> =>
+  operation.kind !== 'mesh-upgrade' &&
+  operation.kind !== 'reboot' &&
+  !isImageOperation(operation) &&
+  !isMoveOperation(operation) &&
+  !isVolumeOperation(operation) &&
+  !isDatabaseOperation(operation) &&
+  !isBackupOperation(operation) &&
+  !isStackDataOperation(operation) &&
+  !isStackOperation(operation);
+
+/** The progress of one replica in a running operation. */
+export const OperationStep = Type.Object({
+  replica: Type.Integer({ minimum: 0 }),
+  containerId: Type.Optional(ContainerIdSchema),
+  hostId: Type.Optional(HostIdSchema),
+  hostName: Type.Optional(Name),
+  /**
+   * `waiting` while its old container runs and its turn has not come, `auction` until it is placed, and `reserved` once it is
+   * claimed. It then follows the container's phase, and ends as `healthy` or `removed`.
+   */
+  step: Type.Union([
+    Type.Literal('waiting'),
+    Type.Literal('auction'),
+    Type.Literal('reserved'),
+    Type.Literal('pulling'),
+    Type.Literal('created'),
+    Type.Literal('started'),
+    Type.Literal('healthy'),
+    Type.Literal('backoff'),
+    Type.Literal('failed'),
+    Type.Literal('removing'),
+    Type.Literal('removed'),
+  ]),
+  phase: Type.Optional(ContainerPhase),
+  detail: Type.Optional(Type.String()),
+  codedDetail,
+  pull: Type.Optional(PullProgress),
+});
+export type OperationStep = Type.Static<typeof OperationStep>;
+
+/** The fields that the API adds to every operation record. */
+const apiFields = {
+  warnings: Type.Optional(
+    Type.Array(detailOf(1_024), {
+      description: 'For a rollout that has just succeeded: the hosts whose proxy is out of date.',
+    }),
+  ),
+  steward: Type.Optional(HostIdSchema),
+  done: Type.Integer({ minimum: 0, description: 'The number of completed steps.' }),
+  total: Type.Integer({ minimum: 0 }),
+};
+
+/** An operation on an app, as returned by the API. It adds live steps, built from the hosts' reports, to the record. */
+export const AppOperation = Type.Object(
+  {
+    ...AppOperationRecord.properties,
+    ...apiFields,
+    steps: Type.Array(OperationStep, { maxItems: 2 * limits.replicas }),
+    /** Present during a rollout. */
+    rollout: Type.Optional(RolloutView),
+  },
+  { $id: 'AppOperation' },
+);
+export type AppOperation = Type.Static<typeof AppOperation>;
+
+/** The progress of one host in an image operation. */
+export const ImageOperationStep = Type.Object({
+  hostId: HostIdSchema,
+  hostName: Type.String(),
+  /** `waiting` until the host has started, and `lost` while the host is unreachable. */
+  step: Type.Union([
+    Type.Literal('waiting'),
+    Type.Literal('running'),
+    Type.Literal('done'),
+    Type.Literal('failed'),
+    Type.Literal('lost'),
+  ]),
+  /** The bytes downloaded, verified or freed so far. */
+  bytes: Bytes,
+  /** 0 while unknown. */
+  totalBytes: Bytes,
+  /** The number of hosts that it is downloading from. */
+  peers: Type.Integer({ minimum: 0 }),
+  detail: Type.Optional(Type.String()),
+  codedDetail,
+});
+export type ImageOperationStep = Type.Static<typeof ImageOperationStep>;
+
+export const ImageOperation = Type.Object(
+  {
+    ...ImageOperationRecord.properties,
+    ...apiFields,
+    steps: Type.Array(ImageOperationStep, { maxItems: limits.members }),
+  },
+  { $id: 'ImageOperation' },
+);
+export type ImageOperation = Type.Static<typeof ImageOperation>;
+
+/** The progress of one container in a drain or rebalance. */
+export const MoveStep = Type.Object({
+  containerId: ContainerIdSchema,
+  name: Type.String(),
+  group: Name,
+  app: AppName,
+  hostId: HostIdSchema,
+  hostName: Type.String(),
+  /** The host of its replacement. */
+  toHostName: Type.Optional(Type.String()),
+  /** `waiting` for its turn, `replacing` until its replacement is ready, then `removing`. For `blocked`, `detail` has the reason. */
+  step: Type.Union([
+    Type.Literal('waiting'),
+    Type.Literal('replacing'),
+    Type.Literal('removing'),
+    Type.Literal('moved'),
+    Type.Literal('blocked'),
+    Type.Literal('stayed'),
+    Type.Literal('lost'),
+  ]),
+  detail: Type.Optional(Type.String()),
+  codedDetail,
+});
+export type MoveStep = Type.Static<typeof MoveStep>;
+
+export const VolumeOperation = Type.Object(
+  {
+    ...VolumeOperationRecord.properties,
+    ...apiFields,
+    hostName: Type.String(),
+    toHostName: Type.Optional(Type.String()),
+  },
+  { $id: 'VolumeOperation' },
+);
+export type VolumeOperation = Type.Static<typeof VolumeOperation>;
+
+export const MoveOperation = Type.Object(
+  {
+    ...MoveOperationRecord.properties,
+    ...apiFields,
+    steps: Type.Array(MoveStep, { maxItems: 2 * limits.containersPerHost }),
+    /** The drained host's pinned bytes that have not yet been replicated to other hosts. Absent until it is known. */
+    blobsLeftBytes: Type.Optional(Bytes),
+    dnsWaitMs: Type.Optional(
+      Type.Integer({
+        minimum: 0,
+        description: "A running drain lasts at least this long, until the host's address has expired in DNS caches.",
+      }),
+    ),
+    /** The latest move of each volume that the drain has started. */
+    volumeMoves: Type.Optional(Type.Array(VolumeOperation)),
+  },
+  { $id: 'MoveOperation' },
+);
+export type MoveOperation = Type.Static<typeof MoveOperation>;
+
+export const StackOperation = Type.Object(
+  {
+    ...StackOperationRecord.properties,
+    ...apiFields,
+    /** `done` and `total` count the steps of the app's own operation while it runs. */
+    services: Type.Array(
+      Type.Object({
+        ...ServiceStep.properties,
+        done: Type.Optional(Type.Integer()),
+        total: Type.Optional(Type.Integer()),
+      }),
+    ),
+  },
+  { $id: 'StackOperation' },
+);
+export type StackOperation = Type.Static<typeof StackOperation>;
+
+export const MeshUpgrade = Type.Object({ ...MeshUpgradeRecord.properties, ...apiFields }, { $id: 'MeshUpgrade' });
+export type MeshUpgrade = Type.Static<typeof MeshUpgrade>;
+
+export const RebootOperation = Type.Object(
+  { ...RebootOperationRecord.properties, ...apiFields },
+  { $id: 'RebootOperation' },
+);
+export type RebootOperation = Type.Static<typeof RebootOperation>;
+
+export const DatabaseOperation = Type.Object(
+  { ...DatabaseOperationRecord.properties, ...apiFields },
+  { $id: 'DatabaseOperation' },
+);
+export type DatabaseOperation = Type.Static<typeof DatabaseOperation>;
+
+export const StackDataOperation = Type.Object(
+  { ...StackDataOperationRecord.properties, ...apiFields, steps: Type.Array(VolumeOperation) },
+  { $id: 'StackDataOperation' },
+);
+export type StackDataOperation = Type.Static<typeof StackDataOperation>;
+
+export const BackupOperation = Type.Object(
+  {
+    ...BackupOperationRecord.properties,
+    ...apiFields,
+    /** The volumes and host paths that are being backed up, and how much of each has been read. */
+    active: Type.Array(Type.Object({ hostName: Type.String(), name: Type.String(), bytes: Bytes })),
+  },
+  { $id: 'BackupOperation' },
+);
+export type BackupOperation = Type.Static<typeof BackupOperation>;
+
+export const Operation = Type.Union(
+  [
+    AppOperation,
+    ImageOperation,
+    MoveOperation,
+    VolumeOperation,
+    StackOperation,
+    MeshUpgrade,
+    RebootOperation,
+    DatabaseOperation,
+    BackupOperation,
+    StackDataOperation,
+  ],
+  {
+    $id: 'Operation',
+  },
+);
+export type Operation = Type.Static<typeof Operation>;

@@ -1,0 +1,131 @@
+import Type from 'typebox';
+import { REGISTRY_STORAGE, requiresFeature } from '../../features.ts';
+import { limits } from '../../limits.ts';
+import { Bytes, Description, EncryptedSecret, HostIdSchema, Name, OperationIdSchema } from '../foundation/common.ts';
+import {
+  DigestSchema,
+  imageRates,
+  ManifestFacts,
+  NamespaceName,
+  NamespaceRecord,
+  RegistryHost,
+  RepositoryName,
+  RepositoryRecord,
+  Retention,
+  TagName,
+  UpstreamRecord,
+  UpstreamUrl,
+  UpstreamUser,
+} from './image.ts';
+import { command, force, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
+import { VersionSpec } from '../workloads/version.ts';
+
+export const RepositoryChange = requestBody(
+  'RepositoryChange',
+  {
+    description: Type.Optional(Description),
+    isBase: RepositoryRecord.properties.isBase,
+    immutableTags: RepositoryRecord.properties.immutableTags,
+    retention: Type.Optional(orNull(Retention)),
+  },
+  NULLABLE_UPDATE,
+);
+
+export const NamespaceChange = requestBody(
+  'NamespaceChange',
+  { quotaBytes: Type.Optional(orNull(Bytes)), isPublic: NamespaceRecord.properties.isPublic },
+  NULLABLE_UPDATE,
+);
+
+export const UpstreamChange = requestBody(
+  'UpstreamChange',
+  {
+    isShared: UpstreamRecord.properties.isShared,
+    url: Type.Optional(orNull(UpstreamUrl)),
+    username: Type.Optional(orNull(UpstreamUser)),
+    password: Type.Optional(orNull(Type.String({ minLength: 1, maxLength: 4_096 }))),
+  },
+  NULLABLE_UPDATE,
+);
+
+export const ImageSettingsChange = requestBody(
+  'ImageSettingsChange',
+  {
+    uploadBytesPerS: Type.Optional(orNull(imageRates.uploadBytesPerS)),
+    downloadBytesPerS: Type.Optional(orNull(imageRates.downloadBytesPerS)),
+    originBytesPerS: Type.Optional(orNull(imageRates.originBytesPerS)),
+  },
+  NULLABLE_UPDATE,
+);
+
+/** Host names or ids. */
+const hosts = Type.Optional(
+  Type.Array(Type.String({ minLength: 1, maxLength: 128 }), { minItems: 1, maxItems: limits.members }),
+);
+
+export const PreheatRequest = requestBody(
+  'PreheatRequest',
+  { image: VersionSpec.properties.image, cluster: Type.Optional(Name), hosts },
+  'Pulls an image onto the given hosts, or onto the hosts of a cluster. Default: all hosts.',
+);
+
+const isBucket = Type.Optional(
+  Type.Boolean({
+    description: "Reads all objects of the bucket, instead of the hosts' blobs.",
+    ...requiresFeature(REGISTRY_STORAGE),
+  }),
+);
+
+export const VerifyRequest = requestBody(
+  'VerifyRequest',
+  { hosts, isBucket },
+  'Verifies stored blobs. Default: on all hosts.',
+);
+
+export const CollectRequest = requestBody(
+  'CollectRequest',
+  {
+    hosts,
+    graceMs: Type.Optional(
+      Type.Integer({
+        minimum: 0,
+        maximum: 365 * 86_400_000,
+        description: 'Content that was still referenced within this many milliseconds is kept.',
+      }),
+    ),
+  },
+  'Garbage-collects unreferenced content. Default: on all hosts.',
+);
+
+const repository = RepositoryName;
+/** The hosts that do the work, as chosen by the member that received the request. */
+const hostIds = Type.Array(HostIdSchema, { minItems: 1, maxItems: limits.members });
+const { password: _plaintext, ...upstreamChange } = UpstreamChange.properties;
+
+export const imagePushFields = { repository, tag: Type.Optional(TagName), manifest: ManifestFacts };
+
+export const imageCommands = [
+  command('image.push', imagePushFields),
+  command('image.untag', { repository, tag: TagName }),
+  command('image.delete', { repository, digest: DigestSchema, force }),
+  command('image.preheat', {
+    repository,
+    digest: DigestSchema,
+    image: PreheatRequest.properties.image,
+    hosts: hostIds,
+  }),
+  command('image.verify', { hosts: hostIds, isBucket }),
+  command('image.gc', { graceMs: CollectRequest.properties.graceMs, hosts: hostIds }),
+  command('image-operation.cancel', { operationId: OperationIdSchema }),
+  command('repository.put', { repository, ...RepositoryChange.properties }),
+  command('repository.delete', { repository, force }),
+  command('namespace.put', { namespace: NamespaceName, ...NamespaceChange.properties }),
+  command('upstream.put', {
+    host: RegistryHost,
+    team: Type.Optional(Name),
+    ...upstreamChange,
+    sealedPassword: Type.Optional(orNull(EncryptedSecret)),
+  }),
+  command('upstream.delete', { host: RegistryHost, team: Type.Optional(Name) }),
+  command('images.set', ImageSettingsChange.properties),
+] as const;

@@ -1,0 +1,372 @@
+import Type from 'typebox';
+import { DIGEST_LENGTH_MAX, DIGEST_PATTERN, type Digest } from '../../digest.ts';
+import { HARDENING, requiresFeature } from '../../features.ts';
+import { REPOSITORY_LENGTH_MAX, REPOSITORY_PATTERN, RESOLVED_IMAGE_PATTERN, TAG_PATTERN } from '../../image-reference.ts';
+import { limits } from '../../limits.ts';
+import { Bytes, Description, EncryptedSecret, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
+
+export const DigestSchema = Type.Unsafe<Digest>(
+  Type.String({ pattern: DIGEST_PATTERN, maxLength: DIGEST_LENGTH_MAX, description: 'sha256:… or sha512:…' }),
+);
+/** A repository name: `team/app` in the mesh, or `docker.io/library/nginx` for an upstream. */
+export const RepositoryName = Type.String({ pattern: REPOSITORY_PATTERN, maxLength: REPOSITORY_LENGTH_MAX });
+/** The digest that an image resolved to when its version was created, such as `team/app@sha256:…`. Hosts run this exact image. */
+export const ResolvedImageName = Type.String({
+  pattern: RESOLVED_IMAGE_PATTERN,
+  maxLength: REPOSITORY_LENGTH_MAX + 1 + DIGEST_LENGTH_MAX,
+});
+export const TagName = Type.String({ pattern: TAG_PATTERN, maxLength: 128 });
+const MediaType = Type.String({ maxLength: 256 });
+const actor = Type.String({ maxLength: 128 });
+
+/** A reference to one blob of an image (OCI image-spec, descriptor). */
+export const Descriptor = Type.Object(
+  { digest: DigestSchema, sizeBytes: Bytes, mediaType: MediaType },
+  { $id: 'Descriptor' },
+);
+export type Descriptor = Type.Static<typeof Descriptor>;
+
+const Platform = Type.String({ maxLength: 128 });
+
+/** The platforms that an image is built for. */
+export const Platforms = Type.Array(Platform, {
+  maxItems: limits.platforms,
+  description: 'The platforms that the image is built for, such as `linux/arm64`. Absent if they are unknown.',
+});
+
+/** One entry of an image index. */
+export const PlatformDescriptor = Type.Object({
+  ...Descriptor.properties,
+  /** For example `linux/amd64` or `linux/arm/v7`. Absent if the entry is not an image for a platform. */
+  platform: Type.Optional(Platform),
+});
+export type PlatformDescriptor = Type.Static<typeof PlatformDescriptor>;
+
+/** The catalog record of one manifest in a repository. The manifest's bytes are stored as an ordinary blob. */
+export const ManifestRecord = Type.Object(
+  {
+    repository: RepositoryName,
+    digest: DigestSchema,
+    mediaType: MediaType,
+    /** The size of the manifest itself. */
+    sizeBytes: Bytes,
+    /** Absent for an index. */
+    config: Type.Optional(Descriptor),
+    layers: Type.Array(Descriptor, { maxItems: limits.layersPerManifest }),
+    /** The entries of an index. */
+    manifests: Type.Array(PlatformDescriptor, { maxItems: limits.manifestsPerIndex }),
+    /** The manifest that this one refers to, for example as a signature (OCI 1.1). */
+    subject: Type.Optional(DigestSchema),
+    artifactType: Type.Optional(MediaType),
+    annotations: Type.Optional(
+      Type.Record(Type.String({ maxLength: 256 }), Type.String({ maxLength: 2_048 }), { maxProperties: 32 }),
+    ),
+    hasMoreAnnotations: Type.Optional(
+      Type.Boolean({ description: 'True if the manifest has annotations that do not fit in `annotations`.' }),
+    ),
+    /** The platform in the config of a pushed image. */
+    platform: Type.Optional(Platform),
+    /** The Git commit, from the annotation or label `org.opencontainers.image.revision`. */
+    revision: Type.Optional(Type.String({ maxLength: 128 })),
+    pushedAt: Timestamp,
+    pushedBy: actor,
+    /** The host that received the push or fetched the manifest from the upstream. */
+    pushedTo: HostIdSchema,
+    /** When garbage collection first found the manifest unreferenced. It is deleted after a grace period. */
+    unneededSince: Type.Optional(Timestamp),
+  },
+  { $id: 'ManifestRecord' },
+);
+export type ManifestRecord = Type.Static<typeof ManifestRecord>;
+
+const {
+  repository: _in,
+  pushedAt: _at,
+  pushedBy: _by,
+  pushedTo: _to,
+  unneededSince: _since,
+  ...factProperties
+} = ManifestRecord.properties;
+/** The fields of a manifest record that come from the manifest's bytes, and not from the push. */
+export const ManifestFacts = Type.Object(factProperties, { $id: 'ManifestFacts' });
+export type ManifestFacts = Type.Static<typeof ManifestFacts>;
+
+/** A tag. It is the only mutable part of an image. */
+export const TagRecord = Type.Object(
+  {
+    repository: RepositoryName,
+    tag: TagName,
+    digest: DigestSchema,
+    pushedAt: Timestamp,
+    pushedBy: actor,
+    pushedTo: HostIdSchema,
+    /** The digests that the tag pointed to before, newest first. */
+    history: Type.Array(Type.Object({ digest: DigestSchema, pushedAt: Timestamp, pushedBy: actor }), {
+      maxItems: limits.tagHistory,
+    }),
+  },
+  { $id: 'TagRecord' },
+);
+export type TagRecord = Type.Static<typeof TagRecord>;
+
+/** A tag pattern in which `*` matches any characters. */
+const TagGlob = Type.String({ pattern: '^[a-zA-Z0-9_.*-]+$', maxLength: 128 });
+
+/** The tags to keep in a repository. Tags that no rule keeps are deleted. Without a retention policy, all tags are kept. */
+export const Retention = Type.Object(
+  {
+    /** Keeps this many of the newest tags. */
+    keepLast: Type.Optional(Type.Integer({ minimum: 1, maximum: 10_000 })),
+    /** Keeps all tags that match one of these patterns. */
+    keepTags: Type.Optional(Type.Array(TagGlob, { maxItems: 32 })),
+  },
+  { additionalProperties: false },
+);
+export type Retention = Type.Static<typeof Retention>;
+
+/** The settings of a repository. A repository without this record has no retention policy. */
+export const RepositoryRecord = Type.Object(
+  {
+    name: RepositoryName,
+    description: Type.Optional(Description),
+    isBase: Type.Optional(Type.Boolean({ description: 'Its tags are offered as base images for builds.' })),
+    retention: Type.Optional(Retention),
+    immutableTags: Type.Optional(
+      Type.Array(TagGlob, {
+        maxItems: 32,
+        description:
+          'Patterns of the tags that cannot be moved or deleted, such as `v*`. An empty list allows all changes.',
+        ...requiresFeature(HARDENING),
+      }),
+    ),
+    /** When `immutableTags` last changed. Earlier conflicts between pushes stay as they were decided. */
+    immutableSince: Type.Optional(Type.String({ ...Timestamp, ...requiresFeature(HARDENING) })),
+    updatedAt: Timestamp,
+  },
+  { $id: 'RepositoryRecord' },
+);
+export type RepositoryRecord = Type.Static<typeof RepositoryRecord>;
+
+/** The first component of a repository name. */
+export const NamespaceName = Type.String({ pattern: '^[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*$', maxLength: 128 });
+export const NamespaceRecord = Type.Object(
+  {
+    name: NamespaceName,
+    /** The limit on the total size of the distinct blobs that its repositories reference. If absent, there is no limit. */
+    quotaBytes: Type.Optional(Bytes),
+    isPublic: Type.Optional(Type.Boolean({ description: 'Anyone may pull, without a login.' })),
+    updatedAt: Timestamp,
+  },
+  { $id: 'NamespaceRecord' },
+);
+export type NamespaceRecord = Type.Static<typeof NamespaceRecord>;
+
+/** The `HOST` or `HOST:PORT` of a registry. */
+export const RegistryHost = Type.String({
+  pattern: '^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?(?::[0-9]{1,5})?$',
+  maxLength: 128,
+});
+
+export const UpstreamUrl = Type.String({ pattern: '^https?://[^/?#@]+(/[A-Za-z0-9._~%/-]*)?$', maxLength: 256 });
+export const UpstreamUser = Type.String({ minLength: 1, maxLength: 256 });
+
+/** The address and login of an upstream registry. The password is encrypted with the mesh key, so only members can read it. */
+export const UpstreamRecord = Type.Object(
+  {
+    host: RegistryHost,
+    /** If absent, the login belongs to the mesh admins. */
+    team: Type.Optional(Name),
+    isShared: Type.Optional(Type.Boolean({ description: 'Teams without a login of their own use this one.' })),
+    /** For example `http://10.0.0.5:5000`. If absent, `host` is reached over HTTPS. */
+    url: Type.Optional(UpstreamUrl),
+    username: Type.Optional(UpstreamUser),
+    sealedPassword: Type.Optional(EncryptedSecret),
+    updatedAt: Timestamp,
+    updatedBy: actor,
+  },
+  { $id: 'UpstreamRecord' },
+);
+export type UpstreamRecord = Type.Static<typeof UpstreamRecord>;
+
+const rate = (description: string) =>
+  Type.Integer({ minimum: 64 * 1024, maximum: Number.MAX_SAFE_INTEGER, description });
+export const imageRates = {
+  uploadBytesPerS: rate('Upload limit to other hosts.'),
+  downloadBytesPerS: rate('Download limit from other hosts.'),
+  originBytesPerS: rate('Download limit from upstream registries.'),
+};
+/** The per-host bandwidth limits for layer transfers. An absent field means no limit. */
+export const ImageSettings = Type.Object(
+  {
+    uploadBytesPerS: Type.Optional(imageRates.uploadBytesPerS),
+    downloadBytesPerS: Type.Optional(imageRates.downloadBytesPerS),
+    originBytesPerS: Type.Optional(imageRates.originBytesPerS),
+    /** Absent if the settings have never been changed. */
+    updatedAt: Type.Optional(Timestamp),
+  },
+  { $id: 'ImageSettings' },
+);
+export type ImageSettings = Type.Static<typeof ImageSettings>;
+
+// API responses
+
+export const Repository = Type.Object(
+  {
+    name: RepositoryName,
+    /** `mesh`, or the upstream registry that the repository mirrors. */
+    origin: Type.String(),
+    description: Type.Optional(Description),
+    isBase: RepositoryRecord.properties.isBase,
+    immutableTags: RepositoryRecord.properties.immutableTags,
+    retention: Type.Optional(Retention),
+    tags: Type.Integer({ minimum: 0 }),
+    manifests: Type.Integer({ minimum: 0 }),
+    /** The total size of the distinct blobs that its manifests reference. */
+    sizeBytes: Bytes,
+    pushedAt: Type.Optional(Timestamp),
+  },
+  { $id: 'Repository' },
+);
+export type Repository = Type.Static<typeof Repository>;
+
+/** A manifest of a repository, with its tags (if any) and its size. */
+export const Image = Type.Object(
+  {
+    repository: RepositoryName,
+    tags: Type.Array(TagName),
+    digest: DigestSchema,
+    mediaType: MediaType,
+    /** The total size of the distinct blobs that it references, including manifests. */
+    sizeBytes: Bytes,
+    platforms: Type.Array(Type.String()),
+    layers: Type.Integer({ minimum: 0 }),
+    revision: Type.Optional(Type.String()),
+    pushedAt: Timestamp,
+    pushedBy: Type.String(),
+    pushedTo: Type.String(),
+  },
+  { $id: 'Image' },
+);
+export type Image = Type.Static<typeof Image>;
+
+/** An image with its manifest, child manifests and tag history. */
+export const ImageDetail = Type.Object(
+  {
+    ...Image.properties,
+    manifest: ManifestRecord,
+    /** For an index, the child manifests that the mesh has. */
+    children: Type.Array(ManifestRecord),
+    history: TagRecord.properties.history,
+  },
+  { $id: 'ImageDetail' },
+);
+export type ImageDetail = Type.Static<typeof ImageDetail>;
+
+/** A tag of a repository that is marked as a base image. */
+export const BaseImage = Type.Object(
+  {
+    image: Type.String({ description: 'The name to use in a build recipe.' }),
+    description: Type.Optional(Description),
+  },
+  { $id: 'BaseImage' },
+);
+export type BaseImage = Type.Static<typeof BaseImage>;
+
+const RelatedImage = Type.Object({
+  ...Image.properties,
+  isBase: Type.Boolean({ description: 'Its repository is marked as a base image.' }),
+  addedLayers: Type.Integer({ minimum: 1, description: 'How many layers the derived image adds to the base.' }),
+});
+export type RelatedImage = Type.Static<typeof RelatedImage>;
+
+/** The images that an image is built on, and those that are built on it. The nearest ones come first. */
+export const ImageLineage = Type.Object(
+  {
+    bases: Type.Array(RelatedImage),
+    derived: Type.Array(RelatedImage),
+    isTruncated: Type.Boolean({ description: 'There were too many candidates, so the lists may be incomplete.' }),
+  },
+  { $id: 'ImageLineage' },
+);
+export type ImageLineage = Type.Static<typeof ImageLineage>;
+
+/** The hosts that store one blob of an image. */
+export const BlobLocation = Type.Object(
+  {
+    ...Descriptor.properties,
+    holders: Type.Array(Type.Object({ hostId: HostIdSchema, hostName: Name, isPinned: Type.Boolean() })),
+    /** The number of replicas that the mesh maintains. It is 0 for a blob that is only cached. */
+    wantedCopies: Type.Integer({ minimum: 0 }),
+    isInBucket: Type.Optional(Type.Boolean()),
+  },
+  { $id: 'BlobLocation' },
+);
+export type BlobLocation = Type.Static<typeof BlobLocation>;
+
+/** A blob download in progress on a host. */
+export const Transfer = Type.Object(
+  {
+    hostId: HostIdSchema,
+    hostName: Name,
+    digest: DigestSchema,
+    sizeBytes: Bytes,
+    doneBytes: Bytes,
+    bytesPerS: Type.Integer({ minimum: 0 }),
+    /** The members that it is downloading pieces from. */
+    peers: Type.Array(Type.Object({ hostId: HostIdSchema, hostName: Name, doneBytes: Bytes })),
+    /** The bytes downloaded from the upstream registry. Only the host that fetches the blob for the mesh has any. */
+    originBytes: Bytes,
+  },
+  { $id: 'Transfer' },
+);
+export type Transfer = Type.Static<typeof Transfer>;
+
+/** The largest share of a host's blob quota that pinned blobs may use. They cannot be evicted, so a larger share would thrash the cache. */
+export const PINNED_SHARE_MAX = 0.6;
+
+/** The usage of one host's blob store. */
+export const BlobUsage = Type.Object(
+  {
+    /** The number of complete and partial blobs. */
+    blobs: Type.Integer({ minimum: 0 }),
+    usedBytes: Bytes,
+    /** The size of the replicas that the host keeps for the mesh. They are never evicted. */
+    pinnedBytes: Bytes,
+    quotaBytes: Bytes,
+    diskFreeBytes: Bytes,
+  },
+  { $id: 'BlobUsage' },
+);
+export type BlobUsage = Type.Static<typeof BlobUsage>;
+
+const { blobs: _counted, ...usageProperties } = BlobUsage.properties;
+/** The usage of one host's blob store, as last reported by that host. */
+export const HostImageUsage = Type.Object(
+  { hostId: HostIdSchema, hostName: Name, ...usageProperties },
+  { $id: 'HostImageUsage' },
+);
+export type HostImageUsage = Type.Static<typeof HostImageUsage>;
+
+/** A namespace and the storage that its repositories use. */
+export const Namespace = Type.Object(
+  {
+    name: NamespaceName,
+    /** If absent, there is no limit. */
+    quotaBytes: Type.Optional(Bytes),
+    isPublic: NamespaceRecord.properties.isPublic,
+    /** If absent, the namespace belongs to the mesh admins. */
+    team: Type.Optional(Name),
+    usedBytes: Bytes,
+    repositories: Type.Integer({ minimum: 0 }),
+  },
+  { $id: 'Namespace' },
+);
+export type Namespace = Type.Static<typeof Namespace>;
+
+const { sealedPassword: _hidden, ...upstreamProperties } = UpstreamRecord.properties;
+/** An upstream registry as returned by the API, without its password. */
+export const Upstream = Type.Object({ ...upstreamProperties, hasLogin: Type.Boolean() }, { $id: 'Upstream' });
+export type Upstream = Type.Static<typeof Upstream>;
+
+/** A private blob that is about to be referenced, or that was deleted. */
+export const HiddenBlob = Type.Object({ digest: DigestSchema, isDeleted: Type.Boolean() });

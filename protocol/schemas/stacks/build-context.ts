@@ -1,0 +1,21 @@
+import Type from 'typebox';
+import { contextHash } from './build.ts';
+import { buildSettingFields } from './build-definition.ts';
+import { TagName } from '../images/image.ts';
+import { requestBody } from '../foundation/request.ts';
+
+const ticket = Type.String({
+  maxLength: 1_024,
+  description: 'Names an uploaded context in its group, for 10 minutes.',
+});
+
+export const BuildContext = Type.Object({ ticket }, { $id: 'BuildContext' });
+export type BuildContext = Type.Static<typeof BuildContext>;
+
+export const BuildUploadRequest = requestBody('BuildUploadRequest', {
+  ticket,
+  contextHash,
+  ...buildSettingFields,
+  tag: Type.Optional(TagName),
+});
+export type BuildUploadRequest = Type.Static<typeof BuildUploadRequest>;

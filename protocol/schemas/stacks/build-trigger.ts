@@ -1,0 +1,52 @@
+import Type from 'typebox';
+import { gitRefName } from './build-definition.ts';
+import { Name, Timestamp } from '../foundation/common.ts';
+import { codedDetail } from '../foundation/message.ts';
+import { command } from '../foundation/request.ts';
+
+export const REFS_PER_DELIVERY_MAX = 8;
+
+export const deliveryFields = {
+  id: Type.String({ maxLength: 64, description: "The forge's delivery ID, or a hash of the payload." }),
+  refs: Type.Array(gitRefName('A full name, such as `refs/heads/main`.'), { maxItems: REFS_PER_DELIVERY_MAX }),
+};
+
+/** A webhook request with a valid signature. */
+export const WebhookDelivery = Type.Object({
+  ...deliveryFields,
+  receivedAt: Timestamp,
+  state: Type.Union([Type.Literal('pending'), Type.Literal('built'), Type.Literal('ignored'), Type.Literal('failed')], {
+    description: '`built`: it started a build. `detail` explains `ignored` and `failed`.',
+  }),
+  detail: Type.Optional(Type.String()),
+  codedDetail,
+});
+export type WebhookDelivery = Type.Static<typeof WebhookDelivery>;
+
+export const TriggerProblem = Type.Object({ detail: Type.String(), codedDetail });
+
+export const BuildWebhook = Type.Object(
+  {
+    path: Type.String({ description: 'Append it to the API address of any host to get the URL for the forge.' }),
+    isEnabled: Type.Boolean(),
+    secret: Type.Optional(Type.String({ description: 'Returned only when it is generated.' })),
+    deliveries: Type.Array(WebhookDelivery, { description: 'The latest deliveries, newest first.' }),
+    /** Why the latest poll failed, or found nothing to build. */
+    pollProblem: Type.Optional(TriggerProblem),
+  },
+  { $id: 'BuildWebhook' },
+);
+export type BuildWebhook = Type.Static<typeof BuildWebhook>;
+
+export const WebhookReceipt = Type.Object({
+  status: Type.Union([Type.Literal('accepted'), Type.Literal('duplicate'), Type.Literal('ignored')]),
+});
+export type WebhookReceipt = Type.Static<typeof WebhookReceipt>;
+
+const onDefinition = { group: Name, name: Name };
+
+export const buildWebhookCommands = [
+  command('build-webhook.set', { ...onDefinition, encrypted: Type.String({ maxLength: 512 }) }),
+  command('build-webhook.delete', onDefinition),
+  command('build-webhook.deliver', { ...onDefinition, ...deliveryFields }),
+] as const;

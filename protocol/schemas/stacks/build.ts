@@ -1,0 +1,205 @@
+import Type from 'typebox';
+import { requiresFeature, STACK_SOURCES, WORKER_HOSTS } from '../../features.ts';
+import type { HostId } from '../../ids.ts';
+import { BuildLimits, BuildRecipe, buildSettingFields, gitRefName, gitRemoteFields } from './build-definition.ts';
+import { AppName, Bytes, ContainerIdSchema, HostIdSchema, id, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
+import { DigestSchema, RepositoryName, ResolvedImageName, TagName } from '../images/image.ts';
+import { codedDetail } from '../foundation/message.ts';
+import { command, requestBody } from '../foundation/request.ts';
+
+export const BuildIdSchema = id<string>('^bd_[0-9A-HJKMNP-TV-Z]{26}$', 'Build id.');
+export const GitCommit = Type.String({ pattern: '^([0-9a-f]{40}|[0-9a-f]{64})$' });
+const GitRef = gitRefName('A full name, such as `refs/heads/main` or `refs/tags/v1`.');
+const detailFields = { detail: Type.Optional(Type.String({ maxLength: 4_096 })), codedDetail };
+
+export const BuildState = Type.Union([
+  Type.Literal('queued'),
+  Type.Literal('running'),
+  Type.Literal('succeeded'),
+  Type.Literal('failed'),
+  Type.Literal('cancelled'),
+  Type.Literal('superseded'),
+]);
+export type BuildState = Type.Static<typeof BuildState>;
+
+export const BuildTrigger = Type.Union([
+  Type.Literal('manual'),
+  Type.Literal('rerun'),
+  Type.Literal('webhook'),
+  Type.Literal('poll'),
+  Type.Literal('base-change'),
+]);
+export type BuildTrigger = Type.Static<typeof BuildTrigger>;
+
+export const contextHash = Type.Optional(
+  Type.String({ pattern: '^[0-9a-f]{64}$', description: 'Lets the client recognize uploads of the same files.' }),
+);
+const uploadFields = { digest: DigestSchema, sizeBytes: Bytes, contextHash };
+
+const gitSourceFields = {
+  ...gitRemoteFields,
+  ref: GitRef,
+  commit: GitCommit,
+  parentGroup: Type.Optional(
+    Type.String({
+      ...Name,
+      description: 'For a preview, the group that has the secret of `auth`.',
+      ...requiresFeature(STACK_SOURCES),
+    }),
+  ),
+};
+const noCache = Type.Optional(
+  Type.Boolean({
+    description: 'Run every step again, even if no input has changed.',
+    ...requiresFeature(STACK_SOURCES),
+  }),
+);
+
+const BuildSource = Type.Union([
+  Type.Object({ type: Type.Literal('git'), ...gitSourceFields }),
+  Type.Object({ type: Type.Literal('upload'), ...uploadFields }),
+]);
+
+/** The image that a build has pushed. */
+export const BuildResult = Type.Object({
+  tag: TagName,
+  digest: DigestSchema,
+  commit: Type.Optional(GitCommit),
+  subject: Type.Optional(Type.String({ maxLength: 256, description: 'The first line of the commit message.' })),
+  committedAt: Type.Optional(Timestamp),
+  baseImages: Type.Array(Type.Object({ image: Type.String({ maxLength: 512 }), resolvedImage: ResolvedImageName }), {
+    maxItems: 64,
+    description: 'The images that the recipe names, and the digests that were used.',
+  }),
+  reusedFrom: Type.Optional(
+    Type.Object(
+      { number: Type.Integer({ minimum: 1 }), commit: Type.Optional(GitCommit) },
+      {
+        description: 'No input has changed, so the image is that of this earlier build.',
+        ...requiresFeature(STACK_SOURCES),
+      },
+    ),
+  ),
+  inputHash: Type.Optional(
+    Type.String({
+      pattern: '^[0-9a-f]{64}$',
+      description: 'Identifies the files, settings, secrets and base images that the build could read.',
+      ...requiresFeature(STACK_SOURCES),
+    }),
+  ),
+});
+export type BuildResult = Type.Static<typeof BuildResult>;
+
+/** The rollout of a build's image. It is `pending` from the moment that the build succeeds. */
+export const BuildDeploy = Type.Object({
+  app: AppName,
+  state: Type.Union([
+    Type.Literal('pending'),
+    Type.Literal('deploying'),
+    Type.Literal('succeeded'),
+    Type.Literal('failed'),
+    Type.Literal('skipped'),
+  ]),
+  operationId: Type.Optional(OperationIdSchema),
+  ...detailFields,
+});
+export type BuildDeploy = Type.Static<typeof BuildDeploy>;
+
+export const Build = Type.Object(
+  {
+    id: BuildIdSchema,
+    group: Name,
+    team: Type.Optional(Type.String({ ...Name, description: 'The owner of the group when the settings were saved.' })),
+    definition: Type.Optional(Type.String({ ...Name, description: 'Absent for a build of an upload or a stack.' })),
+    revision: Type.Optional(Type.Integer({ minimum: 1, description: 'The revision of the definition.' })),
+    number: Type.Integer({ minimum: 1, description: "Counts the builds of the definition, or the group's uploads." }),
+    trigger: BuildTrigger,
+    source: BuildSource,
+    recipe: BuildRecipe,
+    repository: RepositoryName,
+    tag: Type.Optional(Type.String({ ...TagName, description: 'The tag that was requested for an upload.' })),
+    noCache,
+    limits: BuildLimits,
+    hasDefaultMemory: Type.Optional(
+      Type.Boolean({ description: 'No memory limit was requested, so it is lowered on small hosts.' }),
+    ),
+    cluster: Name,
+    allowWorkers: buildSettingFields.allowWorkers,
+    state: BuildState,
+    /** Why the build waits, or why it did not succeed. */
+    ...detailFields,
+    attempts: Type.Array(
+      Type.Object({
+        claimId: ContainerIdSchema,
+        hostId: HostIdSchema,
+        hostName: Type.String(),
+        startedAt: Timestamp,
+        coordinatorId: Type.Optional(
+          Type.Unsafe<HostId>({
+            ...HostIdSchema,
+            description: 'For a worker, the member that sends it the source and stores its log and image.',
+            ...requiresFeature(WORKER_HOSTS),
+          }),
+        ),
+      }),
+      { maxItems: 8, description: 'Oldest first. A build starts again if its host fails.' },
+    ),
+    result: Type.Optional(BuildResult),
+    deploy: Type.Optional(BuildDeploy),
+    additionalDeploys: Type.Optional(
+      Type.Array(BuildDeploy, {
+        maxItems: 15,
+        description: 'The rollouts of `additionalApps`.',
+        ...requiresFeature(STACK_SOURCES),
+      }),
+    ),
+    createdAt: Timestamp,
+    createdBy: Type.String({ maxLength: 128 }),
+    finishedAt: Type.Optional(Timestamp),
+  },
+  { $id: 'Build' },
+);
+export type Build = Type.Static<typeof Build>;
+
+export const StartBuildRequest = requestBody('StartBuildRequest', {
+  ref: Type.Optional(gitRefName("A branch or tag. Default: the definition's branch, or the last ref that matches.")),
+  noCache,
+});
+
+/** A part of a build's log. To follow the log, request `next` until `isComplete` is true. */
+export const BuildLog = Type.Object(
+  {
+    text: Type.String(),
+    next: Type.String({ description: 'Pass this as `after` to get what follows.' }),
+    isComplete: Type.Boolean({ description: 'The build has ended, and nothing follows.' }),
+  },
+  { $id: 'BuildLog' },
+);
+export type BuildLog = Type.Static<typeof BuildLog>;
+
+const onBuild = { group: Name, definition: Type.Optional(Name), id: BuildIdSchema };
+
+export const buildCommands = [
+  command('build.start', {
+    group: Name,
+    definition: Name,
+    trigger: BuildTrigger,
+    ref: GitRef,
+    commit: GitCommit,
+    noCache,
+  }),
+  command('build.upload', { group: Name, ...uploadFields, ...buildSettingFields, tag: Type.Optional(TagName) }),
+  Object.assign(
+    command('build.commit', {
+      group: Name,
+      trigger: BuildTrigger,
+      source: Type.Object(gitSourceFields, { additionalProperties: false }),
+      ...buildSettingFields,
+      tag: Type.Optional(TagName),
+      noCache,
+    }),
+    requiresFeature(STACK_SOURCES),
+  ),
+  command('build.cancel', onBuild),
+  command('build.rerun', onBuild),
+] as const;

@@ -1,0 +1,61 @@
+import Type from 'typebox';
+import { BuildRecipe } from './build-definition.ts';
+import { GitSettings, PlanDigest, Push, PushOptions } from './git-stack.ts';
+import { NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
+import { StackPlan } from './stack.ts';
+import { StackSettings } from './stack-source.ts';
+
+const settings = GitSettings.properties;
+const resettable = <S extends Type.TSchema>(schema: S) => Type.Optional(orNull(schema));
+
+export const GitStackRequest = requestBody(
+  'GitStackRequest',
+  {
+    url: Type.Optional(settings.url),
+    auth: resettable(settings.auth),
+    submodules: resettable(settings.submodules),
+    branch: resettable(settings.branch),
+    composeFiles: resettable(settings.composeFiles),
+    compose: resettable(settings.compose),
+    dockerfiles: resettable(settings.dockerfiles),
+    pollIntervalMs: resettable(settings.pollIntervalMs),
+    buildLimits: resettable(settings.buildLimits),
+    buildCluster: resettable(settings.buildCluster),
+    ...Type.Omit(StackSettings, ['composeFiles']).properties,
+    ...PushOptions.properties,
+    keepCommit: Type.Optional(
+      Type.Boolean({
+        description:
+          'Deploy the commit that runs or is under way, so that a change of variables does not undo a rollback.',
+      }),
+    ),
+    deploy: Type.Optional(
+      Type.Boolean({ description: 'False only saves the settings, without reading the repository. Default: true.' }),
+    ),
+  },
+  NULLABLE_UPDATE,
+);
+export type GitStackRequest = Type.Static<typeof GitStackRequest>;
+
+export const ConfirmPushRequest = requestBody('ConfirmPushRequest', { planDigest: PlanDigest });
+
+/** What the deploy of a commit would do. */
+export const GitStackPlan = Type.Object(
+  {
+    ...Type.Pick(Push, ['ref', 'commit', 'subject', 'author', 'planDigest']).properties,
+    plan: StackPlan,
+    builds: Type.Array(
+      Type.Object({
+        services: Type.Array(Type.String()),
+        recipe: BuildRecipe,
+        isNeeded: Type.Boolean({ description: 'False if an image with the same inputs exists.' }),
+        hasDockerfile: Type.Boolean({ description: 'False if the repository has none for it.' }),
+        generatedDockerfile: Type.Optional(Type.String()),
+      }),
+    ),
+    missingVariables: Type.Array(Type.String()),
+    generatedCompose: Type.Optional(Type.String({ description: 'Present if the repository has no Compose file.' })),
+  },
+  { $id: 'GitStackPlan' },
+);
+export type GitStackPlan = Type.Static<typeof GitStackPlan>;

@@ -1,0 +1,100 @@
+import Type from 'typebox';
+import { AppName, Name } from '../foundation/common.ts';
+import { codedDetail } from '../foundation/message.ts';
+
+const service = Type.Optional(Type.String({ ...AppName, description: "Absent for the value of a stack's secret." }));
+
+/** One difference. The values are text for users, with secrets masked. An absent value is not set on that side. */
+const FieldChange = Type.Object({
+  service,
+  field: Type.String({ description: 'For example `replicas`, `env.MODE` or `routes.shop.example.com.sticky`.' }),
+  from: Type.Optional(Type.String()),
+  to: Type.Optional(Type.String()),
+});
+export type FieldChange = Type.Static<typeof FieldChange>;
+
+export const StackOverrides = Type.Array(FieldChange, {
+  description: "The changes that were made outside the stack's source. `from` is the source's value, and `to` is live.",
+});
+
+/** Something that a deploy takes away. */
+export const StackRisk = Type.Object({
+  id: Type.String({ description: 'Pass it in `acceptedRisks`.' }),
+  kind: Type.Enum([
+    'service-removed',
+    'route-removed',
+    'mount-removed',
+    'mount-replaced',
+    'access-loosened',
+    'overrides-unknown',
+    'template-access',
+    'files-replaced',
+    'secret-replaced',
+  ]),
+  service,
+  hasData: Type.Optional(Type.Boolean({ description: 'Mounts only: whether the volume or host path may hold data.' })),
+  needsConfirmation: Type.Boolean({ description: 'A client asks its user before it deploys.' }),
+  blocksPush: Type.Boolean({ description: 'A push waits until a member confirms it.' }),
+  detail: Type.String(),
+  codedDetail,
+});
+export type StackRisk = Type.Static<typeof StackRisk>;
+
+/** The parts of a plan that users review. They are absent if the files have errors, or the agent runs 0.2.0. */
+export const StackReview = Type.Object({
+  diff: Type.Optional(Type.Array(FieldChange, { description: 'What changes in the services that exist and stay.' })),
+  overrides: Type.Optional(
+    Type.Array(
+      Type.Object({
+        ...FieldChange.properties,
+        outcome: Type.Enum(['kept', 'replaced', 'reset'], {
+          description: '`replaced`: the new source changes the same field, and wins.',
+        }),
+      }),
+    ),
+  ),
+  risks: Type.Optional(Type.Array(StackRisk)),
+});
+export type StackReview = Type.Static<typeof StackReview>;
+
+export const acceptedRisks = Type.Optional(
+  Type.Array(Type.String({ maxLength: 16 }), {
+    maxItems: 16_384,
+    description:
+      'The ids of the risks in the plan that was confirmed. Any other risk fails the request with 409. Default: accept all.',
+  }),
+);
+
+export const OverrideSelector = Type.Object(
+  { service, field: Type.Optional(Type.String({ minLength: 1, maxLength: 2_048 })) },
+  {
+    additionalProperties: false,
+    description:
+      'The overrides to reset. An empty object selects all. If the request has no source, the latest revision is deployed.',
+  },
+);
+export type OverrideSelector = Type.Static<typeof OverrideSelector>;
+
+/** The differences between what two stacks run. A service that only one has is listed with the field `service`. */
+export const StackDiff = Type.Object({ from: Name, to: Name, changes: Type.Array(FieldChange) }, { $id: 'StackDiff' });
+export type StackDiff = Type.Static<typeof StackDiff>;
+
+const FileChange = Type.Object({
+  path: Type.String(),
+  change: Type.Enum(['added', 'removed', 'changed']),
+  fromBase64: Type.Optional(Type.String({ description: 'Absent for env files and the files of secrets.' })),
+  toBase64: Type.Optional(Type.String()),
+});
+export type FileChange = Type.Static<typeof FileChange>;
+
+/** What a revision has changed in the stack's source. Variables have fields such as `variable.MODE`, and no values. */
+export const RevisionDiff = Type.Object(
+  {
+    from: Type.Optional(Type.Integer({ description: 'The previous revision. Absent for the first one.' })),
+    to: Type.Integer(),
+    changes: Type.Array(FieldChange),
+    files: Type.Array(FileChange),
+  },
+  { $id: 'RevisionDiff' },
+);
+export type RevisionDiff = Type.Static<typeof RevisionDiff>;

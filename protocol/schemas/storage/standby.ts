@@ -1,0 +1,20 @@
+import Type from 'typebox';
+import { requiresFeature, STANDBY_VOLUMES } from '../../features.ts';
+import { AppName, Name, VolumeName } from '../foundation/common.ts';
+import { command, requestBody } from '../foundation/request.ts';
+import { CopyId } from './volume.ts';
+
+export const OldCopyRecovery = requestBody('OldCopyRecovery', {
+  name: Type.String({ ...AppName, description: 'The name of the new volume, in the same group.' }),
+});
+
+const standbyCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) => {
+  const schema = command(kind, { group: Name, volume: VolumeName, ...properties });
+  return Type.Object(schema.properties, { additionalProperties: false, ...requiresFeature(STANDBY_VOLUMES) });
+};
+
+export const standbyCommands = [
+  standbyCommand('volume.failover', {}),
+  standbyCommand('volume-copy.delete', { copy: CopyId }),
+  standbyCommand('volume-copy.recover', { copy: CopyId, name: AppName }),
+] as const;

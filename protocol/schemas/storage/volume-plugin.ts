@@ -1,0 +1,87 @@
+import Type from 'typebox';
+import { requiresFeature, VOLUME_PLUGINS } from '../../features.ts';
+import { limits } from '../../limits.ts';
+import { HostIdSchema, Name } from '../foundation/common.ts';
+import { command } from '../foundation/request.ts';
+
+const feature = requiresFeature(VOLUME_PLUGINS);
+
+/** No part of the name starts with a dot, so it is safe in a URL path and in a file path. */
+export const DriverName = Type.String({
+  pattern: '^[A-Za-z0-9][\\w.:-]*(/[A-Za-z0-9][\\w.:-]*)*$',
+  maxLength: 128,
+  description: 'The name of a Docker volume plugin, as in `docker volume create --driver`.',
+});
+
+/** The plugin of a new volume, as a user gives it. */
+export const PluginRequest = Type.Object(
+  {
+    driver: DriverName,
+    options: Type.Optional(
+      Type.Record(Type.String(), Type.String({ maxLength: limits.driverOptionsBytes }), {
+        maxProperties: 64,
+        description:
+          'Driver options. They are stored encrypted, cannot be read or changed, and need a grant for a team.',
+      }),
+    ),
+  },
+  { additionalProperties: false, ...feature },
+);
+export type PluginRequest = Type.Static<typeof PluginRequest>;
+
+/** The plugin of a volume, as it is in commands and in the catalog. */
+export const StoredPlugin = Type.Object(
+  {
+    driver: DriverName,
+    /** The same on all hosts. It ends with a keyed hash of the driver and its options, because Docker never updates those. */
+    dockerName: Type.String({ pattern: '^[a-z0-9][\\w.-]+$', maxLength: 255 }),
+    encryptedOptions: Type.Optional(Type.String({ minLength: 1, maxLength: 2 * limits.driverOptionsBytes })),
+  },
+  { additionalProperties: false, ...feature },
+);
+export type StoredPlugin = Type.Static<typeof StoredPlugin>;
+
+/** The plugins that mesh admins allow. */
+export const VolumePluginSettings = Type.Object(
+  { drivers: Type.Array(DriverName, { maxItems: limits.volumePlugins }) },
+  feature,
+);
+
+export const PluginState = Type.Union([Type.Literal('ready'), Type.Literal('missing'), Type.Literal('unresponsive')]);
+export type PluginState = Type.Static<typeof PluginState>;
+
+/** How many containers with a disconnected mount a host names for each plugin. */
+export const DISCONNECTED_MAX = 32;
+
+/** The state of each allowed plugin on one host. */
+export const PluginReport = Type.Array(
+  Type.Object({
+    driver: DriverName,
+    state: PluginState,
+    disconnected: Type.Optional(
+      Type.Array(Type.String({ maxLength: 12 }), {
+        maxItems: DISCONNECTED_MAX,
+        description: 'The short Docker IDs of the running containers whose mounts of this plugin no longer work.',
+      }),
+    ),
+  }),
+  { maxItems: limits.volumePlugins },
+);
+export type PluginReport = Type.Static<typeof PluginReport>;
+
+/** An allowed plugin, as returned by the API. */
+export const VolumePlugin = Type.Object(
+  {
+    driver: DriverName,
+    hosts: Type.Array(Type.Object({ hostId: HostIdSchema, hostName: Name, state: PluginState }), {
+      description: 'The live hosts that have checked the plugin. A user sees only the hosts that they may read.',
+    }),
+  },
+  { $id: 'VolumePlugin' },
+);
+export type VolumePlugin = Type.Static<typeof VolumePlugin>;
+
+export const volumePluginCommands = [
+  Object.assign(command('volume-plugin.allow', { driver: DriverName }), feature),
+  Object.assign(command('volume-plugin.disallow', { driver: DriverName }), feature),
+] as const;

@@ -1,0 +1,154 @@
+import Type from 'typebox';
+import { HARDENING, requiresFeature } from '../../features.ts';
+import { AppName, Bytes, memoryLimit, Name } from '../foundation/common.ts';
+import { command, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
+
+const total = (description: string) => Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER, description });
+const optional = <P extends Type.TProperties>(properties: P) => Type.Partial(Type.Object(properties)).properties;
+const removable = <S extends Type.TSchema>(schema: S) => Type.Optional(orNull(schema));
+
+const totals = {
+  memoryBytes: total('The sum of the memory limits of all containers.'),
+  cpuMilli: total('The sum of the CPU limits of all containers, in thousandths of a core.'),
+  containers: total('The number of containers, including sidecars.'),
+  imageBytes: total("The size of the images in all of the team's namespaces."),
+};
+const storageAndBuilds = {
+  volumes: total('The number of volumes, including those that deployed apps will create.'),
+  volumeBytes: total('The measured size of all local volumes. At this quota, no volume can be added.'),
+  snapshotBytes: total('The size of all snapshots, after compression.'),
+  builds: total('The number of builds that run at the same time. Further builds wait.'),
+};
+/** Older members would not enforce these quotas. */
+const gated = (schema: Type.TInteger) => Type.Integer({ ...schema, ...requiresFeature(HARDENING) });
+const storageAndBuildQuotas = {
+  volumes: gated(storageAndBuilds.volumes),
+  volumeBytes: gated(storageAndBuilds.volumeBytes),
+  snapshotBytes: gated(storageAndBuilds.snapshotBytes),
+  builds: gated(storageAndBuilds.builds),
+};
+const gatedRemovable = (schema: Type.TInteger) =>
+  Type.Optional(Type.Union([schema, Type.Null()], requiresFeature(HARDENING)));
+const defaults = {
+  defaultMemoryBytes: memoryLimit('Under a memory quota, the limit of a container that has none. Default: 256 MiB.'),
+  defaultCpuMilli: Type.Integer({
+    minimum: 10,
+    maximum: 4_096_000,
+    description: 'Under a CPU quota, the limit of a container that has none. Default: 250.',
+  }),
+};
+
+/** The quotas of one team. An absent total is unlimited. */
+export const Quota = Type.Object(
+  { team: Name, ...optional({ ...totals, ...storageAndBuildQuotas, ...defaults }) },
+  { $id: 'Quota' },
+);
+export type Quota = Type.Static<typeof Quota>;
+
+/** A team's quotas, and what counts towards them now. */
+export const QuotaStatus = Type.Object(
+  {
+    ...Quota.properties,
+    used: Type.Object({
+      ...totals,
+      ...storageAndBuilds,
+      withoutMemoryLimit: total('Containers without a memory limit. Their reservation counts instead.'),
+      withoutCpuLimit: total('Containers without a CPU limit.'),
+    }),
+  },
+  { $id: 'QuotaStatus' },
+);
+export type QuotaStatus = Type.Static<typeof QuotaStatus>;
+
+export const QuotaChange = requestBody(
+  'QuotaChange',
+  {
+    memoryBytes: removable(totals.memoryBytes),
+    cpuMilli: removable(totals.cpuMilli),
+    containers: removable(totals.containers),
+    imageBytes: removable(totals.imageBytes),
+    volumes: gatedRemovable(storageAndBuilds.volumes),
+    volumeBytes: gatedRemovable(storageAndBuilds.volumeBytes),
+    snapshotBytes: gatedRemovable(storageAndBuilds.snapshotBytes),
+    builds: gatedRemovable(storageAndBuilds.builds),
+    defaultMemoryBytes: removable(defaults.defaultMemoryBytes),
+    defaultCpuMilli: removable(defaults.defaultCpuMilli),
+  },
+  NULLABLE_UPDATE,
+);
+
+const Price = Type.Number({ minimum: 0, maximum: 1e9 });
+const Currency = Type.String({ pattern: '^[A-Z]{3}$', description: 'An ISO 4217 code, such as EUR.' });
+
+export const Prices = Type.Object(
+  optional({ currency: Currency, memoryGibHour: Price, cpuHour: Price, storageGibDay: Price }),
+  { $id: 'Prices' },
+);
+export type Prices = Type.Static<typeof Prices>;
+
+export const PricesChange = requestBody(
+  'PricesChange',
+  {
+    currency: removable(Currency),
+    memoryGibHour: removable(Price),
+    cpuHour: removable(Price),
+    storageGibDay: removable(Price),
+  },
+  NULLABLE_UPDATE,
+);
+
+const Day = Type.String({ pattern: '^[0-9]{4}-[0-9]{2}-[0-9]{2}$', description: 'A day in UTC.' });
+const Amount = Type.Number({ minimum: 0 });
+
+/** What some of the teams used on one day. */
+export const UsageDay = Type.Object({
+  day: Day,
+  shard: Type.Integer({ minimum: 0 }),
+  /** The time up to which usage is included, since the Unix epoch. */
+  untilMs: Type.Integer({ minimum: 0 }),
+  /** By `team/group/app` or `team`: MiB-seconds of memory, millicore-seconds, and MiB-seconds of image storage. For the last shard, see `STORAGE_AND_BUILDS_SHARD`. */
+  rows: Type.Record(Type.String({ maxLength: 191 }), Type.Tuple([Bytes, Bytes, Bytes])),
+});
+export type UsageDay = Type.Static<typeof UsageDay>;
+
+export const UsageRow = Type.Object(
+  {
+    day: Type.Optional(Day),
+    team: Name,
+    group: Type.Optional(Name),
+    app: Type.Optional(AppName),
+    memoryGibHours: Amount,
+    cpuHours: Amount,
+    storageGibDays: Amount,
+    /** These are only in a team's row without an app, and have no price. */
+    ...optional({ volumeGibDays: Amount, snapshotGibDays: Amount, buildHours: Amount }),
+    cost: Type.Optional(
+      Type.Number({
+        description: 'At the current prices, and at the price that a host had then. Absent if no price is set.',
+      }),
+    ),
+  },
+  { $id: 'UsageRow' },
+);
+export type UsageRow = Type.Static<typeof UsageRow>;
+
+export const Month = Type.String({
+  pattern: '^[0-9]{4}-(0[1-9]|1[0-2])$',
+  description: 'A month in UTC, such as 2027-01. Default: the current month.',
+});
+
+export const UsageDetail = Type.Union([Type.Literal('team'), Type.Literal('app'), Type.Literal('day')], {
+  description: 'One row per `team`, per `app`, or per app and `day`. Default: day.',
+});
+export type UsageDetail = Type.Static<typeof UsageDetail>;
+
+export const UsageReport = Type.Object(
+  { month: Month, prices: Prices, rows: Type.Array(UsageRow) },
+  { $id: 'UsageReport' },
+);
+export type UsageReport = Type.Static<typeof UsageReport>;
+
+export const quotaCommands = [
+  command('quota.set', { team: Name, ...QuotaChange.properties }),
+  command('prices.set', PricesChange.properties),
+] as const;

@@ -1,0 +1,123 @@
+import Type from 'typebox';
+import { HARDENING, requiresFeature } from '../../features.ts';
+import { acquirableKinds, firstPrivileges, namedPrivilegeKinds, type Privilege, privileges } from '../../team-values.ts';
+import { AppName, Description, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
+import { Destinations } from '../traffic/egress.ts';
+import { command, orNull, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
+import { Membership, OwnedKind, Ownership, TeamRecord, TeamRole, UserName } from './team.ts';
+
+export const teamLimits = {
+  teams: 2_000,
+  membersPerTeam: 1_000,
+  teamsPerUser: 100,
+  /** A team that owns this many names of a kind cannot claim another. */
+  claims: { group: 200, namespace: 200, network: 200, cluster: 16 },
+  /** The names of all kinds that a team can own, including those that were transferred to it. */
+  namesPerTeam: 1_000,
+} as const;
+
+export const OwnedName = Type.String({ pattern: '^[a-z0-9][a-z0-9._-]*$', maxLength: 253 });
+const AcquirableKind = Type.Enum(acquirableKinds);
+
+export const PrivilegeSchema = Type.Unsafe<Privilege>(
+  Type.String({
+    pattern: `^(${privileges.join('|')}|(${namedPrivilegeKinds.join('|')}):.+)$`,
+    maxLength: 256,
+    description: `One of ${privileges.join(', ')}, or \`path:/PATH\` or \`device:/dev/NAME\`.`,
+  }),
+);
+const Privileges = Type.Array(PrivilegeSchema, { maxItems: 64 });
+
+/** What a mesh admin allows a team in one cluster. */
+export const Grant = Type.Object({ team: Name, cluster: Name, privileges: Privileges }, { $id: 'Grant' });
+export type Grant = Type.Static<typeof Grant>;
+
+/** A grant as it is stored. An agent of 0.2.0 rejects a record with an unknown name in `privileges`. */
+export const GrantRecord = Type.Object({
+  ...Grant.properties,
+  privileges: Type.Array(Type.Enum(firstPrivileges), { maxItems: firstPrivileges.length }),
+  laterPrivileges: Type.Optional(Type.Array(PrivilegeSchema, { ...Privileges, ...requiresFeature(HARDENING) })),
+});
+export type GrantRecord = Type.Static<typeof GrantRecord>;
+
+/** A deployment, run, route or running build that uses privileges which its team does not have. */
+export const GrantUse = Type.Object(
+  {
+    kind: Type.Enum(['app', 'run', 'route', 'build']),
+    group: Name,
+    name: Type.Optional(Type.String({ ...AppName, description: 'The app, or the build definition.' })),
+    id: Type.Optional(Type.String({ description: 'The id of the run, route or build.' })),
+    privileges: Type.Array(Type.String()),
+  },
+  { $id: 'GrantUse' },
+);
+export type GrantUse = Type.Static<typeof GrantUse>;
+
+/** A team admin's request that an existing user joins the team. */
+export const TeamInvitation = Type.Object(
+  { ...Membership.properties, invitedBy: Type.String({ maxLength: 256 }), expiresAt: Timestamp },
+  { $id: 'TeamInvitation' },
+);
+export type TeamInvitation = Type.Static<typeof TeamInvitation>;
+
+const clusterHost = { cluster: Name, hostId: HostIdSchema };
+
+/** A team's request to add a host to its private cluster. */
+export const HostRequestRecord = Type.Object({ ...clusterHost, requestedBy: Type.String({ maxLength: 128 }) });
+
+/** Remembers who used a name, because its events, logs and recordings outlive it. Without `team`, the mesh admins did. */
+export const UsedName = Type.Object({ kind: OwnedKind, name: OwnedName, team: Type.Optional(Name), usedAt: Timestamp });
+
+export const Team = Type.Object(
+  {
+    ...TeamRecord.properties,
+    members: Type.Array(Membership),
+    invitations: Type.Optional(Type.Array(TeamInvitation)),
+    owned: Type.Array(Ownership),
+    allowList: Type.Optional(Destinations),
+    grants: Type.Array(Grant),
+    hosts: Type.Array(
+      Type.Object({
+        ...clusterHost,
+        hostName: Name,
+        isApproved: Type.Boolean(),
+        requestedBy: Type.Optional(Type.String()),
+      }),
+      { description: "The hosts of the team's private clusters, and those that it has requested." },
+    ),
+  },
+  { $id: 'Team' },
+);
+export type Team = Type.Static<typeof Team>;
+
+export const TeamChange = requestBody(
+  'TeamChange',
+  { description: Type.Optional(Description), owner: Type.Optional(UserName) },
+  `${PARTIAL_UPDATE} The owner becomes an admin of the team.`,
+);
+export const MembershipChange = requestBody('MembershipChange', { role: TeamRole });
+export const GrantChange = requestBody('GrantChange', { privileges: Privileges });
+export const ClaimRequest = requestBody('ClaimRequest', { kind: AcquirableKind, name: OwnedName });
+export const OwnerChange = requestBody(
+  'OwnerChange',
+  { team: Name, from: Type.Optional(orNull(Name)) },
+  '`from` is the team that must be the owner now, or null for no team. Default: the owner when the request arrives.',
+);
+
+export const teamCommands = [
+  command('team.put', { team: Name, ...TeamChange.properties }),
+  command('team.delete', { team: Name }),
+  command('membership.put', { team: Name, user: UserName, role: TeamRole }),
+  command('membership.delete', { team: Name, user: UserName }),
+  Type.Object(command('membership.answer', { team: Name, user: UserName, isAccepted: Type.Boolean() }).properties, {
+    additionalProperties: false,
+    ...requiresFeature(HARDENING),
+  }),
+  command('owner.claim', { type: AcquirableKind, name: OwnedName, team: Name }),
+  command('owner.set', { type: OwnedKind, name: OwnedName, team: Name, from: orNull(Name) }),
+  command('owner.delete', { type: OwnedKind, name: OwnedName }),
+  command('grant.set', GrantRecord.properties),
+  command('cluster.request-host', clusterHost),
+  command('cluster.add-host', clusterHost),
+  command('cluster.remove-host', clusterHost),
+] as const;

@@ -1,0 +1,227 @@
+import Type from 'typebox';
+import { PUBLIC_DNS, requiresFeature } from '../../features.ts';
+import { EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
+import { codedDetail, detailOf } from '../foundation/message.ts';
+import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
+
+export const certificateLimits = {
+  /** Uploaded certificates in one mesh. */
+  uploads: 256,
+  /** Names in one certificate. */
+  names: 256,
+  /** A certificate with its chain, in PEM. */
+  pemLength: 32_768,
+  issuerLength: 256,
+  /** The error of a failed ACME order. */
+  detailLength: 1_024,
+  warningLength: 1_280,
+} as const;
+
+export const LETS_ENCRYPT_DIRECTORY = 'https://acme-v02.api.letsencrypt.org/directory';
+
+/** Matches a lowercase host name or IPv4 address. The first label may be `*`. */
+export const SERVER_NAME_PATTERN = '^(\\*\\.)?[a-z0-9][a-z0-9_.-]*$';
+export const ServerName = Type.String({ pattern: SERVER_NAME_PATTERN, maxLength: 253 });
+
+const Pem = Type.String({ minLength: 1, maxLength: certificateLimits.pemLength });
+const Issuer = Type.String({ maxLength: certificateLimits.issuerLength });
+const Names = Type.Array(ServerName, { minItems: 1, maxItems: certificateLimits.names });
+const Directory = Type.String({
+  pattern: '^https://[^#@\\s]+$',
+  maxLength: 1_024,
+  description: "The https URL of the ACME server's directory.",
+});
+const Email = Type.String({ pattern: '^[^@\\s,?]+@[^@\\s,?]+$', maxLength: 254 });
+const AuthorityId = Type.String({ pattern: '^[0-9a-f]{16}$' });
+const updated = { updatedAt: Timestamp, updatedBy: Type.String({ maxLength: 128 }) };
+
+/** A certificate with its chain, and its private key encrypted with the mesh key. */
+const StoredCertificate = Type.Object({
+  certPem: Pem,
+  encryptedKey: EncryptedSecret,
+  issuer: Issuer,
+  notBefore: Timestamp,
+  notAfter: Timestamp,
+});
+export type StoredCertificate = Type.Static<typeof StoredCertificate>;
+
+/** The certificate authority (CA) of the mesh. After a partition there may be several, and the oldest of the last generation is used. */
+export const AuthorityRecord = Type.Object({
+  id: AuthorityId,
+  ...StoredCertificate.properties,
+  createdAt: Timestamp,
+  /** How many times the CA has been replaced. */
+  generation: Type.Optional(Type.Integer({ minimum: 1 })),
+});
+export type AuthorityRecord = Type.Static<typeof AuthorityRecord>;
+
+const ChallengeType = Type.Union([Type.Literal('http-01'), Type.Literal('dns-01')], {
+  description: 'How the ACME server validated the name.',
+});
+export type ChallengeType = Type.Static<typeof ChallengeType>;
+
+/** A certificate that Shoal obtained for one name. */
+export const IssuedRecord = Type.Object({
+  name: ServerName,
+  source: Type.Union([Type.Literal('acme'), Type.Literal('mesh-ca')]),
+  /** The URL of the ACME directory, or the id of the mesh's CA. */
+  issuedBy: Type.String({ maxLength: 1_024 }),
+  issuedAt: Timestamp,
+  /** Absent for HTTP-01 and for the mesh's CA. */
+  challenge: Type.Optional(Type.Literal('dns-01', requiresFeature(PUBLIC_DNS))),
+  ...StoredCertificate.properties,
+});
+export type IssuedRecord = Type.Static<typeof IssuedRecord>;
+
+export const UploadRecord = Type.Object({ name: Name, names: Names, ...StoredCertificate.properties, ...updated });
+export type UploadRecord = Type.Static<typeof UploadRecord>;
+
+const orderProgress = {
+  attempts: Type.Integer({ minimum: 0 }),
+  nextAttemptAt: Type.Optional(Timestamp),
+  detail: Type.String({
+    maxLength: certificateLimits.detailLength,
+    description: 'The error of the last attempt. Empty if none has failed.',
+  }),
+  codedDetail,
+};
+
+/** The attempts to get an ACME certificate for one name. It is written before each attempt and deleted on success. */
+export const OrderRecord = Type.Object({
+  name: ServerName,
+  /** The latest `updatedAt` of the ACME settings and the DNS zones. Saving one of them again resets the back-off. */
+  settingsAt: Timestamp,
+  ...orderProgress,
+  nextAttemptAt: Timestamp,
+});
+export type OrderRecord = Type.Static<typeof OrderRecord>;
+
+const AcmeAccount = Type.Object({
+  encryptedKey: EncryptedSecret,
+  /** The thumbprint of the public key (RFC 7638). */
+  thumbprint: Type.String({ pattern: '^[A-Za-z0-9_-]{43}$' }),
+});
+export type AcmeAccount = Type.Static<typeof AcmeAccount>;
+
+export const AcmeRecord = Type.Object({
+  isEnabled: Type.Boolean(),
+  email: Email,
+  directory: Directory,
+  caPem: Type.Optional(Pem),
+  account: AcmeAccount,
+  ...updated,
+});
+export type AcmeRecord = Type.Static<typeof AcmeRecord>;
+
+export const Certificate = Type.Object(
+  {
+    name: Type.String({ description: 'The name given to an upload, or the host name of an automatic certificate.' }),
+    names: Names,
+    source: Type.Union([Type.Literal('uploaded'), Type.Literal('acme'), Type.Literal('mesh-ca')]),
+    challenge: Type.Optional(ChallengeType),
+    state: Type.Union(
+      [
+        Type.Literal('active'),
+        Type.Literal('standby'),
+        Type.Literal('unused'),
+        Type.Literal('expired'),
+        Type.Literal('unusable'),
+      ],
+      {
+        description:
+          '`active`: served for a route. `standby`: another certificate takes precedence. `unused`: no route has any of its names. ' +
+          '`unusable`: the proxy cannot load it, and `problem` says why.',
+      },
+    ),
+    /** Why an upload is unusable, or why ACME does not order this name. */
+    problem: Type.Optional(detailOf(certificateLimits.detailLength)),
+    issuer: Issuer,
+    notBefore: Timestamp,
+    notAfter: Timestamp,
+    renewAt: Type.Optional(Type.String({ description: 'When it will be renewed. Absent if Shoal does not renew it.' })),
+    order: Type.Optional(
+      Type.Object(orderProgress, { description: 'Present while an ACME order for this name is pending or failing.' }),
+    ),
+  },
+  { $id: 'Certificate' },
+);
+export type Certificate = Type.Static<typeof Certificate>;
+
+export const CertificateWarning = Type.Object(
+  {
+    name: Type.String(),
+    kind: Type.Union([
+      Type.Literal('not-ordered'),
+      Type.Literal('pending'),
+      Type.Literal('order-failed'),
+      Type.Literal('renewal-failed'),
+    ]),
+    ...detailOf(certificateLimits.warningLength).properties,
+  },
+  { description: "Why a name is served with a certificate from the mesh's CA, or why its ACME renewal fails." },
+);
+export type CertificateWarning = Type.Static<typeof CertificateWarning>;
+
+export const CertificateUpload = requestBody('CertificateUpload', {
+  certPem: Type.String({ ...Pem, description: 'The certificate, followed by its intermediate certificates, in PEM.' }),
+  keyPem: Type.String({ ...Pem, description: 'Its private key in PEM, without a passphrase. It is never returned.' }),
+});
+export type CertificateUpload = Type.Static<typeof CertificateUpload>;
+
+export const MeshAuthority = Type.Object(
+  {
+    certPem: Pem,
+    fingerprint: Type.String({ description: 'The SHA-256 of the certificate, as `sha256:HEX`.' }),
+    subject: Issuer,
+    createdAt: Timestamp,
+    notAfter: Timestamp,
+  },
+  { $id: 'MeshAuthority' },
+);
+export type MeshAuthority = Type.Static<typeof MeshAuthority>;
+
+export const AcmeSettings = Type.Object(
+  {
+    isEnabled: Type.Boolean(),
+    email: Type.Optional(Email),
+    directory: Directory,
+    caPem: Type.Optional(Pem),
+    updatedAt: Type.Optional(updated.updatedAt),
+    updatedBy: Type.Optional(updated.updatedBy),
+  },
+  { $id: 'AcmeSettings' },
+);
+export type AcmeSettings = Type.Static<typeof AcmeSettings>;
+
+export const AcmeChange = requestBody(
+  'AcmeChange',
+  {
+    isEnabled: Type.Boolean(),
+    email: Type.Optional(Email),
+    directory: Type.Optional(Directory),
+    caPem: Type.Optional(Type.String({ ...Pem, description: 'The CA certificates of a private ACME server.' })),
+  },
+  `${PARTIAL_UPDATE} Changing \`directory\` also removes the previous \`caPem\`. \`email\` is required the first time.`,
+);
+
+export const ConsoleSettings = requestBody('ConsoleSettings', {
+  name: Type.Optional(
+    Type.String({
+      pattern: '^[a-z0-9][a-z0-9-]*(\\.[a-z0-9-]+)+$',
+      maxLength: 253,
+      description: 'A DNS name of the console, API and registry. Omit it to use only the addresses of the hosts.',
+    }),
+  ),
+});
+export type ConsoleSettings = Type.Static<typeof ConsoleSettings>;
+
+export const certificateCommands = [
+  command('console.set', ConsoleSettings.properties),
+  command('ca.replace', { id: AuthorityId, stored: StoredCertificate, newAccount: AcmeAccount }),
+  command('certificate.put', { certificate: Name, names: Names, stored: StoredCertificate }),
+  command('certificate.delete', { certificate: Name }),
+  /** `newAccount` is used only if the mesh has no account yet. */
+  command('acme.set', { ...AcmeChange.properties, newAccount: AcmeAccount }),
+  /** Proposes a CA. It is stored only if the mesh has none. */
+  command('ca.create', { id: AuthorityId, stored: StoredCertificate }),
+] as const;

@@ -1,0 +1,108 @@
+import Type from 'typebox';
+import { FLOATING_ADDRESSES, requiresFeature } from '../../features.ts';
+import { AppName, Constraint, Name, Timestamp } from '../foundation/common.ts';
+import { detailOf } from '../foundation/message.ts';
+import { Ipv4, Port } from './network.ts';
+import { command, requestBody } from '../foundation/request.ts';
+
+const since = requiresFeature(FLOATING_ADDRESSES);
+const PORTS_MAX = 32;
+
+const Selector = Type.Array(Constraint, {
+  maxItems: 16,
+  description: 'The hosts that may hold an address. An empty list selects all hosts on the LAN.',
+});
+
+export const FloatingPool = Type.Object({ first: Ipv4, last: Ipv4, selector: Selector }, since);
+export type FloatingPool = Type.Static<typeof FloatingPool>;
+
+const FloatingPort = Type.Object(
+  {
+    protocol: Type.Enum(['tcp', 'udp']),
+    port: Type.Integer({ ...Port, description: 'The port on the floating address.' }),
+    targetPort: Type.Integer({ ...Port, description: "The port of the app's containers." }),
+  },
+  { additionalProperties: false },
+);
+export type FloatingPort = Type.Static<typeof FloatingPort>;
+
+const claimFields = {
+  address: Ipv4,
+  /** Absent for the address of the ingress. */
+  group: Type.Optional(Name),
+  app: Type.Optional(AppName),
+  ports: Type.Array(FloatingPort, { maxItems: PORTS_MAX }),
+  /** If two records have the same address, the older one is served. */
+  createdAt: Timestamp,
+};
+
+/** The floating address of the ingress or of one app, as stored in the catalog. */
+export const FloatingRecord = Type.Object(
+  { ...claimFields, appUid: Type.Optional(Type.String({ maxLength: 64 })) },
+  since,
+);
+export type FloatingRecord = Type.Static<typeof FloatingRecord>;
+
+export const FloatingAddress = Type.Object(
+  {
+    ...claimFields,
+    state: Type.Enum(['held', 'unheld', 'duplicate', 'unknown', 'conflict'], {
+      description:
+        '`unknown`: the holder is probably a host whose agent does not respond. `conflict`: the address is not served for this app.',
+    }),
+    holders: Type.Array(Name, { description: 'The hosts that have the address now.' }),
+    standbys: Type.Array(Name, { description: 'The hosts that can take it over.' }),
+    problems: Type.Array(detailOf(1_024)),
+  },
+  { $id: 'FloatingAddress' },
+);
+export type FloatingAddress = Type.Static<typeof FloatingAddress>;
+
+/** Why the clients of an address get errors, as stored in the catalog. */
+export const FloatingFailure = Type.Object(
+  {
+    address: Ipv4,
+    group: claimFields.group,
+    app: claimFields.app,
+    state: Type.Enum(['unheld', 'duplicate', 'conflict']),
+    problem: detailOf(1_024),
+  },
+  since,
+);
+export type FloatingFailure = Type.Static<typeof FloatingFailure>;
+
+export const FloatingPoolSettings = Type.Object(FloatingPool.properties, { $id: 'FloatingPool' });
+
+export const FloatingAddresses = Type.Object(
+  { pool: Type.Optional(FloatingPoolSettings), items: Type.Array(FloatingAddress) },
+  { $id: 'FloatingAddresses' },
+);
+export type FloatingAddresses = Type.Static<typeof FloatingAddresses>;
+
+/** The response to taking an address. A host holds it a few seconds later. */
+export const TakenAddress = Type.Object(claimFields, { $id: 'TakenAddress' });
+
+export const FloatingPoolRequest = requestBody('FloatingPoolRequest', {
+  range: Type.String({ maxLength: 64, description: '`FIRST-LAST` within one /24, or one address.' }),
+  selector: Type.Optional(Type.Array(Constraint, { maxItems: 16, description: 'Default: the current selector.' })),
+});
+
+const address = Type.Optional(Type.String({ ...Ipv4, description: 'Default: the current address, or a free one.' }));
+export const IngressAddressRequest = requestBody('IngressAddressRequest', { address });
+export const AppAddressRequest = requestBody('AppAddressRequest', {
+  address,
+  ports: Type.Array(FloatingPort, { minItems: 1, maxItems: PORTS_MAX, description: 'Replaces the list.' }),
+});
+
+const floatingCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
+  Type.Object(command(kind, properties).properties, { additionalProperties: false, ...since });
+
+const app = { group: Name, app: AppName };
+export const floatingCommands = [
+  floatingCommand('floating-pool.put', FloatingPoolRequest.properties),
+  floatingCommand('floating-pool.delete', {}),
+  floatingCommand('floating-ingress.put', IngressAddressRequest.properties),
+  floatingCommand('floating-ingress.delete', {}),
+  floatingCommand('floating-app.put', { ...app, ...AppAddressRequest.properties }),
+  floatingCommand('floating-app.delete', app),
+] as const;

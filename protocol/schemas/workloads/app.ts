@@ -1,0 +1,297 @@
+import Type from 'typebox';
+import { COMPOSE_PARITY, HARDENING, requiresFeature, STACK_SOURCES } from '../../features.ts';
+import { limits } from '../../limits.ts';
+import { keptPrivileges } from '../../team-values.ts';
+import { AlertThresholds } from '../health/alert.ts';
+import { AutoscalePolicy } from '../stacks/autoscale.ts';
+import {
+  AppName,
+  ContainerIdSchema,
+  Description,
+  HostIdSchema,
+  Name,
+  OperationIdSchema,
+  signal,
+  Timestamp,
+} from '../foundation/common.ts';
+import { CronChange, CronPolicy } from './cron.ts';
+import { Platforms, ResolvedImageName } from '../images/image.ts';
+import { metricsEndpointChange, storedMetricsEndpoint } from '../inspection/metrics-endpoint.ts';
+import { SkippedHost } from '../foundation/operation.ts';
+import { command, orNull, requestBody } from '../foundation/request.ts';
+import { Canary, CanaryTraffic, Probation, Rollout, RolloutPolicy } from './rollout.ts';
+import { AwaitedPorts } from '../traffic/route-health.ts';
+import { sleepAfterMsChange, sleepState, storedSleepAfterMs } from '../stacks/sleep.ts';
+import { extraImages, extraPlatforms, VersionSpec } from './version.ts';
+
+const replicas = Type.Integer({ minimum: 0, maximum: limits.replicas });
+
+const replicaNumbers = Type.Array(Type.Integer({ minimum: 0 }), { maxItems: limits.replicas });
+
+/** The replicas of a version that are not started again: they have `finished` their work, or `failed` with no restarts left. */
+const EndedReplicas = Type.Object({
+  version: Type.Integer({ minimum: 1 }),
+  finished: replicaNumbers,
+  failed: replicaNumbers,
+});
+
+const BulkUpgradeId = Type.String({
+  pattern: '^[\\w-]{1,64}$',
+  description:
+    'A random ID that the deploys of one upgrade of many apps share. A rollback by selector undoes only those.',
+  ...requiresFeature(STACK_SOURCES),
+});
+
+/** The desired state of an app in one cluster. */
+export const Deployment = Type.Object(
+  {
+    cluster: Name,
+    version: Type.Integer({ minimum: 1 }),
+    replicas,
+    /** The operation that requested this state. */
+    operationId: Type.String({ maxLength: 64 }),
+    /** Present while one version replaces another. */
+    rollout: Type.Optional(Rollout),
+    /** The versions that were fully rolled out in this cluster, newest last. A rollback picks its target from this list. */
+    reached: Type.Optional(Type.Array(Type.Integer({ minimum: 1 }), { maxItems: limits.reachedVersions })),
+    probation: Type.Optional(Probation),
+    /** The latest upgrade of many apps that included this one, and the hash of the version that it deployed. */
+    bulkUpgrade: Type.Optional(
+      Type.Object(
+        { id: BulkUpgradeId, specHash: Type.String({ maxLength: 64 }), at: Timestamp },
+        requiresFeature(STACK_SOURCES),
+      ),
+    ),
+    /** Covers the deployed version and the one that a failed deploy would return to. */
+    ended: Type.Optional(Type.Array(EndedReplicas, { maxItems: 2, ...requiresFeature(COMPOSE_PARITY) })),
+    /** The `healthyDeadlineMs` with which each version was deployed, by version number. It overrides the app's policy. */
+    healthyDeadlinesMs: Type.Optional(
+      Type.Record(Type.String({ pattern: '^[0-9]{1,9}$' }), Type.Integer({ minimum: 0 })),
+    ),
+    /** Global apps only: every host that was ever eligible, by replica number. */
+    homes: Type.Optional(Type.Record(Type.String({ pattern: '^[0-9]{1,7}$' }), HostIdSchema)),
+    /** While it is present, the app's steward adjusts `replicas`. */
+    autoscale: Type.Optional(AutoscalePolicy),
+    /** Global apps only: the eligible hosts that cannot take their replica. `replicas` counts the other eligible hosts. */
+    skipped: Type.Optional(Type.Array(SkippedHost, { maxItems: limits.members })),
+  },
+  { $id: 'Deployment' },
+);
+export type Deployment = Type.Static<typeof Deployment>;
+
+/** Controls whether and when the containers of a lost host are rescheduled on other hosts. */
+export const HostLossPolicy = Type.Object(
+  {
+    replace: Type.Union([Type.Literal('always'), Type.Literal('majority'), Type.Literal('never')]),
+    /** How long to wait after the loss is detected. */
+    afterMs: Type.Integer({ minimum: 0, maximum: 86_400_000 }),
+  },
+  { additionalProperties: false },
+);
+export type HostLossPolicy = Type.Static<typeof HostLossPolicy>;
+
+export const AppMode = Type.Union(
+  [Type.Literal('replicated'), Type.Literal('global'), Type.Literal('job'), Type.Literal('cron')],
+  {
+    description:
+      '`replicated` runs a number of replicas, `global` runs one on every eligible host, `job` runs to completion, and `cron` ' +
+      'runs on a schedule. Default: the current mode, or `replicated` for a new app.',
+  },
+);
+export type AppMode = Type.Static<typeof AppMode>;
+
+const RunHistory = Type.Integer({
+  minimum: 1,
+  maximum: limits.runHistoryMax,
+  description: `Jobs and cron jobs only: how many finished runs are kept. Default: ${limits.runHistory}.`,
+});
+
+const KeepVersions = Type.Integer({
+  minimum: 1,
+  maximum: limits.keptVersionsMax,
+  description: `How many of the newest versions are kept, besides those in use. Default: ${limits.keptVersions}.`,
+});
+
+const revokedGrants = Type.Optional(
+  Type.Array(Type.String({ maxLength: 64 }), {
+    ...requiresFeature(HARDENING),
+    maxItems: keptPrivileges.length,
+    description:
+      'The grants for which a mesh admin has stopped the app. Its existing settings are no longer exempt from them.',
+  }),
+);
+
+export const App = Type.Object(
+  {
+    group: Name,
+    name: AppName,
+    /** Never reused, even if an app with the same name is created later. */
+    uid: Type.String({ maxLength: 64 }),
+    description: Type.Optional(Description),
+    /** Absent means `replicated`. */
+    mode: Type.Optional(AppMode),
+    state: Type.Union([Type.Literal('active'), Type.Literal('deleting')]),
+    /** The operation that is deleting the app. Present while the state is `deleting`. */
+    deletedBy: Type.Optional(Type.String({ maxLength: 64 })),
+    latestVersion: Type.Integer({ minimum: 0 }),
+    /** The id of each version, by number. Both sides of a partition may give the same number to different versions. */
+    versionIds: Type.Optional(Type.Record(Type.String({ pattern: '^[0-9]{1,9}$' }), Type.String({ maxLength: 64 }))),
+    keepVersions: Type.Optional(KeepVersions),
+    deployments: Type.Array(Deployment, { maxItems: limits.deploymentsPerApp }),
+    onHostLoss: Type.Optional(HostLossPolicy),
+    rollout: Type.Optional(RolloutPolicy),
+    history: Type.Optional(RunHistory),
+    /** Present if the mode is `cron`. */
+    cron: Type.Optional(CronPolicy),
+    alerts: Type.Optional(AlertThresholds),
+    metrics: storedMetricsEndpoint,
+    sleepAfterMs: storedSleepAfterMs,
+    sleep: sleepState,
+    revokedGrants,
+    createdAt: Timestamp,
+    updatedAt: Timestamp,
+  },
+  { $id: 'App' },
+);
+export type App = Type.Static<typeof App>;
+
+export const AppChange = requestBody(
+  'AppChange',
+  {
+    description: Type.Optional(Description),
+    onHostLoss: Type.Optional(HostLossPolicy),
+    rollout: Type.Optional(RolloutPolicy),
+    history: Type.Optional(RunHistory),
+    keepVersions: Type.Optional(KeepVersions),
+    alerts: Type.Optional(AlertThresholds),
+    metrics: metricsEndpointChange,
+    sleepAfterMs: sleepAfterMsChange,
+    ...CronChange.properties,
+  },
+  'Omitted fields keep their value. `rollout` and `alerts` are each replaced as a whole.',
+);
+
+export const VersionRequest = requestBody('VersionRequest', { spec: VersionSpec });
+
+const version = Type.Integer({ minimum: 1, maximum: limits.versionNumber });
+/** The options that deploys and rollbacks share. */
+const rolloutOptions = {
+  rollout: Type.Optional(RolloutPolicy),
+  ifRunning: Type.Optional(
+    Type.Union([Type.Literal('supersede'), Type.Literal('refuse')], {
+      description: 'What to do if another operation on the app is in progress in this cluster. Default: supersede.',
+    }),
+  ),
+};
+
+export const DeployRequest = requestBody(
+  'DeployRequest',
+  {
+    cluster: Type.Optional(Name),
+    mode: Type.Optional(AppMode),
+    replicas: Type.Optional(replicas),
+    autoscale: Type.Optional(orNull(AutoscalePolicy)),
+    alerts: Type.Optional(AlertThresholds),
+    metrics: metricsEndpointChange,
+    sleepAfterMs: sleepAfterMsChange,
+    version: Type.Optional(version),
+    spec: Type.Optional(VersionSpec),
+    image: Type.Optional(VersionSpec.properties.image),
+    canary: Type.Optional(Canary),
+    traffic: Type.Optional(CanaryTraffic),
+    awaitedPorts: Type.Optional(AwaitedPorts),
+    bulkUpgradeId: Type.Optional(BulkUpgradeId),
+    skipRelease: Type.Optional(
+      Type.Boolean({
+        ...requiresFeature(STACK_SOURCES),
+        description: "Give a stack's service a new image although its release command does not run.",
+      }),
+    ),
+    ...CronChange.properties,
+    history: Type.Optional(RunHistory),
+    hold: Type.Optional(
+      Type.Boolean({ description: 'Blue-green only: wait for `continue` before removing the old containers.' }),
+    ),
+    ...rolloutOptions,
+  },
+  'Give at most one of `version` (an existing version), `spec` (creates the next version) and `image` (the deployed version with ' +
+    'another image). With none of them, the deployed version is used, or the latest version if nothing is deployed. ' +
+    '`schedule` makes a new app a cron job. `replicas` defaults to the current count. The cluster `default` contains all hosts. Running replicas are replaced by a rollout; ' +
+    "`rollout` overrides fields of the app's rollout policy. `autoscale` replaces the autoscaling policy, and null removes it. " +
+    'Under a policy, `replicas` can raise the current count but not lower it, except to 0.',
+);
+
+export const RollbackRequest = requestBody(
+  'RollbackRequest',
+  { cluster: Type.Optional(Name), to: Type.Optional(version), ...rolloutOptions },
+  'Rolls back to an earlier version. Default: the last version that was fully rolled out before the current one.',
+);
+
+export const RestartRequest = requestBody(
+  'RestartRequest',
+  { cluster: Type.Optional(Name), rollout: rolloutOptions.rollout },
+  "`cluster` defaults to `default`. `rollout` overrides fields of the app's rollout policy.",
+);
+
+export const RolloutRequest = requestBody(
+  'RolloutRequest',
+  { cluster: Type.Optional(Name), operationId: Type.Optional(OperationIdSchema) },
+  '`cluster` defaults to `default`. With `operationId`, the request fails with 409 if another rollout has replaced that one.',
+);
+
+export const TrafficRequest = requestBody(
+  'TrafficRequest',
+  { ...RolloutRequest.properties, traffic: CanaryTraffic },
+  '`traffic` is replaced as a whole, so an empty object restores the defaults. `cluster` defaults to `default`.',
+);
+
+export const RolloutAction = Type.Union([
+  Type.Literal('continue'),
+  Type.Literal('pause'),
+  Type.Literal('resume'),
+  Type.Literal('abort'),
+]);
+export type RolloutAction = Type.Static<typeof RolloutAction>;
+
+export const ScaleRequest = requestBody('ScaleRequest', { replicas });
+
+export const KillRequest = requestBody('KillRequest', { signal: Type.Optional(signal('Default: SIGKILL.')) });
+
+const app = { group: Name, app: AppName };
+/** What the spec's image resolved to, on the member that received the request. */
+const resolved = {
+  resolvedImage: Type.Optional(ResolvedImageName),
+  platforms: Type.Optional(Platforms),
+  extraImages,
+  extraPlatforms,
+};
+
+/** Makes the deploy of a job start a run even if this version has already run. */
+const startsRun = Type.Optional(Type.Literal(true));
+
+export const appCommands = [
+  command('app.put', { ...app, ...AppChange.properties, revokedGrants }),
+  command('app.delete', app),
+  command('version.create', { ...app, ...VersionRequest.properties, ...resolved }),
+  command('version.delete', { ...app, version }),
+  command('app.deploy', { ...app, ...DeployRequest.properties, cluster: Name, ...resolved, startsRun }),
+  command('app.scale', { ...app, cluster: Name, ...ScaleRequest.properties }),
+  command('app.undeploy', { ...app, cluster: Name }),
+  command('app.rollback', { ...app, ...RollbackRequest.properties, cluster: Name }),
+  command('app.restart', { ...app, ...RestartRequest.properties, cluster: Name }),
+  command('app.rollout', { ...app, ...RolloutRequest.properties, cluster: Name, action: RolloutAction }),
+  command('app.traffic', { ...app, ...TrafficRequest.properties, cluster: Name }),
+  command('operation.cancel', { ...app, operationId: OperationIdSchema }),
+  command('container.power', {
+    ...app,
+    containerId: ContainerIdSchema,
+    action: Type.Union([
+      Type.Literal('start'),
+      Type.Literal('stop'),
+      Type.Literal('restart'),
+      Type.Literal('kill'),
+      Type.Literal('remove'),
+    ]),
+    ...KillRequest.properties,
+  }),
+] as const;

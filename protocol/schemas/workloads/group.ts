@@ -1,0 +1,80 @@
+import Type from 'typebox';
+import { requiresFeature, STACK_SOURCES } from '../../features.ts';
+import { Description, memoryLimit, Name, Timestamp } from '../foundation/common.ts';
+import { ForkOrigin } from '../data/fork-origin.ts';
+import { OnOff } from '../inspection/recording.ts';
+import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
+
+const reservation = memoryLimit('Memory reservation in bytes.');
+
+/** The stack and the pull request that a preview belongs to. */
+export const PreviewOrigin = Type.Object(
+  { parent: Name, number: Type.Integer({ minimum: 1, maximum: 999_999_999 }) },
+  requiresFeature(STACK_SOURCES),
+);
+
+/** A group contains the apps of one team. */
+export const Group = Type.Object(
+  {
+    name: Name,
+    description: Type.Optional(Description),
+    /** The memory limit for versions that do not set one. */
+    defaultMemoryBytes: Type.Optional(memoryLimit()),
+    /** The memory reservation for versions that set neither a reservation nor a limit. */
+    defaultMemoryReservationBytes: Type.Optional(reservation),
+    /** Whether shells in the group's containers are recorded. If absent, the mesh-wide setting applies. */
+    recordShells: Type.Optional(OnOff),
+    /** Present if the group holds a preview. It then has no grants, and can name nothing outside itself. */
+    preview: Type.Optional(PreviewOrigin),
+    /** Present if the group holds a fork. Removing its stack then deletes everything in it. */
+    fork: Type.Optional(ForkOrigin),
+    createdAt: Timestamp,
+  },
+  { $id: 'Group' },
+);
+export type Group = Type.Static<typeof Group>;
+
+export const GroupChange = requestBody(
+  'GroupChange',
+  {
+    description: Type.Optional(Description),
+    defaultMemoryBytes: Type.Optional(
+      Type.Union([memoryLimit(), Type.Null()], {
+        description: 'Memory limit for versions that do not set one. Null removes the default.',
+      }),
+    ),
+    defaultMemoryReservationBytes: Type.Optional(
+      Type.Union([reservation, Type.Null()], {
+        description: 'Memory reservation for versions without memory settings. Null removes the default.',
+      }),
+    ),
+    recordShells: Type.Optional(
+      Type.Union([OnOff, Type.Null()], {
+        description: 'Whether to record shell output. Null uses the mesh-wide setting.',
+      }),
+    ),
+  },
+  PARTIAL_UPDATE,
+);
+
+/** The mesh-wide defaults, which apply to groups that set none. */
+export const GroupDefaults = Type.Object({ memoryReservationBytes: reservation }, { $id: 'GroupDefaults' });
+export type GroupDefaults = Type.Static<typeof GroupDefaults>;
+
+export const GroupDefaultsChange = requestBody(
+  'GroupDefaultsChange',
+  {
+    memoryReservationBytes: Type.Optional(
+      Type.Union([reservation, Type.Null()], {
+        description: 'Memory reservation for versions without memory settings. Null restores the initial 64 MiB.',
+      }),
+    ),
+  },
+  PARTIAL_UPDATE,
+);
+
+export const groupCommands = [
+  command('group-defaults.set', GroupDefaultsChange.properties),
+  command('group.put', { group: Name, ...GroupChange.properties }),
+  command('group.delete', { group: Name }),
+] as const;

@@ -1,0 +1,158 @@
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import type { Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
+import { databaseImages, watchContainers } from '../../framework/linked-containers.ts';
+import { type ServedMesh, serveMesh } from '../../framework/served-mesh.ts';
+import { context } from '../../sim/stacks/deploys/stack-scenario.ts';
+
+/** Takes a database through its life, on an agent with a simulated engine. The tests depend on each other. */
+
+const cleanup = new AsyncDisposableStack();
+let served: ServedMesh;
+let containers: ReturnType<typeof watchContainers>;
+let page: Page;
+let errors: string[];
+const commands: string[] = [];
+let loaded = '';
+
+beforeAll(async () => {
+  served = cleanup.use(await serveMesh({ console: await readConsoleFiles(), localImages: databaseImages }));
+  containers = watchContainers(served.mesh);
+  const { engine } = served.mesh.host(1);
+  const exec = engine.exec.bind(engine);
+  // A dump prints one word, a load reads its input, and the shell stays open.
+  engine.exec = async (id, request, signal) => {
+    commands.push(request.command.join(' '));
+    const isDump = request.command.join().includes('exec pg_dumpall');
+    const process = await exec(id, { ...request, command: isDump ? ['rows'] : ['cat'] }, signal);
+    process.write = async (bytes) => {
+      loaded += Buffer.from(bytes);
+    };
+    return process;
+  };
+  ({ page, errors } = await openPage(cleanup.use(await openBrowser())));
+  await signIn(page, served.url, served.tokens.admin);
+});
+
+afterEach(() => expect(errors).toEqual([]));
+afterAll(() => cleanup.disposeAsync());
+
+const open = (place: string) => page.goto(`${served.url}/#/${place}`);
+const button = (name: string) => page.getByRole('main').getByRole('button', { name, exact: true });
+const dialog = () => page.getByRole('dialog');
+const submit = (name: string) => dialog().getByRole('button', { name, exact: true }).click();
+const field = (name: string) => dialog().getByLabel(name, { exact: true });
+const shows = (text: string) => page.getByText(text).first().waitFor();
+
+/** Checks that the screen is accessible, and fits a phone. */
+async function check(where: string): Promise<void> {
+  await page.setViewportSize({ width: 375, height: 800 });
+  await expect.poll(() => page.evaluate('document.documentElement.scrollWidth'), { message: where }).toBe(375);
+  await page.setViewportSize({ width: 1_280, height: 900 });
+  expect(await brokenRules(page, where)).toEqual([]);
+}
+
+it('creates a database, says why it does not start, and shows its connection string only on request', async () => {
+  await open('new/database');
+  await page.getByText('More options').click();
+  await page.getByLabel('Group').fill('shop');
+  await page.getByLabel('Version').fill('9');
+  await button('Create database').click();
+  await shows('Use version 12 or later');
+  await check('create');
+  await page.getByLabel('Version').fill('17');
+  containers.settings.isDatabaseBroken = true;
+  await button('Create database').click();
+  await shows('exited with code 1');
+  await page.getByRole('link', { name: 'Edit and retry' }).click();
+  expect(await page.getByLabel('Version').inputValue()).toBe('17');
+  containers.settings.isDatabaseBroken = false;
+  await open('databases/shop/db');
+  await button('Start again').click();
+  await submit('Start again');
+  await shows('db.shop.internal:5432');
+  await page.getByRole('link', { name: 'Open the database' }).click();
+  await button('Open shell').waitFor();
+  expect(await page.content()).not.toContain('postgresql://');
+  await button('Show connection string').click();
+  expect(await field('Connection string').inputValue()).toMatch(/^postgresql:\/\/app:\w+@db.shop.internal/);
+  await submit('Close');
+});
+
+it("links it before a stack's first deploy, and shows it on the stack's page", async () => {
+  await button('Link').click();
+  await check('link');
+  await submit('Link');
+  await shows('It gets DATABASE_URL with its first deploy');
+  await submit('Close');
+  await button('Unlink').waitFor();
+  await check('database');
+  const files = { 'compose.yaml': 'services: { web: { image: "test:1" } }' };
+  await served.mesh.begin(
+    1,
+    await served.mesh.host(1).platform.stacks.deployCommand('shop', { compose: { files } }, context),
+  );
+  await expect.poll(() => containers.envOf('shop/web').DATABASE_URL).toContain('@db.shop.internal');
+  await open('stacks/shop/data');
+  await page.getByRole('region', { name: 'Linked databases' }).getByText('PostgreSQL 17').waitFor();
+  await check('stack');
+  await open('stacks/shop/settings');
+  await button('Remove stack').click();
+  await shows('are kept with their data, and stay linked: shop/db');
+  await submit('Cancel');
+  await open('apps?tab=databases');
+  await page.getByRole('row', { name: /shop\/db.*ready.*PostgreSQL 17 shop/ }).waitFor();
+  await check('list');
+});
+
+it("opens the engine's client", async () => {
+  await page.getByRole('link', { name: 'shop/db' }).click();
+  await button('Open shell').click();
+  await page.locator('.xterm').waitFor();
+  await expect.poll(() => commands.at(-1)).toContain('exec psql');
+});
+
+it('downloads a dump, imports one, and upgrades', async () => {
+  await open('databases/shop/db');
+  await button('Download dump').click();
+  const [download] = await Promise.all([page.waitForEvent('download'), submit('Download dump')]);
+  expect(download.suggestedFilename()).toMatch(/^shop-db-.*\.sql\.gz$/);
+  expect(String(gunzipSync(readFileSync(await download.path())))).toBe('rows\n');
+
+  await button('Import dump').click();
+  await field('Dump file').setInputFiles({ name: 'old.sql', mimeType: 'text/plain', buffer: Buffer.from('SELECT 1;') });
+  await field('Type db to confirm').fill('db');
+  await submit('Import dump');
+  await shows('now runs postgres:17 on the volume db-data-2');
+  expect(loaded).toBe('SELECT 1;');
+
+  await open('databases/shop/db');
+  await button('Upgrade').click();
+  await field('New major version').fill('18');
+  await submit('Upgrade');
+  await shows('now runs postgres:18 on the volume db-data-3');
+  await check('upgrade');
+  expect(containers.canReach('shop/web', 'shop/db')).toBe(true);
+});
+
+it('removes it only once it is unlinked', async () => {
+  const remove = async () => {
+    await button('Remove database').click();
+    await field('Type db to confirm').fill('db');
+    await submit('Remove database');
+  };
+  await open('databases/shop/db');
+  await remove();
+  await shows('shoal db unlink shop/db shop');
+  await submit('Cancel');
+  await button('Unlink').click();
+  await submit('Unlink');
+  await submit('Close');
+  await remove();
+  await page.waitForURL(/operations/);
+  await open('databases/shop/db');
+  await shows('removed, data kept');
+});

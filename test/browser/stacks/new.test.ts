@@ -1,0 +1,111 @@
+import type { Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { brokenRules, editorText, openBrowser, openPage, signIn } from '../../framework/browser.ts';
+import { countFlows, serveFlows } from '../../framework/new-flows.ts';
+
+/** Creates things with the New button, on an agent with a simulated engine and forge. The tests depend on each other. */
+
+const cleanup = new AsyncDisposableStack();
+let served: Awaited<ReturnType<typeof serveFlows>>;
+let page: Page;
+let errors: string[];
+
+beforeAll(async () => {
+  served = cleanup.use(await serveFlows());
+  ({ page, errors } = await openPage(cleanup.use(await openBrowser())));
+  await signIn(page, served.url, served.tokens.admin);
+});
+
+afterEach(() => expect(errors).toEqual([]));
+afterAll(() => cleanup.disposeAsync());
+
+const open = (place: string) => page.goto(`${served.url}/#/${place}`);
+const deploy = () => page.getByRole('button', { name: 'Deploy', exact: true }).click();
+const field = (name: string) => page.getByRole('textbox', { name, exact: true });
+const routesOf = (group: string) => served.mesh.host(1).platform.ingress.routes({ group });
+
+it('needs at most 4 clicks and 1 field for a repository, 3 and 0 for a template, and 5 and 0 for a linked database', async () => {
+  const { git, template, database } = await countFlows(page, served.url);
+  expect([git, template, database]).toMatchObject([
+    { clicks: 3, fields: 1 },
+    { clicks: 3, fields: 0 },
+    { clicks: 5, fields: 0, url: git.url },
+  ]);
+  expect(routesOf('shop')).toMatchObject([{ targetPort: 3_000, urls: expect.arrayContaining([git.url]) }]);
+  expect(routesOf('wordpress')).toMatchObject([{ targetPort: 80, urls: expect.arrayContaining([template.url]) }]);
+  await expect.poll(() => served.containers.envOf('shop/shop').DATABASE_URL).toContain('@postgres.shop.internal');
+  expect(served.containers.created.at(-1)).toMatchObject({ app: 'shop/shop', areDatabasesReady: true });
+  expect(await brokenRules(page, 'database')).toEqual([]);
+});
+
+it('links a database although its page is closed before the database runs', async () => {
+  // The restart for the first link would refuse a second one.
+  await page.getByRole('region', { name: 'Result' }).getByText('succeeded').waitFor();
+  await open('new/database?for=shop');
+  await page.getByRole('radio', { name: 'Redis' }).check();
+  const { links } = served.mesh.host(1).platform;
+  const waiting = vi.spyOn(links, 'untilRunning');
+  await page.getByRole('button', { name: 'Create database' }).click();
+  await expect.poll(() => waiting.mock.calls, { timeout: 20_000 }).toHaveLength(1);
+  await page.reload();
+  await expect.poll(() => links.list('shop'), { timeout: 20_000 }).toHaveLength(2);
+  await expect.poll(() => served.containers.envOf('shop/shop').REDIS_URL, { timeout: 20_000 }).toContain('redis.shop');
+  expect(served.containers.created.at(-1)).toMatchObject({ app: 'shop/shop', areDatabasesReady: true });
+});
+
+it("tells a template's app the domain that was added to it", async () => {
+  await open('stacks/wordpress/domains');
+  await page.getByRole('button', { name: 'Add domain' }).click();
+  const dialog = page.getByRole('dialog');
+  await field('Domain').fill('blog.example.com');
+  await dialog.getByLabel('Container port').fill('80');
+  await dialog.getByRole('button', { name: 'Add domain' }).click();
+  await dialog.getByRole('button', { name: 'Make this the app’s URL' }).click();
+  await dialog.getByLabel('I confirm these changes').check();
+  await deploy();
+  const url = () => served.containers.envOf('wordpress/wordpress').SERVICE_URL_WORDPRESS_80;
+  await expect.poll(url, { timeout: 20_000 }).toBe('https://blog.example.com');
+});
+
+it('deploys an image with a URL, explains its host on request, and never replaces the app', async () => {
+  await open('new');
+  await page.getByRole('link', { name: 'wordpress' }).waitFor();
+  expect(await brokenRules(page, 'new')).toEqual([]);
+  await open('new/image');
+  await field('Image').fill('nginx:alpine');
+  await deploy();
+  await page.getByRole('link', { name: /^http:/ }).waitFor();
+  await page.getByText('Why these hosts?').click();
+  await page.getByText('placed 1 of 1').waitFor();
+  await open('new/image?image=nginx:alpine');
+  expect(await field('Name').inputValue()).toBe('nginx-2');
+  await field('Name').fill('nginx');
+  await deploy();
+  await page.getByRole('alert').getByText('nginx/web exists already').waitFor();
+});
+
+it('stops before a stack takes over an app or lacks a variable, and retries a failure without retyping', async () => {
+  const compose = (command: string) =>
+    `services: { web: { image: "test:1", ports: ["8080:80"], command: ${command} } }`;
+  await open('new/compose');
+  await field('Compose file').fill(compose('[]'));
+  await field('Name').fill('nginx');
+  expect(await page.evaluate("dispatchEvent(new Event('beforeunload', { cancelable: true }))"), 'unloads').toBe(false);
+  await deploy();
+  await page.getByText('the stack would take them over: web').waitFor();
+  const failing = compose('[sh, -c, "exit $CODE"], restart: always');
+  await field('Compose file').fill(failing);
+  await field('Name').fill('blog');
+  await deploy();
+  await field('CODE').fill('1');
+  await deploy();
+  await page.getByRole('alert').getByText('exited with code 1').waitFor();
+  await page.getByRole('link', { name: 'Edit and retry' }).click();
+  expect(await editorText(field('Compose file'))).toBe(failing);
+  await field('Compose file').fill(compose('[]'));
+  await page.getByRole('button', { name: 'Show plan' }).click();
+  await deploy();
+  await page.getByRole('link', { name: /^http:/ }).waitFor();
+  await page.getByRole('region', { name: 'Notes' }).getByText('Unlike in Docker Compose').waitFor();
+  expect(await brokenRules(page, 'result')).toEqual([]);
+});

@@ -1,0 +1,348 @@
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { createApi } from '../../../agent/daemon/api.ts';
+import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import type { Api } from '../../../agent/foundation/http/typed.ts';
+import { silentLog } from '../../../agent/foundation/lib/log.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { OperationId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { ServiceStep, StackOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import { brokenRules, editorText, openBrowser, openPage, signIn } from '../../framework/browser.ts';
+import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';
+import { fillRows } from '../../framework/rows.ts';
+import { SyntheticMesh } from '../../framework/synthetic-mesh.ts';
+import { addSampleStack, stackOperationId } from '../../framework/synthetic-stacks.ts';
+
+/** Accepts every command and returns the same operation, because no agent is there to deploy stacks. */
+class StackMesh extends SyntheticMesh {
+  override async run(...[command, context]: Parameters<SyntheticMesh['run']>) {
+    this.commands.push({ command, context });
+    return { body: {}, isNew: true, replayed: false, operationId: stackOperationId };
+  }
+}
+
+const mesh = new StackMesh({ hosts: 1, containersPerHost: 2, apps: 1 });
+let api: Api;
+let browser: Browser;
+let url: string;
+let page: Page;
+let errors: string[];
+
+function report(web: ServiceStep['state'], change: Partial<StackOperationRecord> = {}): void {
+  const value: StackOperationRecord = {
+    id: stackOperationId,
+    kind: 'stack-deploy',
+    state: 'running',
+    createdAt: new Date().toISOString(),
+    actor: 'admin',
+    actorRole: 'admin',
+    acceptedBy: mesh.hostId,
+    group: 'shop',
+    phase: 'deploying',
+    services: [
+      { name: 'db', change: 'unchanged', state: 'done', attempts: 0 },
+      { name: 'web', change: 'update', state: web, attempts: 1 },
+    ],
+    ...change,
+  };
+  mesh.world.apply([{ key: `operations/${stackOperationId}`, value }]);
+  mesh.change('operations');
+}
+
+beforeAll(async () => {
+  addSampleStack(mesh);
+  mesh.world.do({ kind: 'route.put', group: 'shop', app: 'web', host: 'shop.example.com', targetPort: 80 });
+  mesh.gitStacks.get = (stack) => {
+    throw new ShoalError('not-found', msg('pushes.not-connected', { stack }));
+  };
+  report('running');
+  api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
+  url = await api.listen({ host: '127.0.0.1', port: 0 });
+  browser = await openBrowser();
+  ({ page, errors } = await openPage(browser));
+  await signIn(page, url, ADMIN_TOKEN);
+});
+
+afterEach(() => expect(errors).toEqual([]));
+
+afterAll(async () => {
+  await browser?.close();
+  await api?.close();
+});
+
+const button = (name: string) => page.getByRole('button', { name, exact: true });
+const link = (name: string) => page.getByRole('link', { name, exact: true });
+const field = (name: string) => page.getByLabel(name, { exact: true });
+const file = (name: string, content: string | Uint8Array) => ({
+  name,
+  mimeType: 'text/plain',
+  buffer: Buffer.from(content),
+});
+const expectAccessible = async (where: string) => expect(await brokenRules(page, where)).toEqual([]);
+
+it('deploys a Compose file only after a current plan without errors, and shows the progress and result', async () => {
+  const compose = 'services:\n  web:\n    image: shop/web:$TAG\n';
+  const at = { file: 'shop.yml', line: 3, key: 'services.web.image' };
+  mesh.stacks.plan = async (_, request) => ({
+    seeds: [],
+    services: [{ name: 'web', change: 'update', mode: 'replicated', image: 'shop/web:1', replicas: 3, urls: [] }],
+    notices: request.compose?.set ? [] : [{ level: 'error', at, detail: 'TAG is <b>not</b> set' }],
+  });
+  const deploy = vi.spyOn(mesh.stacks, 'deployCommand');
+  await page.goto(`${url}/#/new/compose`);
+  await field('Name').fill('shop');
+  await link('Edit shop').click();
+  await page.getByRole('heading', { name: 'Edit shop' }).waitFor();
+  await field('Upload a Compose file').setInputFiles(file('shop.yml', compose));
+  await field('Add files').setInputFiles(file('logo.png', Uint8Array.of(0x89, 0xff)));
+  await page.getByText('Cannot read logo.png').waitFor();
+  await field('Add files').setInputFiles([file('web.conf', 'listen 80;'), file('compose.override.yaml', '{}')]);
+  await field('Path of web.conf').fill('./shop.yml');
+  await page.getByText('Enter a relative path that no other file has').waitFor();
+  await field('Path of web.conf').fill('./conf/web.conf');
+  await button('Show plan').click();
+  await page.getByText('shop.yml:3 services.web.image').waitFor();
+  await page.getByText('TAG is <b>not</b> set').last().waitFor();
+  expect(await button('Deploy').isDisabled()).toBe(true);
+  await expectAccessible('form');
+
+  await button('Add a variable').click();
+  await field('Variable name').fill('TAG');
+  await field('TAG').fill('1');
+  await button('Show plan').click();
+  await button('Deploy').click({ trial: true });
+  await fillRows(page, 'Profiles', { Profiles: 'debug' }, { Profiles: 'tools' });
+  await button('Add route').click();
+  await field('Service').fill('web');
+  await field('Domain').fill('shop.example.com');
+  await field('Container port').fill('80');
+  await field('Remove after').fill('8');
+  await page.getByLabel('Use a free port').check();
+  expect(await button('Deploy').isDisabled()).toBe(true);
+  await button('Show plan').click();
+  await button('Deploy').click();
+  await page.getByRole('row', { name: 'web update in progress' }).waitFor();
+  expect(deploy.mock.lastCall?.[1]).toEqual({
+    compose: {
+      files: { 'shop.yml': compose, 'conf/web.conf': 'listen 80;', 'compose.override.yaml': '{}' },
+      composeFiles: ['shop.yml', 'compose.override.yaml'],
+      set: { TAG: '1' },
+      profiles: ['debug', 'tools'],
+      routes: ['web=shop.example.com:80'],
+    },
+    acceptedRisks: [],
+    prune: false,
+    rollback: true,
+    autoPorts: true,
+    pull: false,
+    ttlMs: 8 * 3_600_000,
+  });
+
+  const detail = 'web exited. Last output:\nno such table: carts';
+  const problem = {
+    type: 'about:blank',
+    code: 'container-exited',
+    title: 'Exited',
+    status: 422,
+    retryable: false,
+    detail,
+  };
+  report('failed', { state: 'failed', problem });
+  await page.getByRole('alert').getByText('no such table: carts').waitFor();
+  await link('Edit and retry').click();
+  expect(await editorText(field('Compose file'))).toBe(compose);
+  await button('Show plan').click();
+  await button('Deploy').click();
+  report('done', { state: 'succeeded' });
+  await link('https://shop.example.com').waitFor();
+  await expectAccessible('operation');
+});
+
+it('shows the services of a stack, rolls it back, and deletes volumes only on request', async () => {
+  const rollback = vi.spyOn(mesh.stacks, 'rollbackCommand');
+  const confirm = async (name: string) => {
+    await page.getByRole('dialog').getByRole('button', { name }).click();
+    await page.getByRole('region', { name: 'Steps' }).waitFor();
+  };
+  await page.goto(`${url}/#/stacks`);
+  await page.getByRole('region', { name: 'All stacks' }).getByText('shop', { exact: true }).click();
+  const web = page.getByRole('region', { name: 'shop/web' });
+  await web.getByText('healthy 2/2').waitFor();
+  await web.getByText('Depends on db, migrate').waitFor({ state: 'attached' });
+  expect(await web.getByRole('link', { name: 'Shell' }).getAttribute('href')).toMatch(/^#\/containers\/\w+\/shell$/);
+  await expectAccessible('stack');
+  await web.getByRole('link', { name: 'Logs' }).click();
+  await page.getByRole('log').getByText('#1').first().waitFor();
+  await link('Deploys').click();
+  await page.getByRole('listitem').filter({ hasText: '#1 ·' }).getByRole('button', { name: 'Roll back' }).click();
+  await confirm('Roll back');
+  expect(rollback.mock.lastCall?.slice(0, 2)).toEqual(['shop', 1]);
+
+  for (const volumes of [false, true]) {
+    await link('shop').click();
+    await page.getByRole('main').getByRole('link', { name: 'Settings' }).click();
+    await button('Remove stack').click();
+    if (volumes) await page.getByLabel('Also delete its volumes').check();
+    await field('Type shop to confirm').fill('shop');
+    await confirm('Remove stack');
+    expect(mesh.commands.at(-1)?.command).toEqual({ kind: 'stack.delete', group: 'shop', volumes });
+  }
+});
+
+it('resets an override once its removal is confirmed, and compares stacks', async () => {
+  const reset = { service: 'web', field: 'routes.old.example.com' };
+  const override = { ...reset, to: 'targetPort=80' };
+  const scaled = { service: 'web', field: 'replicas', from: '2', to: '3' };
+  const detail = 'The route old.example.com:80 of web is removed.';
+  const deploy = vi.spyOn(mesh.stacks, 'deployCommand');
+  vi.spyOn(mesh.stacks, 'overrides').mockReturnValue([override, scaled]);
+  vi.spyOn(mesh.stacks, 'compare').mockReturnValue([override, scaled]);
+  vi.spyOn(mesh.stacks, 'plan').mockResolvedValue({
+    services: [{ name: 'web', change: 'update', mode: 'replicated', image: 'shop/web:1', replicas: 3, urls: [] }],
+    seeds: [],
+    notices: [],
+    diff: [{ ...reset, from: override.to }],
+    overrides: [
+      { ...override, outcome: 'reset' },
+      { ...scaled, outcome: 'kept' },
+    ],
+    risks: [{ id: 'a', kind: 'route-removed', needsConfirmation: true, blocksPush: true, detail }],
+  });
+  mesh.allStacks.push(...mesh.allStacks.slice(0, 1).map((stack) => ({ ...stack, name: 'staging' })));
+  await page.goto(`${url}/#/stacks/shop/settings`);
+  await page.reload();
+  const dialog = page.getByRole('dialog');
+  await button('Compare').click();
+  await dialog.getByText('~ replicas: 2 → 3').waitFor();
+  await expectAccessible('compare');
+  await button('Close').click();
+
+  await page.getByRole('row', { name: reset.field }).getByRole('button', { name: 'Reset' }).click();
+  await dialog.getByText('Override kept: replicas').waitFor();
+  await expectAccessible('reset');
+  expect(await dialog.getByRole('button', { name: 'Reset' }).isDisabled()).toBe(true);
+  await dialog.getByLabel('I confirm these changes').check();
+  await dialog.getByRole('button', { name: 'Reset' }).click();
+  await page.getByRole('region', { name: 'Steps' }).waitFor();
+  expect(deploy.mock.lastCall?.[1]).toEqual({ reset, acceptedRisks: ['a'] });
+});
+
+it('explains that a stack of 0.2.0 has no stored source', async () => {
+  await page.goto(`${url}/#/stacks/shop/source`);
+  await page.getByText('Shoal has no files of this stack').waitFor();
+  expect(await button('Promote').or(button('Export')).count()).toBe(0);
+});
+
+it('finds a template, asks for its host name and variables, and installs it after its plan', async () => {
+  mesh.stacks.plan = async () => ({ seeds: [], services: [], notices: [] });
+  const deploy = vi.spyOn(mesh.stacks, 'deployCommand').mockClear();
+  await page.goto(`${url}/#/templates`);
+  await field('Search templates').fill('blog');
+  await link('gitea').waitFor({ state: 'detached' });
+  await expectAccessible('templates');
+  await link('wordpress').click();
+  await field('Name').fill('blog');
+  await page.getByText('More options').click();
+  await field('Host name of wordpress, port 80').fill('not a name');
+  expect(await button('Show plan').isDisabled()).toBe(true);
+  await field('Host name of wordpress, port 80').fill('blog.example.com');
+  await field('WORDPRESS_VERSION').fill('6.8');
+  await expectAccessible('template form');
+  await button('Show plan').click();
+  await button('Deploy').click();
+  await page.waitForURL(/operations/);
+  expect(deploy.mock.lastCall?.slice(0, 2)).toMatchObject([
+    'blog',
+    {
+      template: { id: 'shoal/wordpress', text: expect.stringContaining('SERVICE_PASSWORD_DB') },
+      compose: { routes: ['wordpress=blog.example.com:80'], set: { WORDPRESS_VERSION: '6.8' } },
+    },
+  ]);
+});
+
+it('restores a snapshot without a shared database, and takes and deletes one', async () => {
+  const id = `ss_${'0'.repeat(26)}`;
+  const createdAt = new Date().toISOString();
+  const member = { group: 'data', volume: 'db-data-1', snapshot: `sn_${'0'.repeat(26)}`, hostId: mesh.hostId };
+  const members = [{ ...member, database: { name: 'db', engine: 'postgres' as const, version: '18', createdAt } }];
+  const sizes = { sizeBytes: 1, storedBytes: 1 };
+  mesh.stackSnapshots.list = () => [
+    { id, group: 'shop', createdAt, createdBy: 'admin', members, notices: [], missing: [], ...sizes },
+  ];
+  mesh.stackSnapshots.planRestore = (_stack, _id, { skipDatabases = [] }) => ({
+    volumes: [{ group: 'shop', volume: 'files' }],
+    notices: [],
+    errors: skipDatabases.length > 0 ? [] : [{ detail: 'blog uses it too' }],
+  });
+  const restore = vi.spyOn(mesh.stackSnapshots, 'restoreCommand');
+  const open = async (name: string) => {
+    await page.goto(`${url}/#/stacks/shop/data`);
+    await page.reload();
+    await button(name).click();
+  };
+  const submit = async (name: string) => {
+    await page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
+    await page.getByRole('dialog').waitFor({ state: 'hidden' });
+    return mesh.commands.at(-1)?.command;
+  };
+  await open('Restore');
+  await page.getByText('blog uses it too').waitFor();
+  await field('Database data/db').selectOption('Leave it as it is');
+  await page.getByText('Volumes: shop/files').waitFor();
+  await expectAccessible('the restore of a stack');
+  await page.getByLabel('to confirm').fill('shop');
+  expect(await submit('Restore stack')).toMatchObject({ kind: 'stack-snapshot.restore', snapshot: id });
+  expect(restore.mock.lastCall?.[2]).toMatchObject({ skipDatabases: ['data/db'] });
+  await open('Take snapshot');
+  expect(await submit('Take snapshot')).toMatchObject({ kind: 'stack-snapshot.create', group: 'shop' });
+  await open('Delete snapshot');
+  await page.getByLabel('to confirm').fill('shop');
+  expect(await submit('Delete snapshot')).toMatchObject({ kind: 'stack-snapshot.delete', snapshot: id });
+});
+
+it('shows a failed drill, schedules drills, and restores a backup as a fork', async () => {
+  const [id, at] = [`op_${'0'.repeat(26)}` as OperationId, new Date().toISOString()];
+  const problem = { detail: 'web is unhealthy' };
+  const drill = { group: 'shop', number: 1, copy: 'copy', createdAt: at, notices: [], problem };
+  mesh.drills.of = (group) => ({
+    group,
+    drills: [{ ...drill, phase: 'done', result: 'failed' }],
+    problems: [{ kind: 'drill.failed', detail: 'The last drill failed' }],
+  });
+  mesh.stackBackups.list = () => [{ id, target: 'main', startedAt: at, isProven: true }];
+  mesh.stackBackups.plan = async () => ({
+    backup: id,
+    startedAt: at,
+    mode: 'fork',
+    volumes: [],
+    errors: [],
+    notices: [],
+  });
+  const restore = vi.spyOn(mesh.stackBackups, 'command').mockResolvedValue({ kind: 'stack.delete', group: 'shop' });
+  const dialog = page.getByRole('dialog');
+  const submit = async (name: string) => {
+    await dialog.getByRole('button', { name, exact: true }).click();
+    await dialog.waitFor({ state: 'hidden' });
+    return mesh.commands.at(-1)?.command;
+  };
+  await page.goto(`${url}/#/stacks/shop`);
+  await page.reload();
+  await page.getByText('The last drill failed').waitFor();
+  await page.goto(`${url}/#/stacks/shop/data`);
+  await page.getByText(problem.detail).waitFor();
+  await button('Schedule drills').click();
+  await dialog.getByLabel('Health deadline').fill('10m');
+  expect(await submit('Schedule drills')).toMatchObject({
+    schedule: { expression: '@weekly' },
+    healthyDeadlineMs: 600_000,
+  });
+  await button('Run a drill').click();
+  expect(await submit('Run a drill')).toMatchObject({ kind: 'drill.start', group: 'shop' });
+  await button('Restore from a backup').click();
+  await dialog.getByLabel('Restore as').fill('old');
+  await dialog.locator('button[type=submit]').click();
+  await dialog.getByText('This creates a confined fork').waitFor();
+  await submit('Restore');
+  expect(restore.mock.lastCall?.[1]).toMatchObject({ as: 'old', backup: id });
+});

@@ -1,0 +1,230 @@
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { createApi } from '../../../agent/daemon/api.ts';
+import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import type { Api } from '../../../agent/foundation/http/typed.ts';
+import { silentLog } from '../../../agent/foundation/lib/log.ts';
+import type { OperationId } from '../../../protocol/ids.ts';
+import type { VolumeOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import { brokenRules, chooseAction, openBrowser, openPage, signIn } from '../../framework/browser.ts';
+import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';
+import { fillRows } from '../../framework/rows.ts';
+import { SyntheticMesh } from '../../framework/synthetic-mesh.ts';
+import { addSampleVolumes } from '../../framework/synthetic-volumes.ts';
+
+const operationId = `op_${'1'.repeat(26)}` as OperationId;
+
+/** Accepts every command and returns the same operation, because no agent is there to work on volumes. */
+class VolumeMesh extends SyntheticMesh {
+  override async run(...[command, context]: Parameters<SyntheticMesh['run']>) {
+    this.commands.push({ command, context });
+    return { body: {}, isNew: true, replayed: false, operationId };
+  }
+}
+
+const mesh = new VolumeMesh({ hosts: 3, containersPerHost: 2, apps: 4 });
+const idOf = (name: string) => mesh.host(name)?.id ?? expect.unreachable();
+let api: Api;
+let browser: Browser;
+let url: string;
+let page: Page;
+let errors: string[];
+
+function reportProgress(bytes: number): void {
+  const value: VolumeOperationRecord = {
+    id: operationId,
+    kind: 'volume-move',
+    state: 'running',
+    createdAt: new Date().toISOString(),
+    actor: 'admin',
+    acceptedBy: mesh.hostId,
+    group: 'shop',
+    volumes: ['uploads'],
+    hostId: idOf('h001'),
+    toHostId: idOf('h003'),
+    phase: 'copying',
+    bytes,
+    totalBytes: 2 ** 32,
+  };
+  mesh.world.apply([{ key: `operations/${operationId}`, value }]);
+  mesh.change('operations');
+}
+
+beforeAll(async () => {
+  addSampleVolumes(mesh);
+  reportProgress(0);
+  api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
+  url = await api.listen({ host: '127.0.0.1', port: 0 });
+  browser = await openBrowser();
+  ({ page, errors } = await openPage(browser));
+  await signIn(page, url, ADMIN_TOKEN);
+});
+afterEach(() => expect(errors).toEqual([]));
+afterAll(async () => {
+  await browser?.close();
+  await api?.close();
+});
+
+const visit = (place: string) => page.goto(`${url}/#/${place}`);
+const dialog = () => page.getByRole('dialog');
+const button = (name: string, within = page.getByRole('main')) => within.getByRole('button', { name, exact: true });
+const field = (name: string) => dialog().getByLabel(name);
+
+/** Checks the open dialog's accessibility, submits it, and returns the command that the mesh received. */
+async function submit(action: string) {
+  expect(await brokenRules(page, action)).toEqual([]);
+  await button(action, dialog()).click();
+  await dialog().waitFor({ state: 'hidden' });
+  return mesh.commands.at(-1)?.command;
+}
+
+it('lists a volume, moves it with progress in bytes, and offers to move it in a drain', async () => {
+  await visit('volumes');
+  const row = page.getByRole('row').filter({ hasText: 'shop/uploads' });
+  expect(await row.innerText()).toMatch(/ready\s+h001\s+4.* GiB\s+web\s+\/srv\/uploads\s+2/);
+  await row.getByRole('link').first().click();
+  await page.getByRole('region', { name: 'Old copies' }).getByText('h002').waitFor();
+  await button('Move').click();
+  await field('Host').selectOption('h003');
+  expect(await submit('Move')).toMatchObject({ kind: 'volume.move', volume: 'uploads', toHostId: idOf('h003') });
+  await row.getByText('h001 → h003').waitFor();
+  reportProgress(2 ** 30);
+  await row.getByText(/1.* GiB \/ 4.* GiB/).waitFor();
+  await visit('hosts/h001');
+  await button('Drain').click();
+  await field('Move the volumes too: shop/uploads').check();
+  expect(await submit('Drain')).toMatchObject({ kind: 'host.drain', moveVolumes: true });
+});
+
+it("names an image's volume after a deploy, and leads from the waiting app to a reset", async () => {
+  await visit(`operations/${mesh.app('data', 'web')?.item.deployments[0]?.operationId}`);
+  await page.getByText('The image declares /var/lib/db as VOLUME').waitFor();
+  await visit('apps/data/web');
+  await page.getByRole('alert').filter({ hasText: 'Restore a snapshot' }).getByRole('link').click();
+  await chooseAction(page, 'Reset');
+  expect(await button('Reset', dialog()).isDisabled()).toBe(true);
+  await field('to confirm').fill('web_var-lib-db');
+  expect(await submit('Reset')).toMatchObject({ kind: 'volume.reset', group: 'data', volume: 'web_var-lib-db' });
+});
+
+it('schedules, takes and restores a snapshot', async () => {
+  await visit('volumes/shop/uploads');
+  await button('Schedule').click();
+  await field('Command to run first').fill('redis-cli save');
+  expect(await submit('Save')).toMatchObject({ kind: 'snapshot.schedule', keep: 7, exec: ['redis-cli', 'save'] });
+  await button('Take snapshot').click();
+  await field('Stop the app').check();
+  expect(await submit('Take snapshot')).toMatchObject({ kind: 'snapshot.create', volume: 'uploads', stop: true });
+  await visit('volumes/shop/uploads');
+  await button('Restore').click();
+  await field('to confirm').fill('uploads');
+  expect(await submit('Restore')).toMatchObject({ kind: 'snapshot.restore', snapshot: mesh.allSnapshots[0]?.id });
+});
+
+it('restores an off-site backup under another name, and resumes a restored mesh', async () => {
+  const at = new Date().toISOString();
+  const source = {
+    target: 'main',
+    backupId: operationId,
+    group: 'shop',
+    volume: 'gone',
+    snapshotId: '0'.repeat(64),
+    takenAt: at,
+    sizeBytes: 1_000,
+  };
+  const unfinished = [{ kind: 'app', name: 'shop/db', state: 'blocked', detail: 'No host can run it' } as const];
+  const dns = [{ name: 'shop.example.com', addresses: ['192.0.2.7'] }];
+  const report = {
+    backupId: operationId,
+    backedUpAt: at,
+    volumeCount: 2,
+    volumesLeft: 1,
+    isPaused: true,
+    notes: [],
+    unfinished,
+    dns,
+    delegation: [],
+  };
+  mesh.recovery = { backupsOf: async () => [source], sourceOf: async () => ({ source }), report: async () => report };
+  mesh.restoreStatus = () => ({ state: 'none', hasReport: true, missingHosts: [], adopted: 0, unmatched: [] });
+  await visit('volumes');
+  await button('Restore a backup').click();
+  await fillRows(page, 'Volume that was backed up', { Group: 'shop', Volume: 'gone' });
+  await button('Find backups', dialog()).click();
+  await fillRows(page, 'Restore as', { Volume: 'copy' });
+  await field('to confirm').fill('copy');
+  expect(await submit('Restore')).toMatchObject({ kind: 'volume.restore-backup', volume: 'copy', source });
+  await visit('settings?tab=backups');
+  for (const text of ['No host can run it', '192.0.2.7']) await page.getByText(text).waitFor();
+  await button('Resume').click();
+  await button('Resume', dialog()).click();
+  await vi.waitFor(() => expect(mesh.commands.at(-1)?.command).toEqual({ kind: 'restore.resume' }));
+});
+
+it('adds, changes and deletes an NFS share', async () => {
+  const volume = { group: 'media', volume: 'archive' };
+  await visit('volumes');
+  await button('New volume').click();
+  await field('Group').fill('media');
+  await field('Name').fill('archive');
+  await field('Source').selectOption('nfs');
+  await fillRows(page, 'NFS share', { Server: 'nas', Path: '/archive' });
+  await fillRows(page, 'Mount options', { 'Mount options': 'soft' }, { 'Mount options': 'nfsvers=3' });
+  const nfs = { server: 'nas', path: '/archive', options: ['soft', 'nfsvers=3'] };
+  expect(await submit('Save')).toEqual({ kind: 'volume.create', ...volume, nfs });
+  await button('Settings').click();
+  await field('Replace a writer').check();
+  expect(await submit('Save')).toEqual({ kind: 'volume.update', ...volume, failover: true });
+  await chooseAction(page, 'Delete volume');
+  await field('to confirm').fill('archive');
+  expect(await submit('Delete volume')).toEqual({ kind: 'volume.delete', ...volume });
+});
+
+it('allows a plugin, creates a volume with its options, and disallows it', async () => {
+  const hosts = [{ hostId: idOf('h001'), hostName: 'h001', state: 'unresponsive' as const }];
+  await visit('volumes');
+  await button('Allow a plugin').click();
+  await field('Driver').fill('rclone');
+  using _plugins = vi.spyOn(mesh.volumes, 'plugins').mockReturnValue([{ driver: 'rclone', hosts }]);
+  using encrypt = vi.spyOn(mesh.volumes, 'encryptPlugin');
+  expect(await submit('Save')).toEqual({ kind: 'volume-plugin.allow', driver: 'rclone' });
+  await button('Disallow').click();
+  expect(await submit('Disallow')).toEqual({ kind: 'volume-plugin.disallow', driver: 'rclone' });
+  await button('New volume').click();
+  await field('Group').fill('media');
+  await field('Name').fill('archive');
+  await field('Source').selectOption('plugin');
+  await page.getByRole('combobox', { name: 'Driver' }).selectOption('rclone');
+  await fillRows(page, 'Driver options', { Name: 'type', Value: 'sftp' }, { Name: 'sftp-pass', Value: 'a=b' });
+  expect(await submit('Save')).toMatchObject({ kind: 'volume.create', plugin: { driver: 'rclone' } });
+  expect(encrypt).toHaveBeenCalledWith('media', 'archive', {
+    driver: 'rclone',
+    options: { type: 'sftp', 'sftp-pass': 'a=b' },
+  });
+});
+
+it('shows that a standby has become stale although nothing was reloaded, and fails over to it', async () => {
+  const takenAt = new Date(Date.now() - 3_600_000).toISOString();
+  mesh.allVolumes.push({
+    group: 'shop',
+    name: 'orders',
+    sharing: 'shared',
+    status: 'unreachable',
+    createdAt: takenAt,
+    users: [],
+    oldCopies: [],
+    standby: {
+      state: 'current',
+      intervalMs: 60_000,
+      autoFailover: false,
+      volumes: ['orders'],
+      hostName: 'h002',
+      takenAt,
+    },
+  });
+  await visit('volumes/shop/orders');
+  await page.getByRole('region', { name: 'Standby' }).getByText('Stale').waitFor();
+  await button('Fail over').click();
+  await field('to confirm').fill('orders');
+  expect(await submit('Fail over')).toMatchObject({ kind: 'volume.failover', group: 'shop', volume: 'orders' });
+});

@@ -1,0 +1,74 @@
+import { expect, it } from 'vitest';
+import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
+import { serveMesh } from '../../framework/served-mesh.ts';
+import { context } from '../../sim/stacks/deploys/stack-scenario.ts';
+
+it('adds a domain with its DNS record and a policy, and serves, checks, changes and removes a DNS zone', async () => {
+  await using served = await serveMesh({ console: await readConsoleFiles(), hosts: 3, hasPublicAddresses: true });
+  await using browser = await openBrowser();
+  const { page, errors } = await openPage(browser);
+  await signIn(page, served.url, served.tokens.admin);
+  const [panel, dialog] = [page.getByRole('region', { name: 'DNS zones' }), page.getByRole('dialog')];
+  const click = (within: typeof panel, name: string) => within.getByRole('button', { name, exact: true }).click();
+  const zone = () => served.mesh.host(1).platform.dnsZones.get('apps.example.com');
+
+  const { platform } = served.mesh.host(1);
+  served.mesh.prober.listening = { ports: [9090, 8080], loopbackPorts: [] };
+  const files = { 'compose.yaml': 'services: { web: { image: "test:1" } }' };
+  await platform.run(await platform.stacks.deployCommand('shop', { compose: { files } }, context), context);
+  await expect.poll(() => platform.stacks.list()[0]?.status, { timeout: 30_000 }).toBe('running');
+  await page.goto(`${served.url}/#/stacks/shop/domains`);
+  await click(page.getByRole('region', { name: 'Domains' }), 'Add domain');
+  await dialog.getByLabel('Domain').fill('shop.example.com');
+  await dialog.getByText('Detected: 9090, 8080').waitFor();
+  await click(dialog, 'Add domain');
+  await dialog.getByRole('row', { name: /A shop\.example\.com.* 203\.0\.113\.1/ }).waitFor();
+  expect(await brokenRules(page, 'the records of a domain')).toEqual([]);
+  await click(dialog, 'Close');
+  served.mesh.dnsClient.records = [{ name: 'shop.example.com', type: 'A', value: '203.0.113.1' }];
+  const addRule = async (rule: string, fields: Readonly<Record<string, string>>) => {
+    await page.getByRole('button', { name: 'Add policy' }).click();
+    await page.getByRole('menuitem', { name: rule }).click();
+    for (const [label, text] of Object.entries(fields)) await dialog.getByLabel(label, { exact: true }).fill(text);
+    await click(dialog, 'Add policy');
+    await page.getByRole('button', { name: new RegExp(`/admin.*${rule}`) }).waitFor();
+  };
+  await addRule('Basic authentication', { Path: '/admin', 'User name': 'ann', Password: 'a long password' });
+  await addRule('Rate limit', { Path: '/Admin/', Requests: '10' });
+  const policies = [{ path: '/admin', basicAuth: [{ name: 'ann' }], rateLimit: { requests: 10 } }];
+  expect(platform.ingress.routes({})).toMatchObject([{ app: 'web', targetPort: 8080, options: { policies } }]);
+  await page.getByText('DNS ready').waitFor();
+  expect(await brokenRules(page, 'the domains')).toEqual([]);
+
+  await page.getByRole('button', { name: /^Get certificates/ }).click();
+  await dialog.getByLabel('Email address').waitFor();
+
+  served.mesh.dnsClient.records = [];
+  await page.goto(`${served.url}/#/settings?tab=domains`);
+  await click(panel, 'Serve a zone');
+  await dialog.getByLabel('Zone', { exact: true }).fill('apps.example.com');
+  await click(dialog, 'Save');
+  await dialog.getByRole('row', { name: /ns3\.apps\.example\.com\. A 203\.0\.113\.3/ }).waitFor();
+  await click(dialog, 'Check now');
+  await dialog.getByText('is not delegated to the mesh').waitFor();
+  expect(await brokenRules(page, 'the records')).toEqual([]);
+  served.mesh.dnsClient.records = zone().records;
+  await click(dialog, 'Check now');
+  await dialog.getByText('The records are correct.').waitFor();
+  await page.keyboard.press('Escape');
+  await page.getByRole('region', { name: 'Ingress settings' }).getByText('apps.example.com').waitFor();
+
+  await click(panel, 'Edit');
+  await dialog.getByLabel('Choose the name servers automatically').uncheck();
+  await dialog.getByLabel('h2', { exact: true }).uncheck();
+  await click(dialog, 'Save');
+  await click(dialog, 'Check now');
+  await dialog.getByText('NS ns2.apps.example.com." at a.registrar.test is out of date').waitFor();
+  await page.keyboard.press('Escape');
+
+  await click(panel, 'Delete');
+  await click(dialog, 'Delete');
+  await panel.getByText('No DNS zones').waitFor();
+  expect(errors).toEqual([]);
+});

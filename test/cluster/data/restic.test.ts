@@ -1,0 +1,173 @@
+/** @module-tag long */
+import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { closeSync, ftruncateSync, mkdtempSync, openSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import Docker from 'dockerode';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ContainerRestic } from '../../../agent/data/backups/offsite/restic/container-restic.ts';
+import { PROGRAM_FOLDERS } from '../../../agent/data/backups/offsite/restic/find-programs.ts';
+import { DockerEngine } from '../../../agent/foundation/docker/dockerode/docker-engine.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
+import type { Repository } from '../../../protocol/schemas/data/backup-target.ts';
+import { BackupServers, minioProgram, newResticFolder } from '../../framework/backup-servers.ts';
+import { waitFor } from '../../framework/wait.ts';
+import { RealHost } from '../workloads/engine/real-host.ts';
+import { LISTING, VARIED_FILES } from '../workloads/engine/volume-files.suite.ts';
+
+const MiB = 1024 ** 2;
+const host = new RealHost(`restic${process.pid}`);
+const { signal } = new AbortController();
+const sh = (cwd: string, script: string) => String(execFileSync('sh', ['-ec', script], { cwd }));
+const fileOf = (content: Uint8Array) => ({
+  source: { chunks: ReadableStream.from([content]) },
+  path: '/file',
+  tags: [],
+});
+const errorOf = (work: Promise<unknown>) =>
+  work.then(
+    () => 'no error',
+    ({ codedMessage, message }: ShoalError) => `${codedMessage?.code} ${message}`,
+  );
+
+let servers: BackupServers;
+let engine: DockerEngine;
+beforeAll(async () => {
+  await host.up();
+  engine = new DockerEngine(host.socketPath);
+  servers = await BackupServers.start(await host.cluster('pid', 'h1'), '127.0.0.1');
+}, 300_000);
+afterAll(async () => {
+  await servers?.[Symbol.asyncDispose]();
+  await host.down();
+});
+
+if (newResticFolder === undefined) it.todo('a newer restic: it needs micromamba to install one');
+if (minioProgram === undefined) it.todo('restic with a real S3 server: it needs minio, or micromamba to install it');
+const versions = [{ version: 'installed', folders: PROGRAM_FOLDERS }];
+if (newResticFolder) versions.push({ version: 'newer', folders: [newResticFolder, ...PROGRAM_FOLDERS] });
+
+describe.each(versions)('the $version restic', { timeout: 300_000 }, ({ version, folders }) => {
+  let directory: string;
+  let restic: ContainerRestic;
+  let sftp: Repository;
+  const locks = () => readdirSync(join(servers.folder, version, 'locks'));
+
+  beforeAll(async () => {
+    directory = mkdtempSync(join(tmpdir(), 'shoal-restic-'));
+    restic = new ContainerRestic({ engine, directory, programFolders: folders });
+    sftp = await servers.sftp(version);
+  });
+  afterAll(() => {
+    expect(readdirSync(directory)).toEqual(['cache']);
+    rmSync(directory, { recursive: true });
+  });
+
+  async function emptyVolume(name: string): Promise<string> {
+    await engine.createVolume({ name, labels: {} }, signal);
+    return (await engine.volumePath(name, signal)) ?? expect.unreachable();
+  }
+
+  it('creates a repository over SFTP, and names what is wrong with its keys', async () => {
+    const open = (changes: Partial<Repository>) => errorOf(restic.open({ ...sftp, ...changes }, true, signal));
+    expect(await open({})).toContain('restic.no-repository');
+    await restic.init(sftp, signal);
+    expect.soft(await open({ passphrase: 'wrong' })).toContain('restic.wrong-passphrase');
+    expect.soft(await open({ hostKey: sh(servers.folder, 'cat key.pub').trim() })).toContain('restic.host-key');
+    expect.soft(await open({ sshPrivateKey: sh(servers.folder, 'cat host') })).toContain('restic.denied');
+    expect.soft(await open({ address: sftp.address.replace(':2222', ':2223') })).toContain('restic.down');
+  });
+
+  it('restores owners, modes, links, attributes and holes', async () => {
+    const [source, target] = [await emptyVolume(`${version}-a`), await emptyVolume(`${version}-b`)];
+    sh(source, `${VARIED_FILES}; ln -s /work/passphrase secret`);
+    const request = { source: { dockerName: `${version}-a` }, path: '/volumes/shop/data@1', tags: ['a=b'] };
+    const { snapshotId, addedBytes } = await restic.backUp(sftp, request, signal);
+    expect(addedBytes).toBeLessThan(4 * MiB);
+    await restic.restoreVolume(sftp, snapshotId, `${version}-b`, signal);
+    expect(sh(target, LISTING)).toBe(sh(source, LISTING));
+    expect(statSync(join(target, 'sparse')).blocks * 512).toBeLessThan(10 * MiB);
+  });
+
+  it('hides its secrets and keeps a live lock, and leaves no snapshot or lock when its input fails', async () => {
+    const input = Promise.withResolvers<Uint8Array>();
+    const chunks = (async function* () {
+      yield* [randomBytes(MiB), input.promise];
+    })();
+    const result = errorOf(restic.backUp(sftp, { source: { chunks }, path: '/broken', tags: [] }, signal));
+    await waitFor('the lock', () => locks().length > 0);
+    const docker = new Docker({ socketPath: host.socketPath });
+    const [container] = await docker.listContainers();
+    expect(JSON.stringify(await docker.getContainer(container?.Id ?? '').inspect())).not.toMatch(/horse|PRIVATE KEY/);
+    await restic.unlock(sftp, signal);
+    expect.soft(await errorOf(restic.prune(sftp, signal))).toContain('restic.locked');
+    input.reject(new ShoalError('not-found', verbatim('the source broke')));
+    expect(await result).toContain('the source broke');
+    expect(locks()).toEqual([]);
+    expect(await restic.snapshots(sftp, signal)).toMatchObject([{ path: '/volumes/shop/data@1', tags: ['a=b'] }]);
+  });
+
+  it('backs up a host path whose files are deleted meanwhile, but not a volume that is deleted', async () => {
+    const repository = await servers.sftp(`${version}-live`);
+    await restic.init(repository, signal);
+    const dockerName = `${version}-live`;
+    const hostPath = await emptyVolume(dockerName);
+    // restic lists the folder, and then reads only a few files at a time. It cannot finish these before they are cut.
+    const large = [...'abcdef'].map((name) => openSync(join(hostPath, name), 'w'));
+    using _ = { [Symbol.dispose]: () => large.forEach(closeSync) };
+    const resize = (bytes: number) => large.forEach((file) => void ftruncateSync(file, bytes));
+    resize(100_000 * MiB);
+    sh(hostPath, 'touch $(seq -f z%g 200)');
+    const onProgress = (bytes: number) => {
+      if (bytes === 0) return;
+      sh(hostPath, 'rm -f z*');
+      resize(0);
+    };
+    await restic.backUp(repository, { source: { hostPath }, path: '/hosts/h1/srv', tags: [], onProgress }, signal);
+
+    resize(100_000 * MiB);
+    const reading = Promise.withResolvers<number>();
+    const request = { source: { dockerName }, path: '/volumes/a/b', tags: [], onProgress: reading.resolve };
+    const result = errorOf(restic.backUp(repository, request, signal));
+    expect(await Promise.race([reading.promise, result])).toBeTypeOf('number');
+    await engine.removeVolume(dockerName, signal);
+    resize(0);
+    expect(await result).toMatch(/volume-files.not-found|restic.failed/);
+  });
+
+  it('finds a corrupt pack', async () => {
+    await restic.check(sftp, 1, 1, signal);
+    sh(
+      join(servers.folder, version),
+      'printf damaged | dd of=$(ls -S data/*/* | head -1) seek=9 conv=notrunc status=none',
+    );
+    expect(await errorOf(restic.check(sftp, 1, 1, signal))).toContain('restic.damaged');
+  });
+
+  it('says that the server is full', async () => {
+    const small = await servers.sftp(`small/${version}`);
+    await restic.init(small, signal);
+    expect(await errorOf(restic.backUp(small, fileOf(randomBytes(4 * MiB)), signal))).toContain('restic.full');
+  });
+
+  it.runIf(minioProgram)('stores, reads and prunes a stream in S3, and names what is wrong with its keys', async () => {
+    const s3 = await servers.s3(version);
+    const { caCertificate: _ca, ...untrusted } = s3;
+    const open = (repository: Repository) => errorOf(restic.open(repository, true, signal));
+    expect(await open(s3)).toContain('restic.no-repository');
+    await restic.init(s3, signal);
+    expect.soft(await open({ ...s3, secretAccessKey: 'wrong-key' })).toContain('restic.denied');
+    expect.soft(await open(untrusted)).toContain('restic.certificate');
+    expect.soft(await open({ ...s3, address: s3.address.replace(':9000', ':9009') })).toContain('restic.down');
+    const content = randomBytes(5 * MiB);
+    const { snapshotId, sizeBytes } = await restic.backUp(s3, fileOf(content), signal);
+    expect(sizeBytes).toBe(content.length);
+    expect(content.equals(await buffer(restic.read(s3, snapshotId, '/file', signal)))).toBe(true);
+    await restic.forget(s3, [snapshotId], signal);
+    await restic.prune(s3, signal);
+    expect(await restic.snapshots(s3, signal)).toEqual([]);
+  });
+});

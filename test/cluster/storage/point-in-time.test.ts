@@ -1,0 +1,116 @@
+/** @module-tag long */
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Event } from '../../../protocol/schemas/foundation/event.ts';
+import type { Snapshot } from '../../../protocol/schemas/storage/snapshot.ts';
+import { agentPid } from '../../../scripts/bench/lib/agent-process.ts';
+import { PostgresWriter } from '../../framework/postgres-writer.ts';
+import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
+import type { RealHost } from '../../framework/real-host.ts';
+import { waitFor } from '../../framework/wait.ts';
+import { putVolumesOnXfs } from '../../framework/xfs-volumes.ts';
+
+const MiB = 1024 ** 2;
+let cluster: RealCluster;
+
+beforeAll(async () => {
+  cluster = await RealCluster.up({ purpose: 'z', hosts: 2, network: false });
+  await putVolumesOnXfs(cluster, cluster.host(2), 600 * MiB);
+  await cluster.pushImages('postgres');
+}, 600_000);
+afterAll(() => cluster?.down());
+
+const attempt = (line: string, ...more: string[]) =>
+  runInCluster(cluster, 'h1', ['shoal', ...line.split(' '), ...more]);
+async function shoal(line: string, ...more: string[]): Promise<string> {
+  const { exitCode, out, err } = await attempt(line, ...more);
+  expect(exitCode, `${line}\n${out}${err}`).toBe(0);
+  return out;
+}
+const leftovers = async (host: RealHost) =>
+  [
+    ...(await host.docker.listVolumes()).Volumes.map(({ Name }) => Name),
+    ...(await host.containers()).map(({ name }) => name),
+  ].filter((name) => name.startsWith('shoal__'));
+const expectNoLeftovers = (host: RealHost) => expect.poll(() => leftovers(host), { timeout: 60_000 }).toEqual([]);
+
+it.each([
+  ['ext4', 'h1', '--health-interval 1s --health-retries 2 --health-cmd pg_isready'],
+  ['xfs', 'h2', '--health-tcp 5432'],
+])('restores PostgreSQL from a snapshot that was taken under inserts on %s', async (group, host, health) => {
+  const deploy = (app: string) =>
+    shoal(
+      `deploy ${group}/${app} --image test/postgres:1 -v ${app}:/var/lib/postgresql/data --constraint host==${host} ${health} --health-start-period 2m`,
+    );
+  await deploy('db');
+  await using writer = await PostgresWriter.start({ hosts: cluster.hosts, app: `${group}/db` });
+  const events = async () => {
+    const { body } = await cluster.host(1).api<{ items: Event[] }>('GET', `/v1/events?group=${group}&app=db`);
+    return body.items.map(({ kind }) => kind).filter((kind) => kind.startsWith('container.'));
+  };
+  const before = await events();
+  expect(before).toContain('container.healthy');
+  const beganMs = Date.now();
+  expect(await shoal(`volume snapshot ${group}/db`)).toMatch(/paused for [\d.]+ s/);
+  await writer.waitForRows(200);
+  await writer.stop();
+  expect(await events()).toEqual(before);
+
+  const [snapshot] = (await cluster.host(1).api<{ items: Snapshot[] }>('GET', `/v1/snapshots?group=${group}`)).body
+    .items;
+  await shoal(`volume restore ${group}/copy ${snapshot?.id} --to ${host}`);
+  await deploy('copy');
+  await writer.verify({ hosts: cluster.hosts, app: `${group}/copy` }, beganMs);
+  for (const each of cluster.hosts) await expectNoLeftovers(each);
+  for (const app of ['db', 'copy']) await shoal(`app rm ${group}/${app} --yes`);
+});
+
+it('needs no space for a copy with reflinks, and refuses one if the disk is low', async () => {
+  const h2 = cluster.host(2);
+  const fill = (name: string, leftPercent: number) =>
+    h2.exec(
+      'sh',
+      '-ec',
+      'fallocate -l $(($(stat -fc "(%a - %b * $2 / 100) * %S" "$0"))) "$0/$1"',
+      join(cluster.diskOf(h2), 'docker/volumes/big.data/_data'),
+      name,
+      String(leftPercent),
+    );
+  await shoal('volume create big/data --host h2');
+  await fill('first', 20);
+  await shoal('volume snapshot big/data');
+  await fill('second', 5);
+  expect((await attempt('volume snapshot big/data')).err).toMatch(/reserved for the apps.*--stop.*--live/s);
+  await expectNoLeftovers(h2);
+});
+
+it.each(['STOP', 'KILL'])('resumes the app if the agent gets SIG%s during the pause', async (signal) => {
+  const h1 = cluster.host(1);
+  const group = signal.toLowerCase();
+  // The last pass must copy all of these files again, which leaves time to hit the pause.
+  const script = 'cd /data; seq 8000 | xargs touch; touch /tmp/ready; while :; do touch *; sleep 0.2; done';
+  const health = '--health-interval 10s --health-cmd';
+  await shoal(
+    `deploy ${group}/app --image shoal-test:1 -v data:/data --constraint host==h1 ${health}`,
+    'test -e /tmp/ready',
+    '--',
+    'sh',
+    '-c',
+    script,
+  );
+  const stateOf = async () => (await h1.containers()).find(({ labels }) => labels['shoal.group'] === group)?.state;
+  const pid = agentPid(h1);
+  const id = (await shoal(`volume snapshot ${group}/data --detach`)).trim();
+  await waitFor('the pause', async () => (await stateOf()) === 'paused', 120_000);
+  process.kill(pid, 'SIGSTOP');
+  if (signal === 'KILL') await h1.stop('agent', 'KILL');
+  else expect(await stateOf()).toBe('paused');
+  await waitFor('the end of the pause', async () => (await stateOf()) === 'running');
+  if (signal === 'KILL') await h1.start('agent');
+  else process.kill(pid, 'SIGCONT');
+  expect(await shoal(`ps ${group} --json`)).toContain('"ready": true');
+  expect((await attempt(`op watch ${id}`)).exitCode).not.toBe(0);
+  expect(await shoal(`volume snapshots ${group}/data`)).not.toContain('sn_');
+  await expectNoLeftovers(h1);
+  await shoal(`app rm ${group}/app --yes`);
+});

@@ -1,7 +1,0 @@
-import { FakeStore } from '../../../agent/mesh/store-fake.ts';
-import { storeSuite } from './store.suite.ts';
-
-storeSuite('FakeStore', async () => {
-  const store = new FakeStore();
-  return { store, dispose: () => store.close() };
-});

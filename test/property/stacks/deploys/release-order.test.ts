@@ -1,0 +1,35 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { orderReleases, releasesBefore } from '../../../../agent/stacks/deploys/core/release-order.ts';
+
+const names = [...'abcdefg'];
+const subsets = fc.array(fc.subarray(names), { minLength: names.length, maxLength: names.length });
+
+test('release commands and services never wait in a circle, and each service waits for its own command', () => {
+  fc.assert(
+    fc.property(subsets, subsets, fc.shuffledSubarray(names), (edges, staying, due) => {
+      const services = names.map((name, index) => ({
+        name,
+        dependsOn: (edges[index] ?? [])
+          .filter((other) => other < name)
+          .map((service) => ({ service, condition: 'healthy' as const })),
+      }));
+      const turns = orderReleases(
+        services,
+        due,
+        (name, owner) => staying[names.indexOf(owner)]?.includes(name) === true,
+      );
+      const done = new Set<unknown>();
+      for (const turn of [...turns, undefined]) {
+        for (const { name, dependsOn } of services)
+          if (
+            [...dependsOn.map(({ service }) => service), ...releasesBefore(turns, name)].every((each) => done.has(each))
+          )
+            done.add(name);
+        expect((turn?.needs ?? names).filter((name) => !done.has(name))).toEqual([]);
+        expect(done.has(turn?.service)).toBe(false);
+        done.add(turn);
+      }
+    }),
+  );
+});

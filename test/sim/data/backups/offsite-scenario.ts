@@ -1,0 +1,102 @@
+import { expect } from 'vitest';
+import { listBackups, readManifest } from '../../../../agent/data/backups/offsite/manifests.ts';
+import { BACKUPS_STEWARD_KEY } from '../../../../agent/data/backups/offsite/records.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { BackupOperationKind, BackupTargetRequest } from '../../../../protocol/schemas/data/offsite-backup.ts';
+import type { MemoryHost } from '../../../framework/memory-host.ts';
+import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { begin, deployed, onMesh } from '../../framework/agent-scenario.ts';
+import { context, stackOn } from '../../stacks/deploys/stack-scenario.ts';
+import { replicasOf } from '../../storage/volumes/scenario.ts';
+
+export const repository = {
+  address: 's3:https://s3.test/backups',
+  accessKeyId: 'id',
+  secretAccessKey: 'the-secret-key',
+  passphrase: 'a long passphrase',
+};
+
+/** Adds the target `main` through a host, as the API does. */
+export async function putTarget(
+  mesh: MemoryMesh,
+  host: MemoryHost,
+  request: BackupTargetRequest = { ...repository, isPassphraseStored: true },
+): Promise<void> {
+  const { command } = await mesh.settle(host.platform.offsite.prepareTarget('main', request, context.signal));
+  await mesh.run(host.number, command);
+}
+
+/** Deploys a stack with one volume on each of two hosts, and adds a target. The third host is the steward of the backups. */
+async function backupsOn(mesh: MemoryMesh) {
+  const steward = mesh.host(mesh.stewardOf(BACKUPS_STEWARD_KEY));
+  const [first = steward, second = steward] = mesh.hosts.filter((host) => host !== steward);
+  await deployed(mesh, 1, { kind: 'volume.create', group: 'shop', volume: 'one', hostId: first.id });
+  await deployed(mesh, 1, { kind: 'volume.create', group: 'shop', volume: 'two', hostId: second.id });
+  await stackOn(mesh).up({ db: 'volumes: ["one:/data"]', files: 'volumes: ["two:/data"]' });
+  await putTarget(mesh, first);
+  const stored = mesh.backupServer.repositories.get(repository.address) ?? expect.unreachable();
+  const incidents: string[] = [];
+  mesh.postWebhook = async (_url, body) =>
+    void incidents.push(...JSON.parse(body).incidents.map(({ kind }: { kind: string }) => kind));
+  const encryptedUrl = first.platform.notifications.encrypt('ops', 'https://hooks.test/');
+  await mesh.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+  const site = {
+    mesh,
+    steward,
+    first,
+    second,
+    stored,
+    write(value: string): void {
+      for (const { files } of ['db', 'files'].flatMap((app) => replicasOf(mesh, app))) files.set('row', value);
+    },
+    start: (operation: BackupOperationKind = 'backup-run') =>
+      begin(mesh, first.number, { kind: 'backup.start', operation }),
+    /** Waits for an operation, and returns its problem. */
+    async ended(id: string): Promise<string | undefined> {
+      const { problem } = await mesh.finished(first.number, id, 300_000);
+      await mesh.advance(200);
+      return problem?.detail;
+    },
+    run: async (operation?: BackupOperationKind) => site.ended(await site.start(operation)),
+    schedule: (change: Partial<CommandOf<'backup.schedule'>> = {}) =>
+      mesh.run(first.number, {
+        kind: 'backup.schedule',
+        target: 'main',
+        schedule: { expression: '@yearly' },
+        keep: { last: 1, daily: 0, weekly: 0, monthly: 0 },
+        hostPaths: [],
+        ...change,
+      }),
+    isIdle: () => first.platform.operations().every(({ state }) => state !== 'running'),
+    async idle(): Promise<void> {
+      await mesh.advance(500);
+      await mesh.until('no operation runs', site.isIdle);
+      await mesh.advance(1_500);
+    },
+    problems: () => first.platform.offsite.status().problems.map(({ kind }) => kind),
+    reported: (kind: string) => mesh.until(`the incident ${kind}`, () => incidents.includes(kind), 180_000),
+    /** Reads the manifests from the repository alone, newest first. */
+    async manifests() {
+      const backups = await listBackups(first.restic, repository, context.signal);
+      return Promise.all(
+        backups.map(({ snapshotId }) => readManifest(first.restic, repository, snapshotId, context.signal)),
+      );
+    },
+    /** Returns what each backup has of each volume, newest first. */
+    rows: async () =>
+      (await site.manifests()).map(({ volumes }) =>
+        volumes
+          .map(({ name, snapshotId }) => {
+            const { content } = stored.snapshots.get(snapshotId) ?? expect.unreachable();
+            return `${name}=${content instanceof Map ? content.get('row') : ''}`;
+          })
+          .sort()
+          .join(' '),
+      ),
+  };
+  site.write('a');
+  return site;
+}
+
+export const withTarget = (play: (site: Awaited<ReturnType<typeof backupsOn>>) => Promise<void>, seed = 1) =>
+  onMesh({ hosts: 3, latencyMs: 2, seed, localImages: ['other:1'] }, async (mesh) => play(await backupsOn(mesh)));

@@ -1,0 +1,437 @@
+import { describe, expect, it, vi } from 'vitest';
+import { readOffsiteBackup } from '../../../../agent/data/backups/recovery/read-offsite-backup.ts';
+import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
+import { subnetRecords } from '../../../../agent/foundation/hosts/records.ts';
+import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { begin, deployed, deployOf, MiB, onEngines, onMesh } from '../../framework/agent-scenario.ts';
+import { push, testImage } from '../../images/registry/image-scenario.ts';
+import { data, onData, onlyReplica, replicasOf, volumesOf } from '../../storage/volumes/scenario.ts';
+import { lossOf } from '../../fleet/whatif/scenario.ts';
+import { putTarget, repository } from './offsite-scenario.ts';
+import { backUp, join, onRestored, restoredAgent, signal } from './recovery-scenario.ts';
+
+const admin: Actor = { id: 'admin', role: 'admin' };
+const developerOf = (team: string): Actor => ({ id: team, role: 'member', teams: [{ team, role: 'developer' }] });
+const pinnedTo = (host: string) => ({ constraints: [{ label: 'host', op: '==' as const, values: [host] }] });
+const rowOf = (mesh: MemoryMesh, app = 'db') => replicasOf(mesh, app)[0]?.files.get('row');
+const report = (mesh: MemoryMesh) => mesh.settle(mesh.host(1).platform.recovery.report(signal));
+const blockers = async (mesh: MemoryMesh) =>
+  Object.fromEntries((await report(mesh)).unfinished.map(({ kind, name, detail }) => [`${kind} ${name}`, detail]));
+
+const scenario = (play: (mesh: MemoryMesh) => Promise<void>) => () =>
+  onMesh({ hosts: 2, latencyMs: 2 }, async (mesh) => {
+    await putTarget(mesh, mesh.host(1));
+    await play(mesh);
+  });
+
+/** Deploys an app whose volume has the app's name, and a file `row`. */
+async function withData(mesh: MemoryMesh, app: string, row: string, spec: Partial<VersionSpec> = {}) {
+  const volumes = [{ ...data, name: app === 'db' ? 'data' : app }, ...(spec.volumes ?? [])];
+  await deployed(mesh, 1, deployOf(app, 1, { ...spec, volumes }));
+  onlyReplica(mesh, app).files.set('row', row);
+}
+
+/** Returns the apps that have ever run without their file. */
+function watchEmptyStarts(mesh: MemoryMesh, ...apps: string[]): Set<string> {
+  const empty = new Set<string>();
+  mesh.clock.every(20, () => {
+    for (const app of apps) if (replicasOf(mesh, app).some(({ files }) => !files.has('row'))) empty.add(app);
+  });
+  return empty;
+}
+
+describe('the restore of one volume', () => {
+  async function restore(
+    mesh: MemoryMesh,
+    target: typeof onData,
+    from: typeof onData & { backup?: string } = target,
+    actor = admin,
+  ) {
+    const { recovery, volumes } = mesh.host(1).platform;
+    const found = await mesh.settle(recovery.sourceOf(from, target.group, actor, signal));
+    const toHostId = await mesh.settle(volumes.chooseHost(target.group, target.volume, undefined, signal));
+    const { operationId = '' } = await mesh.run(
+      1,
+      { kind: 'volume.restore-backup', ...target, toHostId, ...found },
+      { actor },
+    );
+    return mesh.finished(1, operationId);
+  }
+
+  it(
+    'takes the latest or a chosen backup, also into another group and after a deletion',
+    scenario(async (mesh) => {
+      await withData(mesh, 'db', 'first');
+      const first = await backUp(mesh);
+      onlyReplica(mesh).files.set('row', 'second');
+      await backUp(mesh);
+      onlyReplica(mesh).files.set('row', 'mistake');
+      await restore(mesh, onData);
+      await mesh.until('the latest data', () => rowOf(mesh) === 'second');
+
+      await deployed(mesh, 1, { kind: 'app.delete', group: 'team', app: 'db' });
+      await mesh.run(1, { kind: 'volume.delete', ...onData });
+      await restore(mesh, { group: 'other', volume: 'copy' }, { ...onData, backup: first });
+      await deployed(mesh, 1, { ...deployOf('db', 1, { volumes: [{ ...data, name: 'copy' }] }), group: 'other' });
+      expect(rowOf(mesh)).toBe('first');
+    }),
+  );
+
+  it(
+    'changes nothing if a pack is corrupt, the target is down or the disk is too small',
+    scenario(async (mesh) => {
+      await withData(mesh, 'db', 'old');
+      await backUp(mesh);
+      const { files, engineId, host } = onlyReplica(mesh);
+      files.set('row', 'new');
+      mesh.backupServer.fault = 'damaged';
+      expect((await restore(mesh, onData)).problem?.detail).toContain('is damaged');
+      expect((await restore(mesh, { ...onData, volume: 'copy' }, onData)).state).toBe('failed');
+      mesh.backupServer.fault = 'down';
+      await expect(restore(mesh, onData)).rejects.toThrow('cannot be reached');
+      mesh.backupServer.fault = undefined;
+      host.machine.diskFreeBytes = 1;
+      expect((await restore(mesh, onData)).problem?.detail).toContain('of free disk space');
+      await mesh.advance(5_000);
+      expect([onlyReplica(mesh).engineId, rowOf(mesh)]).toEqual([engineId, 'new']);
+      expect(volumesOf(mesh).map(({ name }) => name)).toEqual(['data']);
+      expect(mesh.hosts.flatMap(({ engine }) => [...engine.volumes.keys()])).toEqual(['team.data']);
+    }),
+  );
+
+  it(
+    "tells a team nothing about another team's backup, even if it has reused the name of the group",
+    scenario(async (mesh) => {
+      const [red, blue] = [developerOf('red'), developerOf('blue')];
+      for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
+      await mesh.run(1, { kind: 'group.put', group: 'shop' }, { actor: red });
+      await mesh.run(1, { kind: 'group.put', group: 'blog' }, { actor: blue });
+      const shop = { group: 'shop', volume: 'data' };
+      await deployed(mesh, 1, { kind: 'volume.create', ...shop, hostId: mesh.host(1).id });
+      const backup = await backUp(mesh);
+      const refusalOf = (...args: [typeof shop, typeof shop & { backup?: string }]) =>
+        restore(mesh, ...args, blue).then(String, String);
+      const blog = { ...shop, group: 'blog' };
+      expect(await refusalOf(blog, { ...shop, backup })).toBe(await refusalOf(blog, { ...shop, volume: 'none' }));
+      expect((await restore(mesh, shop, shop, red)).state).toBe('succeeded');
+
+      await mesh.run(1, { kind: 'volume.delete', ...shop });
+      await mesh.advance(5_000);
+      await mesh.run(1, { kind: 'group.delete', group: 'shop' });
+      await mesh.run(1, { kind: 'group.put', group: 'shop' });
+      await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'shop', team: 'blue', from: 'red' });
+      const unknown = await refusalOf(shop, { ...shop, backup: 'op_none' });
+      expect(unknown).toContain('No such off-site backup');
+      expect([await refusalOf(shop, shop), await refusalOf(shop, { ...shop, backup })]).toEqual([unknown, unknown]);
+      expect(await mesh.settle(mesh.host(1).platform.recovery.backupsOf(shop, 10, blue, signal))).toEqual([]);
+    }),
+  );
+});
+
+describe('a backup from after a loss of data', () => {
+  it(
+    'is not chosen for a volume, and is named in the report of a mesh',
+    scenario(async (old) => {
+      await withData(old, 'db', 'precious');
+      const good = await backUp(old);
+      await deployed(old, 1, { kind: 'volume.reset', ...onData, toHostId: onlyReplica(old).host.id });
+      const latest = await backUp(old);
+      const choose = (backup?: string) =>
+        old.settle(
+          old.host(1).platform.recovery.sourceOf({ ...onData, ...(backup && { backup }) }, 'team', admin, signal),
+        );
+      await expect(choose()).rejects.toThrow(`Name the backup to restore: ${good}, or the latest, ${latest}`);
+      expect((await choose(latest)).source.backupId).toBe(latest);
+      await onRestored(old, {}, async (mesh) => {
+        await mesh.advance(3_000);
+        expect((await report(mesh)).notes).toMatchObject([
+          { detail: expect.stringContaining(`after the backup ${good}: team/data`) },
+        ]);
+      });
+    }),
+  );
+});
+
+describe('the restore of a mesh', () => {
+  it('holds a global app back on a host with a new name, and reports those that lack a host or their paths', () =>
+    onMesh({ hosts: 3, latencyMs: 2 }, async (old) => {
+      await putTarget(old, old.host(1));
+      const deploy = (app: string, spec: Partial<VersionSpec>) => {
+        const { replicas: _none, ...command } = deployOf(app, 1, spec);
+        return deployed(old, 1, { ...command, mode: 'global' });
+      };
+      await old.run(1, { kind: 'host.set', hostId: old.host(3).id, labels: { disk: 'ssd' } });
+      await old.advance(1_000);
+      await deploy('db', { ...pinnedTo('h3'), volumes: [{ ...data, sharing: 'per-replica' }] });
+      await deploy('fast', { constraints: [{ label: 'disk', op: '==', values: ['ssd'] }] });
+      await deploy('logs', { binds: ['/srv/logs:/logs'] });
+      onlyReplica(old).files.set('row', 'of h3');
+      await backUp(old);
+
+      await onRestored(old, {}, async (mesh) => {
+        const empty = watchEmptyStarts(mesh, 'db');
+        await mesh.advance(20_000);
+        expect(await blockers(mesh)).toEqual({
+          'volume team/data@h3': expect.stringContaining('shoal volume rm team/data@h3'),
+          'app team/db': expect.stringContaining('shoal volume restore team/data@h1 --backup --from team/data@h3'),
+          'app team/fast': expect.stringContaining('disk == ssd'),
+        });
+        expect((await report(mesh)).notes.at(-1)?.detail).toContain('host paths of their old hosts: team/logs');
+        const { id: toHostId, platform } = mesh.host(1);
+        const [from, to] = [
+          { ...onData, volume: 'data@h3' },
+          { ...onData, volume: 'data@h1' },
+        ];
+        const found = await mesh.settle(platform.recovery.sourceOf(from, 'team', admin, signal));
+        await deployed(mesh, 1, { kind: 'volume.restore-backup', ...to, toHostId, ...found });
+        await mesh.until('the data', () => rowOf(mesh) === 'of h3');
+        await join(mesh);
+        await mesh.advance(20_000);
+        expect([replicasOf(mesh, 'db').length, ...empty]).toEqual([1]);
+
+        await expect(mesh.run(1, { kind: 'volume.delete', ...to })).rejects.toThrow('is used by db');
+        await mesh.run(1, { kind: 'volume.delete', ...from });
+        await mesh.until('a replica on the new host', () => replicasOf(mesh, 'db').length === 2);
+        expect(Object.keys(await blockers(mesh)).filter((key) => key.startsWith('volume'))).toEqual([]);
+        await mesh.run(1, { kind: 'restore.resume' });
+        await backUp(mesh);
+        expect(platform.offsite.backups({})[0]).toMatchObject({ state: 'complete', volumeCount: 2 });
+      });
+    }));
+
+  it(
+    'drops pins, completes a partial backup, and never starts a replica without its data',
+    scenario(async (old) => {
+      await withData(old, 'db', 'older', pinnedTo('h2'));
+      await withData(old, 'wiki', 'first');
+      await withData(old, 'cache', 'left out');
+      await old.run(1, { kind: 'volume.update', group: 'team', volume: 'cache', backup: false });
+      await deployed(old, 1, deployOf('files', 1, { ...pinnedTo('h1'), binds: ['/srv/files:/files'] }));
+      await old.run(1, { kind: 'route.put', group: 'team', app: 'wiki', host: 'wiki.example.com', targetPort: 80 });
+      old.host(1).restic.hostPaths.set('/srv/files', new Map([['a', 'b']]));
+      const keep = { last: 9, daily: 0, weekly: 0, monthly: 0 };
+      const hostPaths = [{ host: 'h1', path: '/srv/files' }];
+      await push(old, 1, testImage('unused', 100), 'team/unused', '1');
+      const first = await backUp(old);
+      await old.run(1, {
+        kind: 'backup.schedule',
+        target: 'main',
+        schedule: { expression: '@yearly' },
+        keep,
+        hostPaths,
+      });
+      await old.advance(20_000);
+      onlyReplica(old, 'wiki').files.set('row', 'second');
+      await backUp(old, 'data');
+
+      await onRestored(old, {}, async (mesh) => {
+        const empty = watchEmptyStarts(mesh, 'db', 'wiki', 'cache');
+        mesh.host(1).restic.transferMs = 5_000;
+        await mesh.until('a restore', () => mesh.host(1).engine.volumes.size > 0);
+        mesh.kill(1);
+        mesh.backupServer.fault = 'down';
+        await mesh.restart(1, restoredAgent);
+        await mesh.advance(25_000);
+        expect((await blockers(mesh))['volume team/data']).toContain('cannot be reached');
+        mesh.backupServer.fault = undefined;
+        await mesh.until('the data', () => rowOf(mesh) === 'older' && rowOf(mesh, 'wiki') === 'second', 120_000);
+        await mesh.advance(12_000);
+
+        const { notes, dns, volumesLeft } = await report(mesh);
+        expect(notes.map(({ detail }) => detail)).toEqual([
+          'No longer pinned to the old hosts: team/db, team/files.',
+          expect.stringMatching(`earlier backup ${first} .*: team/data.`),
+          expect.stringContaining('lacks 1 image: team/unused:1'),
+          expect.stringContaining('move DIR/hosts/h1/srv/files to /srv/files'),
+        ]);
+        expect([dns.map(({ name }) => name), volumesLeft]).toEqual([['wiki.example.com'], 0]);
+        expect(await blockers(mesh)).toEqual({
+          'volume team/cache': expect.stringContaining('shoal volume reset team/cache'),
+          'app team/cache': expect.stringContaining('shoal volume reset team/cache'),
+          'app team/files': expect.stringContaining('shoal host label HOST restored.team.files=true'),
+        });
+        expect([...empty, ...onEngines(mesh, 'files')]).toEqual([]);
+        expect(mesh.host(1).services.catalog.keys(subnetRecords.prefix())).toEqual([
+          subnetRecords.key(mesh.host(1).id),
+        ]);
+
+        const { id: hostId } = mesh.host(1);
+        await deployed(mesh, 1, { kind: 'volume.reset', group: 'team', volume: 'cache', toHostId: hostId });
+        await mesh.run(1, { kind: 'host.set', hostId, labels: { 'restored.team.files': 'true' } });
+        await mesh.until('the rest', () => replicasOf(mesh, 'cache').length + onEngines(mesh, 'files').length === 2);
+      });
+      await onRestored(old, { backupId: first }, (mesh) =>
+        mesh.until('the older data', () => rowOf(mesh, 'wiki') === 'first').then(() => {}),
+      );
+    }),
+  );
+
+  it(
+    'starts what does not fit on a host that joins later, with the volumes that it mounts together',
+    scenario(async (old) => {
+      await old.run(1, { kind: 'host.set', hostId: old.host(2).id, labels: { disk: 'ssd' } });
+      const constraints = [{ label: 'disk', op: '==' as const, values: ['ssd'] }];
+      await withData(old, 'db', 'db', { constraints, volumes: [{ name: 'wal', target: '/wal' }] });
+      // Each fits on the new host, but not both.
+      for (const app of ['one', 'two']) await withData(old, app, app, { memoryBytes: 400 * MiB });
+      await backUp(old);
+
+      await onRestored(old, { memoryBytes: 600 * MiB }, async (mesh) => {
+        const empty = watchEmptyStarts(mesh, 'db', 'one', 'two');
+        await mesh.advance(30_000);
+        const reasons = await blockers(mesh);
+        expect(reasons['volume team/data']).toContain('disk == ssd');
+        expect(reasons['app team/one'] ?? reasons['app team/two']).toContain('needs 400 MiB');
+        await join(mesh);
+        await mesh.run(1, { kind: 'host.set', hostId: mesh.host(2).id, labels: { disk: 'ssd' } });
+        await mesh.until('all apps', () => ['db', 'one', 'two'].every((app) => rowOf(mesh, app) === app), 120_000);
+        await mesh.advance(12_000);
+        expect(volumesOf(mesh).filter(({ name }) => ['data', 'wal'].includes(name))).toMatchObject([
+          { hostName: 'h2' },
+          { hostName: 'h2' },
+        ]);
+        expect([...empty, ...(await report(mesh)).unfinished]).toEqual([]);
+      });
+    }),
+  );
+
+  it('makes the fresh host a name server of its zones, and says which app waits for a worker', () =>
+    onMesh({ hosts: 3, workers: [3], latencyMs: 2, hasPublicAddresses: true }, async (old) => {
+      const zone = 'apps.example.com';
+      await putTarget(old, old.host(1));
+      const constraints = [{ label: 'worker-host', op: '==' as const, values: ['true'] }];
+      await deployed(old, 1, deployOf('web', 1, { allowWorkers: true, constraints }));
+      expect((await lossOf(old, { host: 'h3' })).findings[0]?.command).toBe('shoal host add --worker');
+      await old.run(1, {
+        kind: 'dns-zone.serve',
+        zone,
+        nameServers: old.host(1).platform.dnsZones.chooseNameServers(zone, {}),
+      });
+      for (const host of [`web.${zone}`, 'example.com'])
+        await old.run(1, { kind: 'route.put', group: 'team', app: 'web', host, targetPort: 80 });
+      await backUp(old);
+
+      await onRestored(old, { address: '203.0.113.9' }, async (mesh) => {
+        await mesh.advance(20_000);
+        const { delegation, dns } = await report(mesh);
+        expect(delegation.map(({ type, value }) => `${type} ${value}`)).toEqual([`NS ns1.${zone}`, 'A 203.0.113.9']);
+        expect(dns.map(({ name }) => name)).toEqual(['example.com']);
+        expect(mesh.host(1).dataplane.model?.local.publicDns).toMatchObject({
+          zones: [{ name: zone }],
+          ingressHosts: [{ addresses: ['203.0.113.9'] }],
+        });
+        expect((await blockers(mesh))['app team/web']).toContain('shoal host add --worker');
+      });
+    }));
+
+  it(
+    'refuses a wrong passphrase or id, and asks which backup to use if two meshes share the repository',
+    scenario(async (old) => {
+      const first = await backUp(old);
+      const read = (id?: string, passphrase = repository.passphrase) =>
+        old.settle(
+          readOffsiteBackup({ restic: old.host(1).restic, repository: { ...repository, passphrase }, signal }, id),
+        );
+      await expect(read(undefined, 'wrong')).rejects.toThrow('passphrase does not open');
+      await expect(read('op_none')).rejects.toThrow('has no such backup');
+      await onRestored(old, {}, async (mesh) => {
+        await mesh.advance(3_000);
+        await mesh.run(1, { kind: 'restore.resume' });
+        await backUp(mesh);
+      });
+      expect((await read()).manifests[0].meshId).toBe('restored');
+      await old.advance(60_000);
+      await backUp(old);
+      await expect(read()).rejects.toThrow('Several meshes');
+      expect((await read(first)).manifests[0].id).toBe(first);
+    }),
+  );
+
+  it(
+    'changes no outside system until it is resumed, and does not catch up on cron ticks',
+    scenario(async (old) => {
+      const { replicas: _none, ...job } = deployOf('report', 1);
+      await deployed(old, 1, { ...job, schedule: '* * * * *' });
+      await deployed(old, 1, deployOf('web', 1));
+      const nfs = { server: '192.0.2.1', path: '/export' };
+      await old.run(1, { kind: 'volume.create', group: 'team', volume: 'share', nfs });
+      await begin(old, 1, deployOf('writer', 0, { volumes: [{ name: 'share', target: '/share' }] }));
+      await old.run(1, { kind: 'log-forward.put', forward: 'main', url: 'https://collector.test/', scope: {} });
+      const encryptedUrl = old.host(1).platform.notifications.encrypt('ops', 'https://hooks.test/secret');
+      await old.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+      const spec = {
+        git: { url: 'https://git.test/team/web.git' },
+        recipe: { type: 'dockerfile' },
+        repository: 'team/web',
+        pollIntervalMs: 60_000,
+      } as const;
+      await old.run(1, { kind: 'build-definition.put', group: 'team', name: 'web', spec });
+      const newAccount = old.host(1).platform.certificates.newAcmeAccount();
+      await old.run(1, { kind: 'acme.set', isEnabled: true, email: 'ops@example.com', newAccount });
+      // It stays down in the restored mesh, which is an incident.
+      await withData(old, 'cache', 'left out');
+      await old.run(1, { kind: 'volume.update', group: 'team', volume: 'cache', backup: false });
+      await backUp(old);
+      const snapshots = () => old.backupServer.repositories.get(repository.address)?.snapshots.size;
+      const before = snapshots();
+
+      await onRestored(old, {}, async (mesh) => {
+        const { platform, services } = mesh.host(1);
+        let posts = 0;
+        mesh.postWebhook = async () => void posts++;
+        const polls = vi.spyOn(mesh.git, 'listRefs');
+        const runs = platform.runs({}).length;
+        await mesh.advance(3_000);
+        await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', host: 'web.example.com', targetPort: 80 });
+        const writer = await begin(mesh, 1, {
+          kind: 'app.scale',
+          group: 'team',
+          app: 'writer',
+          cluster: 'default',
+          replicas: 1,
+        });
+        expect(JSON.stringify(await mesh.finished(1, writer))).toContain(
+          'may still be using the storage of team/share',
+        );
+        await mesh.advance(150_000);
+        await expect(mesh.settle(platform.notifications.test('ops'))).rejects.toThrow('shoal backup restore resume');
+        await expect(mesh.run(1, { kind: 'backup.start', operation: 'backup-run' })).rejects.toThrow(
+          'shoal backup restore resume',
+        );
+        await expect(mesh.run(1, { kind: 'previews.refresh', group: 'team' })).rejects.toThrow(
+          'shoal backup restore resume',
+        );
+        expect([posts, mesh.collectors.lines.size, platform.runs({}).length, snapshots()]).toEqual([
+          0,
+          0,
+          runs,
+          before,
+        ]);
+        expect([polls.mock.calls, mesh.acme.orders]).toEqual([[], []]);
+        expect(onEngines(mesh, 'web')).toHaveLength(1);
+        expect(platform.view().pausedAt).toBeDefined();
+        // A controller that lacks the condition would have failed at its adapter.
+        expect(
+          services.controllers
+            .queues()
+            .flatMap(({ definition, failures }) => (failures.total > 0 ? definition.name : [])),
+        ).toEqual([]);
+
+        await mesh.run(1, { kind: 'restore.resume' });
+        const resumedAtMs = mesh.clock.nowMs();
+        await mesh.until('a run', () => platform.runs({}).length > runs, 70_000);
+        await mesh.until(
+          'the other work',
+          () => posts > 0 && polls.mock.calls.length > 0 && mesh.acme.orders.length > 0,
+        );
+        const ticks = platform
+          .runs({})
+          .slice(runs)
+          .map(({ scheduledAt = '' }) => Date.parse(scheduledAt) > resumedAtMs);
+        expect(ticks).not.toContain(false);
+        expect(platform.view().pausedAt).toBeUndefined();
+      });
+    }),
+  );
+});

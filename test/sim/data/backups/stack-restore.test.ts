@@ -1,0 +1,122 @@
+import { expect, it } from 'vitest';
+import type { OperationId } from '../../../../protocol/ids.ts';
+import { filesOf, services } from '../forks/fork-scenario.ts';
+import { context } from '../../stacks/deploys/stack-scenario.ts';
+import { withBackups } from './stack-scenario.ts';
+
+const developerOf = (team: string) => ({
+  ...context,
+  actor: { id: `robot:${team}/ci`, role: 'member' as const, teams: [{ team, role: 'developer' as const }] },
+});
+
+it('replaces the data of a stack and its database, or none of it, and restores into a fork', () =>
+  withBackups({ hosts: 2 }, async (site, shop) => {
+    const { mesh } = shop;
+    await site.backUp();
+    site.write('b');
+    mesh.host(2).restic.isCutOff = true;
+    mesh.backupServer.fault = 'damaged';
+    expect(await site.restore()).toBeDefined();
+    expect(site.rows()).toEqual(['b', 'b']);
+    [mesh.backupServer.fault, mesh.host(2).restic.isCutOff] = [undefined, false];
+    expect(await site.restore({ as: 'copy' })).toBeUndefined();
+    expect([site.rows(), shop.rowsOf('copy/web'), shop.hasRouteOut('copy/web')]).toEqual([['b', 'b'], ['a'], false]);
+    expect(await site.restore()).toBeUndefined();
+    expect(site.rows()).toEqual(['a', 'a']);
+  }));
+
+it('does not choose a backup from after a volume was emptied', () =>
+  withBackups({ hosts: 2 }, async (site, { mesh }) => {
+    const backup = (await site.backUp()) as OperationId;
+    filesOf(mesh, 'team/db').clear();
+    await site.backUp();
+    await expect(site.command()).rejects.toThrow(`Name the backup to restore: ${backup}`);
+    expect(await site.restore({ backup })).toBeUndefined();
+    expect(site.rows()).toEqual(['a', 'a']);
+  }));
+
+it('brings back a deleted stack with its database, its routes and its overrides, also after a failed attempt', () =>
+  withBackups({ hosts: 2, team: 'red' }, async (site, shop) => {
+    const { mesh, stack, db } = shop;
+    await mesh.run(1, { kind: 'robot.create', name: 'ci', team: 'red', role: 'developer', secretHash: '0'.repeat(64) });
+    const files = { ...services, api: 'ports: ["7100:81"]' };
+    await stack.up(files);
+    await stack.put({ host: 'extra.shop.test', targetPort: 80 });
+    await shop.succeeds({ kind: 'app.scale', group: 'shop', app: 'api', cluster: 'default', replicas: 2 });
+    await mesh.run(1, { kind: 'drill.schedule', group: 'shop', schedule: { expression: '@yearly' } });
+    const state = async () => [
+      stack
+        .routes()
+        .map(({ id }) => id)
+        .sort(),
+      stack.overrides(),
+      await db.urlOf('team/db'),
+      site.status().nextAt,
+    ];
+    const before = await state();
+    const backup = await site.backUp();
+    await site.removeStack();
+    await site.removeDatabase();
+    await site.backUp();
+    expect([shop.platform().stackBackups.list('shop', context.actor), site.status().schedule]).toMatchObject([
+      [{ id: backup }],
+      undefined,
+    ]);
+
+    const created = db.created.length;
+    mesh.backupServer.fault = 'damaged';
+    expect(await site.restore({}, developerOf('red'))).toContain('damaged');
+    expect(db.created.length).toBe(created);
+    mesh.backupServer.fault = undefined;
+    expect(await site.restore({}, developerOf('red'))).toBeUndefined();
+    expect([site.rows(), shop.hasRouteOut('shop/web')]).toEqual([['a', 'a'], true]);
+    expect(await state()).toEqual(before);
+    await stack.up(files);
+    expect(await state()).toEqual(before);
+    site.write('b');
+    expect([await site.restore(), site.rows()]).toEqual([undefined, ['a', 'a']]);
+  }));
+
+it('replaces what a removed stack has left, unless others use it', () =>
+  withBackups({ hosts: 1 }, async (site, shop) => {
+    await site.backUp();
+    site.write('b');
+    await site.removeStack(false);
+    await shop.db.link('team/db', 'blog');
+    await expect(site.command()).rejects.toThrow('--include-database');
+    expect([await site.restore({ skipDatabases: ['team/db'] }), site.rows()]).toEqual([undefined, ['a', 'b']]);
+  }));
+
+it('starts nothing on an empty volume unless it is told to', () =>
+  withBackups({ hosts: 1 }, async (site, shop) => {
+    await shop.mesh.run(1, { kind: 'volume.update', group: 'shop', volume: 'one', backup: false });
+    await site.backUp();
+    await site.removeStack();
+    for (const request of [{}, { as: 'copy' }])
+      await expect(site.command(request)).rejects.toThrow('lacks the data of: shop/one');
+    expect([await site.restore({ allowMissing: true }), site.rows()]).toEqual([undefined, [undefined, 'a']]);
+  }));
+
+it('hides the backups of a name from its next team', () =>
+  withBackups({ hosts: 1, team: 'red' }, async (site, shop) => {
+    const { mesh } = shop;
+    const backup = (await site.backUp()) as never;
+    await site.drill();
+    await site.removeStack();
+    await site.removeDatabase();
+    await mesh.run(1, { kind: 'team.put', team: 'blue' });
+    await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'shop', team: 'blue', from: 'red' });
+    // A refusal that needed the repository would say that it is down.
+    mesh.backupServer.fault = 'down';
+    const blue = developerOf('blue');
+    for (const request of [{}, { backup }, { backup, as: 'copy' }])
+      await expect(site.command(request, blue)).rejects.toThrow('There is no such off-site backup');
+    await expect(site.command()).rejects.toThrow('There is no such off-site backup');
+    const { stackBackups, offsite } = shop.platform();
+    const seen = [
+      stackBackups.list('shop', blue.actor),
+      offsite.backups({}, (group) => group === 'shop'),
+      site.status().drills,
+    ];
+    expect(seen).toEqual([[], [], []]);
+  }));

@@ -1,0 +1,271 @@
+import { describe, expect, it } from 'vitest';
+import { begin, deployed, deployOf, scaleOf } from '../../framework/agent-scenario.ts';
+import { testImage } from '../../images/registry/image-scenario.ts';
+import { context, gzipped, onDb, pullable, withDatabase } from './scenario.ts';
+
+const onApp = { group: 'team', app: 'db', cluster: 'default' };
+const failure = (text: string) => ({ state: 'failed', problem: { detail: expect.stringContaining(text) } });
+
+describe('a database', () => {
+  it(
+    'is made from the template of each engine, with its password only in a secret',
+    withDatabase(async (db, mesh) => {
+      for (const engine of ['mariadb', 'redis', 'valkey', 'mongodb'] as const)
+        await db.create({ name: engine, engine });
+      for (const { name, status } of db.api.list()) {
+        const { url, password } = await mesh.settle(db.api.connection('team', name, context.signal));
+        expect([status, new URL(url).hostname, new URL(url).password]).toEqual([
+          'ready',
+          `${name}.team.internal`,
+          password,
+        ]);
+        expect(JSON.stringify(mesh.host(1).platform.versions('team', name))).not.toContain(password);
+      }
+      expect(db.api.list()).toHaveLength(5);
+    }),
+  );
+
+  it(
+    'keeps its data and its password when it is removed, until the data is deleted too',
+    withDatabase(async (db, mesh) => {
+      const checkRows = db.insertRows();
+      const connection = () => mesh.settle(db.api.connection('team', 'db', context.signal));
+      const before = await connection();
+      await expect(db.create()).rejects.toThrow('already exists');
+      await deployed(mesh, db.other, { kind: 'database.delete', ...onDb });
+      expect(db.record?.status).toBe('removed');
+      const deleteSecret = mesh.run(1, { kind: 'secret.delete', group: 'team', secret: 'db.database-password' });
+      await expect(deleteSecret).rejects.toThrow('is the password of database team/db');
+      await expect(db.create({ version: '18' })).rejects.toThrow('still has data of postgres 17');
+      await expect(db.create({ engine: 'redis' })).rejects.toThrow('still has data of postgres 17');
+      await db.create({});
+      checkRows();
+      expect(await connection()).toEqual(before);
+
+      await deployed(mesh, db.other, { kind: 'database.delete', ...onDb, volumes: true });
+      await mesh.advance(500);
+      await mesh.run(1, { kind: 'group.delete', group: 'team' });
+      expect(db.record).toBeUndefined();
+      await db.create({ engine: 'redis' });
+      expect((await connection()).password).not.toBe(before.password);
+    }),
+  );
+
+  it(
+    'refuses ordinary commands that would break its data, and accepts the others',
+    withDatabase(async (db, mesh) => {
+      const refuses = (command: Parameters<typeof mesh.run>[1], text: string) =>
+        expect(mesh.run(1, command)).rejects.toThrow(text);
+      await refuses({ kind: 'app.deploy', ...onApp, image: 'postgres:18' }, 'shoal db upgrade');
+      await refuses({ kind: 'app.deploy', ...onApp, image: 'postgres:latest' }, 'shoal db upgrade');
+      await refuses(deployOf('db', 1, { image: 'postgres:17' }), 'must mount');
+      await refuses(scaleOf('db', 2), 'Several replicas');
+      const shared = { name: 'db-data-1', target: '/var/lib/postgresql/data', sharing: 'shared' } as const;
+      await refuses(deployOf('db', 2, { image: 'postgres:17', volumes: [shared] }), 'only one replica');
+      await refuses(
+        { kind: 'volume.update', group: 'team', volume: 'db-data-1', multiWriter: true },
+        'only one replica',
+      );
+      const checkRows = db.insertRows();
+      await deployed(mesh, 1, { kind: 'app.deploy', ...onApp, image: 'postgres:17.2' });
+      checkRows();
+      const id = await db.upgrade();
+      await refuses({ kind: 'app.restart', ...onApp }, id);
+      await db.finished(id);
+      await refuses({ kind: 'app.rollback', ...onApp, to: 1 }, 'shoal db upgrade');
+    }),
+  );
+
+  it(
+    "needs no grant, so a team's developer can create and upgrade it",
+    withDatabase(async (db, mesh) => {
+      await mesh.run(1, { kind: 'team.put', team: 'red' });
+      for (const [name, tag] of [
+        ['mongo', '8.0'],
+        ['postgres', '17'],
+      ] as const) {
+        const { config, layers, manifest, mediaType, digest } = testImage(name, 10);
+        for (const bytes of [config, ...layers]) mesh.upstream.addBlob(bytes);
+        mesh.upstream.addManifest('https://registry-1.docker.io', `library/${name}`, tag, manifest, mediaType);
+        pullable.push(`127.0.0.1:5000/red.team.shoal/docker.io/library/${name}@${digest}`);
+      }
+      const developer = {
+        ...context,
+        actor: { id: 'dana', role: 'member', teams: [{ team: 'red', role: 'developer' }] },
+      } as const;
+      await expect(mesh.settle(db.api.create('team', { name: 'x', engine: 'redis' }, developer))).rejects.toThrow();
+      for (const request of [{ engine: 'mongodb' }, { engine: 'postgres', version: '17' }] as const) {
+        const { operationId = '' } = await mesh.settle(
+          db.api.create('shop', { ...request, name: request.engine }, developer),
+        );
+        expect((await db.finished(operationId)).problem).toBeUndefined();
+      }
+      db.servers.forEach(({ files }) => void files.set('rows', 'abc'));
+      const upgrade = { kind: 'database.upgrade', group: 'shop', database: 'postgres', image: 'postgres:18' } as const;
+      expect((await db.finished((await mesh.run(1, upgrade, developer)).operationId ?? '')).problem).toBeUndefined();
+    }),
+  );
+
+  it(
+    'is dumped only as fast as its reader reads, and readers that leave use up no slots',
+    withDatabase(async (db, mesh) => {
+      for (let round = 0; round < 60; round++) {
+        db.endlessBytes = 0;
+        const gone = new AbortController();
+        const { databases } = mesh.host(1 + (round % 3)).platform;
+        await mesh.settle(databases.dump('team', 'db', { ...context, signal: gone.signal }));
+        await mesh.advance(round < 3 ? 2_000 : 0);
+        expect(db.endlessBytes).toBeLessThan(8 * 2 ** 20);
+        gone.abort();
+        await mesh.advance(50);
+      }
+    }),
+  );
+
+  it(
+    'gives a dump that fails no trailer',
+    withDatabase(async (db) => {
+      db.servers[0]?.files.set('rows', 'abc');
+      expect(await db.dump()).toBe('abc');
+      db.isDumpFailing = true;
+      await expect(db.dump()).rejects.toThrow('syntax error');
+    }),
+  );
+});
+
+describe('an upgrade', () => {
+  it(
+    'moves the standby to the new volume',
+    withDatabase(async (db, mesh) => {
+      await deployed(mesh, db.other, { kind: 'database.delete', ...onDb });
+      await db.create({ standbyIntervalMs: 60_000, autoFailover: true });
+      db.insertRows();
+      const standbys = () =>
+        mesh
+          .host(1)
+          .platform.volumes.list('team')
+          .map(({ standby }) => standby);
+      await mesh.until('a standby', () => standbys()[0]?.state === 'current');
+      expect((await db.finished(await db.upgrade())).problem).toBeUndefined();
+      await mesh.until('a new standby', () => standbys()[1]?.state === 'current');
+      expect(standbys()).toMatchObject([undefined, { intervalMs: 60_000, autoFailover: true }]);
+    }),
+  );
+
+  it(
+    'loses no write, moves the snapshot schedule, and keeps a volume that the database can return to',
+    withDatabase(async (db, mesh) => {
+      const schedule = { expression: '0 3 * * *', timeZone: 'UTC' };
+      await mesh.run(1, { kind: 'snapshot.schedule', group: 'team', volume: 'db-data-1', schedule, keep: 3 });
+      const checkRows = db.insertRows();
+      expect(await db.finished(await db.upgrade())).toMatchObject({ state: 'succeeded' });
+      checkRows();
+      db.expectOnly('db-data-1', 'db-data-2');
+      expect(db.record).toMatchObject({ version: '18', volume: 'db-data-2', keptVolumes: [{ version: '17' }] });
+      expect(
+        mesh
+          .host(1)
+          .platform.versions('team', 'db')
+          .flatMap(({ spec }) => spec.volumes),
+      ).toContainEqual({
+        name: 'db-data-2',
+        target: '/var/lib/postgresql',
+      });
+      expect(mesh.host(1).platform.snapshots.schedules('team')).toMatchObject([{ volume: 'db-data-2', keep: 3 }]);
+
+      await deployed(mesh, db.other, { kind: 'database.delete', ...onDb });
+      await db.create({ volume: 'db-data-1' });
+      expect(db.record).toMatchObject({ image: 'postgres:17', keptVolumes: [{ volume: 'db-data-2' }] });
+    }),
+  );
+
+  it(
+    'serves the old data again if the dump fails, or a user cancels',
+    withDatabase(async (db, mesh) => {
+      const checkRows = db.insertRows();
+      db.isDumpFailing = true;
+      expect(await db.finished(await db.upgrade())).toMatchObject(failure('syntax error'));
+      db.isDumpFailing = false;
+      const operationId = await db.upgrade();
+      await db.reaches(operationId, 'loading');
+      await mesh.run(1, { kind: 'database-operation.cancel', ...onDb, operationId });
+      expect(await db.finished(operationId)).toMatchObject({ state: 'cancelled' });
+      checkRows();
+      db.expectOnly('db-data-1');
+      expect(db.record).toMatchObject({ status: 'ready', version: '17' });
+    }),
+  );
+
+  it(
+    'returns to the old volume if the new server fails, and keeps the new one',
+    withDatabase(async (db) => {
+      db.servers[0]?.files.set('rows', 'abc');
+      db.failingVolume = 'db-data-2';
+      expect(await db.finished(await db.upgrade())).toMatchObject(failure('The new volume db-data-2 is kept'));
+      expect(db.record).toMatchObject({
+        status: 'ready',
+        image: 'postgres:17',
+        keptVolumes: [{ volume: 'db-data-2' }],
+      });
+      expect(db.rows).toBe('abc');
+    }),
+  );
+
+  for (const phase of ['preparing', 'stopping', 'loading', 'switching'] as const) {
+    it(
+      `loses no write if its steward dies while it is ${phase}`,
+      withDatabase(async (db, mesh) => {
+        const checkRows = db.insertRows();
+        const id = await db.upgrade();
+        await db.reaches(id, phase);
+        mesh.kill(db.steward);
+        await mesh.advance(15_000);
+        await mesh.restart(db.steward);
+        const { state } = await db.finished(id);
+        checkRows();
+        if (phase === 'loading') expect(state).toBe('failed');
+        expect(db.record).toMatchObject({ status: 'ready', version: state === 'succeeded' ? '18' : '17' });
+        expect(mesh.host(1).platform.apps('team')).toHaveLength(1);
+      }),
+    );
+  }
+});
+
+describe('an import', () => {
+  it(
+    'replaces the data, and keeps the old volume',
+    withDatabase(async (db) => {
+      db.servers[0]?.files.set('rows', 'old');
+      expect(await db.finished(await db.import(gzipped('new')))).toMatchObject({ state: 'succeeded' });
+      expect(db.rows).toBe('new');
+      db.expectOnly('db-data-1', 'db-data-2');
+    }),
+  );
+
+  it(
+    'never stops the database if its file is bad, cut off or does not arrive',
+    withDatabase(async (db, mesh) => {
+      const checkRows = db.insertRows();
+      const containerId = db.record?.containerId;
+      async function* dying() {
+        yield* gzipped('new');
+        throw new Error('the client is gone');
+      }
+      const cases = [
+        [gzipped('bad'), 'syntax error'],
+        [gzipped(''), 'is empty'],
+        [gzipped('new', 4), 'not a complete gzip file'],
+        [gzipped('--\n-- PostgreSQL database dump\n--\nCREATE TABLE a ();\n'), 'is incomplete'],
+        [dying(), 'broke off'],
+        [undefined, 'No dump arrived'],
+      ] as const;
+      for (const [file, text] of cases) expect(await db.finished(await db.import(file))).toMatchObject(failure(text));
+      checkRows();
+      db.expectOnly('db-data-1');
+      expect(db.record?.containerId).toBe(containerId);
+      await expect(begin(mesh, 1, { kind: 'database.import', group: 'team', database: 'web' })).rejects.toThrow(
+        'does not exist',
+      );
+    }),
+  );
+});

@@ -1,0 +1,294 @@
+import { describe, expect, it, vi } from 'vitest';
+import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
+import { CommandRunner } from '../../../../agent/foundation/catalog/command-runner.ts';
+import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
+import type { KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
+import { recordKinds } from '../../../../agent/daemon/modules.ts';
+import { pause } from '../../../../agent/foundation/lib/pause.ts';
+import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
+import { stackRecords } from '../../../../agent/stacks/deploys/records.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { verbatim } from '../../../../protocol/messages/message.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import { context, stackOn } from '../../stacks/deploys/stack-scenario.ts';
+import { filesOf, type Shop, services, withShop } from './fork-scenario.ts';
+
+const remove: Command = { kind: 'stack.delete', group: 'copy' };
+const databaseOf = (shop: Shop) => `copy/${shop.platform().databases.list('copy')[0]?.name}`;
+const developerOf = (team: string) => ({
+  ...context,
+  actor: { id: `robot:${team}/ci`, role: 'member' as const, teams: [{ team, role: 'developer' as const }] },
+});
+
+/** Records what each container of the fork finds when it starts. */
+function watchStarts({ mesh }: Shop): string[] {
+  const starts: string[] = [];
+  for (const host of mesh.hosts) {
+    const { engine, dataplane } = host;
+    const start = engine.start.bind(engine);
+    vi.spyOn(engine, 'start').mockImplementation((engineId, ...rest) => {
+      const { labels = {}, volumes = {} } = engine.containers.find((each) => each.engineId === engineId) ?? {};
+      const app = labels[labelKeys.app];
+      const rules = dataplane.state?.containers.filter(
+        (each) => each.group === 'copy' && each.app === app && each.hostId === host.id,
+      );
+      const row = engine.volumes.get(Object.values(volumes)[0] ?? '')?.files.get('row');
+      if (labels[labelKeys.group] === 'copy')
+        starts.push(`${row} ${rules?.length && rules.every(({ isInternal }) => isInternal)}`);
+      return start(engineId, ...rest);
+    });
+  }
+  return starts;
+}
+
+function slowDownCopies({ mesh }: Shop): void {
+  for (const { volumeFiles } of mesh.hosts) {
+    const extract = volumeFiles.extract.bind(volumeFiles);
+    vi.spyOn(volumeFiles, 'extract').mockImplementation(async (volume, archive, signal) => {
+      await pause(mesh.clock, 3_000, signal);
+      return extract(volume, archive, signal);
+    });
+  }
+}
+
+describe.each([{ team: 'red' }, {}])('a fork of a stack of %j', (options) => {
+  it('has its data and its own database, stays confined until each limit is lifted, and takes everything along', () =>
+    withShop(options, async (shop) => {
+      const { mesh, db } = shop;
+      const starts = watchStarts(shop);
+      const sender = 'team' in options ? developerOf('red') : context;
+      if ('team' in options)
+        await mesh.run(1, {
+          kind: 'robot.create',
+          name: 'ci',
+          team: 'red',
+          role: 'developer',
+          secretHash: '0'.repeat(64),
+        });
+      await shop.fork({}, sender);
+      const database = databaseOf(shop);
+      expect(starts).toEqual(['team/db true', 'shop/web true']);
+      expect(shop.platform().access.ownerOf('group', 'copy')).toBe(options.team);
+      expect(db.envOf('copy/web').DATABASE_URL).toBe(await db.urlOf(database));
+      expect(new URL(await db.urlOf(database)).password).toBe(new URL(await db.urlOf('team/db')).password);
+      filesOf(mesh, 'copy/web').set('row', 'changed');
+      expect(shop.rowsOf('shop/web', 'copy/web', database)).toEqual(['shop/web', 'changed', 'team/db']);
+      expect(shop.platform().stackSnapshots.list()).toEqual([]);
+      expect([database, 'team/db', 'shop/web'].map((to) => db.canReach('copy/web', to))).toEqual([true, false, false]);
+
+      await stackOn(mesh, 'copy').up({ ...services, web: `${services.web}, network_mode: host, ports: ["80:80"]` });
+      for (const { number } of mesh.hosts) {
+        await mesh.stopAgent(number);
+        await mesh.restart(number);
+      }
+      await mesh.advance(70_000);
+      const ran = (app: string) => db.created.some((each) => each.app === app);
+      const state = () => [ran('copy/mail'), shop.hasRouteOut('copy/web'), shop.served()];
+      expect([ran('shop/mail'), shop.hasRouteOut('shop/web')]).toEqual([true, true]);
+      expect(state()).toEqual([false, false, ['shop.test', 'web-copy.apps.test team']]);
+      await mesh.run(2, { kind: 'fork.set-limits', group: 'copy', lift: ['network'] }, sender);
+      await mesh.advance(1_000);
+      expect(state()).toEqual([false, true, ['shop.test', 'web-copy.apps.test team']]);
+      await mesh.run(2, { kind: 'fork.set-limits', group: 'copy', lift: ['cron', 'url'], apply: ['network'] }, sender);
+      await mesh.advance(61_000);
+      expect(state()).toEqual([true, false, ['shop.test', 'web-copy.apps.test']]);
+
+      await shop.succeeds(remove, sender);
+      expect(shop.leftovers()).toEqual([]);
+      expect(shop.rowsOf('shop/web', 'team/db')).toEqual(['shop/web', 'team/db']);
+      await shop.fork({ ttlMs: 30_000 }, sender);
+      expect(shop.rowsOf('copy/web')).toEqual(['shop/web']);
+      await mesh.until('the fork to expire', () => shop.leftovers().length === 0, 120_000);
+    }));
+});
+
+it.each(['forks.taking-snapshot', 'forks.filling', 'forks.starting-databases', 'deploying'])(
+  'continues when its steward dies at %s',
+  (step) =>
+    withShop({}, async (shop) => {
+      const { mesh } = shop;
+      slowDownCopies(shop);
+      // The host of a volume cannot be replaced, so the steward must be the host that has none.
+      const holders = shop
+        .platform()
+        .volumes.list()
+        .map(({ hostId }) => hostId);
+      const steward = mesh.hosts.find(({ id }) => !holders.includes(id)) ?? expect.unreachable();
+      const names = Array.from({ length: 50 }, (_, index) => `copy${index}`);
+      const name = names.find((each) => mesh.stewardOf(stackRecords.key(each)) === steward.number) ?? '';
+      shop.via = mesh.hosts.find((host) => host !== steward)?.number ?? 1;
+      await mesh.run(shop.via, { kind: 'host.set', hostId: steward.id, cordoned: true });
+      await mesh.advance(1_000);
+      const id = await shop.begin(await shop.commandOf({ name }));
+      await shop.reaches(id, step);
+      mesh.kill(steward.number);
+      expect(await shop.problemOf(id)).toBeUndefined();
+      const [database] = shop.platform().databases.list(name);
+      expect(shop.rowsOf(`${name}/web`, `${name}/${database?.name}`)).toEqual(['shop/web', 'team/db']);
+      expect([shop.hasRouteOut(`${name}/web`), shop.platform().stackSnapshots.list()]).toEqual([false, []]);
+    }),
+);
+
+describe('a fork that cannot be finished', () => {
+  it('is removed again, also by the next steward, and frees its name', () =>
+    withShop({}, async (shop) => {
+      const { mesh, db } = shop;
+      db.settings.isDatabaseBroken = true;
+      const steward = mesh.stewardOf(stackRecords.key('copy'));
+      shop.via = (steward % 3) + 1;
+      const id = await shop.begin(await shop.commandOf());
+      await shop.reaches(id, 'forks.removing');
+      await mesh.stopAgent(steward);
+      await mesh.advance(10_000);
+      await mesh.restart(steward);
+      expect(await shop.problemOf(id)).toContain('"copy" was removed again');
+      expect(shop.leftovers()).toEqual([]);
+      expect(db.created.filter(({ app }) => app === 'copy/web')).toEqual([]);
+      db.settings.isDatabaseBroken = false;
+      await shop.fork();
+    }));
+
+  it.each(['cancelled', 'removed'])('leaves nothing if it is %s while its volumes are filled', (action) =>
+    withShop({ hosts: 2 }, async (shop) => {
+      slowDownCopies(shop);
+      const id = await shop.begin(await shop.commandOf());
+      await shop.reaches(id, 'forks.filling');
+      const cancel: Command = { kind: 'stack-operation.cancel', group: 'copy', operationId: id as never };
+      await shop.problemOf(await shop.begin(action === 'removed' ? remove : cancel));
+      expect([shop.platform().operation(id)?.state, shop.leftovers()]).toEqual(['cancelled', []]);
+    }),
+  );
+
+  it('says what is left if the cleanup fails, and can then be removed', () =>
+    withShop({ hosts: 1 }, async (shop) => {
+      const { run } = CommandRunner.prototype;
+      using refusing = vi.spyOn(CommandRunner.prototype, 'run').mockImplementation(function (
+        this: CommandRunner,
+        command,
+        sender,
+      ) {
+        if (command.kind === 'group.delete') return Promise.reject(new ShoalError('conflict', verbatim('It is busy.')));
+        return run.call(this, command, sender);
+      });
+      shop.db.settings.isDatabaseBroken = true;
+      expect(await shop.problemOf(await shop.begin(await shop.commandOf()))).toContain('Then run: shoal stack rm copy');
+      expect(await shop.problemOf(await shop.begin(remove))).toContain('Then run: shoal stack rm copy');
+      refusing.mockRestore();
+      await shop.succeeds(remove);
+      expect(shop.leftovers()).toEqual([]);
+    }));
+});
+
+it('fails if its source is deleted before the snapshot, and does not need it afterwards', () =>
+  withShop({ hosts: 2 }, async (shop) => {
+    slowDownCopies(shop);
+    const late = await shop.commandOf();
+    const id = await shop.begin(await shop.commandOf({ name: 'early' }));
+    await shop.reaches(id, 'forks.filling');
+    await shop.succeeds({ kind: 'stack.delete', group: 'shop', volumes: true });
+    expect([await shop.problemOf(id), shop.rowsOf('early/web')]).toEqual([undefined, ['shop/web']]);
+    expect(await shop.problemOf(await shop.begin(late))).toContain('"copy" was removed again');
+    expect(shop.leftovers()).toEqual([]);
+  }));
+
+it('does not put the data of a newer revision under the images of its plan', () =>
+  withShop({ hosts: 1 }, async (shop) => {
+    const planned = await shop.commandOf();
+    await shop.stack.up({ ...services, web: `image: "other:1", ${services.web}` });
+    expect(await shop.problemOf(await shop.begin(planned))).toContain('changed before they were copied');
+    expect(shop.leftovers()).toEqual([]);
+  }));
+
+it('waits for the snapshot of another fork, joins a repeated request, and refuses a name that was taken since the plan', () =>
+  withShop({ hosts: 2 }, async (shop) => {
+    const [first, second, rival] = [
+      await shop.commandOf(),
+      await shop.commandOf({ name: 'second' }),
+      await shop.commandOf({ name: 'third' }),
+    ];
+    const ids = [await shop.begin(first), await shop.begin(second)];
+    expect(await shop.begin(await shop.commandOf())).toBe(ids[0]);
+    await shop.mesh.run(2, { kind: 'group.put', group: 'third' });
+    await shop.mesh.advance(500);
+    await expect(shop.begin(rival)).rejects.toThrow('"third" is in use');
+    for (const id of ids) expect(await shop.problemOf(id)).toBeUndefined();
+    for (const name of ['copy', 'shop', 'team']) await expect(shop.commandOf({ name })).rejects.toThrow('is in use');
+  }));
+
+it("stays in its team and within the team's quota", () =>
+  withShop({ team: 'red', hosts: 1 }, async (shop) => {
+    const { mesh } = shop;
+    const command = await shop.commandOf();
+    await mesh.run(1, { kind: 'team.put', team: 'blue' });
+    await expect(shop.begin(command, developerOf('blue'))).rejects.toMatchObject({ code: 'not-found' });
+    await expect(shop.begin({ ...command, team: 'blue' })).rejects.toThrow('never leaves its team');
+    await expect(shop.commandOf()).rejects.toThrow('is in use');
+    await mesh.run(1, { kind: 'quota.set', team: 'red', containers: 3 });
+    await mesh.advance(1_000);
+    await expect(shop.commandOf({ name: 'other' })).rejects.toThrow(/quota/i);
+  }));
+
+it('refuses what would get around a limit, even from a mesh admin', () =>
+  withShop({ hosts: 1 }, async (shop) => {
+    const { mesh, db } = shop;
+    await shop.fork();
+    const deploy = (group: string, spec: object): Command => ({
+      kind: 'app.deploy',
+      group,
+      app: 'tool',
+      cluster: 'default',
+      spec: { image: 'test:1', ...spec },
+    });
+    const tcp: Command = { kind: 'route.put', group: 'copy', app: 'web', protocol: 'tcp', port: 7000, targetPort: 80 };
+    const joining = deploy('copy', { networks: [{ name: 'shop--default' }] });
+    for (const command of [
+      joining,
+      deploy('copy', { networkMode: 'host' }),
+      deploy('copy', { privileged: true }),
+      deploy('copy', { binds: ['/srv:/srv'] }),
+      deploy('copy', { ports: [{ container: 80, host: 8080 }] }),
+      deploy('shop', { networks: [{ name: 'copy--default' }] }),
+      { kind: 'route.put', group: 'copy', app: 'web', targetPort: 80 } as const,
+      tcp,
+    ])
+      await expect(mesh.run(1, command), JSON.stringify(command)).rejects.toThrow('would get around the limit');
+    await expect(db.link('team/db', 'copy', { env: 'LIVE' })).rejects.toThrow('can use no others');
+    await expect(db.link(databaseOf(shop), 'shop', { env: 'TEST' })).rejects.toThrow('serve only that fork');
+
+    await mesh.run(1, { kind: 'fork.set-limits', group: 'copy', lift: ['network', 'url'] });
+    await shop.succeeds(joining);
+    await mesh.run(1, tcp);
+    await expect(mesh.run(1, { kind: 'fork.set-limits', group: 'copy', apply: ['network'] })).rejects.toThrow(
+      'copy/tool',
+    );
+    await expect(mesh.run(1, { kind: 'fork.set-limits', group: 'copy', apply: ['url'] })).rejects.toThrow('7000');
+    await shop.succeeds(remove);
+    expect(shop.leftovers()).toEqual([]);
+  }));
+
+it('copies a stack as it was stored, with data from elsewhere', () =>
+  withShop({ hosts: 2 }, async (shop) => {
+    const { catalog } = shop.mesh.host(1).services;
+    await shop.succeeds({ kind: 'stack-snapshot.create', group: 'shop' });
+    const { members = [], createdAt: takenAt = '' } = shop.platform().stackSnapshots.list()[0] ?? {};
+    const all = recordKinds.flatMap(({ name }) => catalogViewOf(catalog).list(`${name}/` as KeyPrefix<object>));
+    const records = overlay({ get: () => undefined, list: () => [] }, all);
+    filesOf(shop.mesh, 'shop/web').set('row', 'newer');
+    await shop.stack.up({ web: 'image: "other:1"' });
+    const dataOf = ({ group, volume }: { group: string; volume: string }) => {
+      const id = members.find((each) => each.group === group && each.volume === volume)?.snapshot;
+      return id === undefined ? undefined : { source: { type: 'snapshot' as const, group, id }, sizeBytes: 0 };
+    };
+    await expect(shop.commandOf({ stored: { records, takenAt, dataOf: () => undefined } })).rejects.toThrow('shop/one');
+    await shop.fork({ stored: { records, takenAt, dataOf } });
+    expect(shop.rowsOf('copy/web', databaseOf(shop))).toEqual(['shop/web', 'team/db']);
+    expect(
+      shop
+        .platform()
+        .stacks.list()
+        .find(({ name }) => name === 'copy'),
+    ).toMatchObject({
+      fork: { source: 'shop', revision: 1, dataAt: takenAt },
+      services: [{ image: 'test:1' }, { image: 'test:1' }],
+    });
+  }));

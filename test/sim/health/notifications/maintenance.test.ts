@@ -1,0 +1,166 @@
+import { expect, it } from 'vitest';
+import { verbatim } from '../../../../protocol/messages/message.ts';
+import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
+import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { begin, deployOf, drain, onMesh } from '../../framework/agent-scenario.ts';
+import { onHost } from '../../inspection/jobs/job-scenario.ts';
+import { withStandby } from '../../storage/standbys/scenario.ts';
+import { data, onData, onlyReplica, otherThan, powerOff } from '../../storage/volumes/scenario.ts';
+import { alertsAre, kindsOn, MINUTE_MS, notifiedKinds } from './alert-scenario.ts';
+
+const health = { tcp: { port: 8_080 }, intervalMs: 5_000, startPeriodMs: 2 * MINUTE_MS };
+const two = { hosts: 2, latencyMs: 2 };
+
+async function succeeds(mesh: MemoryMesh, id: Promise<string>): Promise<void> {
+  const operation = await mesh.finished(1, await id, 5 * MINUTE_MS);
+  expect(operation.problem?.detail ?? operation.state).toBe('succeeded');
+}
+
+/** Deploys `db` with one replica, which needs a minute to get ready after each start. */
+async function withSlowApp(mesh: MemoryMesh, spec: Parameters<typeof deployOf>[2]): Promise<Set<string>> {
+  mesh.prober.probe = async () => ({
+    isHealthy: mesh.running
+      .flatMap(({ engine }) => engine.containers)
+      .some(({ state, startedAt }) => state === 'running' && mesh.clock.nowMs() - Date.parse(startedAt) > MINUTE_MS),
+    detail: verbatim('checked'),
+  });
+  await succeeds(mesh, begin(mesh, 1, deployOf('db', 1, { health, ...spec })));
+  return notifiedKinds(mesh);
+}
+
+async function isReadyAgain(mesh: MemoryMesh): Promise<void> {
+  await mesh.advance(15_000);
+  const containers = () => mesh.host(1).platform.containers({});
+  await mesh.until('a ready replica', () => containers().some(({ ready }) => ready), 3 * MINUTE_MS);
+  await mesh.advance(15_000);
+}
+
+async function shutDown(mesh: MemoryMesh, number: number): Promise<void> {
+  await mesh.settle(mesh.host(number).services.shutDown());
+  await mesh.stopAgent(number);
+  mesh.host(number).engine.crash();
+}
+
+async function boot(mesh: MemoryMesh, number: number): Promise<void> {
+  mesh.host(number).engine.recover();
+  await mesh.restart(number);
+}
+
+it('sends nothing for a redeploy, a restart, a stop, a snapshot that stops the app, a restore and a move', () =>
+  onMesh(two, async (mesh) => {
+    const notified = await withSlowApp(mesh, { volumes: [data] });
+    const route = { kind: 'route.put', group: 'team', app: 'db', host: 'db.test', targetPort: 80 } as const;
+    const { id } = (await mesh.run(1, route)).body as RouteRecord;
+    const { proxy } = mesh.host(1);
+    mesh.clock.every(1_000, () => {
+      const errors = proxy.state?.routes[0]?.backend.endpoints.length ? 0 : 5;
+      proxy.serve(id, { requests: 5, errors, latencyMs: 1, reason: 'no-replica' });
+    });
+    const power = (action: 'stop' | 'start' | 'restart') => {
+      const { id: containerId } = mesh.host(1).platform.containers({})[0] ?? expect.unreachable();
+      return mesh.run(1, { kind: 'container.power', group: 'team', app: 'db', containerId, action });
+    };
+    const steps = {
+      redeploy: () => succeeds(mesh, begin(mesh, 1, deployOf('db', 1, { health, volumes: [data], env: { V: '2' } }))),
+      restart: () => power('restart'),
+      stop: () =>
+        power('stop')
+          .then(() => mesh.advance(MINUTE_MS))
+          .then(() => power('start')),
+      snapshot: () => succeeds(mesh, begin(mesh, 1, { kind: 'snapshot.create', ...onData, stop: true })),
+      restore: () =>
+        succeeds(mesh, begin(mesh, 1, { kind: 'snapshot.restore', ...onData, toHostId: onlyReplica(mesh).host.id })),
+      move: () => {
+        const toHostId = otherThan(mesh, onlyReplica(mesh).host).id;
+        return succeeds(mesh, begin(mesh, 1, { kind: 'volume.move', ...onData, toHostId }));
+      },
+    };
+    for (const [name, step] of Object.entries(steps)) {
+      onlyReplica(mesh).files.set('row', name);
+      await step();
+      await isReadyAgain(mesh);
+      expect([...notified], name).toEqual([]);
+    }
+    onlyReplica(mesh).host.engine.exit(onlyReplica(mesh).engineId, 1);
+    await mesh.until('an alert for a crash of the same app', () => notified.has('app.down'), 2 * MINUTE_MS);
+  }));
+
+it('sends nothing for a reboot that returns in time, and alerts when one does not', () =>
+  onMesh(two, async (mesh) => {
+    const notified = await withSlowApp(mesh, onHost(2));
+    await shutDown(mesh, 2);
+    await mesh.advance(3 * MINUTE_MS);
+    expect(kindsOn(mesh)).toEqual([]);
+    await boot(mesh, 2);
+    await isReadyAgain(mesh);
+    expect([...notified]).toEqual([]);
+    await shutDown(mesh, 2);
+    await mesh.advance(12 * MINUTE_MS);
+    expect([...notified].sort()).toEqual(['app.down', 'host.shut-down']);
+    expect(mesh.host(1).platform.alerts()).toMatchObject([{ hostName: 'h2' }, { hostName: 'h2', app: 'db' }]);
+  }));
+
+it('sends nothing for a drained host that is turned off, or a cordoned one that is shut down', () =>
+  onMesh({ ...two, hosts: 5 }, async (mesh) => {
+    const notified = await withSlowApp(mesh, { constraints: [{ label: 'host', op: 'in', values: ['h2', 'h3'] }] });
+    const { host } = onlyReplica(mesh);
+    await succeeds(mesh, drain(mesh, 1, host.number));
+    powerOff(mesh, host);
+    await mesh.run(1, { kind: 'host.set', hostId: mesh.host(4).id, cordoned: true });
+    await shutDown(mesh, 4);
+    await mesh.advance(12 * MINUTE_MS);
+    expect([...notified, ...kindsOn(mesh)]).toEqual([]);
+    const last = onlyReplica(mesh, 'db').host;
+    await mesh.run(1, { kind: 'host.set', hostId: last.id, cordoned: true });
+    powerOff(mesh, last);
+    await alertsAre(mesh, ['app.down', 'host.lost'], MINUTE_MS);
+  }));
+
+it('reports a drain that fails', () =>
+  onMesh(two, async (mesh) => {
+    const notified = await withSlowApp(mesh, onHost(2));
+    await drain(mesh, 1, 2, MINUTE_MS);
+    await mesh.advance(3 * MINUTE_MS);
+    expect([...notified].sort()).toEqual(['app.down', 'maintenance.failed']);
+  }));
+
+it('reports a move that keeps its app stopped', () =>
+  onMesh(two, async (mesh) => {
+    const notified = await withSlowApp(mesh, { volumes: [data] });
+    const { host } = onlyReplica(mesh);
+    host.volumeFiles.passMs = 5_000;
+    const id = await begin(mesh, 1, { kind: 'volume.move', ...onData, toHostId: otherThan(mesh, host).id });
+    const phase = () => Object(mesh.host(1).platform.operation(id)).phase;
+    await mesh.until('the last pass', () => phase() === 'finalizing');
+    host.volumeFiles.passMs = 60 * MINUTE_MS;
+    await mesh.advance(9 * MINUTE_MS);
+    expect([...notified]).toEqual([]);
+    await mesh.advance(3 * MINUTE_MS);
+    expect([...notified]).toEqual(['maintenance.failed']);
+  }));
+
+it('reports a snapshot that keeps its app stopped', () =>
+  onMesh({ hosts: 1 }, async (mesh) => {
+    await withSlowApp(mesh, { volumes: [data] });
+    mesh.host(1).volumeFiles.cloneMs.final = 60 * MINUTE_MS;
+    await begin(mesh, 1, { kind: 'snapshot.create', ...onData, stop: true });
+    await mesh.advance(9 * MINUTE_MS);
+    expect(kindsOn(mesh)).toEqual([]);
+    await alertsAre(mesh, ['maintenance.stuck'], 2 * MINUTE_MS);
+  }));
+
+it('reports a stale standby only once the reboot of its host overruns', () =>
+  onMesh(two, async (mesh) => {
+    const { standby, stopWriting } = await withStandby(mesh);
+    stopWriting();
+    const notified = await notifiedKinds(mesh);
+    await shutDown(mesh, standby.number);
+    await mesh.advance(3 * MINUTE_MS);
+    await boot(mesh, standby.number);
+    await mesh.advance(2 * MINUTE_MS);
+    await shutDown(mesh, standby.number);
+    await mesh.advance(9 * MINUTE_MS);
+    expect([...notified, ...kindsOn(mesh)]).toEqual([]);
+    await mesh.advance(3 * MINUTE_MS);
+    expect([...notified].sort()).toEqual(['host.shut-down', 'standby.stale']);
+  }));

@@ -1,0 +1,90 @@
+import { expect, it } from 'vitest';
+import { x509Signer } from '../../../../agent/traffic/certificates/x509-signer.ts';
+import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
+import { data, onData, onlyReplica, powerOff } from '../../storage/volumes/scenario.ts';
+
+const DAY_MS = 86_400_000;
+
+async function addChannel(mesh: MemoryMesh): Promise<string[]> {
+  const kinds: string[] = [];
+  mesh.postWebhook = async (_url, body) => {
+    kinds.push(...JSON.parse(body).incidents.map(({ kind }: { kind: string }) => kind));
+  };
+  const encryptedUrl = mesh.host(1).platform.notifications.encrypt('ops', 'https://hooks.test/secret');
+  await mesh.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+  return kinds;
+}
+
+it('reports a lost host and its app once, also across a steward change', () =>
+  onMesh({ hosts: 4 }, async (mesh) => {
+    const kinds = await addChannel(mesh);
+    const first = mesh.stewardOf('notifications');
+    await deployed(mesh, 1, deployOf('web', 1, { constraints: [{ label: 'host', op: 'in', values: [`h${first}`] }] }));
+    mesh.kill(first);
+    await mesh.advance(90_000);
+    expect(kinds).toEqual(['host.lost', 'app.down']);
+    mesh.kill(mesh.stewardOf('notifications'));
+    await mesh.advance(180_000);
+    expect(kinds).toEqual(['host.lost', 'app.down', 'host.lost']);
+  }));
+
+it('reports nothing for a host and its app that are back within the grace period, and reports them when Docker stays down', () =>
+  onMesh({ hosts: 3 }, async (mesh) => {
+    const kinds = await addChannel(mesh);
+    const other = (mesh.stewardOf('notifications') % 3) + 1;
+    await deployed(mesh, 1, deployOf('web', 1, { constraints: [{ label: 'host', op: 'in', values: [`h${other}`] }] }));
+    mesh.kill(other);
+    await mesh.advance(20_000);
+    await mesh.restart(other);
+    await mesh.advance(180_000);
+    expect(kinds).toEqual([]);
+    mesh.host(other).engine.crash();
+    await mesh.until('both are reported', () => kinds.length === 2, 150_000);
+    expect(kinds.toSorted()).toEqual(['app.down', 'host.lost']);
+  }));
+
+it('lists scheduled snapshots that no longer start, and does not send them apart from their lost host', () =>
+  onMesh({ hosts: 2 }, async (mesh) => {
+    const kinds = await addChannel(mesh);
+    await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
+    await mesh.run(1, { kind: 'snapshot.schedule', ...onData, schedule: { expression: '* * * * *' }, keep: 9 });
+    await mesh.until('8 snapshots', () => mesh.host(1).platform.snapshots.list('team').length === 8, 600_000);
+    await mesh.advance(5_000);
+    expect(kinds).toEqual([]);
+    powerOff(mesh, onlyReplica(mesh).host);
+    await mesh.advance(600_000);
+    expect(kinds.toSorted()).toEqual(['app.down', 'host.lost']);
+    expect(mesh.running[0]?.platform.alerts().map(({ kind }) => kind)).toContain('snapshot.overdue');
+  }));
+
+it('reports once that an uploaded certificate has 14 days left', () =>
+  onMesh({ hosts: 2 }, async (mesh) => {
+    const kinds = await addChannel(mesh);
+    await deployed(mesh, 1, deployOf('web', 1));
+    await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', host: 'shop.test', targetPort: 80 });
+    const nowMs = mesh.clock.nowMs();
+    const validity = { notBeforeMs: nowMs - 100 * DAY_MS, notAfterMs: nowMs + 14 * DAY_MS + 90_000 };
+    const issued = await x509Signer.issue(await x509Signer.createAuthority('CA', validity), 'shop.test', validity);
+    const upload = mesh.host(1).platform.certificates.prepareUpload('shop', issued);
+    await mesh.run(1, { kind: 'certificate.put', certificate: 'shop', ...upload });
+    await mesh.advance(60_000);
+    expect(kinds).toEqual([]);
+    await mesh.advance(240_000);
+    expect(kinds).toEqual(['certificate.expiring']);
+  }));
+
+it('reports a host that has shut down as that, and as lost if its Docker does not start after the boot', () =>
+  onMesh({ hosts: 2 }, async (mesh) => {
+    const kinds = await addChannel(mesh);
+    await mesh.settle(mesh.host(2).services.shutDown());
+    await mesh.stopAgent(2);
+    await mesh.advance(540_000);
+    expect(kinds).toEqual([]);
+    await mesh.advance(150_000);
+    expect(kinds).toEqual(['host.shut-down']);
+    mesh.host(2).engine.crash();
+    await mesh.restart(2);
+    await mesh.advance(180_000);
+    expect(kinds).toEqual(['host.shut-down', 'host.lost']);
+  }));

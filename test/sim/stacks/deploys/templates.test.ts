@@ -1,0 +1,204 @@
+import { expect, it } from 'vitest';
+import { startStackCli } from '../../../framework/stack-cli.ts';
+
+const { mesh, cli, fails, json, envOf, hostsOf, version, pushImage } = await startStackCli();
+const { platform } = mesh.host(1);
+
+/** `%` stands for `$`. */
+const templateOf = (web = '', others = '') =>
+  `# slogan: A blog
+# tags: writing
+services:
+  web:
+    image: test:1
+    environment:
+      - SERVICE_URL_WEB_8080
+      - HOST=%SERVICE_FQDN_WEB
+      - PASSWORD=%SERVICE_PASSWORD_ADMIN # The admin's password
+      - TITLE=%{TITLE:-Blog}
+    volumes: ["data:/data"]
+    ${web}
+  ${others}`.replaceAll('%', '$');
+const local = (...args: Parameters<typeof templateOf>) => ({ files: { 't.yaml': templateOf(...args) } });
+const FAILS = 'command: [sh, -c, "exit 1"]';
+
+async function catalogOf(name: string, files: Parameters<ReturnType<typeof mesh.git.repository>['commit']>[0]) {
+  const repository = mesh.git.repository(`https://git.test/${name}.git`);
+  repository.commit(files);
+  return { repository, output: await cli(`stack template catalog add ${name} https://git.test/${name}.git`) };
+}
+
+const passwordOf = async (stack: string, name = 'SERVICE_PASSWORD_ADMIN') =>
+  (await json(`stack export ${stack} --with-values`)).variables.find((each: { name: string }) => each.name === name)
+    ?.value;
+
+it('installs from a catalog, keeps the password, and takes a newer version only when asked', async () => {
+  const { repository } = await catalogOf('apps', { 'templates/compose/blog.yaml': templateOf() });
+  expect(await cli('stack template ls writing -q')).toBe('apps/blog\n');
+  expect(await cli('stack template show blog')).toMatch(/SERVICE_PASSWORD_ADMIN +generated +The admin's password/);
+  const output = await cli('stack deploy blog --template blog -e TITLE=Mine');
+  const { PASSWORD = '', SERVICE_URL_WEB_8080: url = '' } = envOf('blog');
+  expect([PASSWORD.length, platform.ingress.routes({ group: 'blog' })[0]?.urls]).toEqual([32, [url]]);
+  expect(output).toContain(url);
+  expect(await cli('stack env ls blog --with-values')).toContain(PASSWORD);
+  expect(await cli('stack export blog', { user: 'guest' })).not.toContain(PASSWORD);
+
+  repository.commit({ 'templates/compose/blog.yaml': templateOf('hostname: "%SERVICE_USER_NEW"') });
+  await cli('stack template catalog update apps');
+  expect(await cli('stack deploy blog')).toMatch(/web +unchanged/);
+  expect(await cli('stack show blog')).toContain('the template has changed');
+  await cli('stack deploy blog --template blog');
+  const { hostname } = version('blog').spec;
+  expect(hostname).toMatch(/^[a-z]{16}$/);
+  expect(await cli('stack show blog')).not.toContain('the template has changed');
+  await cli('stack rollback blog');
+  expect(version('blog').spec.hostname).toBeUndefined();
+  await cli('stack deploy blog --template blog');
+  expect(version('blog').spec).toMatchObject({ hostname, env: { PASSWORD, TITLE: 'Mine', SERVICE_URL_WEB_8080: url } });
+  await cli('stack template catalog rm apps');
+  expect(await cli('stack deploy blog')).toMatch(/web +unchanged/);
+  expect(await fails('stack deploy blog --template blog')).toContain('not found');
+});
+
+it('lets the URL follow the route, unless a user sets it or removes the route', async () => {
+  await cli('stack deploy site --template t.yaml', local());
+  await cli('stack deploy site --route web=a.example.com:8080 --yes');
+  expect(hostsOf('site')).toEqual(['a.example.com']);
+  expect(envOf('site')).toMatchObject({ SERVICE_URL_WEB_8080: 'https://a.example.com', HOST: 'a.example.com' });
+  await cli('stack env set site SERVICE_FQDN_WEB=cdn.example.com');
+  await cli('stack deploy site --route web=b.example.com:8080 --remove-route a.example.com --yes');
+  expect(envOf('site')).toMatchObject({ SERVICE_URL_WEB_8080: 'https://b.example.com', HOST: 'cdn.example.com' });
+  await cli('stack env rm site SERVICE_FQDN_WEB');
+  expect(envOf('site').HOST).toBe('b.example.com');
+
+  await cli('stack deploy site --remove-route b.example.com --yes');
+  await cli('stack deploy site --remove-route web=8080 --yes');
+  await cli('stack deploy site --template t.yaml', local());
+  expect([hostsOf('site'), envOf('site').HOST]).toEqual([[], 'web:8080']);
+});
+
+it('serves the paths of several services under one name', async () => {
+  const machine = local('', 'api: { image: "test:1", environment: [SERVICE_URL_WEB_9000=/api] }');
+  expect(await fails('stack deploy paths --template t.yaml', machine)).toContain('--route web=NAME:8080');
+  await cli('stack deploy paths --template t.yaml --route web=p.example.com:8080', machine);
+  await cli('stack deploy paths --route web=q.example.com:8080 --remove-route web=p.example.com:8080 --yes');
+  const routes = platform.ingress.routes({ group: 'paths' }).map(({ app, urls }) => `${app} ${urls.at(-1)}`);
+  expect(routes.sort()).toEqual(['api https://q.example.com/api', 'web https://q.example.com']);
+});
+
+it('keeps the passwords of a failed install and of a failed update, because volumes may hold them', async () => {
+  const failing = (service: string) => `job: { image: "test:1", ${FAILS}, depends_on: [${service}] }`;
+  expect(await fails('stack deploy retry --template t.yaml', local('', failing('web')))).toContain('kept the volume');
+  const PASSWORD = await passwordOf('retry');
+  await cli('stack deploy retry --template t.yaml', local());
+  expect(envOf('retry')).toMatchObject({ PASSWORD });
+
+  const db = 'db: { image: "test:1", environment: [SERVICE_PASSWORD_DB], volumes: ["db:/db"] }';
+  const update = fails('stack deploy retry --template t.yaml', local('', `${db}\n  ${failing('db')}`));
+  const seen = new Set<string | undefined>();
+  const stop = platform.watch(() =>
+    platform.versions('retry', 'db').map(({ spec }) => seen.add(spec.env?.SERVICE_PASSWORD_DB)),
+  );
+  await update;
+  stop();
+  await cli('stack env set retry TITLE=Other');
+  await cli('stack deploy retry --template t.yaml', local('', db));
+  expect([...seen]).toEqual([version('retry', 'db').spec.env?.SERVICE_PASSWORD_DB]);
+});
+
+it('asks before it replaces or deletes a password, and does not lock a new install out of old volumes', async () => {
+  await cli('stack deploy old --template t.yaml', local());
+  const first = envOf('old').PASSWORD;
+  expect(await fails('stack env rm old SERVICE_PASSWORD_ADMIN')).toContain('A new value is generated');
+  await cli('stack env rm old SERVICE_PASSWORD_ADMIN --yes');
+  const { PASSWORD = '' } = envOf('old');
+  expect([PASSWORD.length, PASSWORD === first]).toEqual([32, false]);
+  expect(await fails('stack rm old')).toContain('deletes the generated passwords');
+  await cli('stack rm old --yes');
+  expect(await fails('stack deploy old --template t.yaml', local())).toContain('may need its old passwords');
+  await cli(`stack deploy old --template t.yaml -e SERVICE_PASSWORD_ADMIN=${PASSWORD}`, local());
+  expect(envOf('old')).toMatchObject({ PASSWORD });
+});
+
+it('asks before it replaces edits, and gives the target of a promotion its own values', async () => {
+  await cli('stack deploy edited --template t.yaml', local());
+  const compose = (await cli('stack export edited')).replace('Blog', 'Edited');
+  await cli('stack deploy edited', { files: { 'compose.yaml': compose } });
+  expect(await fails('stack deploy edited --template t.yaml', local())).toContain('including your edits');
+  await cli('stack promote edited live --route web=live.example.com:8080');
+  expect(envOf('live')).toMatchObject({
+    TITLE: 'Edited',
+    HOST: 'live.example.com',
+    PASSWORD: expect.stringMatching(/^\w{32}$/),
+  });
+  expect(envOf('live').PASSWORD).not.toBe(envOf('edited').PASSWORD);
+});
+
+it.each(['privileged: true', 'network_mode: host', 'cap_add: [SYS_ADMIN]', 'devices: [/dev/sda]', 'pid: host'])(
+  'refuses a hostile template with %s for a team, and asks a mesh admin',
+  async (keys) => {
+    const files = { 't.yaml': `services: { web: { image: "test:1", ${keys} } }` };
+    expect(await fails('stack deploy hostile --template t.yaml --yes', { files, user: 'developer' })).toMatch(/grant/);
+    expect(await fails('stack deploy asked --template t.yaml', { files })).toContain('access beyond its own stack');
+    expect(platform.stacks.list().filter(({ name }) => /hostile|asked/.test(name))).toEqual([]);
+  },
+);
+
+it("gives a hostile template nothing of the user's machine, and asks before it reads a secret of the group", async () => {
+  const machine = {
+    files: { ...local('hostname: "a%{CI_TOKEN}"').files, '.env': 'CI_TOKEN=file' },
+    env: { CI_TOKEN: 'shell' },
+  };
+  await cli('stack deploy curious --template t.yaml', machine);
+  expect(version('curious').spec.hostname).toBe('a');
+  await cli('secret set curious/key', { input: 'value' });
+  const files = { 't.yaml': `${templateOf('secrets: [key]')}\nsecrets: { key: { external: true } }` };
+  expect(await fails('stack deploy curious --template t.yaml', { files })).toContain('secret:key');
+  await cli('stack deploy curious --template t.yaml --yes', { files });
+  await cli('stack deploy curious --template t.yaml', { files });
+});
+
+it('says what it skips in a catalog, and keeps a catalog if its update fails', async () => {
+  const { repository, output } = await catalogOf('odd', {
+    'wordpress.yaml': templateOf(),
+    'broken.yml': 'services: [',
+    'hidden.yaml': `# ignore: true\n${templateOf()}`,
+    'link.yaml': { mode: '120000', content: '/etc/passwd' },
+    'large.yaml': templateOf(`# ${'x'.repeat(300_000)}`),
+    'a b.yaml': templateOf(),
+  });
+  expect(output).toMatch(/a b\.yaml.*hidden\.yaml.*large\.yaml.*link\.yaml.*has 2 templates/s);
+  expect((await json('stack template show wordpress')).id).toBe('shoal/wordpress');
+  expect(await fails('stack template show broken')).toContain('template odd/broken cannot be used');
+  expect(await fails('stack template catalog rm odd', { user: 'developer' })).toContain('admin');
+  expect(await fails('stack template catalog add shoal https://git.test/odd.git')).toContain('built-in');
+  expect(await fails('stack template catalog add odd https://git.test/odd.git --directory ../..')).toContain('../..');
+  repository.commit(
+    Object.fromEntries(Array.from({ length: 30 }, (_, n) => [`${n}.yaml`, templateOf(`# ${'x'.repeat(200_000)}`)])),
+  );
+  expect(await fails('stack template catalog update odd')).toContain('too large');
+  expect(await cli('stack template ls odd -q', { user: 'developer' })).toBe('odd/broken\nodd/wordpress\n');
+});
+
+it('sends the token of a catalog only to its own URL, and never returns it', async () => {
+  const [own, other] = ['private', 'other'].map((name) => mesh.git.repository(`https://git.test/${name}.git`));
+  for (const repository of [own, other].flatMap((each) => each ?? [])) {
+    repository.commit({ 'a.yaml': templateOf() });
+    repository.accepts = (login) => login?.type === 'token' && login.token === 'hunter2';
+  }
+  await cli('stack template catalog add private https://git.test/private.git --git-token-file -', {
+    input: 'hunter2\n',
+  });
+  expect(await cli('stack template catalog update private --json')).not.toMatch(/hunter2|encrypted/);
+  await fails('stack template catalog add private https://git.test/other.git');
+});
+
+it('uses the automatic name if the mesh has a domain, also for a team', async () => {
+  await cli('ingress set --domain apps.example.com');
+  await pushImage('blue/web', 'web');
+  await cli('team transfer namespace blue blue');
+  const files = { 't.yaml': templateOf().replace('test:1', 'blue/web') };
+  await cli('stack deploy named --template t.yaml', { files, user: 'developer' });
+  expect(envOf('named').HOST).toBe('web-named.apps.example.com');
+  expect(await cli('stack config --template t.yaml', local())).toContain('site1.example.com');
+});

@@ -1,0 +1,213 @@
+import { describe, expect, it } from 'vitest';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { begin, deployed, deployOf, MiB, onMesh, scaleOf, seeds, settledAt } from '../../framework/agent-scenario.ts';
+import { intBetween, makeRng, sample } from '../../framework/rng.ts';
+import { pulling, push, testImage } from '../../images/registry/image-scenario.ts';
+import {
+  data,
+  dockerVolumes,
+  onData,
+  onlyReplica,
+  otherThan,
+  replicasOf,
+  three,
+  volumesOf,
+} from '../../storage/volumes/scenario.ts';
+
+const web = { group: 'team', app: 'web' };
+const withFile = (content: string) => ({ files: [{ path: '/etc/app.conf', content }], env: { SIDE: content } });
+const attached = { networks: [{ name: 'lan' }], secrets: [{ name: 'key' }] };
+const deletions: readonly Command[] = [
+  { kind: 'network.delete', network: 'lan' },
+  { kind: 'secret.delete', group: 'team', secret: 'key' },
+  { kind: 'group.delete', group: 'team' },
+];
+const sidesOf = (mesh: MemoryMesh) =>
+  mesh
+    .host(3)
+    .platform.versions('team', 'web')
+    .map(({ spec }) => spec.env?.SIDE);
+
+async function deployAttached(mesh: MemoryMesh): Promise<void> {
+  const encrypted = mesh.host(1).platform.secrets.encrypt('team', 'key', Buffer.from('value'));
+  await mesh.run(1, { kind: 'secret.set', group: 'team', secret: 'key', encrypted });
+  await mesh.run(1, { kind: 'network.create', network: 'lan' });
+  await deployed(mesh, 1, deployOf('web', 2, { ...withFile('first'), ...attached }));
+}
+
+async function cut(mesh: MemoryMesh, number = 3): Promise<void> {
+  await mesh.advance(1_000);
+  mesh.partition(
+    [number],
+    [1, 2, 3].filter((other) => other !== number),
+  );
+  await mesh.advance(45_000);
+}
+
+async function heal(mesh: MemoryMesh): Promise<void> {
+  mesh.heal();
+  await mesh.advance(30_000);
+  for (const { platform } of mesh.hosts) expect(platform.danglingReferences()).toEqual([]);
+}
+
+describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
+  const options = { ...three, seed };
+
+  it('an app that survives its deletion has its versions, files, secret, network, image and group', () =>
+    onMesh(options, async (mesh) => {
+      await deployAttached(mesh);
+      const image = testImage('one', MiB);
+      await push(mesh, 1, image, 'team/app', '1');
+      const spec = { image: 'team/app:1', env: { SIDE: 'pushed' } };
+      await mesh.run(1, { kind: 'version.create', ...web, spec, resolvedImage: `team/app@${image.digest}` });
+      await cut(mesh);
+      await deployed(mesh, 3, { kind: 'app.delete', ...web });
+      for (const command of deletions) await mesh.run(3, command);
+      await mesh.run(3, { kind: 'image.delete', repository: 'team/app', digest: image.digest });
+      await deployed(mesh, 1, scaleOf('web', 3));
+      await heal(mesh);
+      expect(sidesOf(mesh)).toEqual(['first', 'pushed']);
+      await deployed(mesh, 3, scaleOf('web', 5));
+      await mesh.settle(pulling(mesh.host(3), 'team/app', image.digest));
+    }));
+
+  it.each(['network', 'image'])('an app that has not changed gets back its deleted %s', (kind) =>
+    onMesh(options, async (mesh) => {
+      const image = testImage('one', MiB);
+      await push(mesh, 1, image, 'team/app', '1');
+      await mesh.run(1, { kind: 'network.create', network: 'lan' });
+      const steward = mesh.stewardOf('apps/team/web');
+      const other = (steward % 3) + 1;
+      await cut(mesh, other);
+      await deployed(mesh, steward, deployOf('web', 1, { networks: attached.networks }));
+      const resolvedImage = `team/app@${image.digest}`;
+      await mesh.run(steward, { kind: 'version.create', ...web, spec: { image: 'team/app:1' }, resolvedImage });
+      await mesh.advance(60_000);
+      if (kind === 'network') await mesh.run(other, { kind: 'network.delete', network: 'lan' });
+      else await mesh.run(other, { kind: 'image.delete', repository: 'team/app', digest: image.digest });
+      await heal(mesh);
+      expect(mesh.host(other).platform.events({ kind: 'app.restored' })).not.toEqual([]);
+    }),
+  );
+
+  it('a later deletion also deletes the versions of the other side', () =>
+    onMesh(options, async (mesh) => {
+      await deployAttached(mesh);
+      await cut(mesh);
+      await deployed(mesh, 1, deployOf('web', 2, withFile('second')));
+      await deployed(mesh, 3, { kind: 'app.delete', ...web });
+      for (const command of deletions) await mesh.run(3, command);
+      await heal(mesh);
+      expect(sidesOf(mesh)).toEqual([]);
+      expect(mesh.host(1).platform.groups()).toEqual([]);
+    }));
+
+  it.each([true, false])(
+    'a failed first deploy leaves the app of the other side intact (edited later: %s)',
+    (isEdited) =>
+      onMesh(options, async (mesh) => {
+        await cut(mesh);
+        await deployed(mesh, 1, deployOf('web', 1, withFile('good')));
+        const failed = await mesh.finished(3, await begin(mesh, 3, deployOf('web', 1, { image: 'unknown:1' })));
+        expect(failed.state).toBe('failed');
+        if (isEdited) await mesh.run(1, { kind: 'app.put', ...web, description: 'edited' });
+        const { engineId } = onlyReplica(mesh, 'web');
+        await heal(mesh);
+        expect(sidesOf(mesh)).toEqual(['good']);
+        expect(onlyReplica(mesh, 'web').engineId).toBe(engineId);
+        await deployed(mesh, 3, scaleOf('web', 3));
+      }),
+  );
+
+  it.each([true, false])('two different v1 are kept, and the winner keeps its containers (same app: %s)', (isSameApp) =>
+    onMesh(options, async (mesh) => {
+      if (isSameApp) await mesh.run(1, { kind: 'app.put', ...web });
+      await cut(mesh);
+      await deployed(mesh, 1, deployOf('web', 1, withFile('winner')));
+      const { engineId, host } = onlyReplica(mesh, 'web');
+      await deployed(mesh, 3, deployOf('web', 1, withFile('loser')));
+      await mesh.run(1, { kind: 'app.put', ...web, description: 'edited' });
+      await heal(mesh);
+      expect(sidesOf(mesh)).toEqual(['winner', 'loser']);
+      expect(replicasOf(mesh, 'web').map((each) => [each.host.name, each.engineId])).toEqual([[host.name, engineId]]);
+      await mesh.run(1, { kind: 'version.delete', ...web, version: 2 });
+      await mesh.advance(5_000);
+      expect(sidesOf(mesh)).toEqual(['winner']);
+    }),
+  );
+
+  it.each([true, false])(
+    'an app never starts empty on a volume that the other side deleted (data left: %s)',
+    (hasData) =>
+      onMesh(options, async (mesh) => {
+        await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
+        const { host, files } = onlyReplica(mesh);
+        files.set('rows', '7');
+        const deleter = hasData ? otherThan(mesh, host) : host;
+        await cut(mesh, deleter.number);
+        await deployed(mesh, deleter.number, { kind: 'app.delete', group: 'team', app: 'db' });
+        await mesh.run(deleter.number, { kind: 'volume.delete', ...onData });
+        await mesh.advance(5_000);
+        await mesh.run(otherThan(mesh, deleter).number, {
+          kind: 'app.put',
+          group: 'team',
+          app: 'db',
+          description: 'edited',
+        });
+        await heal(mesh);
+        expect(replicasOf(mesh).map((replica) => replica.files.get('rows'))).toEqual(hasData ? ['7'] : []);
+        expect(volumesOf(mesh).map(({ status }) => status === 'missing')).toEqual([!hasData]);
+        expect(dockerVolumes(mesh)).toHaveLength(hasData ? 1 : 0);
+      }),
+  );
+
+  it('a deploy that follows the deletion of its volume keeps its new, empty volume', () =>
+    onMesh(options, async (mesh) => {
+      await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
+      const { host, files } = onlyReplica(mesh);
+      files.set('rows', '7');
+      const via = otherThan(mesh, host).number;
+      await cut(mesh, host.number);
+      await deployed(mesh, via, { kind: 'app.delete', group: 'team', app: 'db' });
+      await mesh.run(via, { kind: 'volume.delete', ...onData });
+      await deployed(mesh, via, deployOf('db', 1, { volumes: [data] }));
+      await heal(mesh);
+      expect(onlyReplica(mesh).files.size).toBe(0);
+      expect(dockerVolumes(mesh)).toHaveLength(1);
+    }));
+});
+
+it.each(seeds(8))('random edits on both sides of a partition leave an app whole (seed %i)', (seed) =>
+  onMesh({ ...three, seed }, async (mesh) => {
+    const rng = makeRng(seed);
+    await deployAttached(mesh);
+    await cut(mesh);
+    for (let step = 0; step < 16; step++) {
+      const edits: (readonly Command[])[] = [
+        [deployOf('web', 2, withFile(`plain ${step}`))],
+        [deployOf('web', 2, { ...withFile(`attached ${step}`), ...attached })],
+        [deployOf('web', 1, { image: 'unknown:1' })],
+        [scaleOf('web', intBetween(rng, 1, 3))],
+        [{ kind: 'app.rollback', ...web, cluster: 'default' }],
+        [{ kind: 'app.put', ...web, keepVersions: intBetween(rng, 1, 3) }],
+        [{ kind: 'version.delete', ...web, version: intBetween(rng, 1, 3) }],
+        [{ kind: 'app.delete', ...web }],
+        deletions,
+      ];
+      const via = rng() < 0.5 ? 1 : 3;
+      for (const command of sample(rng, edits, 1).flat())
+        await mesh.run(via, command).catch((error: unknown) => expect(error).toBeInstanceOf(ShoalError));
+      await mesh.advance(intBetween(rng, 100, 6_000));
+    }
+    await heal(mesh);
+    const { platform } = mesh.host(2);
+    const app = platform.app('team', 'web')?.item;
+    const stored = platform.versions('team', 'web').map(({ number, id }) => [number, id]);
+    expect(Object.fromEntries(stored)).toEqual(app?.versionIds ?? {});
+    if (app?.deployments[0] === undefined) return;
+    await mesh.run(2, scaleOf('web', 4));
+    await settledAt(mesh, 'web', 4);
+  }),
+);

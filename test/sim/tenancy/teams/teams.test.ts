@@ -1,0 +1,245 @@
+import { createHash } from 'node:crypto';
+import { expect, it, vi } from 'vitest';
+import { idOfHash } from '../../../../agent/foundation/access/core/token-actor.ts';
+import { ownerRecords } from '../../../../agent/foundation/access/records.ts';
+import { appRecords } from '../../../../agent/workloads/apps/records.ts';
+import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
+import { activeFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
+import { HARDENING } from '../../../../protocol/features.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { deployed, deployOf, onEngines, onMesh, settledAt } from '../../framework/agent-scenario.ts';
+import { putUpstream, testImage } from '../../images/registry/image-scenario.ts';
+
+const { signal } = new AbortController();
+const as = (id: string, role: 'admin' | 'developer', ...teams: string[]): { actor: Actor; signal: AbortSignal } => ({
+  actor: { id, role: 'member', teams: teams.map((team) => ({ team, role })) },
+  signal,
+});
+const [ann, bob, eve] = [as('ann', 'admin', 'red'), as('bob', 'developer', 'red'), as('eve', 'developer', 'blue')];
+const group = (name: string): Command => ({ kind: 'group.put', group: name });
+const owners = (mesh: MemoryMesh, name: string) => [
+  ...new Set(mesh.hosts.map(({ platform }) => platform.access.ownerOf('group', name))),
+];
+const refused = (result: Promise<unknown>, code: string) => expect(result).rejects.toMatchObject({ code });
+
+const scenario = (play: (mesh: MemoryMesh) => Promise<void>) => () =>
+  onMesh({ hosts: 3, latencyMs: 2 }, async (mesh) => {
+    for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
+    const hash = (text: string) => createHash('sha256').update(text).digest('hex');
+    await mesh.run(1, { kind: 'invitation.create', team: 'red', teamRole: 'developer', secretHash: hash('link') });
+    await mesh.run(1, {
+      kind: 'invitation.accept',
+      invitation: idOfHash(hash('link')),
+      user: 'bob',
+      passwordHash: 'unused',
+      secretHash: hash('session'),
+    });
+    await mesh.advance(500);
+    await play(mesh);
+  });
+
+async function succeeds(mesh: MemoryMesh, command: Command, sender: typeof bob): Promise<void> {
+  const { operationId = '' } = await mesh.run(1, command, sender);
+  const { state, problem } = await mesh.finished(1, operationId);
+  expect(state, problem?.detail).toBe('succeeded');
+}
+
+it(
+  'a deploy claims a free group, its dry run does not, and a used name is never claimed',
+  scenario(async (mesh) => {
+    const deploy = { ...deployOf('web', 1), group: 'shop' };
+    expect(await mesh.settle(mesh.host(1).platform.plan(deploy, bob))).toMatchObject({ fits: true });
+    expect(owners(mesh, 'shop')).toEqual([undefined]);
+    await succeeds(mesh, deploy, bob);
+    await refused(mesh.run(1, deploy, eve), 'not-found');
+
+    const { actor } = as('max', 'developer', 'red', 'blue');
+    await refused(mesh.run(1, group('old'), { actor }), 'invalid-request');
+    await refused(mesh.run(1, group('old'), { actor: { ...eve.actor, chosenTeam: 'red' } }), 'forbidden');
+    await mesh.run(1, group('old'), { actor: { ...actor, chosenTeam: 'red' } });
+    await mesh.run(1, { kind: 'owner.delete', type: 'group', name: 'old' });
+    for (const name of ['old', 'team']) {
+      await mesh.run(1, { kind: 'group.delete', group: name });
+      await refused(mesh.run(1, group(name), eve), 'not-found');
+    }
+  }),
+);
+
+it(
+  'one of two concurrent claims or transfers wins',
+  scenario(async (mesh) => {
+    const race = async (...results: Promise<unknown>[]) =>
+      (
+        await mesh.settle(
+          Promise.all(
+            results.map((result) =>
+              result.then(
+                () => 'ok',
+                ({ code }) => code,
+              ),
+            ),
+          ),
+        )
+      ).sort();
+    expect(await race(mesh.begin(1, group('new'), bob), mesh.begin(2, group('new'), eve))).toEqual(['conflict', 'ok']);
+    const to = (team: string): Command => ({ kind: 'owner.set', type: 'group', name: 'team', team, from: null });
+    expect(await race(mesh.begin(1, to('red')), mesh.begin(2, to('blue')))).toEqual(['conflict', 'ok']);
+  }),
+);
+
+it(
+  "after a partition, the older claim wins, and a member's removal wins over a new role",
+  scenario(async (mesh) => {
+    mesh.partition([1], [2, 3]);
+    await mesh.advance(30_000);
+    await mesh.run(1, group('shop'), bob);
+    await mesh.run(1, group('infra'));
+    await mesh.run(1, { kind: 'membership.delete', team: 'red', user: 'bob' });
+    await mesh.advance(1_000);
+    for (const name of ['shop', 'infra']) await mesh.run(2, group(name), eve);
+    await mesh.run(2, { kind: 'membership.put', team: 'red', user: 'bob', role: 'admin' });
+    mesh.heal();
+    await mesh.advance(60_000);
+    expect([owners(mesh, 'shop'), owners(mesh, 'infra')]).toEqual([['red'], [undefined]]);
+    expect(mesh.hosts.flatMap(({ platform }) => platform.access.teamsOf('bob'))).toEqual([]);
+  }),
+);
+
+it(
+  'a private cluster gets a host only by approval, and that host then runs nothing else',
+  scenario(async (mesh) => {
+    const cluster = 'vault';
+    const host = { cluster, hostId: mesh.host(3).id };
+    const own = { ...deployOf('db', 2), group: 'red', cluster };
+    const { replicas: _count, ...everywhere } = deployOf('probe', 1);
+    await deployed(mesh, 1, { ...everywhere, mode: 'global' });
+    await refused(mesh.run(1, { kind: 'cluster.put', cluster, selector: [] }, bob), 'forbidden');
+    await mesh.run(1, { kind: 'cluster.put', cluster, selector: [] }, ann);
+    await refused(
+      mesh.run(1, { kind: 'cluster.put', cluster, selector: [{ label: 'host', op: '==', values: ['h3'] }] }, ann),
+      'invalid-request',
+    );
+    await mesh.run(1, { kind: 'cluster.request-host', ...host }, ann);
+    await refused(mesh.run(1, { kind: 'cluster.add-host', ...host }, ann), 'forbidden');
+    expect(await mesh.settle(mesh.host(1).platform.plan(own, bob))).toMatchObject({ fits: false });
+
+    await mesh.run(1, { kind: 'cluster.add-host', ...host });
+    await settledAt(mesh, 'probe', 2);
+    await succeeds(mesh, own, bob);
+    await succeeds(mesh, { ...deployOf('web', 3), group: 'blue' }, eve);
+    expect(['db', 'web', 'probe'].map((app) => onEngines(mesh, app, [mesh.host(3)]).length)).toEqual([2, 0, 0]);
+    await refused(mesh.run(1, { kind: 'cluster.remove-host', ...host }, ann), 'conflict');
+    await mesh.advance(2_000);
+    const [refusal] = mesh.host(1).platform.events({ kind: 'cluster.remove-host-refused' });
+    expect(refusal?.message).toMatch(/^Refused the command cluster.remove-host: /);
+
+    const adopt: Command = { kind: 'volume.create', group: 'red', volume: 'data', hostId: host.hostId, adopt: 'old' };
+    const grant = (name: string) =>
+      mesh.run(1, { kind: 'grant.set', team: 'red', cluster: name, privileges: ['adopt-volumes'] });
+    await grant('default');
+    await refused(mesh.run(1, adopt, bob), 'forbidden');
+    await grant(cluster);
+    await mesh.run(1, adopt, bob);
+  }),
+);
+
+it(
+  "a developer's stack claims its group and networks, and stops when the developer leaves the team",
+  scenario(async (mesh) => {
+    putUpstream(mesh, testImage('db', 100), 'library/db', '1');
+    const { platform } = mesh.host(1);
+    const spec = { image: 'registry.test/library/db:1', networks: [{ name: 'shop-back' }] };
+    const document: StackDocument = {
+      networks: [{ name: 'shop-back' }],
+      services: [{ name: 'web', replicas: 0, spec, ports: [{ published: 80, target: 80, protocol: 'tcp' }] }],
+    };
+    const up = () => mesh.settle(platform.stacks.deployCommand('shop', { document }, bob));
+    await succeeds(mesh, await up(), bob);
+    expect(platform.access.ownedBy('red', 'network')).toEqual(['shop-back']);
+    expect(platform.ingress.routes({ group: 'shop' })).toMatchObject([{ protocol: 'tcp' }]);
+    await succeeds(mesh, { kind: 'stack.delete', group: 'shop' }, bob);
+    expect(platform.group('shop')).toBeUndefined();
+
+    await mesh.run(1, { kind: 'membership.delete', team: 'red', user: 'bob' });
+    await mesh.advance(500);
+    const { operationId = '' } = await mesh.run(1, await up(), bob);
+    expect(await mesh.finished(1, operationId)).toMatchObject({
+      state: 'failed',
+      problem: { detail: expect.stringContaining('may no longer deploy') },
+    });
+  }),
+);
+
+it(
+  'a host checks a granted path at every start, also after the grant is revoked and the agent restarts',
+  scenario(async (mesh) => {
+    const [path, where] = ['path:/srv/a', { team: 'red', cluster: 'default' }] as const;
+    const deploy = (spec: Parameters<typeof deployOf>[2]) => ({ ...deployOf('web', 1, spec), group: 'red' });
+    await mesh.run(1, { kind: 'grant.set', ...where, privileges: [], laterPrivileges: [path] });
+    await refused(mesh.run(1, deploy({ env: { NVIDIA_VISIBLE_DEVICES: 'all' } }), bob), 'forbidden');
+    await succeeds(mesh, deploy({ binds: ['/srv/a:/a:ro'] }), bob);
+    await mesh.run(1, { kind: 'grant.set', ...where, privileges: [] });
+    for (const { machine, number } of mesh.hosts) {
+      machine.grantProblems.set(path, msg('grants.is-link', { path: '/srv/a' }));
+      mesh.kill(number);
+      await mesh.restart(number);
+    }
+    for (const { engine } of mesh.hosts) for (const { engineId } of engine.containers) engine.exit(engineId, 1);
+    await mesh.advance(20_000);
+    expect(onEngines(mesh, 'web')).toEqual([]);
+    for (const { machine } of mesh.hosts) machine.grantProblems.clear();
+    await settledAt(mesh, 'web', 1, mesh.hosts, 600_000);
+
+    const uses = () => mesh.host(1).platform.grantUses({ ...where, privileges: [path] });
+    expect(uses()).toMatchObject([{ name: 'web' }]);
+    for (const { stop } of uses()) await deployed(mesh, 1, stop);
+    expect([uses(), onEngines(mesh, 'web')]).toEqual([[], []]);
+  }),
+);
+
+it(
+  "a team's app gets only the GPUs that it requests, and only a new grant rules out a downgrade",
+  scenario(async (mesh) => {
+    const deploy = (spec = {}) => succeeds(mesh, { ...deployOf('web', 1, spec), group: 'red' }, bob);
+    const variables = () =>
+      mesh.hosts.flatMap(({ engine }) =>
+        engine.containers.map(({ engineId }) => engine.startedWith(engineId).env.NVIDIA_VISIBLE_DEVICES),
+      );
+    const isActive = () => mesh.host(1).services.catalog.get(activeFeatureRecords.key(HARDENING)) !== undefined;
+    const grant = { kind: 'grant.set', team: 'red', cluster: 'default' } as const;
+    await mesh.run(1, { ...grant, privileges: ['nfs'] });
+    await mesh.run(
+      1,
+      { kind: 'membership.put', team: 'blue', user: 'bob', role: 'guest' },
+      as('robot:blue/ci', 'admin', 'blue'),
+    );
+    await mesh.run(1, { kind: 'membership.answer', team: 'blue', user: 'bob', isAccepted: true }, bob);
+    await deploy();
+    expect([variables(), isActive()]).toEqual([['void'], false]);
+    await mesh.run(1, { ...grant, privileges: [], laterPrivileges: ['gpus'] });
+    await deploy({ gpus: 'all' });
+    await settledAt(mesh, 'web', 1);
+    expect([variables(), isActive()]).toEqual([[undefined], true]);
+  }),
+);
+
+it.each(['replicated', 'job'] as const)("a host that lacks the group's owner record still hides GPUs (%s)", (mode) =>
+  scenario(async (mesh) => {
+    await mesh.run(1, group('red'), bob);
+    await mesh.advance(500);
+    const steward = mesh.stewardOf(appRecords.key('red', 'web'));
+    const behind = mesh.host((steward % 3) + 1);
+    const { catalog } = behind.services;
+    const get = catalog.get.bind(catalog);
+    vi.spyOn(catalog, 'get').mockImplementation((key) => (ownerRecords.owns(key) ? undefined : get(key)));
+    const deploy = deployOf('web', 1, { constraints: [{ label: 'host', op: '==', values: [`h${behind.number}`] }] });
+    await deployed(mesh, steward, { ...deploy, group: 'red', mode });
+    const started = mesh.hosts.flatMap(({ engine }) =>
+      engine.containers.map(({ engineId }) => engine.startedWith(engineId)),
+    );
+    expect(new Set(started.map(({ env }) => env.NVIDIA_VISIBLE_DEVICES))).toEqual(new Set(['void']));
+  })(),
+);

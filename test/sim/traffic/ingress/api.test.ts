@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { createApi } from '../../../../agent/daemon/api.ts';
+import { silentLog } from '../../../../agent/foundation/lib/log.ts';
+import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import { deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
+
+const routes = '/v1/groups/team/apps/web/routes';
+
+it('routes are planned, added, read and removed through the HTTP API', async () => {
+  await onMesh({ hosts: 2, latencyMs: 2 }, async (mesh) => {
+    const authenticate = async () => ({ id: 'admin', role: 'admin' as const });
+    const api = await createApi({ platform: { ...mesh.host(1).platform, authenticate }, log: silentLog });
+    await api.ready();
+    const ask = (method: 'GET' | 'POST' | 'PUT' | 'DELETE', url: string, payload?: object) =>
+      mesh.settle(
+        api.inject({ method, url, headers: { authorization: 'Bearer shoal_token' }, ...(payload && { payload }) }),
+      );
+    const request = { host: 'shop.test', targetPort: 80, options: { sticky: true, fallback: { status: 503 } } };
+    const urls = ['http://shop.test', 'https://shop.test'];
+
+    expect((await ask('POST', `${routes}/plan`, { routes: [request] })).json()).toMatchObject({ routes: [{ urls }] });
+    expect((await ask('POST', routes, request)).statusCode).toBe(404);
+    await deployed(mesh, 1, deployOf('web', 1));
+    const added = await ask('POST', routes, request);
+    expect([added.statusCode, (await ask('POST', routes, request)).statusCode]).toEqual([201, 200]);
+    expect((await ask('POST', routes, { ...request, options: { stiky: true } })).statusCode).toBe(400);
+    await mesh.advance(1_000);
+
+    const { id } = added.json<Route>();
+    const expected = { id, urls, options: request.options, endpoints: [{ breaker: 'closed' }], stats: { missing: [] } };
+    expect((await ask('GET', `${routes}/${id}`)).json()).toMatchObject(expected);
+    expect((await ask('GET', '/v1/routes?group=team&stats=true')).json()).toMatchObject({ items: [expected] });
+    expect((await ask('PUT', '/v1/ingress', { domain: 'apps.test' })).json()).toMatchObject({
+      domain: 'apps.test',
+      hosts: [{ state: 'serving' }, { state: 'serving' }],
+    });
+    expect((await ask('DELETE', `${routes}/${id}`)).statusCode).toBe(204);
+    expect((await ask('GET', `${routes}/${id}`)).statusCode).toBe(404);
+    await api.close();
+  });
+});

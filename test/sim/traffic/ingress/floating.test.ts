@@ -1,0 +1,135 @@
+import { expect, it } from 'vitest';
+import type { FloatingAddresses } from '../../../../protocol/schemas/traffic/floating.ts';
+import type { WhatIf } from '../../../../protocol/schemas/fleet/whatif.ts';
+import { startStackCli } from '../../../framework/stack-cli.ts';
+
+const { mesh, cli, fails, json } = await startStackCli(3);
+const [INGRESS, DB, SPARE] = ['10.0.0.200', '10.0.0.201', '10.0.0.203'];
+const developer = { user: 'developer' };
+
+const hold = (number: number, ...held: string[]) => {
+  mesh.host(number).dataplane.lan = { addresses: [`10.0.0.${number}/24`], routers: [], held };
+};
+const stateOn = (number: number) => mesh.host(number).dataplane.model?.local;
+const candidatesOf = (address: string) =>
+  [1, 2, 3].filter((number) => stateOn(number)?.floating?.some((each) => each.address === address && each.priority));
+const until = (address: string, hosts: readonly number[]) =>
+  mesh.until(`the candidates ${hosts} for ${address}`, () => candidatesOf(address).join() === hosts.join());
+const alerts = () =>
+  mesh
+    .host(3)
+    .platform.alerts()
+    .flatMap(({ kind }) => (kind.startsWith('floating.') ? kind : []));
+const list = async (machine = {}) => ((await json('ingress floating ls', machine)) as FloatingAddresses).items;
+
+it('validates the pool against the hosts, and reports no holder and two holders', async () => {
+  for (const number of [1, 2, 3]) hold(number);
+  expect(await fails('ingress floating pool 10.9.0.1-10.9.0.5')).toContain('not on the LAN');
+  expect(await fails('ingress floating pool 10.0.0.3-10.0.0.9')).toContain('an address or a router of h3');
+  await cli(`ingress floating pool ${INGRESS}-${SPARE}`);
+  expect(
+    await fails('network create lan --driver macvlan --parent eth0 --subnet 10.0.0.0/24 --ip-range 10.0.0.192/27'),
+  ).toContain('overlaps');
+  expect(stateOn(1)?.floating).toBeUndefined();
+  await cli(`ingress floating add ingress --address ${INGRESS}`);
+  await until(INGRESS, [1, 2, 3]);
+  expect(await cli('status')).toContain(`No host holds the floating address ${INGRESS}`);
+  await mesh.advance(5_000);
+  expect(alerts()).toEqual([]);
+  await mesh.advance(25_000);
+  expect(alerts()).toEqual(['floating.unheld']);
+  for (const number of [1, 2]) hold(number, INGRESS);
+  expect(await cli('status')).toContain('is held by h1, h2');
+  await mesh.advance(11_000);
+  expect(alerts()).toEqual(['floating.duplicate']);
+  hold(1);
+  await mesh.advance(11_000);
+  expect(alerts()).toEqual([]);
+  expect(await cli('status')).not.toContain('floating');
+  expect(await cli('ingress floating ls')).toMatch(/10\.0\.0\.200 +ingress +all routes +held +h2 +2/);
+});
+
+it('predicts that a name at a floating address survives, unless its only candidate is lost', async () => {
+  await cli('deploy site/web --image test:1 --replicas 3');
+  await cli('route add site/web www.example.com:80');
+  mesh.dns.set('www.example.com', [INGRESS]);
+  const names = async () =>
+    ((await json('host whatif h2')) as WhatIf).losses.flatMap(({ findings }) =>
+      findings.filter(({ kind }) => kind === 'name'),
+    );
+  expect(await names()).toEqual([]);
+  await cli(`ingress floating pool ${INGRESS}-${SPARE} --selector host==h2`);
+  await until(INGRESS, [2]);
+  await mesh.advance(2_000);
+  expect(await names()).toMatchObject([{ severity: 'critical' }]);
+  await cli(`ingress floating pool ${INGRESS}-${SPARE} --all-hosts`);
+});
+
+it("keeps an app's address over a redeploy and an agent restart, and closes a port that gets a policy", async () => {
+  await cli('deploy shop/db --image test:1');
+  await cli(`ingress floating add shop/db --address ${DB} -p 22:8080 -p udp/53`);
+  await until(DB, [1, 2, 3]);
+  await cli('deploy shop/db --image test:1 --env A=b');
+  await mesh.advance(10_000);
+  const { dataplane } = mesh.host(2);
+  const changes = dataplane.reconfigurations;
+  await mesh.stopAgent(2);
+  await mesh.restart(2);
+  await mesh.advance(10_000);
+  expect([dataplane.reconfigurations, candidatesOf(DB)]).toEqual([changes, [1, 2, 3]]);
+  expect(stateOn(2)?.portForwards.map(({ port, address }) => `${address}:${port}`)).toEqual([`${DB}:22`, `${DB}:53`]);
+
+  const options = { policies: [{ allow: ['192.0.2.0/24'] }] };
+  await mesh.run(1, { kind: 'route.put', group: 'shop', app: 'db', host: 'db.test', targetPort: 8080, options });
+  await mesh.until('the port to close', () => stateOn(2)?.portForwards.length === 1);
+  expect(await cli('status')).toContain('would bypass the access policy');
+});
+
+it('gives a team a share of the pool, and shows it only its own addresses', async () => {
+  await mesh.run(1, { kind: 'team.put', team: 'red' });
+  for (const app of ['a', 'b']) await cli(`deploy blue/${app} --image test:1`);
+  await cli('team transfer group blue blue');
+  await cli('ingress floating rm shop/db');
+  for (const line of ['add ingress', 'rm ingress', 'pool none', 'add shop/db -p 1'])
+    await fails(`ingress floating ${line}`, developer);
+  await cli(`ingress floating add blue/a -p 80 --address ${DB}`, developer);
+  await cli('ingress floating add site/web -p 80');
+  expect(await fails('ingress floating add blue/b -p 80', developer)).toContain('floating-addresses');
+  expect((await list(developer)).map(({ group }) => group)).toEqual([undefined, 'blue']);
+  await cli('ingress floating rm site/web');
+});
+
+it('releases the address of a deleted app', async () => {
+  await cli('app rm blue/a --yes');
+  await until(DB, []);
+  await cli('deploy blue/a --image test:1');
+  await mesh.advance(15_000);
+  expect(await fails('ingress floating rm blue/a')).toContain('no floating address');
+});
+
+it('gives an address that both sides of a partition took to the older claim', async () => {
+  const ports = [{ protocol: 'tcp', port: 80, targetPort: 80 } as const];
+  const take = (via: number, app: string) =>
+    mesh.run(via, { kind: 'floating-app.put', group: 'blue', app, ports, address: SPARE });
+  mesh.partition([1, 2], [3]);
+  await mesh.advance(30_000);
+  await take(3, 'b');
+  await mesh.advance(1_000);
+  await take(1, 'a');
+  mesh.heal();
+  await mesh.until('an event', () =>
+    mesh
+      .host(1)
+      .platform.events()
+      .some(({ kind }) => kind === 'floating.conflict'),
+  );
+  for (const number of [1, 2, 3]) expect(stateOn(number)?.portForwards).toMatchObject([{ service: 'blue/b' }]);
+  expect((await list()).find(({ app }) => app === 'a')?.state).toBe('conflict');
+  expect((await json('ingress floating add blue/a -p 80')).address).not.toBe(SPARE);
+});
+
+it('takes the addresses from a drained host', async () => {
+  await cli('host drain h3');
+  await until(SPARE, [1, 2]);
+  await until(INGRESS, [1, 2]);
+});

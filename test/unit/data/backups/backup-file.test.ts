@@ -1,0 +1,101 @@
+import { existsSync } from 'node:fs';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Encrypter } from 'age-encryption';
+import { expect, it, onTestFinished } from 'vitest';
+import { encodeEntry } from '../../../../agent/data/backups/archive.ts';
+import { readConfig, restoreAgent } from '../../../../agent/daemon/main.ts';
+import { newCatalog } from '../../../../agent/foundation/mesh/core/records/catalog.ts';
+import { encodeRecord } from '../../../../agent/foundation/mesh/core/records/codec.ts';
+import { draft } from '../../../../agent/foundation/mesh/core/records/draft.ts';
+import { FakeIdentity } from '../../../../agent/foundation/mesh/identity-fake.ts';
+import { LevelStore } from '../../../../agent/foundation/mesh/level/level-store.ts';
+import { storedRecords } from '../../../../agent/foundation/mesh/mesh-disk.ts';
+import { encryptBackup } from '../../../../protocol/backup-file.ts';
+import { FakeApi } from '../../cli/api-fake.ts';
+import { shoal } from '../../cli/io-fake.ts';
+
+const PASSPHRASE = 'correct horse battery';
+const { hostId } = new FakeIdentity('old');
+const kept = { 'future/kind': { text: 'x'.repeat(100_000) }, 'accesstokens/robot': { type: 'robot' } };
+const dropped = {
+  [`members/${hostId}`]: { hostId, name: 'old' },
+  'tokens/join': {},
+  'accesstokens/session': { type: 'session' },
+  'credentials/root': { hostId },
+  'runs/team/job/1': { state: 'pending' },
+};
+
+function archive(): Buffer {
+  const values = { ...kept, ...dropped, 'operations/1': { state: 'running' } };
+  const writes = Object.entries(values).map(([key, value]) => ({ key, value: JSON.stringify(value) }));
+  const drafted = draft(newCatalog(), writes, hostId, 1_000);
+  if (!drafted.ok) throw new Error(drafted.reason);
+  return Buffer.concat([
+    encodeEntry({ type: 'shoal-backup', version: 1, createdAt: new Date(0).toISOString(), firstKey: '07'.repeat(32) }),
+    ...drafted.records.map((record) =>
+      encodeEntry({ type: 'record', record: Buffer.from(encodeRecord(record)).toString() }),
+    ),
+    encodeEntry({ type: 'end', records: writes.length, blobs: 0, missingBlobs: 0 }),
+  ]);
+}
+
+function encrypt(content: Uint8Array, passphrase = PASSPHRASE): Promise<Uint8Array> {
+  const encrypter = new Encrypter();
+  encrypter.setPassphrase(passphrase);
+  encrypter.setScryptWorkFactor(2);
+  return encrypter.encrypt(content);
+}
+
+async function hostWith(file: Uint8Array) {
+  const directory = await mkdtemp(join(tmpdir(), 'shoal-backup-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const [path, dataDir] = [join(directory, 'mesh.age'), join(directory, 'data')];
+  await writeFile(path, file);
+  return {
+    path,
+    dataDir,
+    restore: () => restoreAgent(readConfig({ SHOAL_NETWORK: 'off' }, { dataDir, name: 'new' }), path, PASSPHRASE),
+  };
+}
+
+it('restores unknown kinds, but no members, join tokens, sessions or running work', async () => {
+  const { dataDir, restore } = await hostWith(await encrypt(archive()));
+  expect(await restore()).toMatchObject({ missingHosts: ['old'] });
+  const store = await LevelStore.open(join(dataDir, 'store'));
+  const records = await Array.fromAsync(storedRecords(store)).finally(() => store.close());
+  const values = Object.fromEntries(records.map(({ key, value }) => [key, JSON.parse(value)]));
+  expect(values).toMatchObject({ ...kept, 'operations/1': { state: 'cancelled' } });
+  expect(Object.keys(dropped).filter((key) => key in values)).toEqual([]);
+  await expect(restore()).rejects.toMatchObject({ code: 'already-exists' });
+});
+
+it.each([
+  ['a wrong passphrase', () => encrypt(archive(), 'another one'), 'passphrase is wrong'],
+  ['a truncated file', async () => (await encrypt(archive())).subarray(0, -1), 'truncated'],
+  ['a truncated archive', () => encrypt(archive().subarray(0, -1)), 'truncated'],
+  ['a modified file', async () => (await encrypt(archive())).fill(0, 80_000, 80_032), 'damaged'],
+  ['an empty file', async () => new Uint8Array(), 'not a Shoal backup'],
+])('%s changes nothing', async (_name, file, message) => {
+  const { dataDir, restore } = await hostWith(await file());
+  await expect(restore()).rejects.toThrow(message);
+  expect(existsSync(dataDir)).toBe(false);
+});
+
+it('does not save a download that ended early', async () => {
+  const file = await encryptBackup(ReadableStream.from([archive().subarray(0, -300)]), PASSPHRASE);
+  await expect(Array.fromAsync(file)).rejects.toThrow('ended the download early');
+});
+
+it('does not replace an earlier backup with one that lacks a snapshot', async () => {
+  const { path } = await hostWith(Buffer.from('earlier'));
+  const api = await FakeApi.start();
+  onTestFinished(() => api.stop());
+  api.on('GET /v1/backup', (reply) => reply.end(encodeEntry({ type: 'end', records: 0, blobs: 0, missingBlobs: 1 })));
+  await writeFile(`${path}.key`, PASSPHRASE);
+  const result = await shoal(api.url, ['backup', path, '--snapshots', '--passphrase-file', `${path}.key`]);
+  expect(result).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('mesh.age.incomplete') });
+  expect(await readFile(path, 'utf8')).toBe('earlier');
+  expect(existsSync(`${path}.incomplete`)).toBe(true);
+});

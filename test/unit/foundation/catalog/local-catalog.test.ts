@@ -1,0 +1,87 @@
+import { describe, expect, it } from 'vitest';
+import { groupRecords } from '../../../../agent/workloads/apps/records.ts';
+import type { KeyPrefix, RecordKey } from '../../../../agent/foundation/catalog/core/record-kind.ts';
+import { idempotencyRecords } from '../../../../agent/foundation/catalog/records.ts';
+import { evictionRecords } from '../../../../agent/foundation/hosts/records.ts';
+import { CatalogMember, hostIdOf } from '../../../framework/catalog-member.ts';
+
+const group = { name: 'team', createdAt: '2030-01-01T00:00:00Z' };
+
+describe('LocalCatalog', () => {
+  it('reads back what was written, with a new revision after each write', async () => {
+    const { catalog, put } = bound(new CatalogMember());
+    await put(groupRecords.key('team'), group);
+    const first = catalog.get(groupRecords.key('team'));
+    expect(first?.value).toEqual(group);
+    await put(groupRecords.key('team'), { ...group, description: 'us' });
+    expect(catalog.get(groupRecords.key('team'))?.revision).not.toBe(first?.revision);
+    expect(catalog.list(groupRecords.prefix())).toHaveLength(1);
+  });
+
+  it('keeps fields that this version does not know', async () => {
+    const { catalog, receive } = bound(new CatalogMember());
+    await receive(groupRecords.key('team'), { ...group, colour: 'green' });
+    expect(catalog.get(groupRecords.key('team'))?.value).toMatchObject({ colour: 'green' });
+  });
+
+  it.each([
+    { name: 'a value of another shape', key: groupRecords.key('team'), value: { name: 7 } },
+    {
+      name: 'a value that belongs under another key',
+      key: groupRecords.key('team'),
+      value: { ...group, name: 'other' },
+    },
+    {
+      name: 'a value of a record kind that this version does not know',
+      key: 'stars/sirius',
+      value: { name: 'sirius' },
+    },
+  ])('treats $name as absent, but keeps the record, counts it and logs it once', async ({ key, value }) => {
+    const member = new CatalogMember();
+    const { catalog } = member;
+    await member.receive(key, value);
+    for (const _ of [1, 2, 3]) {
+      expect(catalog.get(key as RecordKey<unknown>)).toBeUndefined();
+      expect(catalog.list(`${key.split('/')[0]}/` as KeyPrefix<unknown>)).toEqual([]);
+    }
+    expect(catalog.record(key)?.value).toBe(JSON.stringify(value));
+    expect(catalog.unreadable).toBe(1);
+    expect(member.logged).toEqual(['ignoring an invalid catalog record']);
+  });
+
+  it('accepts an eviction record with any content', async () => {
+    const { catalog, receive } = bound(new CatalogMember());
+    await receive(evictionRecords.key(hostIdOf('bad')), { nonsense: true });
+    expect(catalog.get(evictionRecords.key(hostIdOf('bad')))).toBeDefined();
+  });
+
+  it('refuses to write an invalid value', () => {
+    const { catalog } = new CatalogMember();
+    const write = () => catalog.draft([{ key: groupRecords.key('team'), value: { name: 7 } }]);
+    expect(write).toThrow(expect.objectContaining({ code: 'invalid-request' }));
+  });
+
+  it('refuses an oversized value with the code too-large', () => {
+    const { catalog } = new CatalogMember();
+    const large = { requestHash: 'x', result: { body: 'x'.repeat(300_000), replayed: false }, keys: [] };
+    const write = () => catalog.draft([{ key: idempotencyRecords.key('admin', 'k'), value: large }]);
+    expect(write).toThrow(expect.objectContaining({ code: 'too-large' }));
+  });
+
+  it('notifies listeners of changed keys until they unsubscribe', async () => {
+    const { catalog, put } = bound(new CatalogMember());
+    const heard: string[] = [];
+    const stop = catalog.onChange((changed) => heard.push(...changed));
+    await put(groupRecords.key('team'), group);
+    stop();
+    await put(groupRecords.key('team'), undefined);
+    expect(heard).toEqual([groupRecords.key('team')]);
+  });
+});
+
+/** Returns the member's methods, bound so that they can be destructured. */
+const bound = (member: CatalogMember) => ({
+  catalog: member.catalog,
+  put: (key: string, value: object | undefined) => member.put(key, value),
+  receive: (key: string, value: object) => member.receive(key, value),
+});

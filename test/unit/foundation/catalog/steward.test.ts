@@ -1,0 +1,230 @@
+import { describe, expect, it } from 'vitest';
+import { appRecords, groupRecords } from '../../../../agent/workloads/apps/records.ts';
+import { operationRecords, retrySlotRecords } from '../../../../agent/foundation/catalog/records.ts';
+import type { CommitOptions } from '../../../../agent/foundation/catalog/replicator.ts';
+import type { CommandRequest } from '../../../../agent/foundation/catalog/request.ts';
+import { Steward } from '../../../../agent/foundation/catalog/steward.ts';
+import { commandTable } from '../../../../agent/daemon/modules.ts';
+import { memberRecords } from '../../../../agent/foundation/hosts/records.ts';
+import { tagRecords } from '../../../../agent/images/registry/records.ts';
+import type { Digest } from '../../../../protocol/digest.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import { CatalogMember, hostIdOf } from '../../../framework/catalog-member.ts';
+
+const MiB = 1024 ** 2;
+const here = { isForwarded: false };
+const there = { isForwarded: true };
+const putGroup: Command = { kind: 'group.put', group: 'team' };
+const deploy: Command = {
+  kind: 'app.deploy',
+  group: 'team',
+  app: 'web',
+  cluster: 'default',
+  replicas: 2,
+  spec: { image: 'test:1', memoryBytes: 64 * MiB },
+};
+
+/** Creates a steward that commits directly to its own catalog and records the replication options. */
+function world() {
+  const member = new CatalogMember();
+  const commits: { keys: string[]; options: CommitOptions }[] = [];
+  const state = { isReady: true, waitFor: Promise.resolve() };
+  const steward = new Steward({
+    commandTable,
+    catalog: member.catalog,
+    clock: member.clock,
+    isReady: () => state.isReady,
+    replicator: {
+      commit: async (records, options = {}) => {
+        await state.waitFor;
+        commits.push({ keys: records.map(({ key }) => key), options });
+        await member.catalog.commit(records);
+      },
+    },
+  });
+  let count = 0;
+  const request = (command: Command, change: Partial<CommandRequest> = {}): CommandRequest => ({
+    command,
+    actor: { id: 'admin', role: 'admin' },
+    idempotencyKey: `key-${++count}`,
+    requestHash: JSON.stringify(command).length.toString(),
+    acceptedBy: hostIdOf('acceptor'),
+    known: [],
+    ...change,
+  });
+  const run = (command: Command, change: Partial<CommandRequest> = {}, options = here) =>
+    steward.execute(request(command, change), options);
+  return { member, steward, commits, state, run };
+}
+
+describe('Steward', () => {
+  it('decides, stores and returns the revision that it wrote', async () => {
+    const { run, member } = world();
+    const { result, records } = await run(putGroup);
+    expect(result).toMatchObject({ replayed: false, body: { name: 'team' } });
+    expect(result.revision).toBe(member.catalog.get(groupRecords.key('team'))?.revision);
+    expect(records.map(({ key }) => key)).toContain(groupRecords.key('team'));
+  });
+
+  it('distinguishes creation from update, even if the sender has not seen the record', async () => {
+    const { run } = world();
+    expect((await run(putGroup)).result.isNew).toBe(true);
+    expect((await run({ ...putGroup, description: 'us' }, { known: [] })).result.isNew).toBe(false);
+    await run({ kind: 'group.delete', group: 'team' });
+    expect((await run(putGroup)).result.isNew).toBe(true);
+  });
+
+  it('changes nothing when it refuses', async () => {
+    const { run, commits } = world();
+    await expect(run({ kind: 'group.delete', group: 'none' })).rejects.toMatchObject({ code: 'not-found' });
+    expect(commits).toEqual([]);
+  });
+
+  it('decides nothing before it has caught up', async () => {
+    const { run, state } = world();
+    state.isReady = false;
+    await expect(run(putGroup)).rejects.toMatchObject({ code: 'not-ready' });
+  });
+
+  it('uses the records that the forwarding member sent', async () => {
+    const { run } = world();
+    const asking = new CatalogMember('asking');
+    await asking.put(groupRecords.key('team'), { name: 'team', createdAt: 'now' });
+    const known = [asking.catalog.record(groupRecords.key('team'))].flatMap((record) => record ?? []);
+    await expect(run(deploy)).rejects.toMatchObject({ code: 'not-found' });
+    await expect(run(deploy, { known })).resolves.toMatchObject({ result: { body: { kind: 'deploy' } } });
+  });
+
+  it('decides commands with the same steward key one at a time', async () => {
+    const { run, member } = world();
+    await run(putGroup);
+    await run(deploy);
+    const sizes = [3, 4, 5, 6];
+    const scale = (replicas: number) =>
+      run({ kind: 'app.scale', group: 'team', app: 'web', cluster: 'default', replicas });
+    await Promise.all(sizes.map(scale));
+    const app = member.catalog.get<{ deployments: { replicas: number }[] }>(appRecords.key('team', 'web'))?.value;
+    expect(app?.deployments).toMatchObject([{ replicas: 6 }]);
+    const running = member.catalog.list(operationRecords.prefix()).filter(({ value }) => value.state === 'running');
+    expect(running).toHaveLength(1);
+  });
+
+  describe('with If-Match', () => {
+    it('accepts a change if the record is unchanged', async () => {
+      const { run } = world();
+      const { result } = await run(putGroup);
+      const change = { ifMatch: result.revision ?? '' };
+      await expect(run({ ...putGroup, description: 'us' }, change)).resolves.toBeDefined();
+    });
+
+    it('refuses a change if the record has changed since', async () => {
+      const { run } = world();
+      const { result } = await run(putGroup);
+      await run({ ...putGroup, description: 'us' });
+      const late = run({ ...putGroup, description: 'them' }, { ifMatch: result.revision ?? '' });
+      await expect(late).rejects.toMatchObject({ code: 'precondition-failed' });
+    });
+  });
+
+  describe('retried with the same Idempotency-Key', () => {
+    const again = { idempotencyKey: 'same' };
+    const slot = 'a'.repeat(32);
+
+    it('returns the first response and executes nothing twice', async () => {
+      const { run } = world();
+      await run(putGroup);
+      const first = await run(deploy, again);
+      const second = await run(deploy, again);
+      expect(second.result).toEqual({ ...first.result, replayed: true });
+    });
+
+    it('returns and replicates the records again, because the first attempt may have failed midway', async () => {
+      const { run, commits } = world();
+      await run(putGroup);
+      const first = await run(deploy, again);
+      commits.length = 0;
+      const second = await run(deploy, again);
+      expect(second.records.map(({ key }) => key).sort()).toEqual(first.records.map(({ key }) => key).sort());
+      expect(commits).toMatchObject([{ options: { copiesElsewhere: 0 } }]);
+    });
+
+    it('refuses the key for another request', async () => {
+      const { run } = world();
+      await run(putGroup, again);
+      const other = run({ ...putGroup, description: 'other' }, again);
+      await expect(other).rejects.toMatchObject({ code: 'idempotency-mismatch' });
+    });
+
+    it('also replays retries of a request without a key, in a separate key space', async () => {
+      const { run, member } = world();
+      const retried = { ...again, slot };
+      await run(putGroup, retried);
+      expect((await run(putGroup, retried)).result.replayed).toBe(true);
+      expect((await run(putGroup, again)).result.replayed).toBe(false);
+      expect(member.catalog.list(retrySlotRecords.prefix())).toHaveLength(1);
+    });
+
+    it("does not revert a tag when a push is retried after another user's push", async () => {
+      const { run, member } = world();
+      const push = (hex: string): Command => {
+        const digest = `sha256:${hex.repeat(64)}` as Digest;
+        const config = { digest, sizeBytes: 2, mediaType: 'application/vnd.oci.image.config.v1+json' };
+        const manifest = { digest, sizeBytes: 9, mediaType: 'application/json', config, layers: [], manifests: [] };
+        return { kind: 'image.push', repository: 'team/app', tag: '1', manifest };
+      };
+      const retried = { ...again, slot };
+      await run(push('a'), retried);
+      await run(push('b'));
+      const tag = () => member.catalog.get(tagRecords.key('team/app', '1'))?.value;
+      const newest = tag();
+      expect((await run(push('a'), retried)).result.replayed).toBe(true);
+      expect(tag()).toEqual(newest);
+    });
+
+    it('keeps the same key of two users separate', async () => {
+      const { run } = world();
+      await run(putGroup, again);
+      const other = await run(putGroup, { ...again, actor: { id: 'other', role: 'admin' } });
+      expect(other.result.replayed).toBe(false);
+    });
+  });
+
+  it('replicates a running operation that the response mentions but the command did not write', async () => {
+    const { run } = world();
+    await run(putGroup);
+    const first = await run(deploy);
+    const joined = await run(deploy, {}, there);
+    expect(joined.result.operationId).toBe(first.result.operationId);
+    const safe = joined.records.map(({ key }) => key.split('/')[0]);
+    expect(safe).toEqual(expect.arrayContaining(['apps', 'operations', 'versions']));
+  });
+
+  it("counts the forwarding member's copy, unless that member is being evicted", async () => {
+    const { run, commits, member } = world();
+    await run(putGroup, {}, there);
+    expect(commits.at(-1)?.options).toMatchObject({ copiesElsewhere: 1, except: undefined });
+    for (const name of ['acceptor', 'other']) {
+      const record = { hostId: hostIdOf(name), name, addresses: [], joinedAt: 'now', joinedWith: 'init' };
+      await member.put(memberRecords.key(record.hostId), record);
+    }
+    const evicted = hostIdOf('acceptor');
+    await run({ kind: 'member.evict', hostId: evicted, reason: 'gone' }, {}, there);
+    expect(commits.at(-1)?.options).toEqual({ copiesElsewhere: 0, except: evicted });
+  });
+
+  it('runs controller writes in the same queue as commands', async () => {
+    const { run, steward, member, state } = world();
+    await run(putGroup);
+    const { promise, resolve } = Promise.withResolvers<void>();
+    state.waitFor = promise;
+    const command = run(deploy);
+    const seen: boolean[] = [];
+    const change = steward.change(appRecords.key('team', 'web'), () => {
+      seen.push(member.catalog.get(appRecords.key('team', 'web')) !== undefined);
+      return [];
+    });
+    resolve();
+    await Promise.all([command, change]);
+    expect(seen).toEqual([true]);
+  });
+});

@@ -1,0 +1,129 @@
+import { describe, expect, it } from 'vitest';
+import { commandTable } from '../../../../agent/daemon/modules.ts';
+import type { HostId, OperationId } from '../../../../protocol/ids.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { ImageOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import { hostA, hostB, hostC, newWorld, validateRecord, type World } from '../../../framework/model-world.ts';
+import { digestOf, factsOf } from './fixtures.ts';
+
+const preheat = {
+  kind: 'image.preheat',
+  repository: 'team/app',
+  digest: digestOf(1),
+  image: 'team/app:1',
+  hosts: [hostB, hostA, hostB],
+} satisfies Command;
+const verify = { kind: 'image.verify', hosts: [hostA] } satisfies Command;
+function withImage(): World {
+  const world = newWorld();
+  world.do({ kind: 'image.push', repository: 'team/app', manifest: factsOf(1), tag: '1' });
+  return world;
+}
+
+const stewardKeyOfCommand = (command: Command) => commandTable.rulesOf(command).stewardKey(command);
+const keysReferredTo = (command: Command) => commandTable.rulesOf(command).references(command);
+
+describe('an image operation', () => {
+  it('lists each host once and is a valid catalog record', () => {
+    const { operation, writes } = withImage().do(preheat);
+    expect(operation).toMatchObject({
+      kind: 'preheat',
+      state: 'running',
+      image: { reference: 'team/app:1', repository: 'team/app', digest: digestOf(1) },
+      hosts: [hostA, hostB],
+      results: [],
+    });
+    for (const { key, value } of writes) expect(validateRecord(key, value)).toBeUndefined();
+  });
+
+  it('is reused by an identical request while it is running', () => {
+    const world = withImage();
+    const first = world.do(preheat).operation;
+    const again = world.do({ ...preheat, hosts: [hostA, hostB] });
+    expect(again).toMatchObject({ writes: [], operation: { id: first?.id } });
+    const others: Command[] = [
+      { ...preheat, hosts: [hostC] },
+      verify,
+      { kind: 'image.gc', hosts: [hostA], graceMs: 0 },
+    ];
+    for (const other of others) {
+      expect(world.do(other).operation?.id).not.toBe(first?.id);
+    }
+    world.change<ImageOperationRecord>(`operations/${first?.id}`, { state: 'failed' });
+    expect(world.do(preheat).operation?.id).not.toBe(first?.id);
+  });
+
+  it.each<[string, Command, string, string]>([
+    ['for an unknown image', { ...preheat, digest: digestOf(2) }, 'not-found', '/image'],
+    [
+      'for a host that is not a member',
+      { ...verify, hosts: [hostA, '12D3KooWnobody' as HostId] },
+      'not-found',
+      '/hosts',
+    ],
+  ])('is refused: %s', (_name, command, code, pointer) => {
+    expect(withImage().ask(command)).toMatchObject({ ok: false, code, fieldErrors: [{ pointer }] });
+  });
+
+  it('is refused when too many are running', () => {
+    const world = withImage();
+    for (let graceMs = 0; graceMs < limits.imageOperations; graceMs++)
+      world.do({ kind: 'image.gc', hosts: [hostA], graceMs });
+    expect(world.ask(verify)).toMatchObject({ ok: false, code: 'in-progress' });
+  });
+
+  it('can be cancelled while it is running, and only as an image operation', () => {
+    const world = withImage();
+    const operationId = world.do(verify).operation?.id as OperationId;
+    const cancel = { kind: 'image-operation.cancel', operationId } as const;
+    expect(world.ask({ kind: 'operation.cancel', group: 'web', app: 'shop', operationId })).toMatchObject({
+      ok: false,
+      code: 'not-found',
+    });
+    expect(world.do(cancel)).toMatchObject({ body: { cancelRequested: true } });
+    expect(world.do(cancel).writes).toEqual([]);
+    world.change<ImageOperationRecord>(`operations/${operationId}`, { state: 'cancelled' });
+    expect(world.ask(cancel)).toMatchObject({ ok: false, code: 'conflict' });
+    const deployed = world.do({
+      kind: 'app.deploy',
+      group: 'web',
+      app: 'shop',
+      cluster: 'default',
+      replicas: 1,
+      spec: { image: 'x' },
+    });
+    expect(world.ask({ ...cancel, operationId: deployed.operation?.id as OperationId })).toMatchObject({
+      ok: false,
+      code: 'not-found',
+    });
+  });
+});
+
+/** Each repository has its own steward, and all image operations share one. */
+describe('the steward', () => {
+  const operationId = `op_${'0'.repeat(26)}` as OperationId;
+  it.each<[Command, string]>([
+    [{ kind: 'image.push', repository: 'a/b', manifest: factsOf(1) }, 'repositories/a/b'],
+    [{ kind: 'image.untag', repository: 'a/b', tag: 'x' }, 'repositories/a/b'],
+    [{ kind: 'image.delete', repository: 'a/b', digest: digestOf(1) }, 'repositories/a/b'],
+    [{ kind: 'repository.put', repository: 'a/b' }, 'repositories/a/b'],
+    [{ kind: 'repository.delete', repository: 'a/b' }, 'repositories/a/b'],
+    [{ kind: 'namespace.put', namespace: 'a', quotaBytes: null }, 'namespaces/a'],
+    [{ kind: 'upstream.put', host: 'r.corp:5000' }, 'upstreams/r.corp:5000'],
+    [{ kind: 'upstream.delete', host: 'r.corp:5000' }, 'upstreams/r.corp:5000'],
+    [{ kind: 'images.set' }, 'settings/images'],
+    [preheat, 'settings/images'],
+    [verify, 'settings/images'],
+    [{ kind: 'image.gc', hosts: [hostA] }, 'settings/images'],
+    [{ kind: 'image-operation.cancel', operationId }, 'settings/images'],
+    [{ kind: 'operation.cancel', group: 'g', app: 'a', operationId }, 'apps/g/a'],
+    [{ kind: 'token.create', expiresInMs: 1_000, maxUses: 1 }, 'tokens/new'],
+    [{ kind: 'credential.create', credential: 'ci', role: 'guest' }, 'credentials/all'],
+    [{ kind: 'credential.revoke', credential: 'ci' }, 'credentials/all'],
+    [{ kind: 'host.set', hostId: hostA }, `hosts/${hostA}`],
+  ])('of %j', (command, key) => {
+    expect(stewardKeyOfCommand(command)).toBe(key);
+    expect(keysReferredTo(command).length).toBeLessThanOrEqual(16);
+  });
+});

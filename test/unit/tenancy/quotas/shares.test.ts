@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest';
+import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
+import { accountOf, holderOf } from '../../../../agent/tenancy/quotas/shares/core/accounts.ts';
+import { demandsOf } from '../../../../agent/tenancy/quotas/shares/core/demands.ts';
+import { PoolLedger } from '../../../../agent/tenancy/quotas/shares/core/pool-ledger.ts';
+
+const HOUR_MS = 3_600_000;
+const records = {
+  'owners/group/shop': { team: 'red' },
+  'owners/namespace/shop': { team: 'red' },
+  'users/ann': { id: 'a', role: 'member' },
+  'memberships/ann/red': { team: 'red' },
+  'memberships/ann/blue': { team: 'blue' },
+  'users/bob': { id: 'b', role: 'member' },
+  'invitedusers/b': { team: 'red' },
+  'users/root': { id: 'c', role: 'admin' },
+};
+const view = overlay(
+  { get: () => undefined, list: () => [] },
+  Object.entries(records).map(([key, value]) => ({ key, value })),
+);
+
+it.each([
+  ['deleted/files/shop/web/abc/0001', {}, 'team/red'],
+  ['history/groups/shop/0001', {}, 'team/red'],
+  ['tags/shop/web/1', {}, 'team/red'],
+  ['tags/shop/1', {}, undefined],
+  ['manifests/blue.team.shoal/docker.io/library/nginx/sha256:1', {}, 'team/blue'],
+  ['tags/anonymous.shoal/docker.io/library/nginx/1', {}, 'user/anonymous'],
+  ['operations/1', { image: { repository: 'shop/web' }, actor: 'ann' }, 'team/red'],
+  ['operations/2', { group: 7, image: null }, undefined],
+  ['idempotency/1', { keys: ['operations/1', 'apps/shop/web', 'senders/ann'] }, 'team/red'],
+  ['idempotency/2', { keys: [null, 'senders/robot:blue/ci'] }, 'team/blue'],
+  ['accesstokens/1', { user: 'ann', team: 'red' }, 'user/ann'],
+  ['users/bob', {}, 'team/red'],
+  ['sshkeys/1', { owner: 'root' }, undefined],
+])('counts %s with %j for %s', (key, fields, holder) => {
+  const account = accountOf(key, () => fields);
+  expect(account && holderOf(view, account)).toBe(holder);
+});
+
+it('counts a deletion until the catalog could drop its tombstone', () => {
+  const ledger = new PoolLedger();
+  ledger.apply({ key: 'apps/shop/web', deletedAtMs: 0 }, 2 * HOUR_MS - 1);
+  expect([...ledger.useOf('deletions').byAccount]).toEqual([['group/shop', 1]]);
+  ledger.expire(2 * HOUR_MS);
+  expect(ledger.useOf('deletions').total).toBe(0);
+});
+
+it("needs room in the new team's shares for a transferred group", () => {
+  const [ledger, key] = [new PoolLedger(), 'routes/shop/web/1'];
+  ledger.apply({ key, after: { key, sizeBytes: 500, isOnDisk: false, value: '{}' } }, 0);
+  const transfer = { key: 'owners/group/shop', value: { kind: 'group', name: 'shop', team: 'blue' } };
+  expect(demandsOf({ view, ledger, teamCount: 2 }, [transfer], [])).toMatchObject([
+    { pool: 'catalog-memory', holder: 'team/blue', amount: 500 },
+    { pool: 'catalog-records', amount: 1 },
+    { pool: 'routes', amount: 1 },
+  ]);
+});

@@ -1,0 +1,199 @@
+import { describe, expect, it } from 'vitest';
+import { ownerRecords } from '../../../../agent/foundation/access/records.ts';
+import { activeFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
+import { findBypasses } from '../../../../agent/traffic/ingress/core/bypasses.ts';
+import { mergeOptions } from '../../../../agent/traffic/ingress/core/merge-options.ts';
+import { readRouteTable } from '../../../../agent/traffic/ingress/core/route-table.ts';
+import { createPasswordHasher } from '../../../../agent/traffic/ingress/password-hasher.ts';
+import { isAddressRange } from '../../../../protocol/address-range.ts';
+import { formatMessage } from '../../../../protocol/messages/message.ts';
+import { effectiveOptions, LEGACY_MAX_BODY_BYTES } from '../../../../protocol/route-options.ts';
+import { defaultRouteOptions, type RouteOptions, type RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
+import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { add, put, worldWithApps } from './fixtures.ts';
+
+const HASH = `$2y$05$${'a'.repeat(53)}`;
+const OFFICE = { allow: ['192.0.2.0/24'] };
+const withPolicies = (...policies: RoutePolicy[]) => ({ options: { policies } });
+
+it.each([
+  ...['192.0.2.1', '0.0.0.0/0', '::1', '2001:db8::/128', '::ffff:192.0.2.1'].map((text) => [text, true] as const),
+  ...['192.0.2', '192.0.2.256', '192.0.02.1', '10.0.0.0/33', '::/129', '1:2', '10.0.0.0/', 'fe80::1%eth0'].map(
+    (text) => [text, false] as const,
+  ),
+])('%s is an address range: %s', (text, isValid) => {
+  expect(isAddressRange(text)).toBe(isValid);
+});
+
+describe('the options of a route', () => {
+  const from020: RouteOptions = { ...defaultRouteOptions, maxBodyBytes: LEGACY_MAX_BODY_BYTES };
+  const fallback = { status: 503 };
+  const merged = (before: RouteOptions | undefined, change: NonNullable<RouteRequest['options']>) =>
+    effectiveOptions(mergeOptions(before, change, true));
+
+  it('have no body limit unless a user sets one, even if it equals the old default', () => {
+    expect(merged(undefined, {}).maxBodyBytes).toBe(0);
+    expect(merged(from020, { sticky: true }).maxBodyBytes).toBe(0);
+    expect(merged({ ...from020, maxBodyBytes: 1_024 }, {}).maxBodyBytes).toBe(1_024);
+    const chosen = mergeOptions(from020, { maxBodyBytes: LEGACY_MAX_BODY_BYTES }, true);
+    expect(merged(chosen, { sticky: true }).maxBodyBytes).toBe(LEGACY_MAX_BODY_BYTES);
+  });
+
+  it.each([
+    ['a plain route from 0.2.0', from020, {}, false],
+    ['one with a fallback', { ...from020, fallback }, { sticky: true }, true],
+    ['one with its own breaker', { ...from020, breakerFailures: 2 }, {}, true],
+    ['one that gets its fallback now', from020, { fallback }, false],
+    ['one that is told to stop', { ...from020, fallback }, { breakerStatuses: [] }, false],
+    ['a new route with a fallback', undefined, { fallback, breakerFailures: 2 }, false],
+  ])('%s counts statuses: $3', (_which, before, change, isCounted) => {
+    expect(merged(before, change).breakerStatuses ?? []).toEqual(isCounted ? ['5xx'] : []);
+  });
+
+  it('redirect automatically only on a new route whose user has not decided', () => {
+    const created = mergeOptions(undefined, {}, true);
+    expect(merged(created, { sticky: true }).autoRedirectHttps).toBe(true);
+    for (const options of [
+      merged(from020, {}),
+      merged(undefined, { redirectHttps: false }),
+      merged(created, { redirectHttps: true }),
+    ])
+      expect(options).not.toHaveProperty('autoRedirectHttps');
+  });
+
+  it('use no new field by default while a member runs 0.2.0', () => {
+    const change = { fallback, maxBodyBytes: LEGACY_MAX_BODY_BYTES };
+    expect(mergeOptions(undefined, change, false)).toEqual({ ...defaultRouteOptions, ...change });
+    const world = worldWithApps();
+    expect(add(world, 'shop', 'a.test:80').options).toEqual(defaultRouteOptions);
+    world.apply([{ key: activeFeatureRecords.key('route-policies'), value: { feature: 'route-policies' } }]);
+    expect(add(world, 'shop', 'b.test:80').options?.autoRedirectHttps).toBe(true);
+  });
+});
+
+describe('a policy', () => {
+  it.each<[RoutePolicy, code: string, field: string]>([
+    [{ path: '/app/../x' }, 'ingress.path-invalid', 'path'],
+    [{ path: '/admin' }, 'policies.path-outside', 'path'],
+    [{ deny: ['10.0.0.0/40'] }, 'policies.range-invalid', 'deny'],
+    [{ maintenance: { allow: ['1.2.3'] } }, 'policies.range-invalid', 'maintenance/allow'],
+    [{ basicAuth: [{ name: 'ann' }] }, 'policies.password-required', 'basicAuth/0'],
+    [{ basicAuth: [{ name: 'ann', password: 'plain' }] }, 'policies.password-required', 'basicAuth/0'],
+    [{ basicAuth: [{ name: 'ann', passwordHash: '{PLAIN}x' }] }, 'policies.hash-invalid', 'basicAuth/0'],
+    [{ basicAuth: [{ name: 'ann', passwordHash: HASH.replace('05', '31') }] }, 'policies.hash-invalid', 'basicAuth/0'],
+    [
+      { basicAuth: [{ name: 'ann', passwordHash: `$6$rounds=999999999$salt$${'a'.repeat(86)}` }] },
+      'policies.hash-invalid',
+      'basicAuth/0',
+    ],
+    [{ requestHeaders: { Transfer_Encoding: 'chunked' } }, 'policies.header-reserved', 'requestHeaders'],
+    [{ responseHeaders: { 'Content-Length': '1' } }, 'policies.header-reserved', 'responseHeaders'],
+    [{ redirect: { to: 'javascript:alert(1)' } }, 'policies.redirect-invalid', 'redirect/to'],
+    [{ redirect: { to: '/app/new' } }, 'policies.redirect-loop', 'redirect/to'],
+    [{ redirect: { to: 'https://a.test/app' } }, 'policies.redirect-https', 'redirect/to'],
+    [{ forwardAuth: { app: 'gone', port: 80 } }, 'policies.auth-app-not-found', 'forwardAuth'],
+    [{ forwardAuth: { group: 'other', app: 'login', port: 80 } }, 'policies.auth-app-not-found', 'forwardAuth'],
+  ])('%j is refused with %s', (policy, code, field) => {
+    const world = worldWithApps();
+    world.do({ kind: 'group.put', group: 'other' });
+    world.do({ kind: 'app.put', group: 'other', app: 'login' });
+    world.apply([{ key: ownerRecords.key('group', 'other'), value: { kind: 'group', name: 'other', team: 'other' } }]);
+    expect(
+      world.ask(put('shop', 'a.test/app:80', withPolicies({ path: '/app/z', compress: true }, policy))),
+    ).toMatchObject({
+      codedDetail: { code },
+      fieldErrors: [{ pointer: `/options/policies/1/${field}` }],
+    });
+  });
+
+  it('is stored widest first, and keeps the password of a user who is only named', () => {
+    const world = worldWithApps();
+    add(world, 'shop', 'a.test:80', withPolicies({ path: '/admin', basicAuth: [{ name: 'ann', passwordHash: HASH }] }));
+    const { options } = add(
+      world,
+      'shop',
+      'a.test:80',
+      withPolicies({ path: '/Admin/', basicAuth: [{ name: 'ann' }] }, OFFICE),
+    );
+    expect(options?.policies).toEqual([OFFICE, { path: '/admin', basicAuth: [{ name: 'ann', passwordHash: HASH }] }]);
+    expect(add(world, 'shop', 'a.test:80', { options: { sticky: true } }).options?.policies).toEqual(options?.policies);
+  });
+
+  it('gets the same hash for the same password, and another in another group', async () => {
+    const hash = createPasswordHasher({ firstKey: new Uint8Array(32) });
+    const request = [withPolicies({ basicAuth: [{ name: 'ann', password: 'secret' }] })];
+    const hashed = await hash('web', request);
+    expect(JSON.stringify(hashed)).not.toContain('secret');
+    expect(await hash('web', request)).toEqual(hashed);
+    expect(await hash('other', request)).not.toEqual(hashed);
+  });
+});
+
+describe('a way around a policy for /admin', () => {
+  const strip = { options: { stripPrefix: true } };
+  it.each<[text: string, more: Partial<RouteRequest>, isFound: boolean]>([
+    ['b.test:80', {}, true],
+    ['80', {}, true],
+    ['tcp/8080:80', {}, true],
+    ['tls/b.test:80', {}, true],
+    ['a.test/admin/hook:80', {}, true],
+    ['b.test/x:80', strip, true],
+    ['b.test:80', withPolicies({ allow: ['0.0.0.0/0'] }), true],
+    ['b.test:80', withPolicies({ path: '/admin/users', ...OFFICE }), true],
+    ['b.test:80', withPolicies(OFFICE), false],
+    ['b.test/x:80', { options: { stripPrefix: true, policies: [{ path: '/x/admin', ...OFFICE }] } }, false],
+    ['www.a.test:80', withPolicies({ redirect: { to: 'a.test' } }), false],
+    ['b.test/api:80', {}, false],
+    ['b.test:81', {}, false],
+    ['80', { internal: true }, false],
+  ])('through %s %j is found: %s', (text, more, isFound) => {
+    const world = worldWithApps();
+    const guarded = add(world, 'shop', 'a.test:80', withPolicies({ path: '/admin', ...OFFICE }));
+    const other = add(world, 'shop', text, more);
+    const found = findBypasses(readRouteTable(world).served, world).filter(
+      ({ routeIds }) => routeIds[0] === guarded.id,
+    );
+    expect(found.map(({ routeIds }) => routeIds[1])).toEqual(isFound ? [other.id] : []);
+  });
+
+  it("is found through a published port and another route's fallback", () => {
+    const world = worldWithApps();
+    const spec = { image: 'test:1', memoryBytes: 2 ** 26, ports: [{ container: 80, host: 8_080 }] };
+    world.do({ kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default', replicas: 1, spec });
+    add(world, 'shop', 'a.test:80', withPolicies(OFFICE));
+    add(world, 'blog', 'b.test:80', { options: { fallback: { app: 'shop', port: 80 } } });
+    expect(findBypasses(readRouteTable(world).served, world).map(({ message }) => formatMessage(message))).toEqual([
+      expect.stringContaining('the route b.test:80'),
+      expect.stringContaining('the published port 8080:80'),
+    ]);
+  });
+});
+
+describe('a TLS route', () => {
+  it("shares its name only with its own app's routes", () => {
+    const world = worldWithApps();
+    add(world, 'shop', 'a.test:80');
+    expect(world.ask(put('blog', 'tls/a.test:443'))).toMatchObject({
+      codedDetail: { code: 'ingress.tls-name-shared' },
+    });
+    add(world, 'shop', 'tls/a.test:443');
+    expect(world.ask(put('blog', 'a.test/blog:80'))).toMatchObject({
+      codedDetail: { code: 'ingress.tls-name-shared' },
+    });
+    expect(world.ask(put('shop', 'tls/b.test:443', withPolicies(OFFICE)))).toMatchObject({
+      codedDetail: { code: 'ingress.http-only' },
+    });
+  });
+});
+
+it.each([
+  [{ trustedProxies: ['10.0.0.0/33'] }, 'policies.range-invalid'],
+  [{ proxyProtocolPorts: { http: 8_080 } }, 'ingress.proxy-ports-need-trust'],
+  [{ trustedProxies: ['10.0.0.1'], proxyProtocolPorts: { https: 443 } }, 'ingress.port-http'],
+  [{ trustedProxies: ['10.0.0.1'], proxyProtocolPorts: { http: 5_432 } }, 'ingress.proxy-port-taken'],
+  [{ trustedProxies: ['10.0.0.1'], proxyProtocolPorts: { http: 81, https: 81 } }, 'ingress.proxy-port-taken'],
+])('the ingress settings %j are refused with %s', (change, code) => {
+  const world = worldWithApps();
+  add(world, 'shop', 'tcp/5432');
+  expect(world.ask({ kind: 'ingress.set', ...change })).toMatchObject({ codedDetail: { code } });
+});

@@ -1,0 +1,57 @@
+import type { NetworkContainer, NetworkService, NetworkState } from '../../../../agent/traffic/network/core/network-state.ts';
+import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
+
+/** Creates a ready container of `GROUP/APP` on its group's default network. */
+export function containerAt(
+  address: string,
+  service: string,
+  fields: Partial<NetworkContainer> = {},
+): NetworkContainer {
+  const [group = '', app = ''] = service.split('/');
+  return {
+    id: address as ContainerId,
+    hostId: 'h1' as HostId,
+    address,
+    group,
+    app,
+    networks: [`${group}/default`],
+    cluster: 'default',
+    replica: 0,
+    version: 1,
+    isReady: true,
+    isInternal: false,
+    isHostMode: false,
+    ...fields,
+  };
+}
+
+/** Creates the service `GROUP/APP` on its group's default network, with endpoints at these addresses. */
+export function serviceOf(
+  service: string,
+  endpoints: readonly string[],
+  fields: Partial<NetworkService> = {},
+): NetworkService {
+  const [group = '', app = ''] = service.split('/');
+  const endpoint = { hostId: 'h1' as HostId, replica: 0, version: 1, weight: 1, isCanary: false };
+  return {
+    group,
+    app,
+    networks: [{ name: `${group}/default` }],
+    endpoints: endpoints.map((address) => ({ ...endpoint, containerId: address as ContainerId, address })),
+    ...fields,
+  };
+}
+
+export const stateOf = (subnet: string, fields: Partial<NetworkState>): NetworkState => ({
+  range: '10.0.0.0/15',
+  serviceRange: '10.1.0.0/16',
+  subnet,
+  port: 7_423,
+  mtu: 1_420,
+  peers: [],
+  containers: [],
+  services: [],
+  portForwards: [],
+  proxyRedirects: [],
+  ...fields,
+});

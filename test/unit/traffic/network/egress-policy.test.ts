@@ -1,0 +1,67 @@
+import { expect, it } from 'vitest';
+import { roleNeededFor } from '../../../../agent/foundation/access/core/roles.ts';
+import { legacyAccessChecks, policyOf } from '../../../../agent/traffic/network/core/egress-policy.ts';
+import { deleteNetwork } from '../../../../agent/traffic/network/core/networks.ts';
+import { newWorld } from '../../../framework/model-world.ts';
+
+const names = { group: 'web', app: 'shop' };
+const legacy = { ...names, appUid: 'ap_01' };
+const transfer = { kind: 'owner.set', type: 'group', name: 'web', team: 'red', from: null } as const;
+
+function setUp() {
+  const world = newWorld();
+  world.do({ kind: 'team.put', team: 'red' });
+  world.do({ kind: 'network.create', network: 'backend' });
+  for (const app of ['shop', 'new']) world.do({ kind: 'app.put', group: 'web', app });
+  world.change('apps/web/shop', { uid: legacy.appUid });
+  return { world, egress: () => policyOf(world, legacy, ['default', 'backend']).egress };
+}
+
+it.each([
+  ['an admin confirms it', { kind: 'network-exceptions.set', ...names, canReachMetadata: true }, true],
+  ['an admin blocks it', { kind: 'network-exceptions.set', ...names, canReachMetadata: false }, false],
+  ['it gets a team', transfer, false],
+] as const)('reports the metadata access of an app from 0.2.0 until %s', (_what, command, canReachMetadata) => {
+  const { world, egress } = setUp();
+  world.do({ kind: 'network-exceptions.set', ...names, canUseAnyAddress: true });
+  expect(egress()?.canReachMetadata).toBe(true);
+  expect(legacyAccessChecks(world, 'h1')).toMatchObject([
+    { isWarning: true, detail: expect.stringContaining(': web/shop.') },
+  ]);
+  world.do(command);
+  expect(egress()?.canReachMetadata).toBe(canReachMetadata);
+  expect(legacyAccessChecks(world, 'h1')).toEqual([]);
+});
+
+it("does not let a team lift its list or its network's", () => {
+  const { world, egress } = setUp();
+  expect([roleNeededFor('egress.set'), roleNeededFor('network-exceptions.set')]).toEqual([undefined, undefined]);
+  world.do(transfer);
+  world.do({ kind: 'egress.set', type: 'team', name: 'red', allowList: ['10.0.0.0/8'] });
+  world.do({ kind: 'egress.set', type: 'network', name: 'backend', allowList: [] });
+  const deletion = { kind: 'network.delete', network: 'backend' } as const;
+  const verdict = deleteNetwork(deletion, world, { ...world.context(), actor: { id: 'ann', role: 'member' } });
+  world.apply(verdict.ok ? verdict.writes : []);
+  world.do({ kind: 'network.create', network: 'backend' });
+  expect(egress()?.allowLists).toEqual([['10.0.0.0/8'], []]);
+  world.do(deletion);
+  expect(egress()?.allowLists).toEqual([['10.0.0.0/8']]);
+});
+
+it.each([
+  'example.com',
+  '::1',
+  '10.0.0.1/33',
+  '010.0.0.1',
+  '10.0.0.1:0',
+  '10.0.0.1:65536',
+  '10.0.0.1:9-8',
+  '10.0.0.1\n',
+  '169.254.169.254:80',
+])('refuses the destination %j', (text) => {
+  const allowList = ['0.0.0.0/0:1-65535/udp', text];
+  expect(setUp().world.ask({ kind: 'egress.set', type: 'team', name: 'red', allowList })).toMatchObject({
+    code: 'invalid-request',
+    fieldErrors: [{ pointer: '/allowList/1' }],
+  });
+});
