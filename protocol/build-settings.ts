@@ -1,6 +1,6 @@
 import { deployedApps } from './build-summary.ts';
-import type { BuildDefinitionSpec, BuildRecipe, GitAuth } from './schemas/stacks/build-definition.ts';
 import type { Problem } from './schemas/foundation/common.ts';
+import type { BuildDefinitionSpec, BuildRecipe, GitAuth } from './schemas/stacks/build-definition.ts';
 import { parseBytes, parseCores, parseDuration, writeBytes, writeCores, writeDuration } from './units.ts';
 
 const written = (value: number | undefined, write: (value: number) => string) =>

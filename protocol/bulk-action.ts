@@ -1,5 +1,5 @@
-import type { SelectedApp } from './schemas/workloads/app-selection.ts';
 import type { Operation } from './schemas/foundation/operation.ts';
+import type { SelectedApp } from './schemas/workloads/app-selection.ts';
 
 export const DEFAULT_PARALLEL = 4;
 const POLL_MS = 500;

@@ -1,12 +1,12 @@
 import { exitCodes } from '../../protocol/errors.ts';
+import { rebootDefaults } from '../../protocol/schemas/fleet/reboot.ts';
+import { releaseLimits } from '../../protocol/schemas/fleet/release.ts';
 import {
   type AppOperation,
   isAppOperation,
   type MeshUpgrade,
   type Operation,
 } from '../../protocol/schemas/foundation/operation.ts';
-import { rebootDefaults } from '../../protocol/schemas/fleet/reboot.ts';
-import { releaseLimits } from '../../protocol/schemas/fleet/release.ts';
 import { CliError, exitCodeOf, formatProblem, nextStep } from './cli-error.ts';
 import type { Api } from './client/api.ts';
 import { reconnecting } from './client/reconnect.ts';

@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 import { API_ADDRESS_PATTERN } from '../../protocol/schemas/foundation/host.ts';
-import { isServerName } from '../traffic/certificates/core/names.ts';
-import type { ListenAt } from '../images/registry/thread/image-thread-contract.ts';
 import { hostInAddress } from '../foundation/mesh/core/host-in-address.ts';
+import type { ListenAt } from '../images/registry/thread/image-thread-contract.ts';
+import { isServerName } from '../traffic/certificates/core/names.ts';
 
 const pattern = new RegExp(API_ADDRESS_PATTERN);
 

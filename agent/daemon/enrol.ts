@@ -9,6 +9,7 @@ import type { CredentialRecord } from '../../protocol/schemas/foundation/credent
 import type { MemberRecord } from '../../protocol/schemas/foundation/member.ts';
 import { parseJoinToken } from '../../protocol/token.ts';
 import { PROTOCOL_VERSION } from '../../protocol/version.ts';
+import { releaseKeyRecord } from '../fleet/releases/records.ts';
 import { credentialRecords } from '../foundation/access/records.ts';
 import { MESH_KEY_BYTES } from '../foundation/catalog/secret-cipher.ts';
 import { activeFeatureRecords, memberRecords, networkSettingsRecord } from '../foundation/hosts/records.ts';
@@ -25,7 +26,6 @@ import { dialJoin } from '../foundation/mesh/libp2p/join.ts';
 import { storeRecords } from '../foundation/mesh/mesh-disk.ts';
 import { findOverlappingRoute } from '../traffic/network/core/address-range.ts';
 import { readHostRoutes } from '../traffic/network/host-routes.ts';
-import { releaseKeyRecord } from '../fleet/releases/records.ts';
 import { type AgentConfig, multiaddrOf } from './config.ts';
 import { dataFiles, type MeshFile, writeAdminToken, writeMeshFile, writeMeshKey } from './data-dir.ts';
 import { writeKnownPeers } from './known-peers.ts';

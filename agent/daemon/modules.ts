@@ -1,78 +1,96 @@
 import type { HostId } from '../../protocol/ids.ts';
-import { accessModule, createAccessModule } from '../foundation/access/index.ts';
-import type { VolumePlacement } from '../workloads/apps/core/deploy/version-volumes.ts';
-import { type AppsUpcalls, appsModule, createAppsModule } from '../workloads/apps/index.ts';
-import { auditModule, createAuditModule } from '../foundation/audit/index.ts';
-import { autoscalingModule, createAutoscalingModule } from '../stacks/autoscaling/index.ts';
 import { createDrillsModule, drillsModule } from '../data/backups/drills/index.ts';
 import { backupsModule, createBackupsModule } from '../data/backups/index.ts';
 import { createOffsiteModule, type OffsiteAdapters, offsiteModule } from '../data/backups/offsite/index.ts';
 import { createRecoveryModule, recoveryModule } from '../data/backups/recovery/index.ts';
 import { createStackBackupsModule, stackBackupsModule } from '../data/backups/stacks/index.ts';
-import { type BlobsUpcalls, blobsModule, createBlobsModule } from '../images/blobs/index.ts';
+import { createDatabasesModule, databasesModule } from '../data/databases/index.ts';
+import { createForksModule, forksModule } from '../data/forks/index.ts';
+import { createLinksModule, linksModule } from '../data/links/index.ts';
+import type { PreviewsAdapters } from '../data/previews/deps.ts';
+import { createPreviewsModule, previewsModule } from '../data/previews/index.ts';
 import { bootstrapModule, createBootstrapModule } from '../fleet/bootstrap/index.ts';
+import {
+  createMachinePoolsModule,
+  type MachinePoolsAdapters,
+  machinePoolsModule,
+} from '../fleet/machine-pools/index.ts';
+import { createRebootsModule, type RebootsAdapters, rebootsModule } from '../fleet/reboots/index.ts';
+import { createReleasesModule, type ReleasesAdapters, releasesModule } from '../fleet/releases/index.ts';
+import { createWhatIfModule, type WhatIfAdapters, whatIfModule } from '../fleet/whatif/index.ts';
+import { createWorkersModule } from '../fleet/workers/index.ts';
+import { accessModule, createAccessModule } from '../foundation/access/index.ts';
+import { auditModule, createAuditModule } from '../foundation/audit/index.ts';
+import { type CommandDefinition, CommandTable } from '../foundation/catalog/core/command.ts';
+import { type AnyRecordKind, retentionRulesOf } from '../foundation/catalog/core/record-kind.ts';
+import { type CatalogModuleDeps, catalogModule, createCatalogModule } from '../foundation/catalog/index.ts';
+import type { BriefPauses } from '../foundation/docker/brief-pauses.ts';
+import { createEventsModule, eventsModule } from '../foundation/events/index.ts';
+import { createHostsModule, type HostsAdapters, type HostsUpcalls, hostsModule } from '../foundation/hosts/index.ts';
+import type { Routes } from '../foundation/http/route-context.ts';
+import { createKeysModule, keysModule } from '../foundation/keys/index.ts';
+import { createMeshModule, type MeshModuleDeps } from '../foundation/mesh/index.ts';
+import { createOperationsModule, operationsModule } from '../foundation/operations/index.ts';
+import { createUsersModule, usersModule } from '../foundation/users/index.ts';
+import { createDiagnosticsModule, type DiagnosticsAdapters, diagnosticsModule } from '../health/diagnostics/index.ts';
+import {
+  createNotificationsModule,
+  type NotificationsAdapters,
+  notificationsModule,
+} from '../health/notifications/index.ts';
+import { type BlobsUpcalls, blobsModule, createBlobsModule } from '../images/blobs/index.ts';
+import {
+  createRegistryModule,
+  type ImagesAdapters,
+  type RegistryModuleDeps,
+  registryModule,
+} from '../images/registry/index.ts';
+import { createFilesModule, filesModule } from '../inspection/files/index.ts';
+import { createJobsModule, jobsModule } from '../inspection/jobs/index.ts';
+import { createLogsModule, type LogsAdapters, logsModule } from '../inspection/logs/index.ts';
+import { createMetricsModule, type MetricsAdapters, metricsModule } from '../inspection/metrics/index.ts';
+import { createSshModule, type SshAdapters, sshModule } from '../inspection/ssh/index.ts';
+import { createTerminalModule, terminalModule } from '../inspection/terminal/index.ts';
+import { autoscalingModule, createAutoscalingModule } from '../stacks/autoscaling/index.ts';
 import type { BuildsAdapters } from '../stacks/builds/deps.ts';
 import { createGitStacksModule, gitStacksModule } from '../stacks/builds/git-stacks/index.ts';
 import { buildsModule, createBuildsModule } from '../stacks/builds/index.ts';
 import { isDeployedByBuild } from '../stacks/builds/triggers/core/deploy-target.ts';
 import { buildTriggersModule, createBuildTriggersModule } from '../stacks/builds/triggers/index.ts';
-import { type CommandDefinition, CommandTable } from '../foundation/catalog/core/command.ts';
-import { type AnyRecordKind, retentionRulesOf } from '../foundation/catalog/core/record-kind.ts';
-import { type CatalogModuleDeps, catalogModule, createCatalogModule } from '../foundation/catalog/index.ts';
+import { createDeploysModule, deploysModule } from '../stacks/deploys/index.ts';
+import { createStackSnapshotsModule, stackSnapshotsModule } from '../stacks/deploys/snapshots/index.ts';
+import { createSleepModule, sleepModule } from '../stacks/sleep/index.ts';
+import { createTemplatesModule, templatesModule } from '../stacks/templates/index.ts';
+import { createDisksModule, type DisksAdapters, disksModule } from '../storage/disks/index.ts';
+import { createSnapshotsModule, snapshotsModule } from '../storage/snapshots/index.ts';
+import { createStandbysModule, standbysModule } from '../storage/standbys/index.ts';
+import { createVolumesModule, type VolumesAdapters, volumesModule } from '../storage/volumes/index.ts';
+import { createIntegrityModule, integrityModule } from '../tenancy/integrity/index.ts';
+import { createQuotasModule, quotasModule } from '../tenancy/quotas/index.ts';
+import { mayBuildUnconfined } from '../tenancy/teams/core/grants.ts';
+import { isolationGuard } from '../tenancy/teams/core/isolation-guard.ts';
+import { needsOfStack } from '../tenancy/teams/core/stack-needs.ts';
+import { createTeamsModule, teamsModule } from '../tenancy/teams/index.ts';
 import {
   type CertificatesAdapters,
   type CertificatesModuleDeps,
   certificatesModule,
   createCertificatesModule,
 } from '../traffic/certificates/index.ts';
-import { createDatabasesModule, databasesModule } from '../data/databases/index.ts';
-import { createDiagnosticsModule, type DiagnosticsAdapters, diagnosticsModule } from '../health/diagnostics/index.ts';
-import { createDisksModule, type DisksAdapters, disksModule } from '../storage/disks/index.ts';
 import { createDnsModule, type DnsAdapters, dnsModule } from '../traffic/dns/index.ts';
-import type { BriefPauses } from '../foundation/docker/brief-pauses.ts';
-import { createEventsModule, eventsModule } from '../foundation/events/index.ts';
-import { createFilesModule, filesModule } from '../inspection/files/index.ts';
-import { createForksModule, forksModule } from '../data/forks/index.ts';
-import { createHostsModule, type HostsAdapters, type HostsUpcalls, hostsModule } from '../foundation/hosts/index.ts';
-import type { Routes } from '../foundation/http/route-context.ts';
-import { createImagesModule, type ImagesAdapters, type ImagesModuleDeps, imagesModule } from '../images/registry/index.ts';
 import { createFloatingModule, floatingModule } from '../traffic/ingress/floating/index.ts';
 import { createIngressModule, type IngressAdapters, ingressModule } from '../traffic/ingress/index.ts';
-import { createIntegrityModule, integrityModule } from '../tenancy/integrity/index.ts';
-import { createJobsModule, jobsModule } from '../inspection/jobs/index.ts';
-import { createKeysModule, keysModule } from '../foundation/keys/index.ts';
-import { createLinksModule, linksModule } from '../data/links/index.ts';
-import { createLogsModule, type LogsAdapters, logsModule } from '../inspection/logs/index.ts';
-import { createMachinePoolsModule, type MachinePoolsAdapters, machinePoolsModule } from '../fleet/machine-pools/index.ts';
-import { createMeshModule, type MeshModuleDeps } from '../foundation/mesh/index.ts';
-import { createMetricsModule, type MetricsAdapters, metricsModule } from '../inspection/metrics/index.ts';
 import { createNetworkModule, type NetworkAdapters, networkModule } from '../traffic/network/index.ts';
-import { createNotificationsModule, type NotificationsAdapters, notificationsModule } from '../health/notifications/index.ts';
-import { createOperationsModule, operationsModule } from '../foundation/operations/index.ts';
+import type { VolumePlacement } from '../workloads/apps/core/deploy/version-volumes.ts';
+import { type AppsUpcalls, appsModule, createAppsModule } from '../workloads/apps/index.ts';
 import type { HostView } from '../workloads/placement/core/filter.ts';
-import type { PreviewsAdapters } from '../data/previews/deps.ts';
-import { createPreviewsModule, previewsModule } from '../data/previews/index.ts';
-import { createQuotasModule, quotasModule } from '../tenancy/quotas/index.ts';
-import { createRebootsModule, type RebootsAdapters, rebootsModule } from '../fleet/reboots/index.ts';
-import { createReleasesModule, type ReleasesAdapters, releasesModule } from '../fleet/releases/index.ts';
-import { createRuntimeModule, type RuntimeAdapters, type RuntimeUpcalls, runtimeModule } from '../workloads/runtime/index.ts';
+import {
+  createRuntimeModule,
+  type RuntimeAdapters,
+  type RuntimeUpcalls,
+  runtimeModule,
+} from '../workloads/runtime/index.ts';
 import { createSecretsModule, type SecretsAdapters, secretsModule } from '../workloads/secrets/index.ts';
-import { createSleepModule, sleepModule } from '../stacks/sleep/index.ts';
-import { createSnapshotsModule, snapshotsModule } from '../storage/snapshots/index.ts';
-import { createSshModule, type SshAdapters, sshModule } from '../inspection/ssh/index.ts';
-import { createStacksModule, stacksModule } from '../stacks/deploys/index.ts';
-import { createStackSnapshotsModule, stackSnapshotsModule } from '../stacks/deploys/snapshots/index.ts';
-import { createStandbysModule, standbysModule } from '../storage/standbys/index.ts';
-import { mayBuildUnconfined } from '../tenancy/teams/core/grants.ts';
-import { isolationGuard } from '../tenancy/teams/core/isolation-guard.ts';
-import { needsOfStack } from '../tenancy/teams/core/stack-needs.ts';
-import { createTeamsModule, teamsModule } from '../tenancy/teams/index.ts';
-import { createTemplatesModule, templatesModule } from '../stacks/templates/index.ts';
-import { createTerminalModule, terminalModule } from '../inspection/terminal/index.ts';
-import { createUsersModule, usersModule } from '../foundation/users/index.ts';
-import { createVolumesModule, type VolumesAdapters, volumesModule } from '../storage/volumes/index.ts';
-import { createWhatIfModule, type WhatIfAdapters, whatIfModule } from '../fleet/whatif/index.ts';
-import { createWorkersModule } from '../fleet/workers/index.ts';
 import { ModuleList } from './module-list.ts';
 
 /** Everything that an agent needs from outside: real adapters in production, fakes in the simulator. */
@@ -105,7 +123,7 @@ export type Adapters = MeshModuleDeps &
 export type Upcalls = Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'watchHostLoss' | 'recordEvent'> &
   HostsUpcalls &
   BlobsUpcalls &
-  Pick<ImagesModuleDeps, 'acquireNamespace' | 'versionsOnWorker'> &
+  Pick<RegistryModuleDeps, 'acquireNamespace' | 'versionsOnWorker'> &
   AppsUpcalls &
   Pick<CertificatesModuleDeps, 'challengeZones'> &
   RuntimeUpcalls;
@@ -119,87 +137,97 @@ type Base = Adapters &
     readonly volumePlacement: () => VolumePlacement;
   };
 
-/** All modules, by folder. Each may import only those before it. They start in this order, and stop in reverse. */
+/** All modules, by area and folder. Each may import only those before it. They start in this order, and stop in reverse. */
 export const modules = ModuleList.of<Base>()
-  .library('lib')
-  .library('docker')
-  .add('mesh', {}, createMeshModule)
-  .add('catalog', catalogModule, (deps) => createCatalogModule({ ...deps, ...deps.upcalls }))
-  .library('http')
-  .add('access', accessModule, createAccessModule)
-  .add('users', usersModule, createUsersModule)
-  .add('events', eventsModule, createEventsModule)
-  .add('hosts', hostsModule, (deps) => createHostsModule({ ...deps, tunnelAddressOf: deps.upcalls.tunnelAddressOf }))
-  .add('operations', operationsModule, createOperationsModule)
-  .add('keys', keysModule, createKeysModule)
-  .add('audit', auditModule, createAuditModule)
-  .library('placement')
-  .add('runtime', runtimeModule, (deps) => createRuntimeModule({ ...deps, ...deps.upcalls }))
-  .add('apps', appsModule, (deps) => createAppsModule({ ...deps, ...deps.upcalls }))
-  .add('secrets', secretsModule, createSecretsModule)
-  .add('blobs', blobsModule, (deps) => createBlobsModule({ ...deps, ...deps.upcalls }))
-  .add('images', imagesModule, (deps) => createImagesModule({ ...deps, ...deps.upcalls }))
-  .add('volumes', volumesModule, createVolumesModule)
-  .add('snapshots', snapshotsModule, createSnapshotsModule)
-  .add('disks', disksModule, createDisksModule)
-  .add('releases', releasesModule, createReleasesModule)
-  .add('network', networkModule, createNetworkModule)
-  .add('standbys', standbysModule, createStandbysModule)
-  .add('certificates', certificatesModule, (deps) => createCertificatesModule({ ...deps, ...deps.upcalls }))
-  .add('ingress', ingressModule, createIngressModule)
-  .add('ingress/floating', floatingModule, createFloatingModule)
-  .add('dns', dnsModule, createDnsModule)
-  .add('logs', logsModule, createLogsModule)
-  .add('jobs', jobsModule, createJobsModule)
-  .add('terminal', terminalModule, createTerminalModule)
-  .add('files', filesModule, createFilesModule)
-  .add('ssh', sshModule, (deps, _earlier, { shells }) => createSshModule({ ...deps, shells }))
-  .add('metrics', metricsModule, (deps, earlier) =>
+  .library('foundation/lib')
+  .library('foundation/docker')
+  .add('foundation/mesh', {}, createMeshModule)
+  .add('foundation/catalog', catalogModule, (deps) => createCatalogModule({ ...deps, ...deps.upcalls }))
+  .library('foundation/http')
+  .add('foundation/access', accessModule, createAccessModule)
+  .add('foundation/users', usersModule, createUsersModule)
+  .add('foundation/events', eventsModule, createEventsModule)
+  .add('foundation/hosts', hostsModule, (deps) =>
+    createHostsModule({ ...deps, tunnelAddressOf: deps.upcalls.tunnelAddressOf }),
+  )
+  .add('foundation/operations', operationsModule, createOperationsModule)
+  .add('foundation/keys', keysModule, createKeysModule)
+  .add('foundation/audit', auditModule, createAuditModule)
+  .library('workloads/placement')
+  .add('workloads/runtime', runtimeModule, (deps) => createRuntimeModule({ ...deps, ...deps.upcalls }))
+  .add('workloads/apps', appsModule, (deps) => createAppsModule({ ...deps, ...deps.upcalls }))
+  .add('workloads/secrets', secretsModule, createSecretsModule)
+  .add('images/blobs', blobsModule, (deps) => createBlobsModule({ ...deps, ...deps.upcalls }))
+  .add('images/registry', registryModule, (deps) => createRegistryModule({ ...deps, ...deps.upcalls }))
+  .add('storage/volumes', volumesModule, createVolumesModule)
+  .add('storage/snapshots', snapshotsModule, createSnapshotsModule)
+  .add('storage/disks', disksModule, createDisksModule)
+  .add('storage/standbys', standbysModule, createStandbysModule)
+  .add('traffic/network', networkModule, createNetworkModule)
+  .add('traffic/certificates', certificatesModule, (deps) => createCertificatesModule({ ...deps, ...deps.upcalls }))
+  .add('traffic/ingress', ingressModule, createIngressModule)
+  .add('traffic/ingress/floating', floatingModule, createFloatingModule)
+  .add('traffic/dns', dnsModule, createDnsModule)
+  .add('inspection/logs', logsModule, createLogsModule)
+  .add('inspection/jobs', jobsModule, createJobsModule)
+  .add('inspection/terminal', terminalModule, createTerminalModule)
+  .add('inspection/files', filesModule, createFilesModule)
+  .add('inspection/ssh', sshModule, (deps, _earlier, { shells }) => createSshModule({ ...deps, shells }))
+  .add('inspection/metrics', metricsModule, (deps, earlier) =>
     createMetricsModule({ ...deps, moduleMetrics: earlier.flatMap(({ metrics = [] }) => metrics) }),
   )
-  .add('autoscaling', autoscalingModule, createAutoscalingModule)
-  .add('databases', databasesModule, (deps, _earlier, platform) => createDatabasesModule({ ...deps, platform }))
-  .add('stacks', stacksModule, (deps, _earlier, platform) =>
-    createStacksModule({ ...deps, needsOfStack, platform, isDeployedByBuild }),
+  .add('stacks/autoscaling', autoscalingModule, createAutoscalingModule)
+  .add('stacks/deploys', deploysModule, (deps, _earlier, platform) =>
+    createDeploysModule({ ...deps, needsOfStack, platform, isDeployedByBuild }),
   )
-  .add('stacks/snapshots', stackSnapshotsModule, (deps, _earlier, platform) =>
+  .add('stacks/deploys/snapshots', stackSnapshotsModule, (deps, _earlier, platform) =>
     createStackSnapshotsModule({ ...deps, platform }),
   )
-  .add('sleep', sleepModule, createSleepModule)
-  .add('links', linksModule, (deps, _earlier, platform) => createLinksModule({ ...deps, platform, isDeployedByBuild }))
-  .add('builds', buildsModule, (deps) =>
+  .add('stacks/sleep', sleepModule, createSleepModule)
+  .add('stacks/builds', buildsModule, (deps) =>
     createBuildsModule({ ...deps, acquireNamespace: deps.upcalls.acquireNamespace, mayBuildUnconfined }),
   )
-  .add('builds/triggers', buildTriggersModule, (deps, _earlier, platform) =>
+  .add('stacks/builds/triggers', buildTriggersModule, (deps, _earlier, platform) =>
     createBuildTriggersModule({ ...deps, platform }),
   )
-  .add('builds/git-stacks', gitStacksModule, (deps, _earlier, platform) =>
+  .add('stacks/builds/git-stacks', gitStacksModule, (deps, _earlier, platform) =>
     createGitStacksModule({ ...deps, platform, isDeployedByBuild }),
   )
-  .add('templates', templatesModule, createTemplatesModule)
-  .add('quotas', quotasModule, createQuotasModule)
-  .add('integrity', integrityModule, createIntegrityModule)
-  .add('teams', teamsModule, createTeamsModule)
-  .add('forks', forksModule, (deps, _earlier, platform) => createForksModule({ ...deps, platform, isDeployedByBuild }))
-  .add('previews', previewsModule, (deps, _earlier, platform) =>
+  .add('stacks/templates', templatesModule, createTemplatesModule)
+  .add('tenancy/quotas', quotasModule, createQuotasModule)
+  .add('tenancy/integrity', integrityModule, createIntegrityModule)
+  .add('tenancy/teams', teamsModule, createTeamsModule)
+  .add('data/databases', databasesModule, (deps, _earlier, platform) => createDatabasesModule({ ...deps, platform }))
+  .add('data/links', linksModule, (deps, _earlier, platform) =>
+    createLinksModule({ ...deps, platform, isDeployedByBuild }),
+  )
+  .add('data/forks', forksModule, (deps, _earlier, platform) =>
+    createForksModule({ ...deps, platform, isDeployedByBuild }),
+  )
+  .add('data/previews', previewsModule, (deps, _earlier, platform) =>
     createPreviewsModule({ ...deps, platform, isDeployedByBuild }),
   )
-  .add('diagnostics', diagnosticsModule, (deps, _earlier, platform) => createDiagnosticsModule({ ...deps, platform }))
-  .add('bootstrap', bootstrapModule, createBootstrapModule)
-  .add('machine-pools', machinePoolsModule, createMachinePoolsModule)
-  .add('backups/offsite', offsiteModule, createOffsiteModule)
-  .add('backups', backupsModule, createBackupsModule)
-  .add('backups/recovery', recoveryModule, (deps, _earlier, platform) => createRecoveryModule({ ...deps, platform }))
-  .add('backups/stacks', stackBackupsModule, (deps, _earlier, platform) =>
+  .add('data/backups/offsite', offsiteModule, createOffsiteModule)
+  .add('data/backups', backupsModule, createBackupsModule)
+  .add('data/backups/recovery', recoveryModule, (deps, _earlier, platform) =>
+    createRecoveryModule({ ...deps, platform }),
+  )
+  .add('data/backups/stacks', stackBackupsModule, (deps, _earlier, platform) =>
     createStackBackupsModule({ ...deps, platform, isDeployedByBuild }),
   )
-  .add('backups/drills', drillsModule, (deps, _earlier, platform) =>
+  .add('data/backups/drills', drillsModule, (deps, _earlier, platform) =>
     createDrillsModule({ ...deps, platform, isDeployedByBuild }),
   )
-  .add('workers', {}, createWorkersModule)
-  .add('whatif', whatIfModule, createWhatIfModule)
-  .add('reboots', rebootsModule, createRebootsModule)
-  .add('notifications', notificationsModule, (deps, _earlier, platform) =>
+  .add('fleet/releases', releasesModule, createReleasesModule)
+  .add('fleet/bootstrap', bootstrapModule, createBootstrapModule)
+  .add('fleet/machine-pools', machinePoolsModule, createMachinePoolsModule)
+  .add('fleet/workers', {}, createWorkersModule)
+  .add('fleet/whatif', whatIfModule, createWhatIfModule)
+  .add('fleet/reboots', rebootsModule, createRebootsModule)
+  .add('health/diagnostics', diagnosticsModule, (deps, _earlier, platform) =>
+    createDiagnosticsModule({ ...deps, platform }),
+  )
+  .add('health/notifications', notificationsModule, (deps, _earlier, platform) =>
     createNotificationsModule({ ...deps, platform }),
   );
 

@@ -14,6 +14,7 @@ import { loadIdentity } from '../foundation/mesh/libp2p/identity.ts';
 import type { AgentConfig } from './config.ts';
 import { dataFiles } from './data-dir.ts';
 import { enrol, firstMember } from './enrol.ts';
+import { recordKinds } from './modules.ts';
 import { checkRange, openImages, writeKeys } from './restore.ts';
 
 export interface OffsiteRestore {

@@ -14,8 +14,12 @@ import { Screen } from './screen.tsx';
 import { registerShortcuts } from './shortcuts.tsx';
 import { SignIn } from './sign-in.tsx';
 
-const AcceptInvitation = lazy(async () => (await import('../screens/foundation/users/accept-invitation.tsx')).AcceptInvitation);
-const RequiredSetup = lazy(async () => (await import('../screens/foundation/users/second-factor-setup.tsx')).RequiredSetup);
+const AcceptInvitation = lazy(
+  async () => (await import('../screens/foundation/users/accept-invitation.tsx')).AcceptInvitation,
+);
+const RequiredSetup = lazy(
+  async () => (await import('../screens/foundation/users/second-factor-setup.tsx')).RequiredSetup,
+);
 const OtherChanges = lazy(async () => (await import('../screens/stacks/changes/changes-bar.tsx')).OtherChanges);
 const RouteSignIn = lazy(async () => (await import('../screens/traffic/network/route-sign-in.tsx')).RouteSignIn);
 

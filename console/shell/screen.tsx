@@ -12,7 +12,9 @@ const AppScreen = lazy(async () => (await import('../screens/workloads/apps/app.
 const AppsScreen = lazy(async () => (await import('../screens/workloads/apps/apps.tsx')).AppsScreen);
 const AuditScreen = lazy(async () => (await import('../screens/foundation/audit/audit.tsx')).AuditScreen);
 const BuildScreens = lazy(async () => (await import('../screens/stacks/builds/build-screens.tsx')).BuildScreens);
-const ContainerScreen = lazy(async () => (await import('../screens/workloads/containers/container.tsx')).ContainerScreen);
+const ContainerScreen = lazy(
+  async () => (await import('../screens/workloads/containers/container.tsx')).ContainerScreen,
+);
 const DatabaseScreen = lazy(async () => (await import('../screens/data/databases/database.tsx')).DatabaseScreen);
 const DeployScreen = lazy(async () => (await import('../screens/workloads/deploy/deploy.tsx')).DeployScreen);
 const EventsScreen = lazy(async () => (await import('../screens/foundation/events/events.tsx')).EventsScreen);
@@ -22,8 +24,12 @@ const ImageScreen = lazy(async () => (await import('../screens/images/registry/i
 const ImagesScreen = lazy(async () => (await import('../screens/images/registry/images.tsx')).ImagesScreen);
 const NetworkScreen = lazy(async () => (await import('../screens/traffic/network/network.tsx')).NetworkScreen);
 const NewScreen = lazy(async () => (await import('../screens/stacks/new/new.tsx')).NewScreen);
-const OperationScreen = lazy(async () => (await import('../screens/foundation/operations/operation.tsx')).OperationScreen);
-const OperationsScreen = lazy(async () => (await import('../screens/foundation/operations/operations.tsx')).OperationsScreen);
+const OperationScreen = lazy(
+  async () => (await import('../screens/foundation/operations/operation.tsx')).OperationScreen,
+);
+const OperationsScreen = lazy(
+  async () => (await import('../screens/foundation/operations/operations.tsx')).OperationsScreen,
+);
 const QuotasScreen = lazy(async () => (await import('../screens/tenancy/quotas/quotas.tsx')).QuotasScreen);
 const RepositoryScreen = lazy(async () => (await import('../screens/images/registry/repository.tsx')).RepositoryScreen);
 const RouteScreen = lazy(async () => (await import('../screens/traffic/network/route.tsx')).RouteScreen);
@@ -33,7 +39,9 @@ const StackScreen = lazy(async () => (await import('../screens/stacks/deploys/st
 const StacksScreen = lazy(async () => (await import('../screens/stacks/deploys/stacks.tsx')).StacksScreen);
 const TeamScreen = lazy(async () => (await import('../screens/tenancy/teams/team.tsx')).TeamScreen);
 const TeamsScreen = lazy(async () => (await import('../screens/tenancy/teams/teams.tsx')).TeamsScreen);
-const TemplateScreens = lazy(async () => (await import('../screens/stacks/deploys/templates/templates.tsx')).TemplateScreens);
+const TemplateScreens = lazy(
+  async () => (await import('../screens/stacks/deploys/templates/templates.tsx')).TemplateScreens,
+);
 const TopologyScreen = lazy(async () => (await import('../screens/workloads/topology/topology.tsx')).TopologyScreen);
 const UsersScreen = lazy(async () => (await import('../screens/foundation/users/users.tsx')).UsersScreen);
 const VolumeScreen = lazy(async () => (await import('../screens/storage/volumes/volume.tsx')).VolumeScreen);

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { ApiQuery } from '../../protocol/api-client.ts';
-import type { AccessLogEntry, AccessLogLine, AccessLogNotice } from '../../protocol/schemas/inspection/access-log.ts';
 import type { Problem } from '../../protocol/schemas/foundation/common.ts';
+import type { AccessLogEntry, AccessLogLine, AccessLogNotice } from '../../protocol/schemas/inspection/access-log.ts';
 import { open } from '../api/client.ts';
 import { lineSplitter } from '../api/logs.ts';
 import { problemOf } from '../api/problem.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { AutoscalePolicy, Autoscaler } from '../../protocol/schemas/stacks/autoscale.ts';
 import type { Event } from '../../protocol/schemas/foundation/event.ts';
+import type { AutoscalePolicy, Autoscaler } from '../../protocol/schemas/stacks/autoscale.ts';
 import { containersOf, itemsOf } from '../../test/framework/deploys.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import { waitFor } from '../../test/framework/wait.ts';

@@ -1,8 +1,8 @@
 import { encodeMessage } from '../../agent/foundation/mesh/codec/gossip.ts';
 import type { HostId } from '../../protocol/ids.ts';
+import { MeshWorld } from '../../test/sim/foundation/mesh/mesh-world.ts';
 import { calmNetwork, type NetworkOptions } from '../../test/sim/framework/network.ts';
 import { intBetween } from '../../test/sim/framework/rng.ts';
-import { MeshWorld } from '../../test/sim/foundation/mesh/mesh-world.ts';
 import { percentile, round, writeResults } from './lib/results.ts';
 
 /**

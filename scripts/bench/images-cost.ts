@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { rendezvousKey } from '../../agent/images/blobs/core/holders.ts';
 import { rank } from '../../agent/foundation/mesh/core/rendezvous.ts';
+import { rendezvousKey } from '../../agent/images/blobs/core/holders.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { type Blob, imageOf, randomLayer } from '../../test/framework/random-image.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';

@@ -1,13 +1,18 @@
 import { hash } from 'node:crypto';
-import { appRecords } from '../../agent/workloads/apps/records.ts';
-import { LATENCY_BUCKETS_MS } from '../../agent/traffic/ingress/core/proxy-state.ts';
-import { measuredFormat, type Numbers, requestsFormat, usageFormat } from '../../agent/inspection/metrics/core/formats.ts';
+import {
+  measuredFormat,
+  type Numbers,
+  requestsFormat,
+  usageFormat,
+} from '../../agent/inspection/metrics/core/formats.ts';
 import type { UsageSample } from '../../agent/inspection/metrics/core/history.ts';
 import { resolutions } from '../../agent/inspection/metrics/core/range.ts';
 import type { RingFormat } from '../../agent/inspection/metrics/core/ring.ts';
 import { usageValueOf } from '../../agent/inspection/metrics/core/usage-history.ts';
 import { RingFile } from '../../agent/inspection/metrics/ring-file.ts';
 import type { UsageCounters } from '../../agent/inspection/metrics/usage-meter.ts';
+import { LATENCY_BUCKETS_MS } from '../../agent/traffic/ingress/core/proxy-state.ts';
+import { appRecords } from '../../agent/workloads/apps/records.ts';
 import type { MemoryHost } from '../../test/framework/memory-host.ts';
 import type { MemoryMesh } from '../../test/framework/memory-mesh.ts';
 

@@ -6,7 +6,9 @@ const RAW_USE =
   /transport\s*\??\.(call|handle)\b|\b(openStream|handleStream|makeCall|CallHandler|StreamHandler)\b|\bTransport(, |\[)[^>\]]*'(call|handle)'/;
 
 it('modules call other hosts only through defineCall and Calls', () => {
-  const files = sourcesIn('agent').filter((file) => !/^agent\/(cli\/|mesh\/(libp2p\/|transport))/.test(file));
+  const files = sourcesIn('agent').filter(
+    (file) => !/^agent\/(cli\/|foundation\/mesh\/(libp2p\/|transport))/.test(file),
+  );
   expect(files.filter((file) => RAW_USE.test(codeOf(file)))).toEqual([
     'agent/foundation/mesh/calls.ts',
     'agent/foundation/mesh/worker/relay.ts',

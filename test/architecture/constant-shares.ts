@@ -10,8 +10,8 @@ export const divided = `
   builds/git-program:QUERIES_WAITING_MAX builds/place-build:BUILDS_PER_HOST_MAX builds/trigger-controller:RUNNING_MAX
   builds/uploaded-contexts:PARALLEL_MAX builds/uploaded-contexts:UPLOADS_MAX events/event-recorder:MAX_PER_MINUTE
   backups/volume-backups:LOOKUPS_MAX databases/container-tasks:TASKS_MAX databases/uploads:UPLOADS_MAX
-  files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX images/listener:CONNECTIONS_MAX images/registry:REQUESTS_MAX
-  blobs/swarm:DOWNLOADS_MAX blobs/tracker-service:FETCHES_MAX blobs/tracker-service:SMALL_FETCHES_MAX images/upload-sessions:SESSIONS_MAX
+  files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX registry/listener:CONNECTIONS_MAX registry/registry:REQUESTS_MAX
+  blobs/swarm:DOWNLOADS_MAX blobs/tracker-service:FETCHES_MAX blobs/tracker-service:SMALL_FETCHES_MAX registry/upload-sessions:SESSIONS_MAX
   builds/place-build:COORDINATED_MAX blobs/worker-reads:READS_MAX blobs/worker-reads:READS_PER_WORKER_MAX
   blobs/uploads:UPLOADS_MAX network/dns-server:dnsLimits network/loopback-relays:RELAYS_MAX placement/ledger:RESERVATIONS_MAX
   runtime/executor:CREATES_AND_STARTS_MAX runtime/executor:STOPS_AND_REMOVALS_MAX runtime/health-checker:CHECKS_MAX
@@ -22,7 +22,7 @@ export const divided = `
   audit/chain-writer:PENDING_MAX audit/segments:CHAIN_BYTES_MAX builds/build-logs:FOLDER_BYTES_MAX
   standbys/standby-sender:UPDATES_MAX standbys/standby-receiver:SESSIONS_MAX
   runtime/supervisor:COMPLETED_MAX runtime/supervisor:FAILED_MAX
-  backups/index:PLANS_MAX images/replicator:CHECKS_MAX images/replicator:COPIES_MAX
+  backups/index:PLANS_MAX registry/replicator:CHECKS_MAX registry/replicator:COPIES_MAX
   notifications/advance:STATE_BYTES_MAX
   dns/domain-checker:LOOKUPS_MAX dns/domain-checker:WAITING_LOOKUPS_MAX links/links:WAITING_MAX
   whatif/index:PREDICTIONS_MAX previews/http-forges:REQUESTS_MAX previews/http-forges:WAITING_MAX`;
@@ -39,7 +39,7 @@ export const bounded = `
 /** Pools without a share. Each is named under "Limits" in docs/security.md, with these words. */
 export const undivided = {
   'image transfers between hosts': `
-    images/caller:CALLS_MAX blobs/limits:peerLimits blobs/limits:trackerLimits blobs/piece-client:DOWNLOAD_LIMITS
+    registry/caller:CALLS_MAX blobs/limits:peerLimits blobs/limits:trackerLimits blobs/piece-client:DOWNLOAD_LIMITS
     blobs/piece-server:UPLOAD_LIMITS blobs/replication:BACKGROUND_MAX`,
 };
 
@@ -49,11 +49,11 @@ export const notShared = {
     terminal/revocation-checks:REMEMBERED_MAX mesh/merged-view:FLOORS_MAX
     machine-pools/machine-requests:DEMANDS_MAX events/event-recorder:HELD_MAX
     apps/tick-votes:GRANTS_MAX catalog/retry-slots:FREE_MAX hosts/mesh-view:STEWARD_CACHE_MAX http/auth:ADDRESSES_MAX
-    http/list-changes:CHANGES_MAX http/list-changes:REMOVED_MAX images/audited-gate:RECENT_LOGINS_MAX images/auth-cache:CACHE_MAX
-    blobs/blob-manager:MISMATCHES_MAX images/image-catalog:SIZES_MAX blobs/blob-peers:CACHED_MAX images/mesh-registry:SERVED_MAX
-    blobs/open-partials:OPEN_MAX images/origin-fetcher:DOWN_MAX blobs/peer-connections:IDLE_MAX images/pending-blobs:REMEMBERED_MAX
-    blobs/piece-signer:BLOBS_MAX images/prefetch:IMAGES_MAX images/registry-gate:SESSIONS_MAX images/sent-blobs:REMEMBERED_MAX
-    images/upstream-images:RESOLVED_MAX ingress/traffic-monitor:SKIPPED_MAX mesh/stream-pool:IDLE_STREAMS_MAX runtime/record-feed:IMAGES_MAX
+    http/list-changes:CHANGES_MAX http/list-changes:REMOVED_MAX registry/audited-gate:RECENT_LOGINS_MAX registry/auth-cache:CACHE_MAX
+    blobs/blob-manager:MISMATCHES_MAX registry/image-catalog:SIZES_MAX blobs/blob-peers:CACHED_MAX registry/mesh-registry:SERVED_MAX
+    blobs/open-partials:OPEN_MAX registry/origin-fetcher:DOWN_MAX blobs/peer-connections:IDLE_MAX registry/pending-blobs:REMEMBERED_MAX
+    blobs/piece-signer:BLOBS_MAX registry/prefetch:IMAGES_MAX registry/registry-gate:SESSIONS_MAX registry/sent-blobs:REMEMBERED_MAX
+    registry/upstream-images:RESOLVED_MAX ingress/traffic-monitor:SKIPPED_MAX mesh/stream-pool:IDLE_STREAMS_MAX runtime/record-feed:IMAGES_MAX
     logs/log-sources:VOLUME_POSITIONS_MAX
     docker/brief-pauses:RECENT_EXECS_MAX
     runtime/bidder:UNAWARDED_MAX runtime/supervisor:GONE_MAX users/attempt-limit:KEYS_MAX backups/volume-backups:CACHED_VOLUMES_MAX`,
@@ -69,7 +69,7 @@ export const notShared = {
     network/default-bridge:WAITING_MAX network/port-filter:WAITING_MAX network/host-resolvers:RESOLVERS_MAX runtime/disk-pressure:LOW_MARK_MAX
     backups/deps:WRITES_MAX backups/manifests:MANIFEST_MAX_BYTES backups/restic-containers:CACHE_MAX_BYTES
     notifications/disks:FULL_MARK_MAX backups/maintenance:PRUNE_ROUNDS_MAX
-    backups/read-offsite-backup:EARLIER_BACKUPS_MAX audit/segment-store:WAITING_MAX images/buckets:PREVIOUS_MAX
+    backups/read-offsite-backup:EARLIER_BACKUPS_MAX audit/segment-store:WAITING_MAX registry/buckets:PREVIOUS_MAX
     audit/verifier:PROBLEMS_PER_HOST_MAX backups/archive:ENTRY_MAX_BYTES backups/read-backup:RECORDS_MAX_BYTES daemon/config:CORES_MAX
     daemon/config:PEERS_MAX daemon/config:STARTUP_LABELS_MAX daemon/console-files:LEVELS_MAX daemon/open-store:PAGES_MAX
     hosts/token-issuer:MAX_ADDRESSES integrity/routes:REPORTED_MAX keys/key-ring:WAITING_WRITES_MAX mesh/check-record:ANCESTORS_MAX
@@ -80,8 +80,8 @@ export const notShared = {
   'the size of one batch of work': `
     runtime/define-assignments:REMOVALS_MAX
     notifications/advance:HELD_FAILURES_MAX
-    runtime/disk-pressure:SCANS_MAX images/replicator:TAGS_MAX
-    builds/plan-poll:BUILDS_PER_POLL_MAX images/garbage-collector:WRITES_MAX
+    runtime/disk-pressure:SCANS_MAX registry/replicator:TAGS_MAX
+    builds/plan-poll:BUILDS_PER_POLL_MAX registry/garbage-collector:WRITES_MAX
     blobs/replica-reconciler:HANDED_OFF_MAX blobs/replica-reconciler:RELEASED_MAX ingress/route-maintenance:WRITES_MAX
     ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:ADOPTED_MAX
     catalog/values-under:DELETES_MAX`,
@@ -91,7 +91,7 @@ export const notShared = {
     logs/history-reader:POSITIONS_MAX quotas/usage-recorder:SPANS_PER_HOST_MAX
     backups/plan-restore:NOTICES_MAX backups/read-stack:KEPT_BYTES_MAX backups/run-drills:DRILL_HOURS_MAX
     network/respond:ADDRESSES_MAX network/respond:TCP_RECORDS_MAX
-    stacks/lost-variables:LOADS_MAX backups/volume-backups:MISSES_MAX
+    deploys/lost-variables:LOADS_MAX backups/volume-backups:MISSES_MAX
     builds/build-limiter:MISSES_MAX runtime/measure-files:SEEN_MAX teams/ceilings:CPU_SHARES_MAX
     teams/ceilings:PIDS_MAX teams/ceilings:TMPFS_BYTES_MAX teams/ceilings:TMPFS_PERCENT_MAX teams/ceilings:ULIMITS_MAX
     apps/deployment-driver:CRASHES_MAX apps/evaluate-moves:CODED_RECORD_BYTES_MAX apps/operation-writer:MAX_DECISIONS
@@ -109,13 +109,13 @@ export const notShared = {
     docker/read-log:COUNTED_MAX docker/read-log:MESSAGES_MAX
     events/routes:LATE_EVENTS_MAX files/commit-image:CONFIG_BYTES_MAX files/container-tree:PARTS_MAX files/serve-sftp:PACKET_BYTES_MAX
     files/sftp-session:ENTRIES_MAX files/sftp-session:HANDLES_MAX files/sftp-session:READ_BYTES_MAX http/auth:TOKEN_MAX
-    images/auth-cache:EXPIRES_IN_S_MAX blobs/certificate:CERTIFICATE_BYTES_MAX blobs/der:VALUES_MAX images/find-lineage:COMPARED_MAX
-    images/find-lineage:RELATED_MAX images/http-client:REDIRECTS_MAX blobs/blob-calls:ANNOUNCED_MAX blobs/blob-calls:HOLDERS_MAX
-    blobs/blob-calls:LOCATED_MAX blobs/blob-calls:SKIPPED_TRACKERS_MAX images/image-views:BASE_TAGS_MAX images/images:DELETED_MANIFESTS_MAX
-    images/manifest-facts:ANNOTATIONS_MAX images/mesh-registry:CONFIG_BYTES_MAX blobs/partial-file:UNSYNCED_BYTES_MAX
+    registry/auth-cache:EXPIRES_IN_S_MAX blobs/certificate:CERTIFICATE_BYTES_MAX blobs/der:VALUES_MAX registry/find-lineage:COMPARED_MAX
+    registry/find-lineage:RELATED_MAX registry/http-client:REDIRECTS_MAX blobs/blob-calls:ANNOUNCED_MAX blobs/blob-calls:HOLDERS_MAX
+    blobs/blob-calls:LOCATED_MAX blobs/blob-calls:SKIPPED_TRACKERS_MAX registry/image-views:BASE_TAGS_MAX registry/images:DELETED_MANIFESTS_MAX
+    registry/manifest-facts:ANNOTATIONS_MAX registry/mesh-registry:CONFIG_BYTES_MAX blobs/partial-file:UNSYNCED_BYTES_MAX
     blobs/peer-connections:ADDRESSES_MAX blobs/pieces:PIECES_MAX blobs/pieces:PIECE_BYTES_MAX blobs/replication:SKIPPED_MAX
     blobs/blob-calls:TICKETS_MAX
-    images/start-image-thread:MISSED_PINGS_MAX blobs/tracker-client:JOINS_MAX ingress/host-queries:BREAKERS_MAX
+    registry/start-image-thread:MISSED_PINGS_MAX blobs/tracker-client:JOINS_MAX ingress/host-queries:BREAKERS_MAX
     ingress/holders:HOST_PROBLEMS_MAX ingress/ingress-reader:WARNINGS_MAX ingress/nginx-proxy:MAX_STATE_BYTES ingress/password-hasher:PASSWORDS_MAX
     ingress/password-hasher:PASSWORD_BYTES_MAX ingress/route-probes:HOSTS_MAX ingress/route-probes:PORTS_MAX ingress/route-urls:HOSTS_MAX
     lib/token-bucket:TURN_BYTES_MAX logs/history-reader:ROUNDS_MAX logs/history-source:REMOVED_MAX logs/merged-logs:MERGE_ENTRIES_MAX

@@ -17,6 +17,9 @@ export const sourcesIn = (folder: string): string[] =>
     .filter((name) => /\.tsx?$/.test(name) && !/generated|^dist\//.test(name))
     .map((name) => join(folder, name));
 
+/** Returns the module of a file in `agent/`, as `AREA/MODULE`. The daemon and the CLI are modules without an area. */
+export const moduleOf = (path: string): string => /^agent\/(daemon|cli|[^/]+\/[^/]+)/.exec(path)?.[1] ?? '';
+
 /** Reads a source file without its comments. */
 export const codeOf = (file: string): string =>
   readFileSync(join(root, file), 'utf8')

@@ -2,14 +2,15 @@ import { globSync, readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
-import { CHAIN_BYTES_MAX } from '../../agent/foundation/audit/core/segments.ts';
 import { recordKinds } from '../../agent/daemon/modules.ts';
+import { CHAIN_BYTES_MAX } from '../../agent/foundation/audit/core/segments.ts';
 import { shareOf } from '../../agent/foundation/lib/core/share.ts';
 import { kindOf } from '../../agent/foundation/mesh/core/records/key-index.ts';
 import { accountRules } from '../../agent/tenancy/quotas/shares/core/accounts.ts';
 import { limits } from '../../protocol/limits.ts';
 import { routeLimits } from '../../protocol/schemas/traffic/route.ts';
 import * as constants from './constant-shares.ts';
+import { moduleOf } from './import-graph.ts';
 import { bounded, catalogPools, hostPools, notShared } from './limit-shares.ts';
 
 const read = (path: string) => readFileSync(path, 'utf8');
@@ -38,7 +39,7 @@ it('has a share for every limit in agent/, or a reason in constant-shares.ts why
       .filter(
         (name) => /(^|_)(MAX|LIMITS?|CAPACITY)(_|$)|^[a-z]\w*Limits$/.test(name) && !constants.ofOneItem.test(name),
       )
-      .map((name) => `${path.split('/')[1]}/${basename(path, '.ts')}:${name}`),
+      .map((name) => `${basename(moduleOf(path))}/${basename(path, '.ts')}:${name}`),
   );
   const lists = [
     constants.divided,
@@ -75,17 +76,17 @@ const constantOf = (file: string, name: string) =>
   runInNewContext(`(${read(`agent/${file}.ts`).match(`const ${name} = (.+);`)?.[1]})`, { limits });
 
 it('serves a peer more streams than all pools of streams hold together', () => {
-  const files = constantOf('files/container-streams', 'STREAMS_MAX');
+  const files = constantOf('inspection/files/container-streams', 'STREAMS_MAX');
   const pools: Record<string, number> = {
-    'agent/data/databases/container-tasks.ts': constantOf('databases/container-tasks', 'TASKS_MAX'),
-    'agent/data/databases/uploads.ts': constantOf('databases/uploads', 'UPLOADS_MAX'),
+    'agent/data/databases/container-tasks.ts': constantOf('data/databases/container-tasks', 'TASKS_MAX'),
+    'agent/data/databases/uploads.ts': constantOf('data/databases/uploads', 'UPLOADS_MAX'),
     'agent/inspection/files/container-streams.ts': files.script + files.export + 1,
     'agent/inspection/logs/access/access-source.ts': limits.logStreams,
     'agent/inspection/logs/history/history-source.ts': limits.logSearches,
     'agent/inspection/logs/log-source.ts': limits.logStreams,
-    'agent/inspection/ssh/ports/port-forwards.ts': constantOf('ssh/ports/port-forwards', 'CONNECTIONS_MAX'),
+    'agent/inspection/ssh/ports/port-forwards.ts': constantOf('inspection/ssh/ports/port-forwards', 'CONNECTIONS_MAX'),
     'agent/inspection/terminal/recordings/mesh-recordings.ts': limits.apiStreams,
-    'agent/inspection/terminal/shell-calls.ts': constantOf('terminal/mesh-shells', 'CONNECTIONS_MAX'),
+    'agent/inspection/terminal/shell-calls.ts': constantOf('inspection/terminal/mesh-shells', 'CONNECTIONS_MAX'),
   };
   const servers = globSync('agent/**/*.ts').filter((path) => read(path).includes('calls.serveStream('));
   // The other streams lead from or to a worker, and `limits.workerStreams` applies to them.
@@ -94,13 +95,13 @@ it('serves a peer more streams than all pools of streams hold together', () => {
 });
 
 it('has a place for every container of a host in the queue for LAN networks', () => {
-  expect(constantOf('network/lan-containers', 'WAITING_MAX')).toBeGreaterThan(limits.containersPerHost);
+  expect(constantOf('traffic/network/lan-containers', 'WAITING_MAX')).toBeGreaterThan(limits.containersPerHost);
 });
 
 it("has room for audit copies after one team has filled its share on five hosts, and every host's surplus", () => {
   const { accepted, refused, surplus } = CHAIN_BYTES_MAX;
   const share = shareOf({ capacity: accepted + refused, usedByOthers: 0, holder: 'team', teamCount: 2 });
-  const folderBytes = constantOf('audit/segment-store', 'FOLDER_BYTES_MAX');
+  const folderBytes = constantOf('foundation/audit/segment-store', 'FOLDER_BYTES_MAX');
   // On average, a host stores the chains of three hosts. Copies of surplus chains stop at half of the folder.
   expect(5 * share + surplus).toBeLessThan(folderBytes / 2);
 });

@@ -5,18 +5,18 @@ const PERIODIC = /clock\.every\(|setInterval\(|\b(while|for) \(.*await pause/;
 
 /** The files that may have a periodic timer, by the reason. Other background work is a controller: see agent/foundation/lib/controllers. */
 const allowed = {
-  'the runtime and its clock': 'lib/controllers/controller-runtime lib/system-clock',
-  "membership, gossip, auctions, a container's lifecycle and piece transfer": `mesh/libp2p/transport mesh/mesh-service
-    placement/auctioneer runtime/bidder runtime/engine-watcher blobs/pieces/piece-download blobs/swarm/ticker`,
-  'a watchdog, heartbeat or lease that ends with one request': `blobs/private-blobs blobs/replication/replication
-    docker/brief-pauses logs/sources/container-relays
-    databases/phases docker/dockerode/docker-engine files/mesh-files http/event-stream images/mesh-registry images/registry/request-context
-    images/upstream-images images/upstream/stall-watch logs/access/access-reader ssh/container-gate terminal/bridge-socket
-    backups/stacks/read-stack backups/stacks/restore-image
-    backups/recovery/restore-task volumes/local-point-in-time volumes/rsync/local-clones volumes/rsync/transfer-server
-    volumes/workers/step-client`,
-  'housekeeping in the image thread': 'blobs/blob-store/last-use-times blobs/blob-store/uploads',
-  'the watchdogs of the process': 'daemon/notify-systemd daemon/watchdog images/thread/start-image-thread',
+  'the runtime and its clock': 'foundation/lib/controllers/controller-runtime foundation/lib/system-clock',
+  "membership, gossip, auctions, a container's lifecycle and piece transfer": `mesh/libp2p/transport foundation/mesh/mesh-service
+    workloads/placement/auctioneer workloads/runtime/bidder workloads/runtime/engine-watcher images/blobs/pieces/piece-download images/blobs/swarm/ticker`,
+  'a watchdog, heartbeat or lease that ends with one request': `images/blobs/private-blobs images/blobs/replication/replication
+    foundation/docker/brief-pauses inspection/logs/sources/container-relays
+    data/databases/phases foundation/docker/dockerode/docker-engine inspection/files/mesh-files foundation/http/event-stream images/registry/mesh-registry images/registry/server/request-context
+    images/registry/upstream-images images/registry/upstream/stall-watch inspection/logs/access/access-reader inspection/ssh/container-gate inspection/terminal/bridge-socket
+    data/backups/stacks/read-stack data/backups/stacks/restore-image
+    data/backups/recovery/restore-task storage/volumes/local-point-in-time storage/volumes/rsync/local-clones storage/volumes/rsync/transfer-server
+    storage/volumes/workers/step-client`,
+  'housekeeping in the image thread': 'images/blobs/blob-store/last-use-times images/blobs/blob-store/uploads',
+  'the watchdogs of the process': 'daemon/notify-systemd daemon/watchdog images/registry/thread/start-image-thread',
 };
 
 it('no module has a private loop', () => {

@@ -2,10 +2,12 @@ import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { modules } from '../../agent/daemon/modules.ts';
-import { codeOf, findCycles, type Import, importsOf, root, sourcesIn } from './import-graph.ts';
+import { codeOf, findCycles, type Import, importsOf, moduleOf, root, sourcesIn } from './import-graph.ts';
 
 /** The modules of the agent. Each may import `protocol/` and the modules before it. */
-const moduleOrder = [...modules.folders.filter((folder) => !folder.includes('/')), 'daemon'];
+const moduleOrder = [...modules.folders.filter((folder) => folder.split('/').length === 2), 'daemon'];
+const areaOf = (module: string) => module.split('/')[0] ?? '';
+const areas = [...new Set(modules.folders.map(areaOf))];
 
 /** Packages that only these folders may import. */
 const packageOwners: readonly { readonly name: RegExp; readonly folders: readonly string[] }[] = [
@@ -26,16 +28,43 @@ const files = ['protocol', 'agent', 'console'].flatMap(sourcesIn);
 const imports = files.flatMap(importsOf);
 const localImports = imports.filter(({ isPackage }) => !isPackage);
 
+const foldersIn = (folder: string) =>
+  readdirSync(join(root, folder), { withFileTypes: true })
+    .flatMap((entry) => (entry.isDirectory() ? entry.name : []))
+    .sort();
 const isIn = (path: string, ...places: readonly string[]) =>
   places.some((place) => path === place || path.startsWith(`${place}/`));
 const describeAll = (list: readonly Import[]) => list.map(({ file, target }) => `${file} imports ${target}`);
 const importsLeaving = (folder: string, allowed: readonly string[]) =>
   localImports.filter(({ file, target }) => isIn(file, folder) && !isIn(target, folder, ...allowed));
 
+describe('areas', () => {
+  it('are the folders of agent/, with the daemon and the CLI', () => {
+    expect(foldersIn('agent')).toEqual([...areas, 'daemon', 'cli'].sort());
+    expect(foldersIn('agent').length).toBeLessThanOrEqual(14);
+  });
+
+  it('follow each other in the module order, so they import one way', () => {
+    const indexes = modules.folders.map((folder) => areas.indexOf(areaOf(folder)));
+    expect(indexes).toEqual(indexes.toSorted((a, b) => a - b));
+  });
+
+  it.each([
+    'agent/cli/commands',
+    'protocol/schemas',
+    'console/screens',
+    ...['unit', 'property', 'sim', 'conformance', 'system', 'browser', 'cluster'].map((level) => `test/${level}`),
+  ])('group %s', (folder) => {
+    const others = folder.startsWith('test/') ? ['daemon', 'cli', 'console', 'protocol', 'framework'] : [];
+    expect(foldersIn(folder).filter((name) => ![...areas, ...others].includes(name))).toEqual([]);
+    const loose = globSync('*.{ts,tsx}', { cwd: join(root, folder) });
+    expect(loose.filter((name) => !['index.ts', 'commands.ts'].includes(name))).toEqual([]);
+  });
+});
+
 describe('modules', () => {
   it('are all listed in the module order', () => {
-    const folders = readdirSync(join(root, 'agent')).filter((name) => name !== 'README.md');
-    expect(folders.sort()).toEqual([...moduleOrder, 'cli'].sort());
+    expect([...new Set(sourcesIn('agent').map(moduleOf))].sort()).toEqual([...moduleOrder, 'cli'].sort());
     expect(localImports.length).toBeGreaterThan(1_000);
   });
 
@@ -44,9 +73,24 @@ describe('modules', () => {
     expect(describeAll(importsLeaving(`agent/${name}`, ['protocol', 'package.json', ...earlier]))).toEqual([]);
   });
 
-  it('are described in ARCHITECTURE.md, in their order', () => {
-    const rows = readFileSync(join(root, 'ARCHITECTURE.md'), 'utf8').match(/(?<=^\| \[`)[\w-]+(?=`\]\(agent\/)/gm);
+  it('are described in agent/README.md, in their order', () => {
+    const rows = readFileSync(join(root, 'agent/README.md'), 'utf8').match(
+      /(?<=^\| \[`[\w-]+`\]\()[\w/-]+(?=\/README)/gm,
+    );
     expect(rows).toEqual([...moduleOrder, 'cli']);
+  });
+
+  it('are drawn in ARCHITECTURE.md, in their order', () => {
+    const rows = readFileSync(join(root, 'ARCHITECTURE.md'), 'utf8').matchAll(/^. │ (\w+) +│ ([^│]+)│/gm);
+    const drawn = [...rows].reverse().flatMap(([, area, names = '']) =>
+      area === 'daemon'
+        ? area
+        : names
+            .trim()
+            .split(/ +/)
+            .map((name) => `${area}/${name}`),
+    );
+    expect(drawn).toEqual(moduleOrder);
   });
 
   it('each have exactly one README', () => {
@@ -82,7 +126,8 @@ describe('import cycles', () => {
 
 describe('pure code', () => {
   // Decisions read the catalog through record kinds, so `records.ts` must be pure too.
-  const isPure = (path: string) => /^agent\/[^/]+\/((snapshots\/)?core\/|(git-|offsite\/)?records\.ts$)/.test(path);
+  const isPure = (path: string) =>
+    /^agent\/[^/]+\/[^/]+\/((snapshots\/)?core\/|(git-|offsite\/)?records\.ts$)/.test(path);
 
   it('imports only other pure code and the protocol', () => {
     const isAllowed = ({ target, isPackage, isTypeOnly, file }: Import) =>

@@ -1,9 +1,8 @@
 import { expect, it } from 'vitest';
 import { modules } from '../../agent/daemon/modules.ts';
-import { type Import, importsOf, sourcesIn } from './import-graph.ts';
+import { type Import, importsOf, moduleOf, sourcesIn } from './import-graph.ts';
 import { daemonOnlyFiles, publicFiles } from './public-files.ts';
 
-const moduleOf = (path: string) => path.split('/')[1];
 const pathsOf = (table: Readonly<Record<string, string>>): string[] =>
   Object.entries(table).flatMap(([module, names]) =>
     names.split(/\s+/).map((name) => `agent/${module}/${name}${name.endsWith('/') ? '' : '.ts'}`),

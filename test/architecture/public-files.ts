@@ -3,74 +3,75 @@
  * Names omit `.ts`, and one that ends in `/` is a whole folder. Before you add a helper, check that this module owns it.
  */
 export const publicFiles: Readonly<Record<string, string>> = {
-  access: `access-control api-token credentials destination core/access core/allow-lists core/hide-config core/roles
+  'foundation/access': `access-control api-token credentials destination core/access core/allow-lists core/hide-config core/roles
     core/push-actors core/root-tokens core/ssh-key-actor core/suspension core/tenants core/token-actor core/users pinned-lookup
     send-json`,
-  apps: `capacity commands local-decisions submit-with-group controller/define-per-app controller/observe-roster
+  'workloads/apps': `capacity commands local-decisions submit-with-group controller/define-per-app controller/observe-roster
     controller/operation-writer controller/ready-times core/apps core/autoscale-policy core/capabilities
     core/command-spec core/delete-versions core/deploy/lifecycle core/deploy/displacing core/deploy/version-volumes core/deployments
     core/drains core/extra-containers core/file-chunks core/file-copies core/file-paths core/files core/groups core/messages core/modes core/operations
     core/restore-pause core/rollout/rollout core/rollouts core/runs core/team-quota core/versions
     cron/tick-votes routes/resolve-image`,
-  audit: 'audit-log core/attempt',
-  backups: 'drills/core/decisions drills/core/history offsite/core/backup-index offsite/core/schedule',
-  blobs: `blob-calls blob-peers blob-references blobs held-tickets private-blobs worker-reads
+  'foundation/audit': 'audit-log core/attempt',
+  'data/backups': 'drills/core/decisions drills/core/history offsite/core/backup-index offsite/core/schedule',
+  'images/blobs': `blob-calls blob-peers blob-references blobs held-tickets private-blobs worker-reads
     blob-store/append-bytes blob-store/blob-store blob-store/digests
     blob-store/disk-store blob-store/read-whole core/eviction core/pieces core/tenant-of-repository pieces/buffer-pool
     pieces/certificate pieces/piece-client pieces/piece-server replication/local-blob-index
     replication/replication replication/usage-reporter swarm/swarm`,
-  builds: `git-remote core/git-url core/rights git-stacks/deps git-stacks/repository git-stacks/webhooks
+  'stacks/builds': `git-remote core/git-url core/rights git-stacks/deps git-stacks/repository git-stacks/webhooks
     git-stacks/core/push-rights source/git`,
-  catalog: `catalog command-runner command-service record-body record-index record-validator replicator secret-cipher
+  'foundation/catalog': `catalog command-runner command-service record-body record-index record-validator replicator secret-cipher
     steward watch-records watchers core/`,
-  certificates: 'certificate-source challenge-zones core/names pem',
+  'traffic/certificates': 'certificate-source challenge-zones core/names pem',
   daemon: 'main',
-  databases: 'core/databases core/specs',
-  docker: `core/engine-usage brief-pauses engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
+  'data/databases': 'core/databases core/specs',
+  'foundation/docker': `core/engine-usage brief-pauses engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
     dockerode/subpaths`,
-  events: 'event-recorder',
-  dns: 'core/name-claims core/zones',
-  forks: 'core/copy-volumes core/cron-settings core/forks core/leftovers core/links core/secret-filter',
-  hosts: `send-to-all-hosts check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
+  'foundation/events': 'event-recorder',
+  'traffic/dns': 'core/name-claims core/zones',
+  'data/forks': 'core/copy-volumes core/cron-settings core/forks core/leftovers core/links core/secret-filter',
+  'foundation/hosts': `send-to-all-hosts check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
     uplink-candidates token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
     core/outside-pause core/path-between core/trusted-network core/usable-feature core/join-labels core/worker-rules routes/token-command`,
-  http: 'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
-  images: `engine-pushes images receive-image registry-backend core/image-access core/images core/quotas
+  'foundation/http':
+    'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
+  'images/registry': `engine-pushes images receive-image registry-backend core/image-access core/images core/quotas
     core/repository-contents core/sizes`,
-  ingress: `proxy core/awaited-ports core/bypasses core/proxy-state core/route-decisions core/route-table
+  'traffic/ingress': `proxy core/awaited-ports core/bypasses core/proxy-state core/route-decisions core/route-table
     core/route-validation core/inherited-policies core/traffic nginx-responses floating/core/pool`,
-  keys: 'key-ring',
-  logs: 'log-reader routes/logs',
-  mesh: `byte-streams calls define-call frame-stream identity mesh-disk mesh-service store transport codec/body codec/join
+  'foundation/keys': 'key-ring',
+  'inspection/logs': 'log-reader routes/logs',
+  'foundation/mesh': `byte-streams calls define-call frame-stream identity mesh-disk mesh-service store transport codec/body codec/join
     codec/json codec/shape core/host-in-address core/membership/isolation core/membership/liveness
     core/records/capacity core/records/catalog core/records/check-record core/records/clock-skew
     core/records/codec core/records/draft
     core/records/footprint core/records/hlc core/records/key-index core/records/keys core/records/record
     core/records/record-table core/records/retention core/rendezvous core/swarm-messages core/sync/respond
     core/merged-view worker/relay worker/worker-mesh`,
-  network: `dataplane host-resolvers network-extension core/address-plan core/build-rules core/check-attachments
+  'traffic/network': `dataplane host-resolvers network-extension core/address-plan core/build-rules core/check-attachments
     core/desired-state core/network-checks core/network-state core/networks core/prefer-zone core/ruleset
     core/database-links core/floating core/literals core/network-model core/public-dns`,
-  operations: 'change-operation run-operation running-operations core/lifecycle core/messages',
-  placement: `auction-calls auction-codec auctioneer core/affinity core/ask core/auction-types core/capacity
+  'foundation/operations': 'change-operation run-operation running-operations core/lifecycle core/messages',
+  'workloads/placement': `auction-calls auction-codec auctioneer core/affinity core/ask core/auction-types core/capacity
     core/entry-bytes core/filter core/free-capacity core/ledger core/planned-auction core/platforms core/trusted-bid
     core/ports core/rebalance core/recent-failures core/requirement core/resolved-spec core/share-limits
     core/preemption core/shortfall core/types core/victims`,
-  runtime: `core/disk-pressure container-network container-secrets container-volumes host-calls image-fetcher labels machine options
+  'workloads/runtime': `core/disk-pressure container-network container-secrets container-volumes host-calls image-fetcher labels machine options
     pause-image prober require-container core/changed-files core/container core/describe-listening
     container-logs core/granted-files
     engine-cleaner core/engine-garbage disk-guard/measure-files core/engine-name core/hostname core/image-digests core/roles core/startup`,
-  secrets: 'restart-apps core/secrets core/usage',
-  snapshots: 'seeds snapshot-store tasks core/last-with-data core/members core/schedules core/snapshots',
-  stacks: `deps git-records stack-controllers stored-changes core/preview-names core/stacks core/suggest-route source/load-stack
+  'workloads/secrets': 'restart-apps core/secrets core/usage',
+  'storage/snapshots': 'seeds snapshot-store tasks core/last-with-data core/members core/schedules core/snapshots',
+  'stacks/deploys': `deps git-records stack-controllers stored-changes core/preview-names core/stacks core/suggest-route source/load-stack
     source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
     resolve-document stack-planner core/inventory core/linked-variables core/release-jobs core/stack-actor
     fork-steps present running-stack source/apply-template core/change-set core/fork-changes core/fork-document
     core/plan-objects core/plan-services snapshots/core/plan-restore snapshots/core/stack-data
     deploy-service last-output stored-revisions core/plan-stack core/route-changes snapshots/core/start-operations`,
-  standbys: 'core/sets',
-  teams: 'core/acquire-name core/check-fork core/names',
-  volumes: `core/database-owners plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
+  'storage/standbys': 'core/sets',
+  'tenancy/teams': 'core/acquire-name core/check-fork core/names',
+  'storage/volumes': `core/database-owners plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
     choose-host volume-calls core/cleanup-writes core/left-behind core/standby-copies core/start-operation
     core/expired-copies rsync/host-programs data-host core/plugins core/worker-volumes
     workers/relayed-transfers workers/serve-steps workers/step-client workers/step-server workers/steps`,
@@ -78,33 +79,33 @@ export const publicFiles: Readonly<Record<string, string>> = {
 
 /** Lists the files that only the daemon may import: adapters, and what it needs to connect modules and restore a backup. */
 export const daemonOnlyFiles: Readonly<Record<string, string>> = {
-  backups:
+  'data/backups':
     'offsite/restic/container-restic offsite/core/address offsite/manifests recovery/read-offsite-backup read-backup core/rejoined-records core/restored-records',
-  builds: `deps builder/docker-image-builder source/git-program source/resolve-through-firewall
+  'stacks/builds': `deps builder/docker-image-builder source/git-program source/resolve-through-firewall
     triggers/core/deploy-target`,
-  certificates: 'http-acme x509-signer',
-  diagnostics: 'client-bundle service-logs',
-  dns: 'providers/real-providers udp-dns-client',
-  hosts: 'recovery-service',
-  http: 'console-routes https-listener server socket-listener',
-  images: 'bucket/s3-buckets thread/image-thread-contract thread/start-image-thread',
-  ingress: 'nginx-proxy',
-  logs: 'history/compression forwarding/net-collectors sources/container-relays sources/proc-root',
-  'machine-pools': 'executable-driver',
-  mesh: 'codec/gossip level/ libp2p/',
-  metrics: 'http-scraper proc/usage-meter',
-  network: 'host-routes socket-dataplane core/address-range service/control-protocol',
-  notifications: 'post-webhook send-mail',
-  operations: 'resource-of-operation',
-  previews: 'deps forges/http-forges',
-  reboots: 'system-maintainer',
-  releases: 'disk-installation',
-  disks: 'system-disk-scanner',
-  runtime: 'disk-mount-files net-prober system-machine disk-guard/system-disk-meter',
-  secrets: 'tmpfs-secret-files',
-  ssh: 'ports/net-port-dialer server/listen-ssh server/ssh-backend',
-  teams: 'core/grants core/isolation-guard core/stack-needs',
-  volumes: 'rsync/helper-containers rsync/rsync-volume-files',
-  workers: 'core/scope',
-  whatif: 'resolve-name',
+  'traffic/certificates': 'http-acme x509-signer',
+  'health/diagnostics': 'client-bundle service-logs',
+  'traffic/dns': 'providers/real-providers udp-dns-client',
+  'foundation/hosts': 'recovery-service',
+  'foundation/http': 'console-routes https-listener server socket-listener',
+  'images/registry': 'bucket/s3-buckets thread/image-thread-contract thread/start-image-thread',
+  'traffic/ingress': 'nginx-proxy',
+  'inspection/logs': 'history/compression forwarding/net-collectors sources/container-relays sources/proc-root',
+  'fleet/machine-pools': 'executable-driver',
+  'foundation/mesh': 'codec/gossip level/ libp2p/',
+  'inspection/metrics': 'http-scraper proc/usage-meter',
+  'traffic/network': 'host-routes socket-dataplane core/address-range service/control-protocol',
+  'health/notifications': 'post-webhook send-mail',
+  'foundation/operations': 'resource-of-operation',
+  'data/previews': 'deps forges/http-forges',
+  'fleet/reboots': 'system-maintainer',
+  'fleet/releases': 'disk-installation',
+  'storage/disks': 'system-disk-scanner',
+  'workloads/runtime': 'disk-mount-files net-prober system-machine disk-guard/system-disk-meter',
+  'workloads/secrets': 'tmpfs-secret-files',
+  'inspection/ssh': 'ports/net-port-dialer server/listen-ssh server/ssh-backend',
+  'tenancy/teams': 'core/grants core/isolation-guard core/stack-needs',
+  'storage/volumes': 'rsync/helper-containers rsync/rsync-volume-files',
+  'fleet/workers': 'core/scope',
+  'fleet/whatif': 'resolve-name',
 };

@@ -1,5 +1,5 @@
-import { LocalCatalog } from '../../agent/foundation/catalog/local-catalog.ts';
 import { recordKinds, retentionRules } from '../../agent/daemon/modules.ts';
+import { LocalCatalog } from '../../agent/foundation/catalog/local-catalog.ts';
 import { FakeClock } from '../../agent/foundation/lib/clock-fake.ts';
 import { type Log, silentLog } from '../../agent/foundation/lib/log.ts';
 import { newCatalog } from '../../agent/foundation/mesh/core/records/catalog.ts';

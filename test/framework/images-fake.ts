@@ -1,4 +1,3 @@
-import type { ImageUser, ResolvedImage } from '../../agent/workloads/apps/api.ts';
 import type { BucketPlatform, ImagePlatform, ReplicationPlatform } from '../../agent/images/registry/api.ts';
 import { replicationView } from '../../agent/images/registry/core/replications.ts';
 import { manifestsOf, tagsOf } from '../../agent/images/registry/core/repository-contents.ts';
@@ -12,6 +11,7 @@ import {
   repositoryRecords,
   upstreamRecords,
 } from '../../agent/images/registry/records.ts';
+import type { ImageUser, ResolvedImage } from '../../agent/workloads/apps/api.ts';
 import { type Digest, isDigest } from '../../protocol/digest.ts';
 import type { ShoalError } from '../../protocol/errors.ts';
 import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';

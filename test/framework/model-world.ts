@@ -1,8 +1,14 @@
 import { createHash } from 'node:crypto';
-import type { RecordKey } from '../../agent/foundation/catalog/core/record-kind.ts';
-import type { Accepted, CatalogView, DecideContext, Verdict, Write } from '../../agent/foundation/catalog/core/verdict.ts';
-import { createRecordValidator } from '../../agent/foundation/catalog/record-validator.ts';
 import { commandTable, recordKinds } from '../../agent/daemon/modules.ts';
+import type { RecordKey } from '../../agent/foundation/catalog/core/record-kind.ts';
+import type {
+  Accepted,
+  CatalogView,
+  DecideContext,
+  Verdict,
+  Write,
+} from '../../agent/foundation/catalog/core/verdict.ts';
+import { createRecordValidator } from '../../agent/foundation/catalog/record-validator.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 

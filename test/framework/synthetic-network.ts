@@ -1,9 +1,9 @@
+import { commandTable } from '../../agent/daemon/modules.ts';
 import type { CertificatesApi } from '../../agent/traffic/certificates/api.ts';
 import { listCertificates } from '../../agent/traffic/certificates/core/certificate-list.ts';
 import { readInventory } from '../../agent/traffic/certificates/core/inventory.ts';
 import { encryptKey, parseCertificate } from '../../agent/traffic/certificates/pem.ts';
 import { acmeRecord, consoleRecord, issuedRecords, orderRecords } from '../../agent/traffic/certificates/records.ts';
-import { commandTable } from '../../agent/daemon/modules.ts';
 import type { IngressReader } from '../../agent/traffic/ingress/api.ts';
 import { servedNames } from '../../agent/traffic/ingress/core/desired-proxy.ts';
 import { LATENCY_BUCKETS_MS } from '../../agent/traffic/ingress/core/proxy-state.ts';
@@ -11,7 +11,11 @@ import { readRouteTable } from '../../agent/traffic/ingress/core/route-table.ts'
 import { createIngressReader, type IngressReaderDeps } from '../../agent/traffic/ingress/ingress-reader.ts';
 import { createPasswordHasher } from '../../agent/traffic/ingress/password-hasher.ts';
 import { serviceAddressRecords } from '../../agent/traffic/network/records.ts';
-import { type AcmeRecord, type ConsoleSettings, LETS_ENCRYPT_DIRECTORY } from '../../protocol/schemas/traffic/certificate.ts';
+import {
+  type AcmeRecord,
+  type ConsoleSettings,
+  LETS_ENCRYPT_DIRECTORY,
+} from '../../protocol/schemas/traffic/certificate.ts';
 import type { SyntheticMesh } from './synthetic-mesh.ts';
 
 const DAY_MS = 86_400_000;

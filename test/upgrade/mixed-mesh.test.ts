@@ -1,9 +1,9 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { hostIntentRecords } from '../../agent/foundation/hosts/records.ts';
 import { type Log, silentLog } from '../../agent/foundation/lib/log.ts';
-import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
 import { stackRecords } from '../../agent/stacks/deploys/records.ts';
 import { stewardKeyOf } from '../../agent/storage/volumes/records.ts';
+import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
 import type { MemoryMesh } from '../framework/memory-mesh.ts';
 import {
   begin,

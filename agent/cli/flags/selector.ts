@@ -1,8 +1,8 @@
 import { type Command, Option } from 'commander';
 import { type AppResult, DEFAULT_PARALLEL, plannedResult, runBulkAction } from '../../../protocol/bulk-action.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { BulkAction } from '../../../protocol/schemas/workloads/app-selection.ts';
 import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { BulkAction } from '../../../protocol/schemas/workloads/app-selection.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import { flagName } from '../parse/route.ts';
 import { wholeNumber } from '../parse/values.ts';

@@ -2,7 +2,13 @@ import { limits } from '../../../protocol/limits.ts';
 import { parseAffinity as readAffinity } from '../../../protocol/parse-affinity.ts';
 import { parsePortMapping } from '../../../protocol/port-mapping.ts';
 import type { Constraint } from '../../../protocol/schemas/foundation/common.ts';
-import type { Affinity, PortSpec, Spread, VersionSpec, VolumeSpec } from '../../../protocol/schemas/workloads/version.ts';
+import type {
+  Affinity,
+  PortSpec,
+  Spread,
+  VersionSpec,
+  VolumeSpec,
+} from '../../../protocol/schemas/workloads/version.ts';
 import { parseScratchMount, parseVolumeMount } from '../../../protocol/volume-mounts.ts';
 import { usageError } from '../cli-error.ts';
 import { parseAppName, parsePair } from './values.ts';

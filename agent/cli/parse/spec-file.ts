@@ -1,9 +1,9 @@
 import { closestName } from '../../../protocol/closest-name.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { extraFields } from '../../../protocol/extra-containers.ts';
-import type { AppMode } from '../../../protocol/schemas/workloads/app.ts';
 import type { AutoscalePolicy } from '../../../protocol/schemas/stacks/autoscale.ts';
 import type { RouteRequest } from '../../../protocol/schemas/traffic/route.ts';
+import type { AppMode } from '../../../protocol/schemas/workloads/app.ts';
 import { isMapping } from '../../../protocol/setting-reader.ts';
 import { expandShorthands, shorthands } from '../../../protocol/spec-shorthands.ts';
 import { CliError, usageError } from '../cli-error.ts';

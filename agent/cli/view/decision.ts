@@ -1,4 +1,10 @@
-import type { AppOperation, Decision, OfferView, Refusal, SkippedHost } from '../../../protocol/schemas/foundation/operation.ts';
+import type {
+  AppOperation,
+  Decision,
+  OfferView,
+  Refusal,
+  SkippedHost,
+} from '../../../protocol/schemas/foundation/operation.ts';
 import { count, formatBytes, printableLine } from './format.ts';
 import type { Paint } from './paint.ts';
 import { type Column, tableLines } from './table.ts';

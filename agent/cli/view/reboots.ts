@@ -1,5 +1,5 @@
-import type { RebootOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { RebootStep } from '../../../protocol/schemas/fleet/reboot.ts';
+import type { RebootOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import { printableLine } from './format.ts';
 
 const reasons: Record<NonNullable<RebootStep['notRebooted']>, string> = {

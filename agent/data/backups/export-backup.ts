@@ -3,9 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { BackupOptions } from '../../../protocol/schemas/data/backup.ts';
-import type { PrivateBlobs } from '../../images/blobs/private-blobs.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
-import { manifestRecords } from '../../images/registry/records.ts';
 import type { MeshKey } from '../../foundation/keys/key-ring.ts';
 import { meshKeyRecords } from '../../foundation/keys/records.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
@@ -13,6 +11,8 @@ import type { Log } from '../../foundation/lib/log.ts';
 import { encodeRecord } from '../../foundation/mesh/core/records/codec.ts';
 import { storedRecords } from '../../foundation/mesh/mesh-disk.ts';
 import type { Store } from '../../foundation/mesh/store.ts';
+import type { PrivateBlobs } from '../../images/blobs/private-blobs.ts';
+import { manifestRecords } from '../../images/registry/records.ts';
 import { snapshotRecords } from '../../storage/snapshots/records.ts';
 import { encodeEntry, FORMAT_VERSION } from './archive.ts';
 

@@ -1,13 +1,13 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { isRestoreWaiting } from '../../workloads/apps/core/restore-pause.ts';
-import { adoptionRecords, restoreRecord } from '../../workloads/apps/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../foundation/catalog/core/permission.ts';
 import { refuse, timestamp } from '../../foundation/catalog/core/verdict.ts';
 import { checkResumed, outsidePauseOf } from '../../foundation/hosts/core/outside-pause.ts';
 import { outsidePauseRecord } from '../../foundation/hosts/records.ts';
+import { isRestoreWaiting } from '../../workloads/apps/core/restore-pause.ts';
+import { adoptionRecords, restoreRecord } from '../../workloads/apps/records.ts';
 import type { BackupsApi } from './api.ts';
 import { restoreStatus } from './core/adoption.ts';
 import { type ExportDeps, exportBackup } from './export-backup.ts';

@@ -3,12 +3,12 @@ import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { meshKeyLimits } from '../../../protocol/schemas/foundation/mesh-key.ts';
-import type { BlobStore } from '../../images/blobs/blob-store/blob-store.ts';
 import type { MeshKey } from '../../foundation/keys/key-ring.ts';
 import { ByteReader } from '../../foundation/lib/byte-reader.ts';
 import { validateRecord } from '../../foundation/mesh/core/records/check-record.ts';
 import { decodeRecord } from '../../foundation/mesh/core/records/codec.ts';
 import type { CatalogRecord } from '../../foundation/mesh/core/records/record.ts';
+import type { BlobStore } from '../../images/blobs/blob-store/blob-store.ts';
 import { damaged, entryReader, FORMAT_VERSION } from './archive.ts';
 
 const CHUNK_BYTES = 1024 ** 2;

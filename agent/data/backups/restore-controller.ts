@@ -1,6 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { adoptionRecords, restoreRecord } from '../../workloads/apps/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -8,6 +7,7 @@ import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import type { MeshModuleDeps } from '../../foundation/mesh/index.ts';
+import { adoptionRecords, restoreRecord } from '../../workloads/apps/records.ts';
 import { decideAdoption, missingHosts } from './core/adoption.ts';
 
 /** Time for the last host's records about volumes and images to reach every member. */

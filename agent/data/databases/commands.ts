@@ -1,10 +1,10 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
-import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
+import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
+import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { cancelOperation, createDatabase, deleteDatabase, replaceData } from './core/databases.ts';
 
 interface OnDatabase {

@@ -11,13 +11,13 @@ import type {
 } from '../../../protocol/schemas/data/database.ts';
 import type { VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
 import { DATABASE_PASSWORD_VARIABLE, databaseTemplates } from '../../../protocol/templates/databases.ts';
-import { readApp } from '../../workloads/apps/core/apps.ts';
-import { decideLocally } from '../../workloads/apps/local-decisions.ts';
-import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
 import type { CommandContext, CommandResult } from '../../foundation/catalog/api.ts';
 import { readVolume } from '../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { refuseStandby } from '../../storage/volumes/core/standby-copies.ts';
+import { readApp } from '../../workloads/apps/core/apps.ts';
+import { decideLocally } from '../../workloads/apps/local-decisions.ts';
+import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
 import { passwordSecretOf, volumesOf } from './core/databases.ts';
 import { withData } from './core/specs.ts';
 import type { DatabasesDeps } from './deps.ts';

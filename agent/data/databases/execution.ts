@@ -9,8 +9,8 @@ import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { changeOperation } from '../../foundation/operations/change-operation.ts';
 import { operationWrite, readOperation } from '../../foundation/operations/core/lifecycle.ts';
-import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { databaseOperationOf, readDatabase } from '../../storage/volumes/core/database-owners.ts';
+import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import type { DatabasesDeps } from './deps.ts';
 
 /** Errors that say nothing about a command, only about the mesh at this moment. */

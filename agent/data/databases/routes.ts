@@ -1,7 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { Name, OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import {
   Database,
   DatabaseConnection,
@@ -9,6 +8,7 @@ import {
   DatabaseRequest,
   DatabaseUpgradeRequest,
 } from '../../../protocol/schemas/data/database.ts';
+import { Name, OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { actorOf, idempotencyKeyOf } from '../../foundation/http/command.ts';

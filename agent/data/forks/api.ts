@@ -1,9 +1,9 @@
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ForkRequest } from '../../../protocol/schemas/data/fork.ts';
 import type { StackPlan } from '../../../protocol/schemas/stacks/stack.ts';
-import type { PlanContext } from '../../workloads/apps/api.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { StoredData } from '../../stacks/deploys/core/fork-changes.ts';
+import type { PlanContext } from '../../workloads/apps/api.ts';
 
 /** A stack as it was at an earlier time, such as in a backup. */
 export interface StoredStack {

@@ -1,8 +1,8 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { stackRecords } from '../../stacks/deploys/records.ts';
+import { groupRecords } from '../../workloads/apps/records.ts';
 import { setLimits, startFork } from './core/forks.ts';
 
 export const forkCommands = [

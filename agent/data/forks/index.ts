@@ -1,6 +1,6 @@
-import { groupRecords } from '../../workloads/apps/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
+import { groupRecords } from '../../workloads/apps/records.ts';
 import type { ForksApi } from './api.ts';
 import { forkCommands } from './commands.ts';
 import { copyData } from './copy-data.ts';

@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
-import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { ForkLimitsChange, ForkRequest } from '../../../protocol/schemas/data/fork.ts';
 import { ForkOrigin } from '../../../protocol/schemas/data/fork-origin.ts';
+import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { StackPlan } from '../../../protocol/schemas/stacks/stack.ts';
 import { actorOf, run } from '../../foundation/http/command.ts';

@@ -1,4 +1,9 @@
-import type { DatabaseLink, LinkRequest, LinkResult, UnlinkRequest } from '../../../protocol/schemas/data/database-link.ts';
+import type {
+  DatabaseLink,
+  LinkRequest,
+  LinkResult,
+  UnlinkRequest,
+} from '../../../protocol/schemas/data/database-link.ts';
 import type { CommandContext } from '../../foundation/catalog/api.ts';
 
 type Database = DatabaseLink['database'];

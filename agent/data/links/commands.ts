@@ -1,11 +1,11 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
-import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
-import { linkRecords } from '../../traffic/network/records.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
+import { linkRecords } from '../../traffic/network/records.ts';
+import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
 import { link, namesOf, unlink } from './core/links.ts';
 
 type OnLink = Omit<CommandOf<'database.unlink'>, 'kind'>;

@@ -1,9 +1,9 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { fillPlaceholders, placeholdersIn } from '../../../protocol/link-variables.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { brokenRuleOf, covers, storedLinksOf } from '../../traffic/network/core/database-links.ts';
 import type { ContainerSecrets, VariablesOwner } from '../../workloads/runtime/container-secrets.ts';
-import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { namesOf } from './core/links.ts';
 import type { LinksDeps } from './deps.ts';
 

@@ -1,12 +1,12 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView, DecideContext, Verdict } from '../../foundation/catalog/core/verdict.ts';
-import { ingressSettingsRecord } from '../../traffic/ingress/records.ts';
-import { secretRecords } from '../../workloads/secrets/records.ts';
 import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
 import { TEAMS_STEWARD_KEY } from '../../tenancy/teams/records.ts';
+import { ingressSettingsRecord } from '../../traffic/ingress/records.ts';
+import { groupRecords } from '../../workloads/apps/records.ts';
+import { secretRecords } from '../../workloads/secrets/records.ts';
 import { createGroup, releaseGroup } from './core/groups.ts';
 import { approve, refreshPreviews, refuseParent, setForge, setPreviews } from './core/settings.ts';
 import { forgeRecords, previewRecords } from './records.ts';

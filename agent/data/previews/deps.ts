@@ -1,10 +1,10 @@
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { GitStacksApi } from '../../stacks/builds/git-stacks/api.ts';
 import type { GitStackHooks } from '../../stacks/builds/git-stacks/deps.ts';
-import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import type { DeploysModuleDeps } from '../../stacks/deploys/deps.ts';
 import type { DatabasesServices } from '../databases/index.ts';
 import type { ForksApi } from '../forks/api.ts';
 import type { LinksApi } from '../links/api.ts';
-import type { StacksModuleDeps } from '../../stacks/deploys/deps.ts';
 import type { Forges } from './forges/forges.ts';
 
 /** What the previews module needs from the machine. */
@@ -14,6 +14,6 @@ export interface PreviewsAdapters {
 
 export type PreviewsModuleDeps = PreviewsAdapters &
   DatabasesServices &
-  StacksModuleDeps & { readonly gitStackHooks: GitStackHooks; readonly platform: GitStacksApi & LinksApi & ForksApi };
+  DeploysModuleDeps & { readonly gitStackHooks: GitStackHooks; readonly platform: GitStacksApi & LinksApi & ForksApi };
 
 export type PreviewsDeps = PreviewsModuleDeps & { readonly records: CatalogView; readonly mayAct: () => boolean };

@@ -1,9 +1,9 @@
 import type { ForgeType } from '../../../protocol/schemas/data/preview.ts';
-import { remoteOf } from '../../stacks/builds/git-remote.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
-import { secretVersionRecords } from '../../workloads/secrets/records.ts';
+import { remoteOf } from '../../stacks/builds/git-remote.ts';
 import type { GitStackRecord } from '../../stacks/deploys/git-records.ts';
+import { secretVersionRecords } from '../../workloads/secrets/records.ts';
 import { readForge } from './core/settings.ts';
 import type { PreviewsDeps } from './deps.ts';
 import { ForgeError, type ForgeRepository } from './forges/forges.ts';

@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { pushActor } from '../../stacks/builds/git-stacks/core/push-rights.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { pushActor } from '../../stacks/builds/git-stacks/core/push-rights.ts';
 import type { PreviewsApi } from './api.ts';
 import { previewCommands } from './commands.ts';
 import { isPullRequestEvent } from './core/pull-request.ts';

@@ -1,12 +1,12 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { PreviewsRecord, TrackedPullRequest } from '../../../protocol/schemas/data/preview.ts';
-import type { PlanContext } from '../../workloads/apps/api.ts';
-import { forkOf } from '../../workloads/apps/core/groups.ts';
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
 import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
 import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
 import { stackRecords } from '../../stacks/deploys/records.ts';
+import type { PlanContext } from '../../workloads/apps/api.ts';
+import { forkOf } from '../../workloads/apps/core/groups.ts';
 import type { PreviewsDeps } from './deps.ts';
 
 interface NewPreview {

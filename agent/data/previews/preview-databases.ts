@@ -1,15 +1,15 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { withoutUndefined } from '../../../protocol/setting-reader.ts';
-import { readGroup } from '../../workloads/apps/core/groups.ts';
 import type { CommandContext } from '../../foundation/catalog/api.ts';
-import { deployedVersionOf, fullNameOf } from '../databases/core/databases.ts';
-import { type CopiedLink, copiedLinksOf } from '../forks/core/links.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import { hashHex } from '../../foundation/lib/core/hash.ts';
+import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
 import { storedLinksOf } from '../../traffic/network/core/database-links.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
-import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
+import { readGroup } from '../../workloads/apps/core/groups.ts';
+import { deployedVersionOf, fullNameOf } from '../databases/core/databases.ts';
+import { type CopiedLink, copiedLinksOf } from '../forks/core/links.ts';
 import type { PreviewsDeps } from './deps.ts';
 
 type Context = Pick<CommandContext, 'actor' | 'signal'>;

@@ -1,8 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
+import { checkResumed } from '../../foundation/hosts/core/outside-pause.ts';
 import { connectedStack } from '../../stacks/builds/git-stacks/repository.ts';
 import { webhookPurposeOf } from '../../stacks/builds/git-stacks/webhooks.ts';
-import { checkResumed } from '../../foundation/hosts/core/outside-pause.ts';
 import type { PreviewsApi } from './api.ts';
 import { presentPreviews } from './core/present.ts';
 import { readForge, refuseParent } from './core/settings.ts';

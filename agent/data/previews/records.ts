@@ -1,8 +1,8 @@
 import Type from 'typebox';
-import { GitCommit } from '../../../protocol/schemas/stacks/build.ts';
+import { ForgeRecord, PreviewSettingsRecord, PullRequestsRecord } from '../../../protocol/schemas/data/preview.ts';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { detailOf } from '../../../protocol/schemas/foundation/message.ts';
-import { ForgeRecord, PreviewSettingsRecord, PullRequestsRecord } from '../../../protocol/schemas/data/preview.ts';
+import { GitCommit } from '../../../protocol/schemas/stacks/build.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
 const perStack = {

@@ -1,11 +1,11 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { fromDetail } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
-import { imageDeletions, isBusy, objectDeletions, workloadDeletions } from '../forks/core/leftovers.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
 import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
 import { stackRecords } from '../../stacks/deploys/records.ts';
+import { imageDeletions, isBusy, objectDeletions, workloadDeletions } from '../forks/core/leftovers.ts';
 import type { PreviewsDeps } from './deps.ts';
 import { CONTROLLER } from './steward.ts';
 

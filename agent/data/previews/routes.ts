@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import {
   ForgeWebhookRequest,
   PreviewApproval,
@@ -8,6 +7,7 @@ import {
   StackForge,
   StackForgeChange,
 } from '../../../protocol/schemas/data/preview.ts';
+import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import type { CatalogApi } from '../../foundation/catalog/api.ts';
 import { actorOf, run } from '../../foundation/http/command.ts';

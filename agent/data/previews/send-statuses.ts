@@ -1,11 +1,11 @@
 import { errors, ShoalError } from '../../../protocol/errors.ts';
 import { toDetail } from '../../../protocol/messages/message.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
-import { routeRecords } from '../../traffic/ingress/records.ts';
 import { backoffMs } from '../../foundation/lib/core/backoff.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
-import { secretRecords } from '../../workloads/secrets/records.ts';
 import { type GitStackRecord, gitStackRecords, pushRecords } from '../../stacks/deploys/git-records.ts';
+import { routeRecords } from '../../traffic/ingress/records.ts';
+import { secretRecords } from '../../workloads/secrets/records.ts';
 import { readForge, readParent } from './core/settings.ts';
 import { planStatuses, type WantedStatus, withSent } from './core/statuses.ts';
 import type { PreviewsDeps } from './deps.ts';

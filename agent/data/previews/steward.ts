@@ -1,12 +1,12 @@
 import { limits } from '../../../protocol/limits.ts';
 import type { PullRequestsRecord } from '../../../protocol/schemas/data/preview.ts';
-import { previewParentOf } from '../../workloads/apps/core/groups.ts';
-import { isRestoreWaiting } from '../../workloads/apps/core/restore-pause.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import type { StacksDeps } from '../../stacks/deploys/deps.ts';
 import { hasHalf } from '../../stacks/deploys/stack-controllers.ts';
+import { previewParentOf } from '../../workloads/apps/core/groups.ts';
+import { isRestoreWaiting } from '../../workloads/apps/core/restore-pause.ts';
 import { readParent, readPullRequests } from './core/settings.ts';
 import type { PreviewsDeps } from './deps.ts';
 import { previewRecords, pullRequestRecords } from './records.ts';

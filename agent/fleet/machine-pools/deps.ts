@@ -1,8 +1,8 @@
 import type { MeshId } from '../../../protocol/ids.ts';
 import type { PoolRecord } from '../../../protocol/schemas/fleet/machine-pool.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { AppsModuleDeps } from '../../workloads/apps/index.ts';
 import type { BootstrapServices } from '../bootstrap/index.ts';
-import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { DriverAccess, PoolDriver } from './pool-driver.ts';
 
 export interface MachinePoolsAdapters {

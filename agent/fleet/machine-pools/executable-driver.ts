@@ -14,7 +14,7 @@ import type { DriverAccess, PoolDriver } from './pool-driver.ts';
 
 const SHIPPED = ['aws', 'hcloud', 'openstack'];
 /** Where the installation's root may be, seen from the bundle, its chunks and this source file. */
-const ROOTS = ['..', '../..'].map((up) => join(import.meta.dirname, up));
+const ROOTS = ['..', '../..', '../../..'].map((up) => join(import.meta.dirname, up));
 const OUTPUT_LENGTH_MAX = 4 * 1024 ** 2;
 const REASON_LENGTH_MAX = 400;
 /** The exit code of shells, and of the shipped drivers, for a missing program. */

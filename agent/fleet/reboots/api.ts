@@ -1,4 +1,9 @@
-import type { RebootPlan, RebootRequest, RebootWindow, RebootWindowStatus } from '../../../protocol/schemas/fleet/reboot.ts';
+import type {
+  RebootPlan,
+  RebootRequest,
+  RebootWindow,
+  RebootWindowStatus,
+} from '../../../protocol/schemas/fleet/reboot.ts';
 
 /** What routes use of the reboots module. */
 export interface RebootsApi {

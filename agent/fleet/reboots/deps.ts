@@ -1,6 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { OperationRecord, RebootOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import type { WithVolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
@@ -8,6 +7,7 @@ import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { MeshServices } from '../../foundation/mesh/index.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
+import type { WithVolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
 import type { WhatIfServices } from '../whatif/index.ts';
 import type { RebootsAdapters } from './serve-machine.ts';
 

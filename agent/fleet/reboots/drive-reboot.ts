@@ -1,8 +1,11 @@
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import type { Move, MoveOperationRecord, RebootOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { RebootStep } from '../../../protocol/schemas/fleet/reboot.ts';
-import { readApp } from '../../workloads/apps/core/apps.ts';
+import type {
+  Move,
+  MoveOperationRecord,
+  RebootOperationRecord,
+} from '../../../protocol/schemas/foundation/operation.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { isDown, isSettled } from '../../foundation/hosts/core/placed-container.ts';
@@ -12,6 +15,7 @@ import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { changeOperation } from '../../foundation/operations/change-operation.ts';
 import { operationWrite } from '../../foundation/operations/core/lifecycle.ts';
+import { readApp } from '../../workloads/apps/core/apps.ts';
 import { advanceReboot, currentStep, type MachineStatus, type Observed } from './core/advance-reboot.ts';
 import { readReboot } from './core/decisions.ts';
 import { drainProgress } from './core/drain-progress.ts';

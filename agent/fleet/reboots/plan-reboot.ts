@@ -1,7 +1,12 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
+import {
+  LISTED_OUTAGES,
+  type RebootPlan,
+  type RebootRequest,
+  type RebootStep,
+} from '../../../protocol/schemas/fleet/reboot.ts';
 import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import { LISTED_OUTAGES, type RebootPlan, type RebootRequest, type RebootStep } from '../../../protocol/schemas/fleet/reboot.ts';
 import type { HostView } from '../../foundation/hosts/mesh-view.ts';
 import { queryAllHosts } from '../../foundation/hosts/query-all-hosts.ts';
 import { whySkipped } from './core/advance-reboot.ts';

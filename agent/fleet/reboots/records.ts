@@ -1,6 +1,6 @@
 import Type from 'typebox';
-import { OperationIdSchema, Timestamp } from '../../../protocol/schemas/foundation/common.ts';
 import { RebootWindow } from '../../../protocol/schemas/fleet/reboot.ts';
+import { OperationIdSchema, Timestamp } from '../../../protocol/schemas/foundation/common.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
 /** Names the latest run, and the last window that had one. If both sides of a partition start a run, only this one continues. */

@@ -1,6 +1,6 @@
 import Type from 'typebox';
-import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { RebootPlan, RebootRequest, RebootWindow, RebootWindowStatus } from '../../../protocol/schemas/fleet/reboot.ts';
+import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { run } from '../../foundation/http/command.ts';
 import { requires } from '../../foundation/http/permission.ts';
 import type { Routes } from '../../foundation/http/route-context.ts';

@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { fromDetail } from '../../../protocol/messages/message.ts';
-import type { MeshUpgradeRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { releaseLimits, type UpgradeStep } from '../../../protocol/schemas/fleet/release.ts';
+import type { MeshUpgradeRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { timestamp, type Write } from '../../foundation/catalog/core/verdict.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';

@@ -1,6 +1,6 @@
 import Type from 'typebox';
-import { OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import { PublicKey, ReleaseArchive, ReleaseId, unverified } from '../../../protocol/schemas/fleet/release.ts';
+import { OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
 /** The uploaded archives. Their content is in private blobs. */

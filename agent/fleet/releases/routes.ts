@@ -1,7 +1,12 @@
 import Type from 'typebox';
+import {
+  ReleaseArchive,
+  ReleaseKey,
+  ReleaseSignature,
+  UpgradeRequest,
+} from '../../../protocol/schemas/fleet/release.ts';
 import { OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
-import { ReleaseArchive, ReleaseKey, ReleaseSignature, UpgradeRequest } from '../../../protocol/schemas/fleet/release.ts';
 import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { actorOf, run } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';

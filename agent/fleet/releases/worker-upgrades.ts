@@ -1,9 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import type { MeshUpgradeRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { releaseLimits, type UpgradeStep } from '../../../protocol/schemas/fleet/release.ts';
-import type { BlobsServices } from '../../images/blobs/index.ts';
+import type { MeshUpgradeRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
@@ -15,6 +14,7 @@ import { memberRecords, restartRecords } from '../../foundation/hosts/records.ts
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
+import type { BlobsServices } from '../../images/blobs/index.ts';
 import { advanceWorkers, type HostProgress, isFinished } from './core/advance-upgrade.ts';
 import { runningUpgrade } from './core/decisions.ts';
 import { isTrusted } from './core/trust.ts';

@@ -1,5 +1,5 @@
-import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import type { WhatIf, WhatIfQuery } from '../../../protocol/schemas/fleet/whatif.ts';
+import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 
 export interface WhatIfCaller {
   readonly tenant: Tenant;

@@ -1,13 +1,13 @@
 import type { HostId, MeshId } from '../../../protocol/ids.ts';
-import type { WithVolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
-import type { Replication } from '../../images/blobs/replication/replication.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
-import type { DnsAdapters } from '../../traffic/dns/index.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import type { Replication } from '../../images/blobs/replication/replication.ts';
+import type { DnsAdapters } from '../../traffic/dns/index.ts';
 import type { FloatingServices } from '../../traffic/ingress/floating/index.ts';
 import type { IngressServices } from '../../traffic/ingress/index.ts';
-import type { Clock } from '../../foundation/lib/clock.ts';
+import type { WithVolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
 import type { ResolveName } from './resolve-name.ts';
 
 export interface WhatIfAdapters {

@@ -1,7 +1,7 @@
 import { ownerOf } from '../../foundation/access/core/access.ts';
+import { Limiter } from '../../foundation/lib/limiter.ts';
 import { readZones, zoneOf } from '../../traffic/dns/core/zones.ts';
 import { hostPortOf, nameOf, readRouteTable, serviceOf } from '../../traffic/ingress/core/route-table.ts';
-import { Limiter } from '../../foundation/lib/limiter.ts';
 import type { PublicName } from './core/state.ts';
 import { coveringZone, suggestZone } from './core/zones.ts';
 import type { WhatIfDeps } from './deps.ts';

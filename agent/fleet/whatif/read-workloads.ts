@@ -5,16 +5,16 @@ import type { App, Deployment } from '../../../protocol/schemas/workloads/app.ts
 import { isAsleep } from '../../../protocol/sleep.ts';
 import { isRemote } from '../../../protocol/volume-mounts.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
+import { readCluster } from '../../foundation/hosts/core/clusters.ts';
+import { isGone, isReachable, type MeshConditions } from '../../foundation/hosts/core/placed-container.ts';
+import { readVolume } from '../../storage/volumes/core/copies.ts';
+import { isExclusive, isSoleWriter, replicaMounts, volumeNameOf } from '../../storage/volumes/core/mounts.ts';
+import { appsOf, brokenRuleOf, databaseKeyOf } from '../../traffic/network/core/database-links.ts';
+import { linkRecords } from '../../traffic/network/records.ts';
 import { previewParentOf } from '../../workloads/apps/core/groups.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
-import { readCluster } from '../../foundation/hosts/core/clusters.ts';
-import { isGone, isReachable, type MeshConditions } from '../../foundation/hosts/core/placed-container.ts';
-import { appsOf, brokenRuleOf, databaseKeyOf } from '../../traffic/network/core/database-links.ts';
-import { linkRecords } from '../../traffic/network/records.ts';
 import { requirementOf } from '../../workloads/placement/core/requirement.ts';
-import { readVolume } from '../../storage/volumes/core/copies.ts';
-import { isExclusive, isSoleWriter, replicaMounts, volumeNameOf } from '../../storage/volumes/core/mounts.ts';
 import type { Replica, Workload } from './core/state.ts';
 import type { Pace, WhatIfDeps } from './deps.ts';
 

@@ -1,7 +1,7 @@
 import type { AccessAction } from '../../../protocol/actions.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import type { OwnedKind, RoleInTeam } from '../../../protocol/schemas/tenancy/team.ts';
 import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
+import type { OwnedKind, RoleInTeam } from '../../../protocol/schemas/tenancy/team.ts';
 import type { Actor, Resource } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import { may, ownerOf } from './core/access.ts';

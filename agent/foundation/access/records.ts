@@ -1,11 +1,15 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { CredentialRecord } from '../../../protocol/schemas/foundation/credential.ts';
-import { AllowListRecord } from '../../../protocol/schemas/traffic/egress.ts';
 import { MemberRecord } from '../../../protocol/schemas/foundation/member.ts';
-import { LastSignIn, SecondFactorRecord, SignInPolicyRecord } from '../../../protocol/schemas/foundation/second-factor.ts';
+import {
+  LastSignIn,
+  SecondFactorRecord,
+  SignInPolicyRecord,
+} from '../../../protocol/schemas/foundation/second-factor.ts';
+import { AccessTokenRecord, User, UserRemoval } from '../../../protocol/schemas/foundation/user.ts';
 import { SshKeyRecord } from '../../../protocol/schemas/inspection/ssh.ts';
 import { Membership, type OwnedKind, Ownership, TeamRecord } from '../../../protocol/schemas/tenancy/team.ts';
-import { AccessTokenRecord, User, UserRemoval } from '../../../protocol/schemas/foundation/user.ts';
+import { AllowListRecord } from '../../../protocol/schemas/traffic/egress.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 /** API tokens. Only the hash of a token is stored. */

@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../../../protocol/limits.ts';
-import { AdmitCommand } from '../../../protocol/schemas/foundation/admission.ts';
 import { Command } from '../../../protocol/schemas/commands.ts';
+import { AdmitCommand } from '../../../protocol/schemas/foundation/admission.ts';
 import { HostIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import { Role } from '../../../protocol/schemas/foundation/credential.ts';
 import { RoleInTeam } from '../../../protocol/schemas/tenancy/team.ts';

@@ -1,7 +1,13 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { limits } from '../../../protocol/limits.ts';
-import { AppName, ContainerIdSchema, EventIdSchema, Name, OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
+import {
+  AppName,
+  ContainerIdSchema,
+  EventIdSchema,
+  Name,
+  OperationIdSchema,
+} from '../../../protocol/schemas/foundation/common.ts';
 import { Event, eventSeverities } from '../../../protocol/schemas/foundation/event.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { EventStream } from '../http/event-stream.ts';

@@ -1,6 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
-import type { HostRecord, Liveness } from '../../../protocol/schemas/foundation/host.ts';
 import { releaseLimits } from '../../../protocol/schemas/fleet/release.ts';
+import type { HostRecord, Liveness } from '../../../protocol/schemas/foundation/host.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
 import { elapsedMs } from '../lib/elapsed.ts';

@@ -1,9 +1,9 @@
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
 import { isReservedForOther } from '../../../protocol/private-cluster.ts';
 import type { Container, ContainerState, HostRecord, Liveness } from '../../../protocol/schemas/foundation/host.ts';
-import { type HostPath, shortIdOf } from '../../../protocol/schemas/traffic/nat-paths.ts';
 import { BEHIND_NAT_LABEL, WAS_REACHABLE_LABEL } from '../../../protocol/schemas/foundation/reachability.ts';
 import type { WorkerRole } from '../../../protocol/schemas/foundation/worker.ts';
+import { type HostPath, shortIdOf } from '../../../protocol/schemas/traffic/nat-paths.ts';
 import { WORKER_LABEL } from '../../../protocol/worker-labels.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';

@@ -5,10 +5,10 @@ import { Cluster } from '../../../protocol/schemas/foundation/cluster.ts';
 import { Timestamp } from '../../../protocol/schemas/foundation/common.ts';
 import { HostIntent } from '../../../protocol/schemas/foundation/host.ts';
 import { TokenRecord } from '../../../protocol/schemas/foundation/join-token.ts';
-import { RebalanceRecord } from '../../../protocol/schemas/workloads/move.ts';
-import { NetworkSettings, SubnetRecord } from '../../../protocol/schemas/traffic/network.ts';
 import { Reachability } from '../../../protocol/schemas/foundation/reachability.ts';
 import { PastAssignment, WorkerAssignment } from '../../../protocol/schemas/foundation/worker.ts';
+import { NetworkSettings, SubnetRecord } from '../../../protocol/schemas/traffic/network.ts';
+import { RebalanceRecord } from '../../../protocol/schemas/workloads/move.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 export { memberRecords } from '../access/records.ts';

@@ -7,8 +7,8 @@ import { REPOSITORY_PATTERN, TAG_PATTERN } from '../../../protocol/image-referen
 import { pointerPart } from '../../../protocol/json-pointer.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { APP_NAME_PATTERN, NAME_PATTERN } from '../../../protocol/names.ts';
-import { GIT_REF_PATTERN, RELATIVE_PATH_PATTERN } from '../../../protocol/schemas/stacks/build-definition.ts';
 import { COLLECTOR_URL_PATTERN } from '../../../protocol/schemas/inspection/log-forward.ts';
+import { GIT_REF_PATTERN, RELATIVE_PATH_PATTERN } from '../../../protocol/schemas/stacks/build-definition.ts';
 import { IMAGE_PATTERN } from '../../../protocol/schemas/workloads/version.ts';
 
 type AjvError = NonNullable<FastifyError['validation']>[number] & {

@@ -1,6 +1,11 @@
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { SignInPolicy } from '../../../protocol/schemas/foundation/second-factor.ts';
-import type { CreatedInvitation, Invitation, ListedAccessToken, User } from '../../../protocol/schemas/foundation/user.ts';
+import type {
+  CreatedInvitation,
+  Invitation,
+  ListedAccessToken,
+  User,
+} from '../../../protocol/schemas/foundation/user.ts';
 import { newAccessToken } from '../access/api-token.ts';
 import { findUser, listUsers } from '../access/core/users.ts';
 import type { Actor } from '../catalog/core/permission.ts';

@@ -1,7 +1,12 @@
 import Type from 'typebox';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { CodeAttempts, UsedRecoveryCode } from '../../../protocol/schemas/foundation/second-factor.ts';
-import { InvitationRecord, OidcRecord, PasswordRecord, SessionOrigin } from '../../../protocol/schemas/foundation/user.ts';
+import {
+  InvitationRecord,
+  OidcRecord,
+  PasswordRecord,
+  SessionOrigin,
+} from '../../../protocol/schemas/foundation/user.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 /** Passwords are stored apart from users, so that a concurrent password change cannot undo a demotion. */

@@ -1,6 +1,6 @@
-import { versionRecords } from '../../workloads/apps/records.ts';
-import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { looksSecret } from '../../data/forks/core/secret-filter.ts';
+import type { Catalog } from '../../foundation/catalog/catalog.ts';
+import { versionRecords } from '../../workloads/apps/records.ts';
 import type { SecretsServices } from '../../workloads/secrets/index.ts';
 import { secretVersionRecords } from '../../workloads/secrets/records.ts';
 

@@ -1,20 +1,20 @@
 import { notificationLimits } from '../../../protocol/schemas/health/notification.ts';
-import { ownerOf } from '../../foundation/access/core/access.ts';
-import { appRecords } from '../../workloads/apps/records.ts';
 import { drillRecords, drillScheduleRecords } from '../../data/backups/drills/records.ts';
 import { backupScheduleRecord, targetStateRecords } from '../../data/backups/offsite/records.ts';
+import { poolStateRecords } from '../../fleet/machine-pools/records.ts';
+import { ownerOf } from '../../foundation/access/core/access.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
-import { certificatesModule } from '../../traffic/certificates/index.ts';
-import { dnsCheckRecords, dnsZoneRecords } from '../../traffic/dns/records.ts';
 import { eventKinds } from '../../foundation/events/records.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
-import { floatingFailureRecords } from '../../traffic/ingress/floating/records.ts';
-import { routeRecords } from '../../traffic/ingress/records.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { fairShare } from '../../foundation/lib/core/fair-share.ts';
-import { poolStateRecords } from '../../fleet/machine-pools/records.ts';
+import { certificatesModule } from '../../traffic/certificates/index.ts';
+import { dnsCheckRecords, dnsZoneRecords } from '../../traffic/dns/records.ts';
+import { floatingFailureRecords } from '../../traffic/ingress/floating/records.ts';
+import { routeRecords } from '../../traffic/ingress/records.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
 import { runningMaintenance } from './alerts/find-raised.ts';
 import { type Incident, warnAtMs } from './core/incidents.ts';
 import {

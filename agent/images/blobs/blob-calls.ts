@@ -1,8 +1,8 @@
 import Type from 'typebox';
 import { limits } from '../../../protocol/limits.ts';
 import { Bytes, HostIdSchema } from '../../../protocol/schemas/foundation/common.ts';
-import { DigestSchema, RepositoryName } from '../../../protocol/schemas/images/image.ts';
 import { codedDetail } from '../../../protocol/schemas/foundation/message.ts';
+import { DigestSchema, RepositoryName } from '../../../protocol/schemas/images/image.ts';
 import { defineCall, defineStream, NoFields, QUERY_MS, type ResponseOf } from '../../foundation/mesh/define-call.ts';
 
 /** The maximum number of blobs in one announcement. Longer lists are split across several calls. */

@@ -19,10 +19,10 @@ import type {
   Replication,
   ReplicationRequest,
 } from '../../../protocol/schemas/images/registry-storage.ts';
-import type { ImageResolution } from '../../workloads/apps/api.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { HostsApi } from '../../foundation/hosts/api.ts';
 import type { OperationsPlatform } from '../../foundation/operations/api.ts';
+import type { ImageResolution } from '../../workloads/apps/api.ts';
 
 /** The image queries that the API serves. Synchronous methods read only local state. Methods throw `ShoalError`. */
 export interface ImagePlatform extends ImageResolution {

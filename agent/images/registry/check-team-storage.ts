@@ -2,8 +2,8 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
-import { quotaOfOwner } from '../../workloads/apps/core/team-quota.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { quotaOfOwner } from '../../workloads/apps/core/team-quota.ts';
 
 /**
  * Refuses an upload that would exceed the quota of the namespace's team, so that layers without a manifest cannot fill the disk.

@@ -1,10 +1,10 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Blobs } from '../blobs/blobs.ts';
 import type { LocalBlobIndex } from '../blobs/replication/local-blob-index.ts';
 import { copyTimeoutMs } from '../blobs/replication/replication.ts';
 import type { Swarm } from '../blobs/swarm/swarm.ts';
-import type { Clock } from '../../foundation/lib/clock.ts';
 import type { SizedBlob } from './core/sizes.ts';
 
 export interface FetchBlobDeps {

@@ -1,10 +1,10 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import type { ManifestRecord, RepositoryRecord, TagRecord } from '../../../protocol/schemas/images/image.ts';
-import { hiddenBlobRecords } from '../blobs/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { historyOf, type KeyPrefix, type RecordKey } from '../../foundation/catalog/core/record-kind.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
+import { hiddenBlobRecords } from '../blobs/records.ts';
 import { countedBlobs } from './core/quotas.ts';
 import { manifestsOf, repositoryIn, tagsOf } from './core/repository-contents.ts';
 import { blobsOf, fingerprintOf, type SizedBlob, uniqueSizeBytes } from './core/sizes.ts';

@@ -9,10 +9,10 @@ import {
 } from '../../../protocol/image-reference.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { ManifestRecord } from '../../../protocol/schemas/images/image.ts';
-import type { ImageUser, ResolvedImage } from '../../workloads/apps/api.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
+import type { ImageUser, ResolvedImage } from '../../workloads/apps/api.ts';
 import {
   actingIn,
   anonymous,

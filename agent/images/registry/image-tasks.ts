@@ -6,13 +6,13 @@ import { type Message, msg, toDetail } from '../../../protocol/messages/message.
 import type { HostTask } from '../../../protocol/schemas/foundation/host.ts';
 import type { ImageOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { isImageOperation } from '../../../protocol/schemas/foundation/operation.ts';
-import type { Blobs } from '../blobs/blobs.ts';
-import type { Replication } from '../blobs/replication/replication.ts';
-import type { UsageReporter } from '../blobs/replication/usage-reporter.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Controllers } from '../../foundation/lib/controllers/controller.ts';
 import type { RunningOperations } from '../../foundation/operations/running-operations.ts';
 import type { EngineCleaner } from '../../workloads/runtime/engine-cleaner.ts';
+import type { Blobs } from '../blobs/blobs.ts';
+import type { Replication } from '../blobs/replication/replication.ts';
+import type { UsageReporter } from '../blobs/replication/usage-reporter.ts';
 import type { BucketObjects } from './bucket/bucket-objects.ts';
 import type { BucketSweeper } from './bucket/bucket-sweeper.ts';
 import { type GarbageCollector, GRACE_MS } from './garbage-collector.ts';

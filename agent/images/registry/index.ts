@@ -1,15 +1,15 @@
 import { isImageOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
 import type { AuditServices } from '../../foundation/audit/index.ts';
-import type { BlobsServices } from '../blobs/index.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
-import type { RuntimeServices } from '../../workloads/runtime/index.ts';
 import type { UsersServices } from '../../foundation/users/index.ts';
+import type { RuntimeServices } from '../../workloads/runtime/index.ts';
+import type { BlobsServices } from '../blobs/index.ts';
 import type { ImagesApi } from './api.ts';
 import { imageCommands } from './commands.ts';
 import { composeImageOperation } from './core/image-operation-view.ts';
@@ -39,7 +39,7 @@ import { transferRoutes } from './routes/transfers.ts';
 import { upstreamRoutes } from './routes/upstreams.ts';
 import { defineTagConflictResolver } from './tag-conflict-resolver.ts';
 
-export const imagesModule = {
+export const registryModule = {
   records: [
     repositoryRecords,
     namespaceRecords,
@@ -72,7 +72,7 @@ export type ImagesAdapters = Pick<
   'blobs' | 'upstream' | 'pusher' | 'buckets' | 'meshId' | 'engine' | 'registryHost'
 >;
 
-export type ImagesModuleDeps = ImagesAdapters &
+export type RegistryModuleDeps = ImagesAdapters &
   MeshModuleDeps &
   MeshServices &
   CatalogServices &
@@ -87,7 +87,7 @@ export type ImagesModuleDeps = ImagesAdapters &
   RuntimeServices & { readonly commandTable: CommandTable; readonly acquireNamespace: RegistryAccounts['acquire'] };
 
 /** Creates the registry's backend, the cache of upstream registries, and garbage collection. */
-export function createImagesModule(deps: ImagesModuleDeps) {
+export function createRegistryModule(deps: RegistryModuleDeps) {
   const { mesh, view, credentials } = deps;
   const images = new Images({
     ...deps,

@@ -1,8 +1,8 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { namespaceOf } from '../../../protocol/image-reference.ts';
-import type { SizedBlob } from '../blobs/replication/replication.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { dropOldest } from '../../foundation/lib/core/drop-oldest.ts';
+import type { SizedBlob } from '../blobs/replication/replication.ts';
 
 /** How long an unreferenced blob is kept after its last use, so that an interrupted push can resume. */
 export const PENDING_KEPT_MS = 10 * 60_000;

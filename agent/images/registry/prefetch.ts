@@ -3,10 +3,10 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Descriptor, ManifestRecord } from '../../../protocol/schemas/images/image.ts';
-import type { LocalBlobIndex } from '../blobs/replication/local-blob-index.ts';
-import type { Swarm } from '../blobs/swarm/swarm.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Log } from '../../foundation/lib/log.ts';
+import type { LocalBlobIndex } from '../blobs/replication/local-blob-index.ts';
+import type { Swarm } from '../blobs/swarm/swarm.ts';
 
 const MiB = 1024 * 1024;
 /**

@@ -5,9 +5,9 @@ import { HUB_URL } from '../../../protocol/replication-target.ts';
 import type { UpstreamRecord } from '../../../protocol/schemas/images/image.ts';
 import { parseCachedName } from '../../../protocol/upstream-cache.ts';
 import { allowListOf } from '../../foundation/access/core/allow-lists.ts';
-import type { UpstreamAccess } from '../blobs/blobs.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
+import type { UpstreamAccess } from '../blobs/blobs.ts';
 import { upstreamRecords } from './records.ts';
 
 /** Looks up the URL and login of upstream registries. Passwords are decrypted only here, on the host that makes the request. */

@@ -7,14 +7,14 @@ import { parseResolvedImage, upstreamOf } from '../../../protocol/image-referenc
 import { msg } from '../../../protocol/messages/message.ts';
 import { DigestSchema, ManifestRecord, RepositoryName } from '../../../protocol/schemas/images/image.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
-import { Tickets } from '../blobs/blob-calls.ts';
-import type { BlobPeers } from '../blobs/blob-peers.ts';
-import type { HeldTickets } from '../blobs/held-tickets.ts';
-import type { WorkerReads } from '../blobs/worker-reads.ts';
 import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineCall } from '../../foundation/mesh/define-call.ts';
+import { Tickets } from '../blobs/blob-calls.ts';
+import type { BlobPeers } from '../blobs/blob-peers.ts';
+import type { HeldTickets } from '../blobs/held-tickets.ts';
+import type { WorkerReads } from '../blobs/worker-reads.ts';
 import { blobsOf, reachedFrom } from './core/sizes.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { RegistryBackend } from './registry-backend.ts';

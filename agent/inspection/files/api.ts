@@ -1,5 +1,10 @@
 import type { Readable } from 'node:stream';
-import type { CommitRequest, CommitResult, CopyResult, FileAccess } from '../../../protocol/schemas/inspection/container-files.ts';
+import type {
+  CommitRequest,
+  CommitResult,
+  CopyResult,
+  FileAccess,
+} from '../../../protocol/schemas/inspection/container-files.ts';
 import type { Caller } from '../../images/registry/registry-backend.ts';
 import type { SftpChannel } from './sftp/serve-sftp.ts';
 

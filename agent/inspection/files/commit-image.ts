@@ -5,14 +5,14 @@ import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommitResult } from '../../../protocol/schemas/inspection/container-files.ts';
-import type { Blobs } from '../../images/blobs/blobs.ts';
 import type { ContainerExport } from '../../foundation/docker/engine.ts';
-import type { Permit, RegistryBackend } from '../../images/registry/registry-backend.ts';
 import { toArchiveFile } from '../../foundation/lib/archive-file.ts';
 import { ByteReader } from '../../foundation/lib/byte-reader.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { decodeJson, encodeJson } from '../../foundation/mesh/codec/json.ts';
 import { framed } from '../../foundation/mesh/frame-stream.ts';
+import type { Blobs } from '../../images/blobs/blobs.ts';
+import type { Permit, RegistryBackend } from '../../images/registry/registry-backend.ts';
 import { committedConfig } from './core/committed-config.ts';
 
 const CHUNK_BYTES = 256 * 1024;

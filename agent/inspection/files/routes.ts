@@ -2,7 +2,12 @@ import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
 import { problemOfError } from '../../../protocol/problem.ts';
 import { Problem } from '../../../protocol/schemas/foundation/common.ts';
-import { CommitRequest, CommitResult, CopyResult, FileAccess } from '../../../protocol/schemas/inspection/container-files.ts';
+import {
+  CommitRequest,
+  CommitResult,
+  CopyResult,
+  FileAccess,
+} from '../../../protocol/schemas/inspection/container-files.ts';
 import { actorOf } from '../../foundation/http/command.ts';
 import { requires } from '../../foundation/http/permission.ts';
 import type { Routes } from '../../foundation/http/route-context.ts';

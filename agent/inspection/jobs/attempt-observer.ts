@@ -1,7 +1,6 @@
 import type { ContainerId } from '../../../protocol/ids.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Attempt, Run } from '../../../protocol/schemas/workloads/run.ts';
-import type { StepContext } from '../../workloads/apps/controller/define-per-app.ts';
 import {
   canReplace,
   DEFAULT_HOST_LOSS,
@@ -11,6 +10,7 @@ import {
 } from '../../foundation/hosts/core/placed-container.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
+import type { StepContext } from '../../workloads/apps/controller/define-per-app.ts';
 import { RESERVATION_MS } from '../../workloads/placement/core/ledger.ts';
 import { hasEnded, type Observed } from './core/attempts.ts';
 

@@ -1,7 +1,7 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { appRecords, groupRecords, runRecords } from '../../workloads/apps/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { appResource } from '../../foundation/catalog/core/permission.ts';
+import { appRecords, groupRecords, runRecords } from '../../workloads/apps/records.ts';
 import { stopRun } from './core/run-writes.ts';
 
 export const jobCommands = [

@@ -1,9 +1,9 @@
 import { isJob } from '../../../protocol/run-state.ts';
+import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { definePerApp } from '../../workloads/apps/controller/define-per-app.ts';
 import { OperationWriter } from '../../workloads/apps/controller/operation-writer.ts';
 import type { AppsModuleDeps, AppsServices } from '../../workloads/apps/index.ts';
 import { appRecords, runRecords } from '../../workloads/apps/records.ts';
-import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import type { LogsApi } from '../logs/api.ts';
 import type { JobsApi } from './api.ts';
 import { jobCommands } from './commands.ts';

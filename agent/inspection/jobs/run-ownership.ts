@@ -1,9 +1,9 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
-import { runRecords } from '../../workloads/apps/records.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
+import { runRecords } from '../../workloads/apps/records.ts';
 
 /** How long a steward waits before it starts an inherited run. An attempt by the previous steward reaches it within this time. */
 const TAKEOVER_MS = 10_000;

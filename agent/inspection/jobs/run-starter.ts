@@ -1,15 +1,15 @@
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import { RUN_DETAIL_MAX, type Run } from '../../../protocol/schemas/workloads/run.ts';
+import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { clusterRecords } from '../../foundation/hosts/records.ts';
+import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import type { OperationWriter } from '../../workloads/apps/controller/operation-writer.ts';
 import { displacingReplicas } from '../../workloads/apps/core/deploy/displacing.ts';
 import type { WithVolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
 import { refusalMessage } from '../../workloads/apps/core/messages.ts';
 import { endRun, runsOf } from '../../workloads/apps/core/runs.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
-import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
-import { clusterRecords } from '../../foundation/hosts/records.ts';
-import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import type { Auctioneer } from '../../workloads/placement/auctioneer.ts';
 import { wasDisplaced } from './core/attempts.ts';
 import { nextAttemptAtMs } from './core/run-progress.ts';

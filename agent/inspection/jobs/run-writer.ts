@@ -2,13 +2,13 @@ import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import { isActive } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
-import { appRecords, runRecords } from '../../workloads/apps/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
 import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import type { Context } from '../../foundation/lib/core/context.ts';
+import { appRecords, runRecords } from '../../workloads/apps/records.ts';
 import { writesOf } from './core/run-writes.ts';
 
 export interface RunWriterDeps {

@@ -3,9 +3,9 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RunRequest } from '../../../protocol/schemas/workloads/run-request.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
+import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { AppsPlatform } from '../../workloads/apps/api.ts';
 import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
-import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import { borrowSpec } from './core/borrow-spec.ts';
 
 /**

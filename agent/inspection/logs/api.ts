@@ -1,8 +1,8 @@
 import type { AccessLogEntry } from '../../../protocol/schemas/inspection/access-log.ts';
 import type { LogForward } from '../../../protocol/schemas/inspection/log-forward.ts';
 import type { LogEntry } from '../../../protocol/schemas/inspection/logs.ts';
-import type { AppsApi } from '../../workloads/apps/api.ts';
 import type { HostsPlatform } from '../../foundation/hosts/api.ts';
+import type { AppsApi } from '../../workloads/apps/api.ts';
 import type { AccessLogOptions } from './access/access-reader.ts';
 import type { LogOptions } from './log-reader.ts';
 

@@ -1,12 +1,12 @@
 import type { HostId } from '../../../protocol/ids.ts';
-import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import type { MetricsEndpoint } from '../../../protocol/schemas/inspection/metrics-endpoint.ts';
-import type { RecentTraffic, TrafficHistory } from '../../../protocol/schemas/traffic/traffic.ts';
 import type { AppUsageHistory, Usage, UsageHistory } from '../../../protocol/schemas/inspection/usage.ts';
-import type { AppsApi } from '../../workloads/apps/api.ts';
+import type { RecentTraffic, TrafficHistory } from '../../../protocol/schemas/traffic/traffic.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { HostsApi } from '../../foundation/hosts/api.ts';
 import type { IngressApi } from '../../traffic/ingress/api.ts';
+import type { AppsApi } from '../../workloads/apps/api.ts';
 import type { RangeRequest } from './core/range.ts';
 import type { TrafficRequest } from './mesh-traffic.ts';
 

@@ -2,11 +2,11 @@ import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
-import { appRecords } from '../../workloads/apps/records.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import type { NetworkHandle } from '../../traffic/network/network-extension.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
 import type { MetricsApi } from './api.ts';
 import type { Scraper } from './scraper.ts';
 

@@ -4,7 +4,12 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { ContainerIdSchema, ExtraName } from '../../../protocol/schemas/foundation/common.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
-import { type AppUsageHistory, type Usage, UsageHistory, type UsagePoint } from '../../../protocol/schemas/inspection/usage.ts';
+import {
+  type AppUsageHistory,
+  type Usage,
+  UsageHistory,
+  type UsagePoint,
+} from '../../../protocol/schemas/inspection/usage.ts';
 import { hostsThatRan, queryAllHosts } from '../../foundation/hosts/query-all-hosts.ts';
 import { defineCall, NoFields, QUERY_MS } from '../../foundation/mesh/define-call.ts';
 import { usageFormat } from './core/formats.ts';

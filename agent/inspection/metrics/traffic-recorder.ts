@@ -1,9 +1,9 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
-import type { ProxyStats } from '../../traffic/ingress/core/proxy-state.ts';
-import type { HttpProxy } from '../../traffic/ingress/proxy.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Controller, Controllers } from '../../foundation/lib/controllers/controller.ts';
+import type { ProxyStats } from '../../traffic/ingress/core/proxy-state.ts';
+import type { HttpProxy } from '../../traffic/ingress/proxy.ts';
 import { measuredFormat, pathsFormat, requestsFormat } from './core/formats.ts';
 import { requestsBetween } from './core/traffic-history.ts';
 import type { HistoryStore } from './history-store.ts';

@@ -10,12 +10,12 @@ import {
   sshKeyRecords,
   userRecords,
 } from '../../foundation/access/records.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { OpenFolder } from '../../foundation/lib/folder.ts';
 import { gauge } from '../../foundation/lib/module.ts';
+import { groupRecords } from '../../workloads/apps/records.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
 import type { TerminalApi } from './api.ts';
 import { terminalCommands } from './commands.ts';

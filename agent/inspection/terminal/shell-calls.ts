@@ -3,6 +3,7 @@ import Type from 'typebox';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { ContainerIdSchema } from '../../../protocol/schemas/foundation/common.ts';
+import { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import {
   ShellClient,
   ShellIdSchema,
@@ -10,7 +11,6 @@ import {
   ShellSession,
   type ShellTicket,
 } from '../../../protocol/schemas/inspection/shell.ts';
-import { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import type { Holder } from '../../foundation/access/credentials.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';

@@ -1,11 +1,11 @@
 import { settingOf, targetsOf } from '../../../protocol/autoscale-settings.ts';
-import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Autoscaler, AutoscaleStatus } from '../../../protocol/schemas/stacks/autoscale.ts';
-import { appRecords } from '../../workloads/apps/records.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { RecordKey } from '../../foundation/catalog/core/record-kind.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Controller, Controllers, Result } from '../../foundation/lib/controllers/controller.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
 import { autoscalersOf } from './core/writes.ts';
 import { DeploymentScaler, type DeploymentScalerDeps } from './deployment-scaler.ts';
 import type { CollectLoad, Load } from './load-collector.ts';

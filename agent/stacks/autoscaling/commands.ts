@@ -1,6 +1,6 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { onDeployment } from '../../workloads/apps/commands.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
+import { onDeployment } from '../../workloads/apps/commands.ts';
 import { deletePolicy, setPolicy } from './core/writes.ts';
 
 export const autoscalingCommands = [

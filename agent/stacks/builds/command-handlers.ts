@@ -1,11 +1,11 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { namespaceOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { BuildDefinitionSpec, GitAuth } from '../../../protocol/schemas/stacks/build-definition.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { BuildDefinitionSpec, GitAuth } from '../../../protocol/schemas/stacks/build-definition.ts';
+import type { CommandContext } from '../../foundation/catalog/api.ts';
 import { decideLocally } from '../../workloads/apps/local-decisions.ts';
 import { submitWithGroup } from '../../workloads/apps/submit-with-group.ts';
-import type { CommandContext } from '../../foundation/catalog/api.ts';
 import { secretsOf } from './core/definitions.ts';
 import { parseGitUrl } from './core/git-url.ts';
 import { buildActor, ownedNow } from './core/rights.ts';

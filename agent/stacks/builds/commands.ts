@@ -1,10 +1,10 @@
 import { namespaceOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { clusterRecords } from '../../foundation/hosts/records.ts';
+import { groupRecords } from '../../workloads/apps/records.ts';
 import { secretRecords } from '../../workloads/secrets/records.ts';
 import { deleteDefinition, putDefinition, secretsOf } from './core/definitions.ts';
 import { buildCommit, cancelBuild, rerunBuild, startBuild, uploadBuild } from './core/queue.ts';

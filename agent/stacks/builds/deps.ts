@@ -1,11 +1,11 @@
 import type { AccessServices } from '../../foundation/access/index.ts';
-import type { AppsModuleDeps } from '../../workloads/apps/index.ts';
-import type { Blobs } from '../../images/blobs/blobs.ts';
-import type { BlobsServices } from '../../images/blobs/index.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { Engine } from '../../foundation/docker/engine.ts';
-import type { ImagesModuleDeps } from '../../images/registry/index.ts';
 import type { OpenFolder } from '../../foundation/lib/folder.ts';
+import type { Blobs } from '../../images/blobs/blobs.ts';
+import type { BlobsServices } from '../../images/blobs/index.ts';
+import type { RegistryModuleDeps } from '../../images/registry/index.ts';
+import type { AppsModuleDeps } from '../../workloads/apps/index.ts';
 import type { SecretsServices } from '../../workloads/secrets/index.ts';
 import type { BuildImageDeps } from './builder/build-image.ts';
 import type { ImageBuilder } from './builder/image-builder.ts';
@@ -26,7 +26,7 @@ export type BuildsModuleDeps = BuildsAdapters &
   BlobsServices &
   SecretsServices &
   BuildImageDeps &
-  Pick<ImagesModuleDeps, 'acquireNamespace'> &
+  Pick<RegistryModuleDeps, 'acquireNamespace'> &
   UploadedContextsDeps & {
     readonly blobs: Blobs;
     /** Checks for the grant `unconfined-builds`, which belongs to the later `teams` module. */

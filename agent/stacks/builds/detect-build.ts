@@ -1,8 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { DetectBuildRequest, Detection } from '../../../protocol/schemas/stacks/build-detection.ts';
-import { readGroup } from '../../workloads/apps/core/groups.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
+import { readGroup } from '../../workloads/apps/core/groups.ts';
 import type { BuildsDeps } from './deps.ts';
 import { remoteOf, resolveRef } from './git-remote.ts';
 import { selectSource } from './source/select-source.ts';

@@ -7,10 +7,10 @@ import type { Detection } from '../../../protocol/schemas/stacks/build-detection
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { allowListOf } from '../../foundation/access/core/allow-lists.ts';
 import { TEAMLESS_PUSH } from '../../foundation/access/core/push-actors.ts';
-import { previewParentOf } from '../../workloads/apps/core/groups.ts';
 import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
-import { anonymous } from '../../images/registry/core/image-access.ts';
 import { pause } from '../../foundation/lib/pause.ts';
+import { anonymous } from '../../images/registry/core/image-access.ts';
+import { previewParentOf } from '../../workloads/apps/core/groups.ts';
 import { baseResolver, buildImage, type ImageJob } from './builder/build-image.ts';
 import { COMMIT_VARIABLE } from './core/confine-dockerfile.ts';
 import { imageTag } from './core/image-tag.ts';

@@ -1,7 +1,7 @@
-import { groupRecords } from '../../workloads/apps/records.ts';
 import { revisioned } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import { groupRecords } from '../../workloads/apps/records.ts';
 import type { BuildsApi } from './api.ts';
 import { BuildController } from './build-controller.ts';
 import { BuildLogs } from './build-logs.ts';

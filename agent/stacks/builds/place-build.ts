@@ -1,7 +1,7 @@
 import type { ReservationId } from '../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
-import type { Build } from '../../../protocol/schemas/stacks/build.ts';
 import type { Constraint } from '../../../protocol/schemas/foundation/common.ts';
+import type { Build } from '../../../protocol/schemas/stacks/build.ts';
 import { teamCountOf } from '../../foundation/access/core/tenants.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import { readCluster } from '../../foundation/hosts/core/clusters.ts';

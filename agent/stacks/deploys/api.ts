@@ -2,8 +2,8 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Stack, StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import type { FieldChange, RevisionDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
 import type { StackExport, StackSettings } from '../../../protocol/schemas/stacks/stack-source.ts';
-import type { PlanContext } from '../../workloads/apps/api.ts';
 import type { OperationsPlatform } from '../../foundation/operations/api.ts';
+import type { PlanContext } from '../../workloads/apps/api.ts';
 
 /** What routes use of the stacks module. */
 export interface StacksApi {

@@ -1,18 +1,18 @@
 import type { StackDocument } from '../../../protocol/schemas/stacks/stack-document.ts';
-import type { AppsPlatform } from '../../workloads/apps/api.ts';
-import type { AppsModuleDeps } from '../../workloads/apps/index.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
-import type { IngressApi } from '../../traffic/ingress/api.ts';
-import type { IngressServices } from '../../traffic/ingress/index.ts';
 import type { JobsApi } from '../../inspection/jobs/api.ts';
 import type { LogsApi } from '../../inspection/logs/api.ts';
-import type { HostView } from '../../workloads/placement/core/filter.ts';
-import type { SecretsServices } from '../../workloads/secrets/index.ts';
 import type { SnapshotsApi } from '../../storage/snapshots/api.ts';
 import type { Seeds } from '../../storage/snapshots/seeds.ts';
+import type { IngressApi } from '../../traffic/ingress/api.ts';
+import type { IngressServices } from '../../traffic/ingress/index.ts';
+import type { AppsPlatform } from '../../workloads/apps/api.ts';
+import type { AppsModuleDeps } from '../../workloads/apps/index.ts';
+import type { HostView } from '../../workloads/placement/core/filter.ts';
+import type { SecretsServices } from '../../workloads/secrets/index.ts';
 
 /** A stack does nothing that a user could not do by hand, so it works mostly through the API of the other modules. */
-export type StacksModuleDeps = AppsModuleDeps &
+export type DeploysModuleDeps = AppsModuleDeps &
   IngressServices &
   SecretsServices & {
     readonly platform: AppsPlatform & IngressApi & JobsApi & LogsApi & SnapshotsApi;
@@ -25,4 +25,4 @@ export type StacksModuleDeps = AppsModuleDeps &
     readonly needsOfStack: (view: CatalogView, group: string, document: StackDocument) => string[];
   };
 
-export type StacksDeps = StacksModuleDeps & { readonly records: CatalogView };
+export type StacksDeps = DeploysModuleDeps & { readonly records: CatalogView };

@@ -2,14 +2,18 @@ import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
-import { isAppOperation, type ServiceStep, type StackOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import { readApp } from '../../workloads/apps/core/apps.ts';
-import { decideLocally } from '../../workloads/apps/local-decisions.ts';
+import {
+  isAppOperation,
+  type ServiceStep,
+  type StackOperationRecord,
+} from '../../../protocol/schemas/foundation/operation.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { operationWrite } from '../../foundation/operations/core/lifecycle.ts';
+import { readApp } from '../../workloads/apps/core/apps.ts';
+import { decideLocally } from '../../workloads/apps/local-decisions.ts';
 import { databasePartOf } from './core/database-parts.ts';
 import { inventoryOf } from './core/inventory.ts';
 import { operationActor } from './core/stack-actor.ts';

@@ -1,7 +1,7 @@
 import Type from 'typebox';
+import { Name, Timestamp } from '../../../protocol/schemas/foundation/common.ts';
 import { BuildIdSchema } from '../../../protocol/schemas/stacks/build.ts';
 import { TriggerProblem, WebhookDelivery } from '../../../protocol/schemas/stacks/build-trigger.ts';
-import { Name, Timestamp } from '../../../protocol/schemas/foundation/common.ts';
 import { GitHead, GitPin, GitSettings, Push } from '../../../protocol/schemas/stacks/git-stack.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 import type { CatalogView, Write } from '../../foundation/catalog/core/verdict.ts';

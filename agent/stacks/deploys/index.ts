@@ -5,7 +5,7 @@ import { checkNotDeploying, checkNotEdited } from './check-edits.ts';
 import { checkReleaseNotSkipped } from './check-release.ts';
 import { stackCommands } from './commands.ts';
 import { withGitStacks } from './core/push-states.ts';
-import type { StacksModuleDeps } from './deps.ts';
+import type { DeploysModuleDeps } from './deps.ts';
 import { unconnectedForkSteps } from './fork-steps.ts';
 import { diffRevision, diffStacks, listOverrides } from './overrides.ts';
 import { dependenciesOf, presentOperation, presentStack } from './present.ts';
@@ -16,14 +16,14 @@ import { sourceRoutes } from './source/routes.ts';
 import { defineStackControllers } from './stack-controllers.ts';
 import { StackPlanner } from './stack-planner.ts';
 
-export const stacksModule = {
+export const deploysModule = {
   records: [stackRecords, chunkRecords, settingsRecords],
   commands: stackCommands,
   routes: [stackRoutes, sourceRoutes],
 };
 
 /** Creates the services that plan stacks and deploy them in dependency order. */
-export function createStacksModule(base: StacksModuleDeps) {
+export function createDeploysModule(base: DeploysModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const planner = new StackPlanner(deps);
   const forkSteps = unconnectedForkSteps();

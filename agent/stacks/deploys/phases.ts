@@ -4,9 +4,9 @@ import { fromDetail, type Message, msg } from '../../../protocol/messages/messag
 import { problemOf } from '../../../protocol/problem.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { StackOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import { forkOf, readGroup } from '../../workloads/apps/core/groups.ts';
 import { changeOperation } from '../../foundation/operations/change-operation.ts';
 import { copiesOf } from '../../storage/volumes/core/copies.ts';
+import { forkOf, readGroup } from '../../workloads/apps/core/groups.ts';
 import type { ChangeSet, ServiceChanges } from './core/change-set.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
 import { releaseJobsOf } from './core/release-jobs.ts';

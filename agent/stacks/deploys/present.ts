@@ -10,12 +10,12 @@ import {
 } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Stack, StackRecord } from '../../../protocol/schemas/stacks/stack.ts';
 import { sleepStatusOf } from '../../../protocol/sleep.ts';
-import { readApp } from '../../workloads/apps/core/apps.ts';
-import { modeOf } from '../../workloads/apps/core/modes.ts';
-import { readVersion } from '../../workloads/apps/core/versions.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { isGone, isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { routeRecords } from '../../traffic/ingress/records.ts';
+import { readApp } from '../../workloads/apps/core/apps.ts';
+import { modeOf } from '../../workloads/apps/core/modes.ts';
+import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { hasReleaseJob, releaseJobOf } from './core/release-jobs.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';

@@ -1,8 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { extrasOf, mapExtras } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import type { StackService } from '../../../protocol/schemas/stacks/stack-document.ts';
+import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import type { ExtraSpec, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
 import { readChunks } from '../../workloads/apps/core/file-chunks.ts';
 import { declaredDocumentOf, type PinnedService } from './core/change-set.ts';

@@ -1,12 +1,12 @@
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
-import { appOfKey } from '../../workloads/apps/controller/define-per-app.ts';
-import { appRecords } from '../../workloads/apps/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
-import type { Sleeper } from '../../traffic/ingress/core/proxy-state.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
+import type { Sleeper } from '../../traffic/ingress/core/proxy-state.ts';
+import { appOfKey } from '../../workloads/apps/controller/define-per-app.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
 import { stackRecords } from '../deploys/records.ts';
 import { keyOf, sleeperOf, type Unit, unitsOf, usesSleep } from './core/units.ts';
 

@@ -1,6 +1,10 @@
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { type TemplateCatalog, type TemplateCatalogRecord, templateLimits } from '../../../protocol/schemas/stacks/template.ts';
+import {
+  type TemplateCatalog,
+  type TemplateCatalogRecord,
+  templateLimits,
+} from '../../../protocol/schemas/stacks/template.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../foundation/catalog/core/permission.ts';
 import { type CatalogView, refuse, timestamp } from '../../foundation/catalog/core/verdict.ts';

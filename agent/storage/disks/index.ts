@@ -1,11 +1,11 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { HostDisks } from '../../../protocol/schemas/storage/disk-usage.ts';
-import type { AppsModuleDeps } from '../../workloads/apps/index.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { queryAllHosts } from '../../foundation/hosts/query-all-hosts.ts';
-import type { Images } from '../../images/registry/images.ts';
 import { defineCall, NoFields } from '../../foundation/mesh/define-call.ts';
+import type { Images } from '../../images/registry/images.ts';
+import type { AppsModuleDeps } from '../../workloads/apps/index.ts';
 import { labelKeys } from '../../workloads/runtime/labels.ts';
 import { copyRecords } from '../volumes/records.ts';
 import type { DisksApi } from './api.ts';

@@ -1,5 +1,5 @@
-import { SnapshotRecord, SnapshotSchedule, SnapshotTick } from '../../../protocol/schemas/storage/snapshot.ts';
 import { StackSnapshotRecord } from '../../../protocol/schemas/stacks/stack-snapshot.ts';
+import { SnapshotRecord, SnapshotSchedule, SnapshotTick } from '../../../protocol/schemas/storage/snapshot.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
 const path = (group: string, name: string) => `${group}/${name}`;

@@ -1,7 +1,7 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
+import { groupRecords } from '../../workloads/apps/records.ts';
 import { copyRecords, stewardKeyOf, volumeRecords } from '../volumes/records.ts';
 import { deleteOldCopy, failOver, recoverOldCopy } from './core/failover.ts';
 

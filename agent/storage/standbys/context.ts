@@ -1,10 +1,10 @@
 import { type Message, toDetail } from '../../../protocol/messages/message.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
-import { appRecords, runRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { evictionRecords, memberRecords } from '../../foundation/hosts/records.ts';
 import type { Watch } from '../../foundation/lib/controllers/controller.ts';
+import { appRecords, runRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { copyKey } from '../volumes/core/copies.ts';
 import type { VolumesServices } from '../volumes/index.ts';
 import { copyRecords, volumeRecords } from '../volumes/records.ts';

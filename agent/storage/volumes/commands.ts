@@ -1,8 +1,8 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource, type Resource } from '../../foundation/catalog/core/permission.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
+import { groupRecords } from '../../workloads/apps/records.ts';
 import { allowPlugin, disallowPlugin } from './core/plugins.ts';
 import { cancelOperation, createVolume, deleteVolume, moveVolume, resetVolume, updateVolume } from './core/volumes.ts';
 import { pluginSettingsRecord, stewardKeyOf, volumeRecords } from './records.ts';

@@ -1,7 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { isVolumeOperation } from '../../../protocol/schemas/foundation/operation.ts';
-import { readMoveOperation } from '../../workloads/apps/core/drains.ts';
-import type { AppsModuleDeps, AppsServices } from '../../workloads/apps/index.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
@@ -12,6 +10,8 @@ import { memberRecords } from '../../foundation/hosts/records.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import { pause } from '../../foundation/lib/pause.ts';
+import { readMoveOperation } from '../../workloads/apps/core/drains.ts';
+import type { AppsModuleDeps, AppsServices } from '../../workloads/apps/index.ts';
 import type { RuntimeAdapters } from '../../workloads/runtime/index.ts';
 import type { HostState } from './core/locations.ts';
 import type { VolumeFiles } from './volume-files.ts';

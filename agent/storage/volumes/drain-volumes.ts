@@ -1,12 +1,16 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { isPrimary } from '../../../protocol/held-roles.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import { isMoveOperation, isVolumeOperation, type MoveOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import { readMoveOperation } from '../../workloads/apps/core/drains.ts';
+import {
+  isMoveOperation,
+  isVolumeOperation,
+  type MoveOperationRecord,
+} from '../../../protocol/schemas/foundation/operation.ts';
 import type { RecordKey } from '../../foundation/catalog/core/record-kind.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { hostIntentRecords } from '../../foundation/hosts/records.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
+import { readMoveOperation } from '../../workloads/apps/core/drains.ts';
 import { firstFit, rankHosts } from './choose-host.ts';
 import type { VolumesContext } from './context.ts';
 import { POLL } from './context.ts';

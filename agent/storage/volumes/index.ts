@@ -7,10 +7,10 @@ import {
   type VolumeOperationRecord,
 } from '../../../protocol/schemas/foundation/operation.ts';
 import type { StandbyStatus, VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { operationRecords } from '../../foundation/catalog/records.ts';
 import type { VolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
 import { versionRecords } from '../../workloads/apps/records.ts';
 import { submitWithGroup } from '../../workloads/apps/submit-with-group.ts';
-import { operationRecords } from '../../foundation/catalog/records.ts';
 import type { ContainerVolumes } from '../../workloads/runtime/container-volumes.ts';
 import type { VolumesApi } from './api.ts';
 import { chooseHost, rankHosts, whyCannotStart } from './choose-host.ts';

@@ -4,10 +4,10 @@ import { fromDetail, type Message, msg } from '../../../protocol/messages/messag
 import type { VolumeOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import { isAsleep } from '../../../protocol/sleep.ts';
-import { firstStarts } from '../../workloads/apps/core/deploy/lifecycle.ts';
-import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { isSettled } from '../../foundation/hosts/core/placed-container.ts';
 import { operationWrite } from '../../foundation/operations/core/lifecycle.ts';
+import { firstStarts } from '../../workloads/apps/core/deploy/lifecycle.ts';
+import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { checkTarget } from './choose-host.ts';
 import type { VolumesContext } from './context.ts';
 import {

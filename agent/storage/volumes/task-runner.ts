@@ -4,9 +4,12 @@ import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { problemOfError } from '../../../protocol/problem.ts';
 import type { VolumeOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import { isMoveOperation, isStackDataOperation, isVolumeOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import {
+  isMoveOperation,
+  isStackDataOperation,
+  isVolumeOperation,
+} from '../../../protocol/schemas/foundation/operation.ts';
 import { tenantOfGroup } from '../../foundation/access/core/tenants.ts';
-import { readMoveOperation } from '../../workloads/apps/core/drains.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
@@ -15,6 +18,7 @@ import { pause } from '../../foundation/lib/pause.ts';
 import { type PoolSlot, SharedPool } from '../../foundation/lib/shared-pool.ts';
 import { recordEnds } from '../../foundation/operations/change-operation.ts';
 import { endOperation, operationWrite, readOperation } from '../../foundation/operations/core/lifecycle.ts';
+import { readMoveOperation } from '../../workloads/apps/core/drains.ts';
 import type { VolumesContext } from './context.ts';
 import { POLL } from './context.ts';
 import { cleanupWrites } from './core/cleanup-writes.ts';

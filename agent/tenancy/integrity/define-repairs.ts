@@ -1,7 +1,5 @@
 import { imagesOf } from '../../../protocol/extra-containers.ts';
 import { parseResolvedImage } from '../../../protocol/image-reference.ts';
-import { appOfKey } from '../../workloads/apps/controller/define-per-app.ts';
-import { appRecords, fileRecords, groupRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { keyBeforeDeletion } from '../../foundation/catalog/core/deleted-records.ts';
 import type { RecordKey } from '../../foundation/catalog/core/record-kind.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
@@ -10,13 +8,15 @@ import type { EventsServices } from '../../foundation/events/index.ts';
 import { isGone } from '../../foundation/hosts/core/placed-container.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { clusterRecords } from '../../foundation/hosts/records.ts';
-import { manifestRecords } from '../../images/registry/records.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Affected, Watch } from '../../foundation/lib/controllers/controller.ts';
 import { parseHistoryKey } from '../../foundation/mesh/core/records/keys.ts';
-import { networkRecords } from '../../traffic/network/records.ts';
+import { manifestRecords } from '../../images/registry/records.ts';
 import { stackRecords } from '../../stacks/deploys/records.ts';
 import { deletionRecords } from '../../storage/volumes/records.ts';
+import { networkRecords } from '../../traffic/network/records.ts';
+import { appOfKey } from '../../workloads/apps/controller/define-per-app.ts';
+import { appRecords, fileRecords, groupRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { nextRepair } from './core/next-repair.ts';
 import { deletedValue, NO_REPAIR, type RepairView } from './core/repair.ts';
 

@@ -1,11 +1,11 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { appRecords, fileRecords, groupRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { keepDeleted } from '../../foundation/catalog/core/deleted-records.ts';
 import { clusterRecords } from '../../foundation/hosts/records.ts';
 import { manifestRecords } from '../../images/registry/records.ts';
 import { networkRecords } from '../../traffic/network/records.ts';
+import { appRecords, fileRecords, groupRecords, versionRecords } from '../../workloads/apps/records.ts';
 import type { IntegrityApi } from './api.ts';
 import { danglingReferences } from './core/references.ts';
 import type { RepairView } from './core/repair.ts';

@@ -1,8 +1,8 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { teamRecords } from '../../foundation/access/records.ts';
-import { quotaRecords } from '../../workloads/apps/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../foundation/catalog/core/permission.ts';
+import { quotaRecords } from '../../workloads/apps/records.ts';
 import { setPrices, setQuota } from './core/settings.ts';
 import { pricesRecord } from './records.ts';
 

@@ -1,10 +1,10 @@
 import { namespaceOf } from '../../../protocol/image-reference.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
 import { countedBlobs } from '../../images/registry/core/quotas.ts';
 import { repositoryIn } from '../../images/registry/core/repository-contents.ts';
 import { uniqueSizeBytes } from '../../images/registry/core/sizes.ts';
 import { manifestRecords } from '../../images/registry/records.ts';
-import type { Clock } from '../../foundation/lib/clock.ts';
 
 /** Returns the total size of the images in some namespaces, in bytes. */
 export type ImageStorage = (namespaces: readonly string[]) => Promise<number>;

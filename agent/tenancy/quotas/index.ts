@@ -1,8 +1,8 @@
 import { teamRecords } from '../../foundation/access/records.ts';
-import { quotaRecords } from '../../workloads/apps/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
+import { quotaRecords } from '../../workloads/apps/records.ts';
 import type { QuotasApi } from './api.ts';
 import { quotaCommands } from './commands.ts';
 import { namesByTeam } from './core/admission.ts';

@@ -3,10 +3,10 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { isInCluster } from '../../../protocol/private-cluster.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
-import { appRecords } from '../../workloads/apps/records.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { clusterRecords } from '../../foundation/hosts/records.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
 import { grantedClusters } from './core/grants.ts';
 import { NAMED_MAX } from './core/teams.ts';
 

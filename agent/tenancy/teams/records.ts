@@ -1,5 +1,10 @@
 import type { OwnedKind } from '../../../protocol/schemas/tenancy/team.ts';
-import { GrantRecord, HostRequestRecord, TeamInvitation, UsedName } from '../../../protocol/schemas/tenancy/team-requests.ts';
+import {
+  GrantRecord,
+  HostRequestRecord,
+  TeamInvitation,
+  UsedName,
+} from '../../../protocol/schemas/tenancy/team-requests.ts';
 import { teamRecords } from '../../foundation/access/records.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 

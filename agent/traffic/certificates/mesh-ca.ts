@@ -1,7 +1,11 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { AuthorityRecord, IssuedRecord, StoredCertificate } from '../../../protocol/schemas/traffic/certificate.ts';
+import type {
+  AuthorityRecord,
+  IssuedRecord,
+  StoredCertificate,
+} from '../../../protocol/schemas/traffic/certificate.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';

@@ -2,6 +2,7 @@ import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { NAME_PATTERN } from '../../../protocol/names.ts';
+import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import {
   AcmeChange,
   AcmeSettings,
@@ -11,7 +12,6 @@ import {
   MeshAuthority,
   ServerName,
 } from '../../../protocol/schemas/traffic/certificate.ts';
-import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { run } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
 import { requires } from '../../foundation/http/permission.ts';

@@ -4,13 +4,13 @@ import { type DnsChallengeRecord, type DnsZoneRecord, dnsLimits } from '../../..
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
-import type { ChallengeTarget, ChallengeZones, PublishedChallenge } from '../certificates/challenge-zones.ts';
-import { baseNameOf } from '../certificates/core/names.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { hlcMs } from '../../foundation/mesh/core/records/hlc.ts';
+import type { ChallengeTarget, ChallengeZones, PublishedChallenge } from '../certificates/challenge-zones.ts';
+import { baseNameOf } from '../certificates/core/names.ts';
 import { CHALLENGE_LABEL, challengeTargetAt } from './core/challenge-targets.ts';
 import { describeNameServers } from './core/delegation.ts';
 import type { DnsHost } from './core/wanted-addresses.ts';

@@ -1,9 +1,9 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../protocol/route-syntax.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
-import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { appResource, meshResource } from '../../foundation/catalog/core/permission.ts';
+import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
 import { deleteRoute, putRoute, setIngress } from './core/route-decisions.ts';
 import { ingressSettingsRecord, routeRecords } from './records.ts';
 

@@ -7,10 +7,10 @@ import type { Route, RouteOptions, RouteRecord } from '../../../protocol/schemas
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
-import type { CertificateSource } from '../certificates/certificate-source.ts';
-import { wildcardOf } from '../certificates/core/names.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
+import type { CertificateSource } from '../certificates/certificate-source.ts';
+import { wildcardOf } from '../certificates/core/names.ts';
 import { inRole } from '../network/core/network-state.ts';
 import type { Locality } from '../network/core/prefer-zone.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';

@@ -9,8 +9,8 @@ import type { Route } from '../../../protocol/schemas/traffic/route.ts';
 import { ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineCall, QUERY_MS } from '../../foundation/mesh/define-call.ts';
-import type { NetworkHandle } from '../network/network-extension.ts';
 import { describeListening } from '../../workloads/runtime/core/describe-listening.ts';
+import type { NetworkHandle } from '../network/network-extension.ts';
 import { serviceOf } from './core/route-table.ts';
 
 const perHost = { maxItems: limits.containersPerHost };

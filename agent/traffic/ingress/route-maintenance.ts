@@ -1,7 +1,6 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../protocol/route-syntax.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
-import { appRecords } from '../../workloads/apps/records.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { RecordKind } from '../../foundation/catalog/core/record-kind.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
@@ -10,6 +9,7 @@ import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { type Controllers, watch } from '../../foundation/lib/controllers/controller.ts';
 import type { Emitter } from '../../foundation/lib/emitter.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
 import { assignAddress, type Conflict, describeConflict, type RouteTable, serviceOf } from './core/route-table.ts';
 import { ingressSettingsRecord, routeRecords, routesOfAppKey } from './records.ts';
 

@@ -6,9 +6,9 @@ import type { NetworkCheck } from '../../../protocol/schemas/traffic/network.ts'
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
 import { defineCall } from '../../foundation/mesh/define-call.ts';
+import type { Prober } from '../../workloads/runtime/prober.ts';
 import { checkOf } from '../network/core/network-checks.ts';
 import { activeEndpoints } from '../network/core/ruleset.ts';
-import type { Prober } from '../../workloads/runtime/prober.ts';
 import { kernelRules } from './core/desired-proxy.ts';
 import { isWebPort } from './core/listeners.ts';
 import { occupiedPortsOf, type RouteTable } from './core/route-table.ts';

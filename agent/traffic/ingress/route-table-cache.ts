@@ -1,7 +1,7 @@
 import { ownerRecords } from '../../foundation/access/records.ts';
-import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
+import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
 import { type RouteTable, readServedTable } from './core/route-table.ts';
 import { ingressSettingsRecord, routeRecords, routesOfAppKey } from './records.ts';
 

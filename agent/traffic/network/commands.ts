@@ -1,8 +1,8 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { allowListRecords, teamRecords } from '../../foundation/access/records.ts';
-import { appRecords } from '../../workloads/apps/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { appResource, type Resource } from '../../foundation/catalog/core/permission.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
 import { setAllowList, setExceptions } from './core/egress-policy.ts';
 import { createNetwork, deleteNetwork } from './core/networks.ts';
 import { exceptionRecords, networkRecords } from './records.ts';

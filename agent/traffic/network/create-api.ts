@@ -1,7 +1,7 @@
-import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Service } from '../../../protocol/schemas/traffic/network.ts';
-import { appRecords } from '../../workloads/apps/records.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
 import type { NetworkApi } from './api.ts';
 import { deployedAttachments } from './core/desired-state.ts';
 import { exceptionsOf } from './core/egress-policy.ts';

@@ -4,7 +4,6 @@ import { contains } from '../../../protocol/ipv4.ts';
 import type { DatabaseLinkRecord } from '../../../protocol/schemas/data/database-link.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import { allowListRecords, ownerRecords, teamRecords } from '../../foundation/access/records.ts';
-import { appRecords, groupRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { AnyRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
@@ -16,6 +15,7 @@ import { MultiMap } from '../../foundation/lib/core/multi-map.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
 import { isOnReplacedCopy } from '../../storage/volumes/core/standby-copies.ts';
 import { copyRecords } from '../../storage/volumes/records.ts';
+import { appRecords, groupRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { ClientHosts } from './core/client-hosts.ts';
 import { appsOf, databaseKeyOf, linkNetworksOf, storedLinksOf } from './core/database-links.ts';
 import {

@@ -1,13 +1,13 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { NetworkReport } from '../../../protocol/schemas/traffic/network-health.ts';
 import { allowListRecords } from '../../foundation/access/records.ts';
-import { specCommands } from '../../workloads/apps/core/command-spec.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { subnetRecords } from '../../foundation/hosts/records.ts';
 import type { MeshServices } from '../../foundation/mesh/index.ts';
+import { specCommands } from '../../workloads/apps/core/command-spec.ts';
 import type { ContainerNetwork } from '../../workloads/runtime/container-network.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
 import { bypassDockerResolver } from './bypass-docker-resolver.ts';

@@ -3,7 +3,13 @@ import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { AppName, Name } from '../../../protocol/schemas/foundation/common.ts';
-import { DEFAULT_NETWORK, Network, NetworkCheck, NetworkRequest, Service } from '../../../protocol/schemas/traffic/network.ts';
+import {
+  DEFAULT_NETWORK,
+  Network,
+  NetworkCheck,
+  NetworkRequest,
+  Service,
+} from '../../../protocol/schemas/traffic/network.ts';
 import { run } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
 import { inReadableGroups, requires } from '../../foundation/http/permission.ts';

@@ -1,7 +1,6 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { ServiceAddressRecord } from '../../../protocol/schemas/traffic/network.ts';
-import { appRecords, versionRecords } from '../../workloads/apps/records.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
@@ -9,6 +8,7 @@ import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Controllers } from '../../foundation/lib/controllers/controller.ts';
+import { appRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { chooseServiceAddress, winningAllocations } from './core/address-plan.ts';
 import { deployedRoles } from './core/desired-state.ts';
 import { exceptionRecords, serviceAddressRecords, serviceOfKey } from './records.ts';

@@ -6,7 +6,12 @@ import { DEFAULT_NETWORK_RANGE, type SubnetRecord } from '../../../protocol/sche
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
-import { evictionRecords, memberRecords, networkSettingsRecord, subnetRecords } from '../../foundation/hosts/records.ts';
+import {
+  evictionRecords,
+  memberRecords,
+  networkSettingsRecord,
+  subnetRecords,
+} from '../../foundation/hosts/records.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
 import { chooseSubnet, winningAllocations, withoutCopiedKeys } from './core/address-plan.ts';

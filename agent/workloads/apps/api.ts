@@ -1,9 +1,9 @@
 import type { Digest } from '../../../protocol/digest.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { Move } from '../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { CapacityRequest, CapacityResponse } from '../../../protocol/schemas/workloads/capacity.ts';
-import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Group, GroupDefaults } from '../../../protocol/schemas/workloads/group.ts';
-import type { Move } from '../../../protocol/schemas/foundation/operation.ts';
 import type { DeploymentPlan } from '../../../protocol/schemas/workloads/plan.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import type { VersionDiff } from '../../../protocol/schemas/workloads/version-diff.ts';

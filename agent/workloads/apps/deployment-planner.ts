@@ -1,9 +1,9 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import { isJob } from '../../../protocol/run-state.ts';
-import type { App, Deployment } from '../../../protocol/schemas/workloads/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type AppOperationRecord, isAppOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { App, Deployment } from '../../../protocol/schemas/workloads/app.ts';
 import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../../protocol/schemas/workloads/plan.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { overlay } from '../../foundation/catalog/core/overlay.ts';

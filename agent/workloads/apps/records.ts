@@ -1,11 +1,11 @@
 import type { ContainerId } from '../../../protocol/ids.ts';
-import { App } from '../../../protocol/schemas/workloads/app.ts';
 import { AdoptionRecord, RestoreRecord } from '../../../protocol/schemas/data/backup.ts';
+import { Quota } from '../../../protocol/schemas/tenancy/quota.ts';
+import { App } from '../../../protocol/schemas/workloads/app.ts';
 import { LastTick } from '../../../protocol/schemas/workloads/cron.ts';
 import { FileRecord } from '../../../protocol/schemas/workloads/file.ts';
 import { Group, GroupDefaults } from '../../../protocol/schemas/workloads/group.ts';
 import { StuckRecord } from '../../../protocol/schemas/workloads/move.ts';
-import { Quota } from '../../../protocol/schemas/tenancy/quota.ts';
 import { Run } from '../../../protocol/schemas/workloads/run.ts';
 import { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';

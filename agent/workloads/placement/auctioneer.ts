@@ -1,10 +1,10 @@
 import { type ContainerId, type HostId, newId, type OperationId, type ReservationId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { Rank } from '../../../protocol/priority.ts';
-import type { App, Deployment } from '../../../protocol/schemas/workloads/app.ts';
 import type { Cluster } from '../../../protocol/schemas/foundation/cluster.ts';
 import type { Host } from '../../../protocol/schemas/foundation/host.ts';
 import type { Refusal } from '../../../protocol/schemas/foundation/operation.ts';
+import type { App, Deployment } from '../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { hostItem } from '../../foundation/hosts/host-item.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';

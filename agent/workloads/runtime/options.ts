@@ -1,12 +1,12 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import type { ContainerId, HostId, MeshId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
-import type { AlertReport } from '../../../protocol/schemas/health/alert.ts';
-import type { StoredFile } from '../../../protocol/schemas/workloads/file.ts';
 import type { HostBlobs, HostTask, PullProgress } from '../../../protocol/schemas/foundation/host.ts';
+import type { AlertReport } from '../../../protocol/schemas/health/alert.ts';
 import type { PathReport } from '../../../protocol/schemas/traffic/nat-paths.ts';
 import type { NetworkReport } from '../../../protocol/schemas/traffic/network-health.ts';
 import type { ProxyReport } from '../../../protocol/schemas/traffic/route-health.ts';
+import type { StoredFile } from '../../../protocol/schemas/workloads/file.ts';
 import type { BriefPauses } from '../../foundation/docker/brief-pauses.ts';
 import type { Engine, RegistryLogin } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';

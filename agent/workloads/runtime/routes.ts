@@ -1,11 +1,11 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { KillRequest } from '../../../protocol/schemas/workloads/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { AppName, Name } from '../../../protocol/schemas/foundation/common.ts';
 import { Container } from '../../../protocol/schemas/foundation/host.ts';
 import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
+import { KillRequest } from '../../../protocol/schemas/workloads/app.ts';
 import type { HostsPlatform } from '../../foundation/hosts/api.ts';
 import { run } from '../../foundation/http/command.ts';
 import { ListChanges } from '../../foundation/http/list-changes.ts';

@@ -1,6 +1,6 @@
 import type { Secret } from '../../../protocol/schemas/workloads/secret.ts';
-import type { AppsApi } from '../apps/api.ts';
 import type { CatalogApi } from '../../foundation/catalog/api.ts';
+import type { AppsApi } from '../apps/api.ts';
 
 /** What routes use of the secrets module. It has no way to read a value. */
 export interface SecretsApi {

@@ -1,7 +1,7 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { groupRecords } from '../apps/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
+import { groupRecords } from '../apps/records.ts';
 import { deleteSecret, setSecret } from './core/secrets.ts';
 import { secretRecords, stewardKeyOf } from './records.ts';
 

@@ -1,7 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { specCommands, specOfCommand } from '../apps/core/command-spec.ts';
-import { appRecords, runRecords, versionRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
@@ -11,6 +9,8 @@ import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import type { Log } from '../../foundation/lib/log.ts';
+import { specCommands, specOfCommand } from '../apps/core/command-spec.ts';
+import { appRecords, runRecords, versionRecords } from '../apps/records.ts';
 import type { ContainerSecrets } from '../runtime/container-secrets.ts';
 import type { SecretsApi } from './api.ts';
 import { secretCommands } from './commands.ts';

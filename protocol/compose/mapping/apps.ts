@@ -1,7 +1,7 @@
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
-import type { AppMode } from '../../schemas/workloads/app.ts';
 import type { StackService } from '../../schemas/stacks/stack-document.ts';
+import type { AppMode } from '../../schemas/workloads/app.ts';
 import { compact, isEmpty, uniqueBy } from './compact.ts';
 import { type App, type Context, containersOf, isJob } from './context.ts';
 import type { Field } from './field.ts';

@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
+import type { StackDocument } from '../../schemas/stacks/stack-document.ts';
 import type { FileSpec } from '../../schemas/workloads/file.ts';
 import type { SecretRef } from '../../schemas/workloads/secret-ref.ts';
-import type { StackDocument } from '../../schemas/stacks/stack-document.ts';
 import { formatBytes } from '../../units.ts';
 import { compact } from './compact.ts';
 import { type Context, customNameOf } from './context.ts';

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { msg } from '../../messages/message.ts';
-import type { FileSpec } from '../../schemas/workloads/file.ts';
 import type { LocalMount } from '../../schemas/stacks/stack-document.ts';
+import type { FileSpec } from '../../schemas/workloads/file.ts';
 import type { VolumeSpec } from '../../schemas/workloads/version.ts';
 import { isSystemPath } from '../../system-paths.ts';
 import { compact } from './compact.ts';

@@ -1,6 +1,6 @@
 import { msg } from '../../messages/message.ts';
-import { DEFAULT_NETWORK, type Macvlan } from '../../schemas/traffic/network.ts';
 import type { StackDocument } from '../../schemas/stacks/stack-document.ts';
+import { DEFAULT_NETWORK, type Macvlan } from '../../schemas/traffic/network.ts';
 import type { VersionSpec } from '../../schemas/workloads/version.ts';
 import { compact, uniqueBy } from './compact.ts';
 import { type App, type Context, customNameOf } from './context.ts';

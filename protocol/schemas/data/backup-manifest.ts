@@ -1,10 +1,10 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { ResticId } from './backup-target.ts';
 import { Bytes, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
-import { DigestSchema } from '../images/image.ts';
 import { detailOf } from '../foundation/message.ts';
+import { DigestSchema } from '../images/image.ts';
 import { VolumeRecord } from '../storage/volume.ts';
+import { ResticId } from './backup-target.ts';
 
 export const MANIFEST_VERSION = 1;
 export const BACKUP_DETAIL_MAX = 1_024;

@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { OFFSITE_BACKUPS, requiresFeature } from '../../features.ts';
-import { ResticId } from './backup-target.ts';
 import { Bytes, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
+import { ResticId } from './backup-target.ts';
 
 const fields = {
   target: Name,

@@ -2,10 +2,10 @@ import Type from 'typebox';
 import { DATABASES, requiresFeature } from '../../features.ts';
 import { LINK_VARIABLE_PATTERN } from '../../link-variables.ts';
 import { AppName, Name, Timestamp } from '../foundation/common.ts';
-import { DatabaseName } from './database.ts';
 import { command, requestBody } from '../foundation/request.ts';
-import { SecretUpdate } from '../workloads/secret.ts';
 import { StackNotice } from '../stacks/stack-document.ts';
+import { SecretUpdate } from '../workloads/secret.ts';
+import { DatabaseName } from './database.ts';
 
 const env = Type.String({
   pattern: LINK_VARIABLE_PATTERN,

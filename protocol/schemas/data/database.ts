@@ -1,12 +1,12 @@
 import Type from 'typebox';
 import { DATABASES, requiresFeature } from '../../features.ts';
 import { AppName, ContainerIdSchema, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
-import { Platforms, ResolvedImageName } from '../images/image.ts';
 import { command, requestBody } from '../foundation/request.ts';
+import { Platforms, ResolvedImageName } from '../images/image.ts';
+import { standbySettings } from '../storage/volume.ts';
 import { SecretVersionRecord } from '../workloads/secret.ts';
 import { SecretName } from '../workloads/secret-ref.ts';
 import { VersionSpec } from '../workloads/version.ts';
-import { standbySettings } from '../storage/volume.ts';
 
 /** How many earlier volumes a database can keep. */
 export const KEPT_VOLUMES_MAX = 16;

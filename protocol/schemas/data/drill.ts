@@ -1,10 +1,10 @@
 import Type from 'typebox';
 import { OFFSITE_BACKUPS, requiresFeature } from '../../features.ts';
-import { BackupOwner } from './backup-manifest.ts';
 import { AppName, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { Schedule } from '../workloads/schedule.ts';
+import { BackupOwner } from './backup-manifest.ts';
 
 export const drillLimits = { history: 10, notices: 8, noticeLength: 512, detailLength: 4_096 } as const;
 

@@ -1,10 +1,10 @@
 import Type from 'typebox';
 import { requiresFeature, STACK_FORKS } from '../../features.ts';
 import { Name } from '../foundation/common.ts';
-import { ForkOrigin, forkLimitList, forkNameList } from './fork-origin.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { stackDeployFields } from '../stacks/stack.ts';
 import { deployOptions } from '../stacks/stack-options.ts';
+import { ForkOrigin, forkLimitList, forkNameList } from './fork-origin.ts';
 
 /** It is short because it becomes part of host names and networks. */
 const ForkName = Type.String({ ...Name, maxLength: 48, description: 'The name of the new stack.' });

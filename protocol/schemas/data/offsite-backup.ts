@@ -2,6 +2,10 @@ import Type from 'typebox';
 import { KEEP_MAX } from '../../backup-schedule.ts';
 import { OFFSITE_BACKUPS, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
+import { Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
+import { detailOf } from '../foundation/message.ts';
+import { command, requestBody } from '../foundation/request.ts';
+import { Schedule } from '../workloads/schedule.ts';
 import {
   BACKUP_DETAIL_MAX,
   BackedUpPath,
@@ -13,10 +17,6 @@ import {
   LeftOut,
 } from './backup-manifest.ts';
 import { EncryptedKeys, RepositoryKeys, ResticId, repositoryAddress, targetFields } from './backup-target.ts';
-import { Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
-import { detailOf } from '../foundation/message.ts';
-import { command, requestBody } from '../foundation/request.ts';
-import { Schedule } from '../workloads/schedule.ts';
 
 export const backupLimits = {
   targets: 8,

@@ -1,11 +1,11 @@
 import Type from 'typebox';
 import { requiresFeature, STACK_FORKS, STACK_SOURCES } from '../../features.ts';
 import { SECRET_NAME_PATTERN } from '../../names.ts';
-import { GitCommit } from '../stacks/build.ts';
 import { Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
-import { PreviewOrigin } from '../workloads/group.ts';
 import { codedDetail, detailOf } from '../foundation/message.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
+import { GitCommit } from '../stacks/build.ts';
+import { PreviewOrigin } from '../workloads/group.ts';
 import { SecretName } from '../workloads/secret-ref.ts';
 
 const since = requiresFeature(STACK_SOURCES);

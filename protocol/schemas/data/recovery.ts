@@ -1,11 +1,11 @@
 import Type from 'typebox';
 import { OFFSITE_BACKUPS, requiresFeature } from '../../features.ts';
-import { BackedUpVolume } from './backup-manifest.ts';
-import { BackupSource } from './backup-source.ts';
 import { Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
-import { DnsRecord } from '../traffic/dns-zone.ts';
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
+import { DnsRecord } from '../traffic/dns-zone.ts';
+import { BackedUpVolume } from './backup-manifest.ts';
+import { BackupSource } from './backup-source.ts';
 
 export const recoveryLimits = { notes: 64, detailLength: 1_024, meshIds: 32 } as const;
 const Detail = detailOf(recoveryLimits.detailLength);

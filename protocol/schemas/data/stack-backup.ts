@@ -1,12 +1,12 @@
 import Type from 'typebox';
 import { OFFSITE_BACKUPS, requiresFeature } from '../../features.ts';
-import { ResticId } from './backup-target.ts';
 import { Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
-import { ForkRequest } from './fork.ts';
-import { imagePushFields } from '../images/image-requests.ts';
 import { command, requestBody } from '../foundation/request.ts';
+import { imagePushFields } from '../images/image-requests.ts';
 import { stackDeployFields } from '../stacks/stack.ts';
 import { StackRestorePlan, StackRestoreRequest } from '../stacks/stack-snapshot.ts';
+import { ResticId } from './backup-target.ts';
+import { ForkRequest } from './fork.ts';
 
 const feature = requiresFeature(OFFSITE_BACKUPS);
 

@@ -1,7 +1,7 @@
 import Type from 'typebox';
+import { RoleInTeam } from '../tenancy/team.ts';
 import { Description, Name, Timestamp } from './common.ts';
 import { command, requestBody } from './request.ts';
-import { RoleInTeam } from '../tenancy/team.ts';
 
 /** A mesh-wide role. An admin may do everything, a guest may read everything and pull images, and a member has only its team roles. */
 export const Role = Type.Union([Type.Literal('admin'), Type.Literal('guest'), Type.Literal('member')], {

@@ -2,7 +2,15 @@ import Type from 'typebox';
 import { MACHINE_POOLS, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { priorities } from '../../priority.ts';
+import { RebootHold } from '../fleet/reboot.ts';
 import { AlertReport } from '../health/alert.ts';
+import { BlobUsage, ResolvedImageName } from '../images/image.ts';
+import { PluginReport } from '../storage/volume-plugin.ts';
+import { HostPath, PathReport } from '../traffic/nat-paths.ts';
+import { containerNetworkFields, Ipv4 } from '../traffic/network.ts';
+import { NetworkReport } from '../traffic/network-health.ts';
+import { ProxyReport } from '../traffic/route-health.ts';
+import { HeldRoles } from '../workloads/role.ts';
 import {
   AppName,
   Bytes,
@@ -17,16 +25,8 @@ import {
   Timestamp,
 } from './common.ts';
 import { HostInventory } from './host-inventory.ts';
-import { BlobUsage, ResolvedImageName } from '../images/image.ts';
 import { codedDetail } from './message.ts';
-import { HostPath, PathReport } from '../traffic/nat-paths.ts';
-import { containerNetworkFields, Ipv4 } from '../traffic/network.ts';
-import { NetworkReport } from '../traffic/network-health.ts';
-import { RebootHold } from '../fleet/reboot.ts';
 import { command, force, requestBody } from './request.ts';
-import { HeldRoles } from '../workloads/role.ts';
-import { ProxyReport } from '../traffic/route-health.ts';
-import { PluginReport } from '../storage/volume-plugin.ts';
 import { WorkerRole } from './worker.ts';
 
 /** The lifecycle phase of a container on its host. */

@@ -15,6 +15,16 @@ import {
 import type { OperationId } from '../../ids.ts';
 import { limits } from '../../limits.ts';
 import { BackupSource } from '../data/backup-source.ts';
+import { DatabaseData, DatabaseName, databaseImagePin, KEPT_VOLUMES_MAX } from '../data/database.ts';
+import { type BackupOperationKind, backupOperationFields } from '../data/offsite-backup.ts';
+import { rebootOperationFields } from '../fleet/reboot.ts';
+import { ReleaseId, UpgradeStep, unverified } from '../fleet/release.ts';
+import { DigestSchema, RepositoryName } from '../images/image.ts';
+import { DataNotices, RestoreTargets, StackSnapshotRecord, snapshotOptions } from '../stacks/stack-snapshot.ts';
+import { SnapshotTask, StackSnapshotId } from '../storage/snapshot.ts';
+import { AwaitedPorts } from '../traffic/route-health.ts';
+import { RolloutView } from '../workloads/rollout.ts';
+import { RunId } from '../workloads/run.ts';
 import {
   AppName,
   Bytes,
@@ -27,18 +37,8 @@ import {
   VolumeName,
 } from './common.ts';
 import { Role } from './credential.ts';
-import { DatabaseData, DatabaseName, databaseImagePin, KEPT_VOLUMES_MAX } from '../data/database.ts';
 import { ContainerPhase, PullProgress } from './host.ts';
-import { DigestSchema, RepositoryName } from '../images/image.ts';
 import { CodedMessage, codedDetail, detailOf } from './message.ts';
-import { type BackupOperationKind, backupOperationFields } from '../data/offsite-backup.ts';
-import { rebootOperationFields } from '../fleet/reboot.ts';
-import { ReleaseId, UpgradeStep, unverified } from '../fleet/release.ts';
-import { RolloutView } from '../workloads/rollout.ts';
-import { AwaitedPorts } from '../traffic/route-health.ts';
-import { RunId } from '../workloads/run.ts';
-import { SnapshotTask, StackSnapshotId } from '../storage/snapshot.ts';
-import { DataNotices, RestoreTargets, StackSnapshotRecord, snapshotOptions } from '../stacks/stack-snapshot.ts';
 
 /** The rule that made a host refuse replicas, or made the auctioneer exclude the host. */
 export const RefusalRule = Type.Union([

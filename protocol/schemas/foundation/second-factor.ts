@@ -1,9 +1,9 @@
 import Type from 'typebox';
 import { HARDENING, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
+import { UserName } from '../tenancy/team.ts';
 import { EncryptedSecret, Timestamp } from './common.ts';
 import { NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
-import { UserName } from '../tenancy/team.ts';
 import { HexId, OneTimeCode, Password, SecretHash } from './user.ts';
 
 export const RECOVERY_CODE_COUNT = 10;

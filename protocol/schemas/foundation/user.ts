@@ -1,12 +1,12 @@
 import Type from 'typebox';
 import { HARDENING, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
+import { MailAddress } from '../health/notification-settings.ts';
+import { TeamRole, UserName } from '../tenancy/team.ts';
 import { EncryptedSecret, Name, Timestamp } from './common.ts';
 import { Role } from './credential.ts';
 import { detailOf } from './message.ts';
-import { MailAddress } from '../health/notification-settings.ts';
 import { command, requestBody } from './request.ts';
-import { TeamRole, UserName } from '../tenancy/team.ts';
 
 /** The id of a user, a token or an invitation: 128 bits in hex. */
 export const HexId = Type.String({ pattern: '^[0-9a-f]{32}$' });

@@ -1,10 +1,10 @@
 import Type from 'typebox';
 import { requiresFeature, WORKER_HOSTS } from '../../features.ts';
 import { limits } from '../../limits.ts';
-import { AppName, Bytes, ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
 import { ResolvedImageName } from '../images/image.ts';
 import { containerNetworkFields, networkSpecFields } from '../traffic/network.ts';
 import { RoleName } from '../workloads/role.ts';
+import { AppName, Bytes, ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
 
 /** Marks a host as a worker. It is set from the join token, and never changes. */
 export const WorkerRole = Type.Object(

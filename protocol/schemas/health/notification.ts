@@ -2,9 +2,9 @@ import Type from 'typebox';
 import { type ChannelFormat, channelFormatNames } from '../../channel-formats.ts';
 import { NOTIFICATION_CHANNELS, requiresFeature } from '../../features.ts';
 import { EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
+import { command, requestBody } from '../foundation/request.ts';
 import { DeliveryStatus } from './delivery.ts';
 import { MailAddress } from './notification-settings.ts';
-import { command, requestBody } from '../foundation/request.ts';
 
 export const notificationLimits = { channels: 16, incidents: 300, perRequest: 20, attempts: 8 } as const;
 export const channelLimits = { channelsPerTeam: 4, recipients: 10, teamMailsPerHour: 60 } as const;

@@ -2,6 +2,8 @@ import Type from 'typebox';
 import { REGISTRY_STORAGE, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { Bytes, Description, EncryptedSecret, HostIdSchema, Name, OperationIdSchema } from '../foundation/common.ts';
+import { command, force, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
+import { VersionSpec } from '../workloads/version.ts';
 import {
   DigestSchema,
   imageRates,
@@ -17,8 +19,6 @@ import {
   UpstreamUrl,
   UpstreamUser,
 } from './image.ts';
-import { command, force, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
-import { VersionSpec } from '../workloads/version.ts';
 
 export const RepositoryChange = requestBody(
   'RepositoryChange',

@@ -1,7 +1,12 @@
 import Type from 'typebox';
 import { DIGEST_LENGTH_MAX, DIGEST_PATTERN, type Digest } from '../../digest.ts';
 import { HARDENING, requiresFeature } from '../../features.ts';
-import { REPOSITORY_LENGTH_MAX, REPOSITORY_PATTERN, RESOLVED_IMAGE_PATTERN, TAG_PATTERN } from '../../image-reference.ts';
+import {
+  REPOSITORY_LENGTH_MAX,
+  REPOSITORY_PATTERN,
+  RESOLVED_IMAGE_PATTERN,
+  TAG_PATTERN,
+} from '../../image-reference.ts';
 import { limits } from '../../limits.ts';
 import { Bytes, Description, EncryptedSecret, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
 

@@ -1,9 +1,9 @@
 import Type from 'typebox';
 import { REGISTRY_STORAGE, requiresFeature } from '../../features.ts';
 import { Bytes, EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
-import { DigestSchema, RepositoryName, TagName, UpstreamUrl, UpstreamUser } from './image.ts';
 import { detailOf } from '../foundation/message.ts';
 import { requestBody } from '../foundation/request.ts';
+import { DigestSchema, RepositoryName, TagName, UpstreamUrl, UpstreamUser } from './image.ts';
 
 export const STORAGE_DETAIL_MAX = 1_024;
 

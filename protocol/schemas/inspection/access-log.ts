@@ -1,10 +1,10 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
 import { Name, Timestamp } from '../foundation/common.ts';
-import { logQuery } from './logs.ts';
 import { codedDetail } from '../foundation/message.ts';
-import { RouteId } from '../traffic/route.ts';
 import { Tenant } from '../foundation/tenant.ts';
+import { RouteId } from '../traffic/route.ts';
+import { logQuery } from './logs.ts';
 
 const Count = Type.Integer({ minimum: 0 });
 const optionalText = (description: string) => Type.Optional(Type.String({ description }));

@@ -1,6 +1,14 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { AppName, ContainerIdSchema, containerChoice, ExtraName, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
+import {
+  AppName,
+  ContainerIdSchema,
+  containerChoice,
+  ExtraName,
+  HostIdSchema,
+  Name,
+  Timestamp,
+} from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { Tenant } from '../foundation/tenant.ts';
 

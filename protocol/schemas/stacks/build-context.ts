@@ -1,8 +1,8 @@
 import Type from 'typebox';
+import { requestBody } from '../foundation/request.ts';
+import { TagName } from '../images/image.ts';
 import { contextHash } from './build.ts';
 import { buildSettingFields } from './build-definition.ts';
-import { TagName } from '../images/image.ts';
-import { requestBody } from '../foundation/request.ts';
 
 const ticket = Type.String({
   maxLength: 1_024,

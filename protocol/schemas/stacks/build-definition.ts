@@ -1,8 +1,8 @@
 import Type from 'typebox';
 import { requiresFeature, STACK_SOURCES, WORKER_HOSTS } from '../../features.ts';
 import { AppName, memoryLimit, Name, Timestamp } from '../foundation/common.ts';
-import { RepositoryName } from '../images/image.ts';
 import { command, requestBody } from '../foundation/request.ts';
+import { RepositoryName } from '../images/image.ts';
 import { Canary, CanaryTraffic } from '../workloads/rollout.ts';
 import { SecretName } from '../workloads/secret-ref.ts';
 

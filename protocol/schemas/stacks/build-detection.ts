@@ -1,6 +1,6 @@
 import Type from 'typebox';
-import { BuildDefinitionSpec, BuildRecipe } from './build-definition.ts';
 import { requestBody } from '../foundation/request.ts';
+import { BuildDefinitionSpec, BuildRecipe } from './build-definition.ts';
 
 const Language = Type.Union([
   Type.Literal('node'),

@@ -1,8 +1,8 @@
 import Type from 'typebox';
-import { gitRefName } from './build-definition.ts';
 import { Name, Timestamp } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { command } from '../foundation/request.ts';
+import { gitRefName } from './build-definition.ts';
 
 export const REFS_PER_DELIVERY_MAX = 8;
 

@@ -1,11 +1,20 @@
 import Type from 'typebox';
 import { requiresFeature, STACK_SOURCES, WORKER_HOSTS } from '../../features.ts';
 import type { HostId } from '../../ids.ts';
-import { BuildLimits, BuildRecipe, buildSettingFields, gitRefName, gitRemoteFields } from './build-definition.ts';
-import { AppName, Bytes, ContainerIdSchema, HostIdSchema, id, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
-import { DigestSchema, RepositoryName, ResolvedImageName, TagName } from '../images/image.ts';
+import {
+  AppName,
+  Bytes,
+  ContainerIdSchema,
+  HostIdSchema,
+  id,
+  Name,
+  OperationIdSchema,
+  Timestamp,
+} from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
+import { DigestSchema, RepositoryName, ResolvedImageName, TagName } from '../images/image.ts';
+import { BuildLimits, BuildRecipe, buildSettingFields, gitRefName, gitRemoteFields } from './build-definition.ts';
 
 export const BuildIdSchema = id<string>('^bd_[0-9A-HJKMNP-TV-Z]{26}$', 'Build id.');
 export const GitCommit = Type.String({ pattern: '^([0-9a-f]{40}|[0-9a-f]{64})$' });

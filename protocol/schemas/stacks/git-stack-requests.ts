@@ -1,7 +1,7 @@
 import Type from 'typebox';
+import { NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
 import { BuildRecipe } from './build-definition.ts';
 import { GitSettings, PlanDigest, Push, PushOptions } from './git-stack.ts';
-import { NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
 import { StackPlan } from './stack.ts';
 import { StackSettings } from './stack-source.ts';
 

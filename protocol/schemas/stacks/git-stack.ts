@@ -1,12 +1,12 @@
 import Type from 'typebox';
 import { requiresFeature, STACK_SOURCES } from '../../features.ts';
 import { limits } from '../../limits.ts';
-import { BuildIdSchema, GitCommit } from './build.ts';
-import { buildSettingFields, gitRefName, gitRemoteFields, RELATIVE_PATH_PATTERN } from './build-definition.ts';
-import { deliveryFields, TriggerProblem } from './build-trigger.ts';
 import { id, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { command } from '../foundation/request.ts';
+import { BuildIdSchema, GitCommit } from './build.ts';
+import { buildSettingFields, gitRefName, gitRemoteFields, RELATIVE_PATH_PATTERN } from './build-definition.ts';
+import { deliveryFields, TriggerProblem } from './build-trigger.ts';
 import { StackNotice } from './stack-document.ts';
 import { deployOptions } from './stack-options.ts';
 

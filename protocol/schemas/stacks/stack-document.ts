@@ -1,18 +1,18 @@
 import Type from 'typebox';
 import { COMPOSE_PARITY, POINT_IN_TIME, requiresFeature, STACK_SOURCES } from '../../features.ts';
 import { limits } from '../../limits.ts';
-import { DeployRequest } from '../workloads/app.ts';
 import { AppName, Name } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { storedMetricsEndpoint } from '../inspection/metrics-endpoint.ts';
-import { NetworkRequest, Port } from '../traffic/network.ts';
-import { RouteRequest, routeLimits } from '../traffic/route.ts';
-import { SecretChange } from '../workloads/secret.ts';
-import { SecretName } from '../workloads/secret-ref.ts';
 import { SeedListing, Subpath } from '../storage/seed.ts';
-import { VersionSpec } from '../workloads/version.ts';
 import { NfsShare, standbySettings } from '../storage/volume.ts';
 import { PluginRequest } from '../storage/volume-plugin.ts';
+import { NetworkRequest, Port } from '../traffic/network.ts';
+import { RouteRequest, routeLimits } from '../traffic/route.ts';
+import { DeployRequest } from '../workloads/app.ts';
+import { SecretChange } from '../workloads/secret.ts';
+import { SecretName } from '../workloads/secret-ref.ts';
+import { VersionSpec } from '../workloads/version.ts';
 
 const closed = { additionalProperties: false } as const;
 const list = <Item extends Type.TSchema>(item: Item, maxItems: number = limits.stackItems) =>

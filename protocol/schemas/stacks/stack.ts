@@ -1,13 +1,13 @@
 import Type from 'typebox';
 import { requiresFeature, STACK_SOURCES } from '../../features.ts';
 import { limits } from '../../limits.ts';
-import { AppMode } from '../workloads/app.ts';
-import { AppName, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { ForkOrigin } from '../data/fork-origin.ts';
-import { GitSummary, PushIdSchema } from './git-stack.ts';
-import { PreviewOrigin } from '../workloads/group.ts';
+import { AppName, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { ServiceChange } from '../foundation/operation.ts';
 import { command, requestBody } from '../foundation/request.ts';
+import { AppMode } from '../workloads/app.ts';
+import { PreviewOrigin } from '../workloads/group.ts';
+import { GitSummary, PushIdSchema } from './git-stack.ts';
 import { StackDocument, StackNotice } from './stack-document.ts';
 import { deployOptions } from './stack-options.ts';
 import { acceptedRisks, StackOverrides, StackReview } from './stack-review.ts';

@@ -2,9 +2,9 @@ import Type from 'typebox';
 import { COMPOSE_PARITY, POINT_IN_TIME, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { Bytes, HostIdSchema, Name, Timestamp, VolumeName } from '../foundation/common.ts';
-import { FileDigest } from '../workloads/file.ts';
-import { DigestSchema } from '../images/image.ts';
 import { command, requestBody } from '../foundation/request.ts';
+import { DigestSchema } from '../images/image.ts';
+import { FileDigest } from '../workloads/file.ts';
 import { Schedule } from '../workloads/schedule.ts';
 import { VolumeRecord } from './volume.ts';
 

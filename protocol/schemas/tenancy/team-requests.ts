@@ -1,9 +1,15 @@
 import Type from 'typebox';
 import { HARDENING, requiresFeature } from '../../features.ts';
-import { acquirableKinds, firstPrivileges, namedPrivilegeKinds, type Privilege, privileges } from '../../team-values.ts';
+import {
+  acquirableKinds,
+  firstPrivileges,
+  namedPrivilegeKinds,
+  type Privilege,
+  privileges,
+} from '../../team-values.ts';
 import { AppName, Description, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
-import { Destinations } from '../traffic/egress.ts';
 import { command, orNull, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
+import { Destinations } from '../traffic/egress.ts';
 import { Membership, OwnedKind, Ownership, TeamRecord, TeamRole, UserName } from './team.ts';
 
 export const teamLimits = {

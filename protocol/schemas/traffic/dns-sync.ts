@@ -1,9 +1,9 @@
 import Type from 'typebox';
 import { PUBLIC_DNS, requiresFeature } from '../../features.ts';
 import { Timestamp } from '../foundation/common.ts';
-import { Rfc2136Settings, takeOverFrom } from './dns.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { requestBody } from '../foundation/request.ts';
+import { Rfc2136Settings, takeOverFrom } from './dns.ts';
 
 export const dnsSyncLimits = { problems: 20, challenges: 256, detailLength: 512 } as const;
 

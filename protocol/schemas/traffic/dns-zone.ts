@@ -1,9 +1,9 @@
 import Type from 'typebox';
 import { PUBLIC_DNS, requiresFeature } from '../../features.ts';
 import { Timestamp } from '../foundation/common.ts';
-import { dnsLimits, ExternalProviderRecord, NameServerRecord, Rfc2136Settings, ZoneName } from './dns.ts';
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
+import { dnsLimits, ExternalProviderRecord, NameServerRecord, Rfc2136Settings, ZoneName } from './dns.ts';
 
 const since = requiresFeature(PUBLIC_DNS);
 

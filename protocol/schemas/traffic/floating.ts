@@ -2,8 +2,8 @@ import Type from 'typebox';
 import { FLOATING_ADDRESSES, requiresFeature } from '../../features.ts';
 import { AppName, Constraint, Name, Timestamp } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
-import { Ipv4, Port } from './network.ts';
 import { command, requestBody } from '../foundation/request.ts';
+import { Ipv4, Port } from './network.ts';
 
 const since = requiresFeature(FLOATING_ADDRESSES);
 const PORTS_MAX = 32;

@@ -1,10 +1,10 @@
 import Type from 'typebox';
 import { REPLICA_ROLES, requiresFeature } from '../../features.ts';
 import { AppName, ContainerIdSchema, Description, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
-import { Destinations, NetworkExceptions } from './egress.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { RoleName } from '../workloads/role.ts';
+import { Destinations, NetworkExceptions } from './egress.ts';
 
 const closed = { additionalProperties: false } as const;
 

@@ -1,15 +1,15 @@
 import Type from 'typebox';
 import { REPLICA_ROLES, requiresFeature, STACK_FORKS, STACK_SOURCES } from '../../features.ts';
 import { NO_TIMEOUT_MS } from '../../limits.ts';
-import { CertificateWarning } from './certificate.ts';
 import { AppName, Constraint, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
 import { codedDetail, detailOf } from '../foundation/message.ts';
-import { Port, ServiceEndpoint } from './network.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
 import { RoleName } from '../workloads/role.ts';
+import { VersionSpec } from '../workloads/version.ts';
+import { CertificateWarning } from './certificate.ts';
+import { Port, ServiceEndpoint } from './network.ts';
 import { AwaitedPorts } from './route-health.ts';
 import { AddressRange, policyLimits, RoutePolicy } from './route-policy.ts';
-import { VersionSpec } from '../workloads/version.ts';
 
 const closed = { additionalProperties: false } as const;
 

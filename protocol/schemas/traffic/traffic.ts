@@ -3,8 +3,8 @@ import { limits } from '../../limits.ts';
 import { RECENT_HOURS } from '../../recent-traffic.ts';
 import { AppName, Name } from '../foundation/common.ts';
 import { orNull } from '../foundation/request.ts';
-import { RouteId } from './route.ts';
 import { UsageHistory } from '../inspection/usage.ts';
+import { RouteId } from './route.ts';
 
 const Amount = Type.Number({ minimum: 0 });
 const column = <Item extends Type.TSchema>(item: Item) => Type.Array(item, { maxItems: limits.usagePoints });

@@ -2,8 +2,6 @@ import Type from 'typebox';
 import { COMPOSE_PARITY, HARDENING, requiresFeature, STACK_SOURCES } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { keptPrivileges } from '../../team-values.ts';
-import { AlertThresholds } from '../health/alert.ts';
-import { AutoscalePolicy } from '../stacks/autoscale.ts';
 import {
   AppName,
   ContainerIdSchema,
@@ -14,14 +12,16 @@ import {
   signal,
   Timestamp,
 } from '../foundation/common.ts';
-import { CronChange, CronPolicy } from './cron.ts';
-import { Platforms, ResolvedImageName } from '../images/image.ts';
-import { metricsEndpointChange, storedMetricsEndpoint } from '../inspection/metrics-endpoint.ts';
 import { SkippedHost } from '../foundation/operation.ts';
 import { command, orNull, requestBody } from '../foundation/request.ts';
-import { Canary, CanaryTraffic, Probation, Rollout, RolloutPolicy } from './rollout.ts';
-import { AwaitedPorts } from '../traffic/route-health.ts';
+import { AlertThresholds } from '../health/alert.ts';
+import { Platforms, ResolvedImageName } from '../images/image.ts';
+import { metricsEndpointChange, storedMetricsEndpoint } from '../inspection/metrics-endpoint.ts';
+import { AutoscalePolicy } from '../stacks/autoscale.ts';
 import { sleepAfterMsChange, sleepState, storedSleepAfterMs } from '../stacks/sleep.ts';
+import { AwaitedPorts } from '../traffic/route-health.ts';
+import { CronChange, CronPolicy } from './cron.ts';
+import { Canary, CanaryTraffic, Probation, Rollout, RolloutPolicy } from './rollout.ts';
 import { extraImages, extraPlatforms, VersionSpec } from './version.ts';
 
 const replicas = Type.Integer({ minimum: 0, maximum: limits.replicas });

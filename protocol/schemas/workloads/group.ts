@@ -1,9 +1,9 @@
 import Type from 'typebox';
 import { requiresFeature, STACK_SOURCES } from '../../features.ts';
-import { Description, memoryLimit, Name, Timestamp } from '../foundation/common.ts';
 import { ForkOrigin } from '../data/fork-origin.ts';
-import { OnOff } from '../inspection/recording.ts';
+import { Description, memoryLimit, Name, Timestamp } from '../foundation/common.ts';
 import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
+import { OnOff } from '../inspection/recording.ts';
 
 const reservation = memoryLimit('Memory reservation in bytes.');
 

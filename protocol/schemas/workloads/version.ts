@@ -25,14 +25,14 @@ import {
   signal,
   Timestamp,
 } from '../foundation/common.ts';
-import { ContainerOptions } from './container-options.ts';
-import { FileSpec, StoredFile } from './file.ts';
 import { Platforms, ResolvedImageName } from '../images/image.ts';
 import { logSourceFields } from '../inspection/log-sources.ts';
+import { Subpath } from '../storage/seed.ts';
 import { Ipv4, networkSpecFields } from '../traffic/network.ts';
+import { ContainerOptions } from './container-options.ts';
+import { FileSpec, StoredFile } from './file.ts';
 import { RoleName } from './role.ts';
 import { SecretRef } from './secret-ref.ts';
-import { Subpath } from '../storage/seed.ts';
 
 const closed = { additionalProperties: false } as const;
 const port = Type.Integer({ minimum: 1, maximum: 65_535 });

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { ownerRecords, teamRecords } from '../../../agent/foundation/access/records.ts';
-import { appRecords, groupRecords } from '../../../agent/workloads/apps/records.ts';
 import { eventRecords } from '../../../agent/foundation/events/records.ts';
-import { manifestRecords } from '../../../agent/images/registry/records.ts';
 import { formatHlc } from '../../../agent/foundation/mesh/core/records/hlc.ts';
 import type { CatalogRecord } from '../../../agent/foundation/mesh/core/records/record.ts';
+import { manifestRecords } from '../../../agent/images/registry/records.ts';
+import { appRecords, groupRecords } from '../../../agent/workloads/apps/records.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { type HostId, newId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';

@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
-import { NO_VOLUMES } from '../../../agent/workloads/apps/core/deploy/version-volumes.ts';
-import { appRecords, versionRecords } from '../../../agent/workloads/apps/records.ts';
+import { createWhatIfModule } from '../../../agent/fleet/whatif/index.ts';
 import type { Write } from '../../../agent/foundation/catalog/core/verdict.ts';
 import { MeshView } from '../../../agent/foundation/hosts/mesh-view.ts';
 import { memberRecords } from '../../../agent/foundation/hosts/records.ts';
 import { systemClock as clock } from '../../../agent/foundation/lib/system-clock.ts';
 import { FakeIdentity } from '../../../agent/foundation/mesh/identity-fake.ts';
-import { createWhatIfModule } from '../../../agent/fleet/whatif/index.ts';
+import { NO_VOLUMES } from '../../../agent/workloads/apps/core/deploy/version-volumes.ts';
+import { appRecords, versionRecords } from '../../../agent/workloads/apps/records.ts';
 import type { ContainerId, MeshId } from '../../../protocol/ids.ts';
-import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
 import type { WhatIfQuery } from '../../../protocol/schemas/fleet/whatif.ts';
+import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
 import { MemoryMesh } from '../../../test/framework/memory-mesh.ts';
-import { deployed, deployOf, MiB } from '../../../test/sim/framework/agent-scenario.ts';
 import { asAdmin } from '../../../test/sim/fleet/whatif/scenario.ts';
+import { deployed, deployOf, MiB } from '../../../test/sim/framework/agent-scenario.ts';
 import { isQuick, round, table, writeResults } from './results.ts';
 
 const HOSTS = isQuick ? 30 : 300;

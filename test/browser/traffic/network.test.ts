@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { x509Signer } from '../../../agent/traffic/certificates/x509-signer.ts';
 import { createApi } from '../../../agent/daemon/api.ts';
 import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import type { Api } from '../../../agent/foundation/http/typed.ts';
 import { silentLog } from '../../../agent/foundation/lib/log.ts';
+import { x509Signer } from '../../../agent/traffic/certificates/x509-signer.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { LogEntry } from '../../../protocol/schemas/inspection/logs.ts';

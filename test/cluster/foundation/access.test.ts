@@ -1,8 +1,8 @@
 /** @module-tag long */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CreatedCredential, Me } from '../../../protocol/schemas/foundation/credential.ts';
-import type { ShellSession, ShellTicket } from '../../../protocol/schemas/inspection/shell.ts';
 import type { UserSession } from '../../../protocol/schemas/foundation/user.ts';
+import type { ShellSession, ShellTicket } from '../../../protocol/schemas/inspection/shell.ts';
 import { openApiProxy } from '../../framework/api-proxy.ts';
 import { containersOf, deployed, itemsOf } from '../../framework/deploys.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';

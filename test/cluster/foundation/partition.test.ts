@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { LevelStore } from '../../../agent/foundation/mesh/level/level-store.ts';
-import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { AppOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import { accepted, deployed, ended, itemsOf } from '../../framework/deploys.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';

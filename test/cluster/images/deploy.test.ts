@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { repositoryRecords } from '../../../agent/images/registry/records.ts';
 import { stewardOf } from '../../../agent/foundation/mesh/core/rendezvous.ts';
+import { repositoryRecords } from '../../../agent/images/registry/records.ts';
 import type { Host } from '../../../protocol/schemas/foundation/host.ts';
 import type { AppOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../../protocol/schemas/foundation/host.ts';
-import type { Transfer } from '../../../protocol/schemas/images/image.ts';
 import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Transfer } from '../../../protocol/schemas/images/image.ts';
 import { itemsOf } from '../../framework/deploys.ts';
 import { type Image, imageOf, randomLayer } from '../../framework/random-image.ts';
 import { hasNewEngine, RealCluster } from '../../framework/real-cluster.ts';

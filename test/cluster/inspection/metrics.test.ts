@@ -1,8 +1,8 @@
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { TrafficHistory } from '../../../protocol/schemas/traffic/traffic.ts';
 import type { AppUsageHistory } from '../../../protocol/schemas/inspection/usage.ts';
+import type { TrafficHistory } from '../../../protocol/schemas/traffic/traffic.ts';
 import { containersOf, deployed } from '../../framework/deploys.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import { RealHost } from '../../framework/real-host.ts';

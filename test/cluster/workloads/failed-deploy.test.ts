@@ -1,9 +1,9 @@
 /** @module-tag long */
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { ErrorCode } from '../../../protocol/errors.ts';
-import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import type { Operation, RefusalRule } from '../../../protocol/schemas/foundation/operation.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import {
   containersOf,

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import type { Event } from '../../../protocol/schemas/foundation/event.ts';
-import type { Group } from '../../../protocol/schemas/workloads/group.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import type { AppOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import type { Group } from '../../../protocol/schemas/workloads/group.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import {
   accepted,

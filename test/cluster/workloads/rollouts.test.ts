@@ -1,9 +1,9 @@
 /** @module-tag long */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import type { Host } from '../../../protocol/schemas/foundation/host.ts';
 import type { AppOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { accepted, containersOf, deployed, ended, itemsOf, pathOf, succeeded } from '../../framework/deploys.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { restoreRecord } from '../../../agent/workloads/apps/records.ts';
 import { restoreStatus } from '../../../agent/data/backups/core/adoption.ts';
 import { overlay } from '../../../agent/foundation/catalog/core/overlay.ts';
+import { restoreRecord } from '../../../agent/workloads/apps/records.ts';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { historyOf } from '../../../console/screens/stacks/deploys/deploys/history-of.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
-import type { Push } from '../../../protocol/schemas/stacks/git-stack.ts';
 import type { StackOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Push } from '../../../protocol/schemas/stacks/git-stack.ts';
 
 const at = (minute: number) => new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString();
 const op = (name: string) => name as OperationId;

@@ -6,12 +6,12 @@ import { matches, workloadsOf } from '../../../console/screens/health/overview/w
 import { linkToPage, placeOf, sectionsFor } from '../../../console/shell/sections.ts';
 import { parseRoute } from '../../../console/store/link.ts';
 import { accessActions } from '../../../protocol/actions.ts';
-import type { App } from '../../../protocol/schemas/workloads/app.ts';
-import type { Me } from '../../../protocol/schemas/foundation/credential.ts';
 import type { Database } from '../../../protocol/schemas/data/database.ts';
+import type { Me } from '../../../protocol/schemas/foundation/credential.ts';
 import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
 import type { TeamRole } from '../../../protocol/schemas/tenancy/team.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
 
 describe('navigation', () => {
   const actionsOf = (role: TeamRole) => accessActions.filter((action) => roleAllows(role, action));

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { nameInCompose, nameInImage, nameInUrl, uniqueName } from '../../../console/screens/stacks/new/suggest-name.ts';
 import { stagesOf } from '../../../console/screens/foundation/operations/stages.ts';
+import { nameInCompose, nameInImage, nameInUrl, uniqueName } from '../../../console/screens/stacks/new/suggest-name.ts';
 import type { Push } from '../../../protocol/schemas/stacks/git-stack.ts';
 
 it.each([

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { appState, containerState, hostState } from '../../../console/format/state.ts';
+import { labelChanges } from '../../../console/screens/foundation/hosts/label-changes.ts';
+import { warningsOf } from '../../../console/screens/health/overview/warnings.ts';
 import { failingContainers } from '../../../console/screens/workloads/apps/app-facts.ts';
 import { formOf, type Request, requestOf } from '../../../console/screens/workloads/deploy/draft.ts';
 import { isRequest, validate, withApiErrors } from '../../../console/screens/workloads/deploy/validate.ts';
 import { parseYaml, writeYaml } from '../../../console/screens/workloads/deploy/yaml.ts';
-import { labelChanges } from '../../../console/screens/foundation/hosts/label-changes.ts';
-import { warningsOf } from '../../../console/screens/health/overview/warnings.ts';
 import { lanesOf } from '../../../console/screens/workloads/topology/lanes-of.ts';
 import { treeOf } from '../../../console/screens/workloads/topology/tree-of.ts';
 import { otherMembers } from '../../../console/shell/other-members.ts';

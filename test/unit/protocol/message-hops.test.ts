@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { EventRecorder } from '../../../agent/foundation/events/event-recorder.ts';
 import { eventRecords } from '../../../agent/foundation/events/records.ts';
-import { pack, unpack } from '../../../agent/images/registry/thread/messages.ts';
 import { decodeReply, encodeReply } from '../../../agent/foundation/mesh/libp2p/envelope.ts';
+import { pack, unpack } from '../../../agent/images/registry/thread/messages.ts';
 import { bidCodec } from '../../../agent/workloads/placement/auction-codec.ts';
 import type { Bid } from '../../../agent/workloads/placement/core/types.ts';
 import { ShoalError } from '../../../protocol/errors.ts';

@@ -12,6 +12,7 @@ import { followRecovery, printRecovery } from '../../view/recovery-report.ts';
 import { PAUSED_WORK } from '../../view/restore-pause.ts';
 import { fieldLines } from '../../view/table.ts';
 import { toCliError } from '../foundation/agent.ts';
+import { saveFile } from '../storage/volume-snapshots.ts';
 import { addOffsiteBackups } from './backup-offsite.ts';
 import {
   isOffsiteAddress,
@@ -21,7 +22,6 @@ import {
   restoreFromTarget,
   withOffsiteFlags,
 } from './restore-offsite.ts';
-import { saveFile } from '../storage/volume-snapshots.ts';
 
 const PASSPHRASE_MAX_BYTES = 4_096;
 const passphraseFlag = [

@@ -13,10 +13,10 @@ import type { Session } from '../../session.ts';
 import { linkedTargetsOf } from '../../view/database-links.ts';
 import { formatAge } from '../../view/format.ts';
 import { fieldLines, tableLines } from '../../view/table.ts';
-import { addDumpCommands } from './db-dumps.ts';
-import { addLinkCommands } from './db-links.ts';
 import { execIn } from '../inspection/exec.ts';
 import { type StandbyFlags, standbyOfFlags, withStandbyFlags } from '../storage/volume-standbys.ts';
+import { addDumpCommands } from './db-dumps.ts';
+import { addLinkCommands } from './db-links.ts';
 
 interface ImageFlags extends DetachFlag {
   readonly version?: string;

@@ -11,15 +11,15 @@ import { count, formatAge, formatBytes, formatCpu } from '../../view/format.ts';
 import { inventoryLines } from '../../view/host-inventory.ts';
 import { hostStatusText } from '../../view/host-status.ts';
 import { fieldLines } from '../../view/table.ts';
-import { containerTable } from '../workloads/container.ts';
-import { addDrain } from '../workloads/drain.ts';
 import { addHostAdd } from '../fleet/host-add.ts';
-import { addHostDf } from '../storage/host-df.ts';
-import { listMembers } from './host-members.ts';
 import { addHostPool } from '../fleet/host-pool.ts';
 import { addReboot } from '../fleet/host-reboot.ts';
 import { addWhatIf } from '../fleet/host-whatif.ts';
+import { addHostDf } from '../storage/host-df.ts';
 import { addUsage } from '../tenancy/usage.ts';
+import { containerTable } from '../workloads/container.ts';
+import { addDrain } from '../workloads/drain.ts';
+import { listMembers } from './host-members.ts';
 
 export const hostCommands: CommandModule = {
   add: addHost,

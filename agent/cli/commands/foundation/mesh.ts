@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import type { MeshUpgrade } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { ReleaseArchive } from '../../../../protocol/schemas/fleet/release.ts';
+import type { MeshUpgrade } from '../../../../protocol/schemas/foundation/operation.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import { type CommandModule, positionals } from '../../command-module.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';

@@ -1,6 +1,10 @@
 import { type Command, Option } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import { type AppOperation, isAppOperation, type Operation } from '../../../../protocol/schemas/foundation/operation.ts';
+import {
+  type AppOperation,
+  isAppOperation,
+  type Operation,
+} from '../../../../protocol/schemas/foundation/operation.ts';
 import { CliError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';

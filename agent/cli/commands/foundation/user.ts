@@ -1,8 +1,8 @@
 import { type Command, Option } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import type { Role } from '../../../../protocol/schemas/foundation/credential.ts';
-import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { CreatedInvitation } from '../../../../protocol/schemas/foundation/user.ts';
+import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import { publicUrl } from '../../client/public-url.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';

@@ -9,7 +9,13 @@ import { repeatable } from '../../flags/option.ts';
 import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { count, formatAge, formatBytes, printableLine } from '../../view/format.ts';
-import { type BackupFlags, listBackups, refuseBackupFlags, restoreBackup, withBackupFlags } from '../data/stack-backups.ts';
+import {
+  type BackupFlags,
+  listBackups,
+  refuseBackupFlags,
+  restoreBackup,
+  withBackupFlags,
+} from '../data/stack-backups.ts';
 
 /** Adds the snapshot commands to `shoal stack`. */
 export function addStackSnapshotCommands(named: (name: string, description: string) => Command, handle: Handle): void {

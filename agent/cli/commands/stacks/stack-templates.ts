@@ -1,5 +1,9 @@
 import type { Command } from 'commander';
-import type { TemplateCatalog, TemplateCatalogChange, TemplateVariable } from '../../../../protocol/schemas/stacks/template.ts';
+import type {
+  TemplateCatalog,
+  TemplateCatalogChange,
+  TemplateVariable,
+} from '../../../../protocol/schemas/stacks/template.ts';
 import { type Handle, type Handler, positionals } from '../../command-module.ts';
 import { readText } from '../../local-file.ts';
 import { parseName } from '../../parse/values.ts';

@@ -20,11 +20,11 @@ import { commitColumn, gitColumns, pushLines, repositoryFields } from '../../vie
 import { overrideLines } from '../../view/stack-review.ts';
 import { stackServiceLines } from '../../view/stacks.ts';
 import { fieldLines, tableLines } from '../../view/table.ts';
-import { containerTable } from '../workloads/container.ts';
-import { type LogFlags, printLogs, withLogFlags } from '../inspection/logs.ts';
 import { addForkCommands } from '../data/stack-forks.ts';
-import { addGitCommands } from './stack-git.ts';
 import { addPreviewCommands } from '../data/stack-previews.ts';
+import { type LogFlags, printLogs, withLogFlags } from '../inspection/logs.ts';
+import { containerTable } from '../workloads/container.ts';
+import { addGitCommands } from './stack-git.ts';
 import { addStackReview } from './stack-review.ts';
 import { addStackSnapshotCommands, mentionKeptSnapshots } from './stack-snapshots.ts';
 import { addSourceCommands } from './stack-source.ts';

@@ -5,8 +5,8 @@ import { limits } from '../../../../protocol/limits.ts';
 import { mainUrl, namedFirst } from '../../../../protocol/main-url.ts';
 import { formatMetricsEndpoint, parseMetricsEndpoint } from '../../../../protocol/metrics-endpoint.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
-import type { App, HostLossPolicy } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { App, HostLossPolicy } from '../../../../protocol/schemas/workloads/app.ts';
 import { isAsleep, sleepStatusOf } from '../../../../protocol/sleep.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
 import { usageError } from '../../cli-error.ts';
@@ -35,11 +35,11 @@ import { count, formatAge, printableLine } from '../../view/format.ts';
 import { fieldLines } from '../../view/table.ts';
 import { volumeLocation, volumeName, volumeProblems } from '../../view/volumes.ts';
 import { relatedVolumes } from '../../volume-notes.ts';
-import { policyText } from '../stacks/autoscale.ts';
-import { containerTable } from './container.ts';
 import { runTable } from '../inspection/job.ts';
-import { serviceFields } from '../traffic/network.ts';
+import { policyText } from '../stacks/autoscale.ts';
 import { addUsage } from '../tenancy/usage.ts';
+import { serviceFields } from '../traffic/network.ts';
+import { containerTable } from './container.ts';
 
 interface SettingFlags extends RolloutFlags {
   readonly description?: string;

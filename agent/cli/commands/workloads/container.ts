@@ -20,8 +20,8 @@ import { type Column, fieldLines } from '../../view/table.ts';
 import { volumeProblems } from '../../view/volumes.ts';
 import { relatedVolumes } from '../../volume-notes.ts';
 import { addCommit } from '../inspection/container-commit.ts';
-import { formatAttachments } from '../traffic/network.ts';
 import { addUsage } from '../tenancy/usage.ts';
+import { formatAttachments } from '../traffic/network.ts';
 
 interface FilterFlags {
   readonly group?: string;

@@ -1,9 +1,9 @@
 import { type Command, Option } from 'commander';
 import type { ApiBody } from '../../../../protocol/api-client.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { AppMode } from '../../../../protocol/schemas/workloads/app.ts';
 import type { DeploymentPlan } from '../../../../protocol/schemas/workloads/plan.ts';
-import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';

@@ -11,8 +11,8 @@ import { count } from '../../view/format.ts';
 import { volumeNames } from '../../view/volumes.ts';
 import { lostVolumesWarning, relatedVolumes } from '../../volume-notes.ts';
 import { watchOperation } from '../../watch.ts';
-import { evictMember, rotateKeysAdvice } from '../foundation/host-members.ts';
 import { noteLoss } from '../fleet/host-whatif.ts';
+import { evictMember, rotateKeysAdvice } from '../foundation/host-members.ts';
 
 /** Adds `host drain`, `host rm` and `host rebalance`. */
 export function addDrain(host: Command, handle: Handle): void {

@@ -8,7 +8,13 @@ import { CliError, usageError, withNext } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
 import { option } from '../../flags/option.ts';
-import { type ClusterFlag, policyOf, type RolloutFlags, withClusterFlag, withRolloutFlags } from '../../flags/rollout.ts';
+import {
+  type ClusterFlag,
+  policyOf,
+  type RolloutFlags,
+  withClusterFlag,
+  withRolloutFlags,
+} from '../../flags/rollout.ts';
 import { followDeploy, planRoutes, type RouteFlag, requestedRoutes, withRouteFlag } from '../../flags/routes.ts';
 import { actOnSelection, hasSelector, type SelectorFlags, withSelectorFlags } from '../../flags/selector.ts';
 import { readVersionSource, type VersionSource, withSpecFlags } from '../../flags/spec.ts';

@@ -2,6 +2,9 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { AdoptionRecord, Mismatch, RestoreStatus } from '../../../../protocol/schemas/data/backup.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { evictionRecords } from '../../../foundation/hosts/records.ts';
+import { versionVolumes } from '../../../storage/volumes/core/locations.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import {
   appStateOf,
@@ -12,9 +15,6 @@ import {
 } from '../../../workloads/apps/core/restore-pause.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { adoptionRecords, restoreRecord, runRecords } from '../../../workloads/apps/records.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { evictionRecords } from '../../../foundation/hosts/records.ts';
-import { versionVolumes } from '../../../storage/volumes/core/locations.ts';
 
 /** Decides which of the containers that a host brought along are adopted. `all` has the containers of every host. */
 export function decideAdoption(view: CatalogView, hostId: HostId, all: readonly Container[]): AdoptionRecord {

@@ -1,14 +1,14 @@
 import { ulid } from '../../../../protocol/ids.ts';
 import { ownerRecords, teamRecords } from '../../../foundation/access/records.ts';
-import { groupRecords, restoreRecord } from '../../../workloads/apps/records.ts';
 import { evictionRecords, subnetRecords } from '../../../foundation/hosts/records.ts';
-import { manifestRecords, namespaceRecords, repositoryRecords, tagRecords } from '../../../images/registry/records.ts';
 import { meshKeyRecords } from '../../../foundation/keys/records.ts';
 import { EVICTION_PREFIX, MEMBER_PREFIX } from '../../../foundation/mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../../foundation/mesh/core/records/record.ts';
-import { lanLeaseRecords } from '../../../traffic/network/records.ts';
+import { manifestRecords, namespaceRecords, repositoryRecords, tagRecords } from '../../../images/registry/records.ts';
 import { scheduleRecords, snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { copyRecords, volumeRecords } from '../../../storage/volumes/records.ts';
+import { lanLeaseRecords } from '../../../traffic/network/records.ts';
+import { groupRecords, restoreRecord } from '../../../workloads/apps/records.ts';
 import { valuesOf } from './restored-records.ts';
 
 /** These say which data exists, how long it is kept and which addresses are in use. The later version wins. */

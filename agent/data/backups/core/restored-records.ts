@@ -3,7 +3,6 @@ import { isActive } from '../../../../protocol/run-state.ts';
 import type { RestoreRecord } from '../../../../protocol/schemas/data/backup.ts';
 import type { MemberRecord } from '../../../../protocol/schemas/foundation/member.ts';
 import { accessTokenRecords, credentialRecords } from '../../../foundation/access/records.ts';
-import { restoreRecord, runRecords } from '../../../workloads/apps/records.ts';
 import type { AnyRecordKind, RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { evictionRecords, hostIntentRecords, memberRecords } from '../../../foundation/hosts/records.ts';
@@ -12,6 +11,7 @@ import { draft } from '../../../foundation/mesh/core/records/draft.ts';
 import { parseHistoryKey } from '../../../foundation/mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../../foundation/mesh/core/records/record.ts';
 import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { restoreRecord, runRecords } from '../../../workloads/apps/records.ts';
 
 /** Parses the live records of one kind. */
 export const valuesOf = <T>(records: readonly CatalogRecord[], kind: { owns(key: string): key is RecordKey<T> }): T[] =>

@@ -1,8 +1,8 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { DrillRequest, DrillScheduleRequest, StackDrills } from '../../../../protocol/schemas/data/drill.ts';
+import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { NoRequest } from '../../../../protocol/schemas/foundation/request.ts';
 import type { CatalogApi } from '../../../foundation/catalog/api.ts';
 import { run } from '../../../foundation/http/command.ts';

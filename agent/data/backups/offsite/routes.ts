@@ -3,7 +3,6 @@ import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { Name, OperationIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
 import {
   Backup,
   BackupHostCheck,
@@ -17,6 +16,7 @@ import {
   HostKeyRequest,
   ScannedHostKey,
 } from '../../../../protocol/schemas/data/offsite-backup.ts';
+import { Name, OperationIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { run } from '../../../foundation/http/command.ts';
 import { pageOfItems } from '../../../foundation/http/pages.ts';

@@ -1,4 +1,8 @@
-import type { BackupTargetRecord, Repository, RepositoryKeys } from '../../../../protocol/schemas/data/backup-target.ts';
+import type {
+  BackupTargetRecord,
+  Repository,
+  RepositoryKeys,
+} from '../../../../protocol/schemas/data/backup-target.ts';
 import type { SecretCipher } from '../../../foundation/catalog/secret-cipher.ts';
 
 /** The keys are bound to the address, so that no change of a record can send them to another server. */

@@ -1,5 +1,5 @@
-import type { VolumeBackup } from '../../../../protocol/schemas/data/backup-source.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { VolumeBackup } from '../../../../protocol/schemas/data/backup-source.ts';
 import type { RecoveryReport } from '../../../../protocol/schemas/data/recovery.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 

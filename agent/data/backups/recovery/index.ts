@@ -1,10 +1,10 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { groupRecords } from '../../../workloads/apps/records.ts';
-import { submitWithGroup } from '../../../workloads/apps/submit-with-group.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
+import { groupRecords } from '../../../workloads/apps/records.ts';
+import { submitWithGroup } from '../../../workloads/apps/submit-with-group.ts';
 import type { RecoveryApi } from './api.ts';
 import { restoreVolume } from './core/restore-volume.ts';
 import type { RecoveryModuleDeps } from './deps.ts';

@@ -2,21 +2,25 @@ import { endedOf } from '../../../../protocol/ended-replicas.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
+import {
+  type RecoveryReport,
+  recoveryLimits,
+  type UnfinishedItem,
+} from '../../../../protocol/schemas/data/recovery.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
-import { type RecoveryReport, recoveryLimits, type UnfinishedItem } from '../../../../protocol/schemas/data/recovery.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
 import { needsWorker } from '../../../../protocol/worker-labels.ts';
-import { displacingReplicas } from '../../../workloads/apps/core/deploy/displacing.ts';
-import { refusalMessage } from '../../../workloads/apps/core/messages.ts';
-import { readVersion } from '../../../workloads/apps/core/versions.ts';
-import { appRecords } from '../../../workloads/apps/records.ts';
-import { consoleRecord } from '../../../traffic/certificates/records.ts';
-import { zoneOf } from '../../../traffic/dns/core/zones.ts';
 import { readCluster } from '../../../foundation/hosts/core/clusters.ts';
 import { match } from '../../../foundation/hosts/core/constraints.ts';
 import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
 import { isCurrent, readVolume, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
 import { isLeftBehind } from '../../../storage/volumes/core/left-behind.ts';
+import { consoleRecord } from '../../../traffic/certificates/records.ts';
+import { zoneOf } from '../../../traffic/dns/core/zones.ts';
+import { displacingReplicas } from '../../../workloads/apps/core/deploy/displacing.ts';
+import { refusalMessage } from '../../../workloads/apps/core/messages.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
 import { dataPathsOf, pathsLabelOf } from './core/drop-pins.ts';
 import type { RecoveryDeps } from './deps.ts';
 import { recoveryRecord } from './records.ts';

@@ -1,8 +1,8 @@
 import Type from 'typebox';
 import { VolumeBackup } from '../../../../protocol/schemas/data/backup-source.ts';
+import { BackupRestoreRequest, RecoveryReport } from '../../../../protocol/schemas/data/recovery.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
-import { BackupRestoreRequest, RecoveryReport } from '../../../../protocol/schemas/data/recovery.ts';
 import { VolumeParams } from '../../../../protocol/schemas/storage/snapshot.ts';
 import { actorOf } from '../../../foundation/http/command.ts';
 import { requires } from '../../../foundation/http/permission.ts';

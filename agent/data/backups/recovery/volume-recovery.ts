@@ -8,7 +8,13 @@ import { RecordIndex } from '../../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { type Result, watch } from '../../../foundation/lib/controllers/controller.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
-import { copyKey, currentCopy, isCurrent, readVolume, readVolumeOperation } from '../../../storage/volumes/core/copies.ts';
+import {
+  copyKey,
+  currentCopy,
+  isCurrent,
+  readVolume,
+  readVolumeOperation,
+} from '../../../storage/volumes/core/copies.ts';
 import { isContainerOf, linkedVolumes, usesOfAll } from '../../../storage/volumes/core/mounts.ts';
 import { copyRecords, stewardKeyOf } from '../../../storage/volumes/records.ts';
 import type { RecoveryDeps } from './deps.ts';

@@ -1,7 +1,11 @@
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { StackBackup, StackBackupPlan, StackBackupRequest } from '../../../../protocol/schemas/data/stack-backup.ts';
-import type { PlanContext } from '../../../workloads/apps/api.ts';
+import type {
+  StackBackup,
+  StackBackupPlan,
+  StackBackupRequest,
+} from '../../../../protocol/schemas/data/stack-backup.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
+import type { PlanContext } from '../../../workloads/apps/api.ts';
 
 /** The caller must have checked the actor's rights in the stack's group. A backup of another owner looks like a missing one. */
 export interface StackBackupsApi {

@@ -1,10 +1,10 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
+import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
 import { repositoryResource } from '../../../images/registry/core/image-access.ts';
 import { pushImage } from '../../../images/registry/core/images.ts';
 import { repositoryRecords } from '../../../images/registry/records.ts';
-import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
 import { deployStack } from '../../../stacks/deploys/core/stacks.ts';
 import { stackRecords } from '../../../stacks/deploys/records.ts';
 import { isProven } from '../drills/core/history.ts';

@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
+import { StackBackup, StackBackupPlan, StackBackupRequest } from '../../../../protocol/schemas/data/stack-backup.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
-import { StackBackup, StackBackupPlan, StackBackupRequest } from '../../../../protocol/schemas/data/stack-backup.ts';
 import { actorOf } from '../../../foundation/http/command.ts';
 import { pageOfItems } from '../../../foundation/http/pages.ts';
 import { requires } from '../../../foundation/http/permission.ts';

@@ -4,11 +4,11 @@ import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { databaseOperationOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../../storage/volumes/records.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
 import { fullNameOf } from './databases.ts';
 
 /** The commands that start a database's app, or delete what an operation would return to. */

@@ -7,10 +7,10 @@ import {
   type DatabaseRecord,
   KEPT_VOLUMES_MAX,
 } from '../../../../protocol/schemas/data/database.ts';
-import { type DatabaseOperationRecord, isDatabaseOperation } from '../../../../protocol/schemas/foundation/operation.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { runningOperation } from '../../../workloads/apps/core/operations.ts';
-import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import {
+  type DatabaseOperationRecord,
+  isDatabaseOperation,
+} from '../../../../protocol/schemas/foundation/operation.ts';
 import {
   accept,
   type CatalogView,
@@ -22,12 +22,20 @@ import {
   type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { beginOperation, operationWrite, readOperation, requestCancel } from '../../../foundation/operations/core/lifecycle.ts';
-import { setSecret } from '../../../workloads/secrets/core/secrets.ts';
-import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
+import {
+  beginOperation,
+  operationWrite,
+  readOperation,
+  requestCancel,
+} from '../../../foundation/operations/core/lifecycle.ts';
 import { copiesOf, readVolume } from '../../../storage/volumes/core/copies.ts';
 import { databaseOperationOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../../storage/volumes/records.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { runningOperation } from '../../../workloads/apps/core/operations.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import { setSecret } from '../../../workloads/secrets/core/secrets.ts';
+import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 
 export interface DatabaseId {
   readonly group: string;

@@ -4,12 +4,12 @@ import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { deployedVersionOf, fullNameOf, passwordSecretOf } from '../../databases/core/databases.ts';
-import { isolated, withData } from '../../databases/core/specs.ts';
 import type { Draft } from '../../../stacks/deploys/core/draft.ts';
 import { withoutHostAccess } from '../../../stacks/deploys/core/fork-document.ts';
 import { type DraftedService, draftService } from '../../../stacks/deploys/core/plan-services.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { deployedVersionOf, fullNameOf, passwordSecretOf } from '../../databases/core/databases.ts';
+import { isolated, withData } from '../../databases/core/specs.ts';
 import type { CopiedLink } from './links.ts';
 
 /** The catalog that has the source, and what must be decrypted or assembled from it. */

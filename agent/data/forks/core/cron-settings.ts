@@ -1,6 +1,6 @@
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
 
 /** Returns the commands that give cron jobs the settings that only a user can change. */
 export const cronSettingsOf = (

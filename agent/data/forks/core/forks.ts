@@ -4,9 +4,6 @@ import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { ForkOrigin } from '../../../../protocol/schemas/data/fork-origin.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
-import { inheritedSettingsOf, previewParentOf, putGroup, readGroup } from '../../../workloads/apps/core/groups.ts';
-import { readVersion } from '../../../workloads/apps/core/versions.ts';
-import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import {
   accept,
@@ -19,9 +16,6 @@ import {
   type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { routeRecords } from '../../../traffic/ingress/records.ts';
-import { databaseKeyOf, storedLinksOf } from '../../../traffic/network/core/database-links.ts';
-import { networkRecords } from '../../../traffic/network/records.ts';
 import { isPreviewNetwork } from '../../../stacks/deploys/core/preview-names.ts';
 import { deployStack, runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
@@ -29,6 +23,12 @@ import { stackRecords } from '../../../stacks/deploys/records.ts';
 import { canRequireSignIn, pointersAround } from '../../../tenancy/teams/core/check-fork.ts';
 import { isFree, isInUse } from '../../../tenancy/teams/core/names.ts';
 import { usedNameRecords } from '../../../tenancy/teams/records.ts';
+import { routeRecords } from '../../../traffic/ingress/records.ts';
+import { databaseKeyOf, storedLinksOf } from '../../../traffic/network/core/database-links.ts';
+import { networkRecords } from '../../../traffic/network/records.ts';
+import { inheritedSettingsOf, previewParentOf, putGroup, readGroup } from '../../../workloads/apps/core/groups.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
 import { forkActorIdOf, isBusy } from './leftovers.ts';
 
 /** Takes the snapshot of a fork's source, and empties its group. */

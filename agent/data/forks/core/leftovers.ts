@@ -2,17 +2,17 @@
 
 import type { Command, CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
-import { appRecords } from '../../../workloads/apps/records.ts';
-import { buildRecords, definitionRecords } from '../../../stacks/builds/records.ts';
 import type { KeyPrefix } from '../../../foundation/catalog/core/record-kind.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { manifestRecords, repositoryRecords } from '../../../images/registry/records.ts';
-import { storedLinksOf } from '../../../traffic/network/core/database-links.ts';
-import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
-import { secretRecords } from '../../../workloads/secrets/records.ts';
+import { buildRecords, definitionRecords } from '../../../stacks/builds/records.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { databaseOperationOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords, volumeRecords } from '../../../storage/volumes/records.ts';
+import { storedLinksOf } from '../../../traffic/network/core/database-links.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
+import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
+import { secretRecords } from '../../../workloads/secrets/records.ts';
 
 const valuesOf = <T>(view: CatalogView, prefix: KeyPrefix<T>): T[] => view.list(prefix).map(({ value }) => value);
 

@@ -1,14 +1,14 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { covers, linksOf, storedLinksOf, targetOf } from '../../../traffic/network/core/database-links.ts';
-import { NAMES_LISTED_MAX } from '../../../workloads/secrets/core/usage.ts';
 import { ownValuesOf } from '../../../stacks/deploys/core/linked-variables.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { stackRecords } from '../../../stacks/deploys/records.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { covers, linksOf, storedLinksOf, targetOf } from '../../../traffic/network/core/database-links.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { NAMES_LISTED_MAX } from '../../../workloads/secrets/core/usage.ts';
 import { deployedSpecsOf } from './clients.ts';
 import { linksTo, namesOf } from './links.ts';
 

@@ -2,13 +2,13 @@ import { noticeOf } from '../../../../protocol/compose/notices.ts';
 import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { placeholdersIn } from '../../../../protocol/link-variables.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { DatabaseLinkRecord } from '../../../../protocol/schemas/data/database-link.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
-import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { appsOf } from '../../../traffic/network/core/database-links.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { appsOf } from '../../../traffic/network/core/database-links.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
 
 /** Lists the apps that can use a link. Those without a network include the temporary servers of an import, which must not restart. */
 export const clientsOf = (view: CatalogView, link: DatabaseLinkRecord): App[] =>

@@ -2,8 +2,6 @@ import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { DatabaseLink, DatabaseLinkRecord } from '../../../../protocol/schemas/data/database-link.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { noSuchGroup, readGroup } from '../../../workloads/apps/core/groups.ts';
 import {
   accept,
   type CatalogView,
@@ -13,12 +11,14 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { brokenRuleOf, databaseKeyOf, storedLinksOf, targetOf } from '../../../traffic/network/core/database-links.ts';
-import { linkRecords } from '../../../traffic/network/records.ts';
-import { NAMES_LISTED_MAX } from '../../../workloads/secrets/core/usage.ts';
 import { ownValuesOf } from '../../../stacks/deploys/core/linked-variables.ts';
 import { releaseJobOf } from '../../../stacks/deploys/core/release-jobs.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { brokenRuleOf, databaseKeyOf, storedLinksOf, targetOf } from '../../../traffic/network/core/database-links.ts';
+import { linkRecords } from '../../../traffic/network/records.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { noSuchGroup, readGroup } from '../../../workloads/apps/core/groups.ts';
+import { NAMES_LISTED_MAX } from '../../../workloads/secrets/core/usage.ts';
 import { clientsOf, deployedSpecsOf } from './clients.ts';
 
 export const presentLink = ({ releaseJob: _, ...link }: DatabaseLinkRecord): DatabaseLink => link;

@@ -4,15 +4,6 @@ import type { Group } from '../../../../protocol/schemas/workloads/group.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
 import {
-  deleteGroup,
-  inheritedSettingsOf,
-  noSuchGroup,
-  previewParentOf,
-  putGroup,
-  readGroup,
-} from '../../../workloads/apps/core/groups.ts';
-import { groupRecords } from '../../../workloads/apps/records.ts';
-import {
   accept,
   type CatalogView,
   type DecideContext,
@@ -21,13 +12,22 @@ import {
   type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { nameOf, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { isPreviewHost, isPreviewNetwork, previewNameOf } from '../../../stacks/deploys/core/preview-names.ts';
 import { stackRecords } from '../../../stacks/deploys/records.ts';
 import { acquireName } from '../../../tenancy/teams/core/acquire-name.ts';
 import { isFree, isInUse, releaseWrites, usedNameWrite } from '../../../tenancy/teams/core/names.ts';
 import { usedNameRecords } from '../../../tenancy/teams/records.ts';
+import { nameOf, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
+import {
+  deleteGroup,
+  inheritedSettingsOf,
+  noSuchGroup,
+  previewParentOf,
+  putGroup,
+  readGroup,
+} from '../../../workloads/apps/core/groups.ts';
+import { groupRecords } from '../../../workloads/apps/records.ts';
 
 /** A preview has a group, and a namespace of the same name for its images. */
 const KINDS = ['group', 'namespace'] as const;

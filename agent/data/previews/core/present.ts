@@ -1,5 +1,4 @@
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
-import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import {
   type Preview,
   type Previews,
@@ -7,12 +6,13 @@ import {
   previewLimits,
   type TrackedPullRequest,
 } from '../../../../protocol/schemas/data/preview.ts';
-import { buildRecords } from '../../../stacks/builds/records.ts';
+import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import { type CatalogView, timestamp } from '../../../foundation/catalog/core/verdict.ts';
-import { nameOf } from '../../../traffic/ingress/core/route-table.ts';
-import { routeRecords } from '../../../traffic/ingress/records.ts';
+import { buildRecords } from '../../../stacks/builds/records.ts';
 import { gitStackRecords, readPushState } from '../../../stacks/deploys/git-records.ts';
 import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { nameOf } from '../../../traffic/ingress/core/route-table.ts';
+import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { pullUrlOf } from './pull-request.ts';
 import { expiryOf, isTrusted } from './pull-requests.ts';
 import { readDomain, readPreviews } from './settings.ts';

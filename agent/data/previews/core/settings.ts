@@ -9,8 +9,6 @@ import {
   previewLimits,
 } from '../../../../protocol/schemas/data/preview.ts';
 import { may, ownerOf } from '../../../foundation/access/core/access.ts';
-import { parseGitUrl } from '../../../stacks/builds/core/git-url.ts';
-import { refuseSecrets } from '../../../stacks/builds/core/rights.ts';
 import {
   accept,
   type CatalogView,
@@ -21,8 +19,10 @@ import {
   type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { ingressSettingsRecord } from '../../../traffic/ingress/records.ts';
+import { parseGitUrl } from '../../../stacks/builds/core/git-url.ts';
+import { refuseSecrets } from '../../../stacks/builds/core/rights.ts';
 import { type GitStackRecord, gitStackRecords } from '../../../stacks/deploys/git-records.ts';
+import { ingressSettingsRecord } from '../../../traffic/ingress/records.ts';
 import { forgeRecords, previewRecords, pullRequestRecords } from '../records.ts';
 
 export const readDomain = (view: CatalogView): string | undefined => view.get(ingressSettingsRecord.key())?.domain;

@@ -1,7 +1,7 @@
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
-import type { RebootOperationRecord as Reboot } from '../../../../protocol/schemas/foundation/operation.ts';
 import { type RebootStep, rebootDefaults } from '../../../../protocol/schemas/fleet/reboot.ts';
+import type { RebootOperationRecord as Reboot } from '../../../../protocol/schemas/foundation/operation.ts';
 import { formatDuration } from '../../../../protocol/units.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { endOperation } from '../../../foundation/operations/core/lifecycle.ts';

@@ -1,8 +1,8 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { checkSchedule, nextTick } from '../../../../protocol/schedule.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { RebootOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import { type RebootWindow, weekdays } from '../../../../protocol/schemas/fleet/reboot.ts';
+import type { RebootOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import {
   accept,
   type CatalogView,
@@ -12,7 +12,12 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { beginOperation, operationWrite, readOperation, requestCancel } from '../../../foundation/operations/core/lifecycle.ts';
+import {
+  beginOperation,
+  operationWrite,
+  readOperation,
+  requestCancel,
+} from '../../../foundation/operations/core/lifecycle.ts';
 import { latestRebootRecord, rebootWindowRecord } from '../records.ts';
 
 /** Reads a rolling reboot. By default, it is the latest one. */

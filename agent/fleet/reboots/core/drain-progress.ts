@@ -1,17 +1,17 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
+import { LISTED_OUTAGES } from '../../../../protocol/schemas/fleet/reboot.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { MoveOperationRecord, RebootOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
-import { LISTED_OUTAGES } from '../../../../protocol/schemas/fleet/reboot.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
+import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import type { DrainVolumes } from '../../../workloads/apps/core/deploy/version-volumes.ts';
 import { readMoveOperation } from '../../../workloads/apps/core/drains.ts';
 import { awaitsCopies } from '../../../workloads/apps/core/file-copies.ts';
 import { stuckRecords } from '../../../workloads/apps/records.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
-import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';
 import type { DrainProgress } from './advance-reboot.ts';
 
 /** An empty volume gets its data when its app stops, unless that app stays. */

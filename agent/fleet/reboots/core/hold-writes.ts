@@ -2,12 +2,12 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { HostIntent } from '../../../../protocol/schemas/foundation/host.ts';
 import type { Move, RebootOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
-import { drainHost, readMoveOperation } from '../../../workloads/apps/core/drains.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
 import { hostIntentRecords } from '../../../foundation/hosts/records.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';
 import { operationWrite } from '../../../foundation/operations/core/lifecycle.ts';
+import { drainHost, readMoveOperation } from '../../../workloads/apps/core/drains.ts';
 import { readReboot } from './decisions.ts';
 
 /** The run has its own timeout, which stops no container. */

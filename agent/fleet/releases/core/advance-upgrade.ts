@@ -1,8 +1,8 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
-import type { MeshUpgradeRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import { releaseLimits, type UpgradeStep } from '../../../../protocol/schemas/fleet/release.ts';
+import type { MeshUpgradeRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { endOperation } from '../../../foundation/operations/core/lifecycle.ts';
 

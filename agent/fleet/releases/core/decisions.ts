@@ -1,7 +1,7 @@
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { MeshUpgradeRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import { type ReleaseArchive, releaseLimits } from '../../../../protocol/schemas/fleet/release.ts';
+import type { MeshUpgradeRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import {
   type Accepted,
   type CatalogView,

@@ -1,8 +1,8 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { Message } from '../../../../protocol/messages/message.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
-import type { Constraint } from '../../../../protocol/schemas/foundation/common.ts';
 import type { LossFinding } from '../../../../protocol/schemas/fleet/whatif.ts';
+import type { Constraint } from '../../../../protocol/schemas/foundation/common.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { HostFacts } from '../../../workloads/placement/core/ask.ts';
 import type { HostView } from '../../../workloads/placement/core/filter.ts';
 import type { Ledger } from '../../../workloads/placement/core/ledger.ts';

@@ -1,15 +1,15 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { DatabaseLinkRecord } from '../../../../protocol/schemas/data/database-link.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import { DEFAULT_NETWORK, type NetworkAttachment } from '../../../../protocol/schemas/traffic/network.ts';
-import { appRecords } from '../../../workloads/apps/records.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { isOnReplacedCopy } from '../../../storage/volumes/core/standby-copies.ts';
+import { copyRecords } from '../../../storage/volumes/records.ts';
 import { appsOf, brokenRuleOf, covers, databaseKeyOf } from '../../../traffic/network/core/database-links.ts';
 import { attachmentsOf, deployedAttachments, qualifiedName } from '../../../traffic/network/core/desired-state.ts';
 import { keyOf } from '../../../traffic/network/core/network-model.ts';
 import { linkRecords } from '../../../traffic/network/records.ts';
-import { isOnReplacedCopy } from '../../../storage/volumes/core/standby-copies.ts';
-import { copyRecords } from '../../../storage/volumes/records.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
 import type { WorkerScope } from './scope.ts';
 
 type Attached = Pick<ContainerState, 'networks' | 'networkMode'>;

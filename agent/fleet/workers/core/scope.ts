@@ -1,11 +1,11 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
-import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import type { WorkerAssignment } from '../../../../protocol/schemas/foundation/worker.ts';
-import { versionRecords } from '../../../workloads/apps/records.ts';
+import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { workerRoleOf } from '../../../foundation/hosts/core/worker-rules.ts';
 import { assignmentRecords } from '../../../foundation/hosts/records.ts';
+import { versionRecords } from '../../../workloads/apps/records.ts';
 
 /** The state of the mesh from which a member derives a worker's view. `MeshView` provides `hosts`. */
 export interface ScopeSource {

@@ -9,7 +9,12 @@ import { memberRecords } from '../../../foundation/hosts/records.ts';
 import { type UplinkCandidatesDeps, uplinkCandidates } from '../../../foundation/hosts/uplink-candidates.ts';
 import { Emitter } from '../../../foundation/lib/emitter.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
-import { entryKey, parseEntryKey, type ViewDifference, type ViewEntry } from '../../../foundation/mesh/core/merged-view.ts';
+import {
+  entryKey,
+  parseEntryKey,
+  type ViewDifference,
+  type ViewEntry,
+} from '../../../foundation/mesh/core/merged-view.ts';
 import { formatHlc } from '../../../foundation/mesh/core/records/hlc.ts';
 import type { MeshServices } from '../../../foundation/mesh/index.ts';
 import { notConnected } from '../../../foundation/mesh/worker/relay.ts';

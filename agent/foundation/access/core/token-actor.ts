@@ -1,5 +1,5 @@
-import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { AccessTokenRecord } from '../../../../protocol/schemas/foundation/user.ts';
+import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { teamRecords } from '../records.ts';

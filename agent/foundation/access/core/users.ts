@@ -1,5 +1,5 @@
-import type { Membership, RoleInTeam } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { User } from '../../../../protocol/schemas/foundation/user.ts';
+import type { Membership, RoleInTeam } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { membershipRecords, userRecords, userRemovalRecords } from '../records.ts';

@@ -1,8 +1,8 @@
 import type { AccessAction } from '../../../../protocol/actions.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { Message } from '../../../../protocol/messages/message.ts';
-import type { AdmitCommand } from '../../../../protocol/schemas/foundation/admission.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { AdmitCommand } from '../../../../protocol/schemas/foundation/admission.ts';
 import type { Event } from '../../../../protocol/schemas/foundation/event.ts';
 import type { Actor, Resource } from './permission.ts';
 import {

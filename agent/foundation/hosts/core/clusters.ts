@@ -1,8 +1,8 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { privateSelector } from '../../../../protocol/private-cluster.ts';
-import type { Cluster } from '../../../../protocol/schemas/foundation/cluster.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { Cluster } from '../../../../protocol/schemas/foundation/cluster.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { clusterRecords } from '../records.ts';

@@ -1,6 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import { shortIdOf } from '../../../../protocol/schemas/traffic/nat-paths.ts';
 import type { Reachability } from '../../../../protocol/schemas/foundation/reachability.ts';
+import { shortIdOf } from '../../../../protocol/schemas/traffic/nat-paths.ts';
 import { isPrivateIp } from '../../lib/core/is-private-ip.ts';
 import { hostInAddress } from '../../mesh/core/host-in-address.ts';
 

@@ -1,6 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import type { HostLossPolicy } from '../../../../protocol/schemas/workloads/app.ts';
 import type { ContainerState, Liveness } from '../../../../protocol/schemas/foundation/host.ts';
+import type { HostLossPolicy } from '../../../../protocol/schemas/workloads/app.ts';
 import { compareText } from '../../lib/core/order.ts';
 
 /** A container with the status of its host, as the planner needs it. */

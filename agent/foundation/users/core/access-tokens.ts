@@ -1,7 +1,11 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { AccessToken, AccessTokenRecord, ListedAccessToken } from '../../../../protocol/schemas/foundation/user.ts';
+import type {
+  AccessToken,
+  AccessTokenRecord,
+  ListedAccessToken,
+} from '../../../../protocol/schemas/foundation/user.ts';
 import { may } from '../../access/core/access.ts';
 import { accessTokenIdOf, isInEffect } from '../../access/core/token-actor.ts';
 import { accessTokenRecords } from '../../access/records.ts';

@@ -2,7 +2,6 @@ import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { NoRequest } from '../../../../protocol/schemas/foundation/request.ts';
-import { UserName } from '../../../../protocol/schemas/tenancy/team.ts';
 import {
   CreatedInvitation,
   HexId,
@@ -12,6 +11,7 @@ import {
   User,
   UserUpdate,
 } from '../../../../protocol/schemas/foundation/user.ts';
+import { UserName } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { CatalogApi } from '../../catalog/api.ts';
 import { actorOf, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';

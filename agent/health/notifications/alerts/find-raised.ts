@@ -1,9 +1,8 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { formatMessage, fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
-import type { HostAlert } from '../../../../protocol/schemas/health/alert.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { HostAlert } from '../../../../protocol/schemas/health/alert.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
-import { appRecords } from '../../../workloads/apps/records.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { isDown } from '../../../foundation/hosts/core/placed-container.ts';
@@ -13,6 +12,7 @@ import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
 import { parseHlc } from '../../../foundation/mesh/core/records/hlc.ts';
 import { operationName } from '../../../foundation/operations/core/messages.ts';
 import type { OperationsServices } from '../../../foundation/operations/index.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
 import type { Incident } from '../core/incidents.ts';
 import { isRebooting, isStoppingApps, MAINTENANCE_MS } from './core/maintenance.ts';
 import { isTurnedOff } from './core/thresholds.ts';

@@ -1,8 +1,8 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { Alert } from '../../../../protocol/schemas/health/alert.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
-import { appRecords } from '../../../workloads/apps/records.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
 import { findIncidents, type IncidentSources, LASTING_SUBJECTS, markRepeats } from '../find-incidents.ts';
 import { activeSilences, covers } from '../silences/core/silences.ts';
 

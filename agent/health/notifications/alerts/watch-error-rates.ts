@@ -1,13 +1,13 @@
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import { alertLimits } from '../../../../protocol/schemas/health/alert.ts';
-import { appRecords } from '../../../workloads/apps/records.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
 import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';
 import type { HostsServices } from '../../../foundation/hosts/index.ts';
-import type { IngressApi } from '../../../traffic/ingress/api.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { watch } from '../../../foundation/lib/controllers/controller.ts';
+import type { IngressApi } from '../../../traffic/ingress/api.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
 import { STEWARD_KEY } from '../records.ts';
 import { addRates, errorLevelOf, type Rates, SAMPLE_MS } from './core/error-rates.ts';
 import type { Reading } from './core/latch.ts';

@@ -8,11 +8,11 @@ import {
   TestMailRequest,
 } from '../../../../protocol/schemas/health/notification-settings.ts';
 import type { CatalogApi } from '../../../foundation/catalog/api.ts';
-import { parseCaBundle } from '../../../traffic/certificates/pem.ts';
 import { run } from '../../../foundation/http/command.ts';
 import { requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { ref, responses } from '../../../foundation/http/schemas.ts';
+import { parseCaBundle } from '../../../traffic/certificates/pem.ts';
 import type { NotificationsApi } from '../api.ts';
 import { checkSmtp, parseUrl } from '../core/check-settings.ts';
 

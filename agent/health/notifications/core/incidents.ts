@@ -1,6 +1,6 @@
-import type { Certificate } from '../../../../protocol/schemas/traffic/certificate.ts';
 import type { Event } from '../../../../protocol/schemas/foundation/event.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Certificate } from '../../../../protocol/schemas/traffic/certificate.ts';
 
 export interface Incident {
   /** The same on every member, for as long as the incident lasts. */

@@ -1,11 +1,11 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
-import { appRecords } from '../../../workloads/apps/records.ts';
 import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
 import type { Incident } from '../core/incidents.ts';
 import { activeSilences } from '../silences/core/silences.ts';
 import { factsOfApp, volumesOn } from './core/facts.ts';

@@ -1,9 +1,9 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
 import { ownerRecords, teamRecords } from '../../../foundation/access/records.ts';
-import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../../foundation/catalog/core/permission.ts';
+import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
 import { STEWARD_KEY } from '../records.ts';
 import { createSilence, deleteSilence } from './core/silences.ts';
 import { silenceRecords } from './records.ts';

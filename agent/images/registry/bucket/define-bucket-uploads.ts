@@ -1,9 +1,9 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { upstreamOf } from '../../../../protocol/image-reference.ts';
 import type { BucketRecord } from '../../../../protocol/schemas/images/registry-storage.ts';
-import type { Replication } from '../../blobs/replication/replication.ts';
 import { type Controllers, watch } from '../../../foundation/lib/controllers/controller.ts';
 import { createPacer } from '../../../foundation/lib/pacer.ts';
+import type { Replication } from '../../blobs/replication/replication.ts';
 import type { SizedBlob } from '../core/sizes.ts';
 import { type FetchBlobDeps, fetchBlob } from '../fetch-blob.ts';
 import type { ImageCatalog } from '../image-catalog.ts';

@@ -1,7 +1,13 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { BucketObject, BucketRecord } from '../../../../protocol/schemas/images/registry-storage.ts';
-import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { bucketRecords } from '../records.ts';
 

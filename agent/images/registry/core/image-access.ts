@@ -2,9 +2,9 @@ import { DOCKER_HUB, namespaceOf, upstreamOf } from '../../../../protocol/image-
 import { cachedName, parseCachedName } from '../../../../protocol/upstream-cache.ts';
 import { may, ownerOf } from '../../../foundation/access/core/access.ts';
 import { allowListOf } from '../../../foundation/access/core/allow-lists.ts';
-import { previewParentOf } from '../../../workloads/apps/core/groups.ts';
 import type { Actor, Resource } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { previewParentOf } from '../../../workloads/apps/core/groups.ts';
 import { namespaceRecords, upstreamRecords } from '../records.ts';
 
 type Records = Pick<CatalogView, 'get'>;

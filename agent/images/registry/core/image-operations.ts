@@ -3,7 +3,12 @@ import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { type ImageOperationRecord, isImageOperation } from '../../../../protocol/schemas/foundation/operation.ts';
-import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { activeMember } from '../../../foundation/hosts/core/members.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';

@@ -1,6 +1,11 @@
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { ImageSettings } from '../../../../protocol/schemas/images/image.ts';
-import { type CatalogView, type DecideContext, timestamp, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  timestamp,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { imageSettingsRecord } from '../records.ts';
 
 /** Updates the bandwidth limits for image transfers. Omitted limits are unchanged, and null removes a limit. */

@@ -2,12 +2,12 @@ import type { Digest } from '../../../../protocol/digest.ts';
 import { imagesOf } from '../../../../protocol/extra-containers.ts';
 import { fullName, parseImageReference, parseResolvedImage } from '../../../../protocol/image-reference.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
-import type { ManifestRecord, TagRecord } from '../../../../protocol/schemas/images/image.ts';
 import { isImageOperation } from '../../../../protocol/schemas/foundation/operation.ts';
-import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';
+import type { ManifestRecord, TagRecord } from '../../../../protocol/schemas/images/image.ts';
+import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
+import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { digestsOf, type ImageUse } from '../../../workloads/runtime/core/image-digests.ts';
 
 /** How long a preheated image stays on hosts without being deployed. */

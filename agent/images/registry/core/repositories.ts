@@ -3,7 +3,13 @@ import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { RepositoryRecord } from '../../../../protocol/schemas/images/image.ts';
-import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { manifestRecords, replicationRecords, repositoryRecords, tagRecords } from '../records.ts';
 import { versionsUsing } from './image-use.ts';
 import { refuseImmutable } from './immutable-tags.ts';

@@ -4,7 +4,13 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { Upstream, UpstreamRecord } from '../../../../protocol/schemas/images/image.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
-import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { upstreamRecords } from '../records.ts';
 
 /** Returns an upstream as the API shows it, without the encrypted password. */

@@ -12,7 +12,6 @@ import {
   STORAGE_DETAIL_MAX,
 } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { allowListOf } from '../../../foundation/access/core/allow-lists.ts';
-import type { Blobs } from '../../blobs/blobs.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
@@ -23,6 +22,7 @@ import type { EventRecorder } from '../../../foundation/events/event-recorder.ts
 import type { Controllers, Result } from '../../../foundation/lib/controllers/controller.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import { Limiter } from '../../../foundation/lib/limiter.ts';
+import type { Blobs } from '../../blobs/blobs.ts';
 import type { ReplicationPlatform } from '../api.ts';
 import {
   attemptsOf,

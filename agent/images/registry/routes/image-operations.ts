@@ -1,13 +1,13 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { CollectRequest, PreheatRequest, VerifyRequest } from '../../../../protocol/schemas/images/image-requests.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
-import { resolveImage } from '../../../workloads/apps/routes/resolve-image.ts';
+import { CollectRequest, PreheatRequest, VerifyRequest } from '../../../../protocol/schemas/images/image-requests.ts';
 import { actorOf } from '../../../foundation/http/command.ts';
 import { requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { ref, responses } from '../../../foundation/http/schemas.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
+import { resolveImage } from '../../../workloads/apps/routes/resolve-image.ts';
 import type { ImagesPlatform } from '../api.ts';
 import { selectHosts } from './select-hosts.ts';
 

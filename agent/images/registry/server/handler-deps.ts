@@ -1,6 +1,6 @@
-import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import type { RegistryBackend } from '../registry-backend.ts';
 import type { SentBlobs } from './sent-blobs.ts';
 import type { UploadSessions } from './upload-sessions.ts';

@@ -1,10 +1,10 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { assertNever } from '../../../foundation/lib/core/context.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import type { RegistryAction, RegistryBackend, RegistryClient } from '../registry-backend.ts';
 import { serveBlob } from './blobs.ts';
 import { serveCatalog } from './catalog.ts';

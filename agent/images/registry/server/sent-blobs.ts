@@ -1,6 +1,6 @@
 import type { Digest } from '../../../../protocol/digest.ts';
-import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
+import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 
 /** Docker retries a rejected blob within seconds, and the agent retries a failed pull within minutes. */
 const RETRY_WINDOW_MS = 10 * 60_000;

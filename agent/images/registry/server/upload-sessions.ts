@@ -1,7 +1,7 @@
 import type { Tenant } from '../../../../protocol/schemas/foundation/tenant.ts';
-import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { type PoolSlot, SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import { RegistryError } from './registry-error.ts';
 
 /** Half of the blob store's uploads. Snapshots, builds and commits need the rest. */

@@ -1,12 +1,12 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
+import type { TokenBucket } from '../../../foundation/lib/token-bucket.ts';
 import { appendBytes } from '../../blobs/blob-store/append-bytes.ts';
 import type { BlobStore, BlobStoreEvent } from '../../blobs/blob-store/blob-store.ts';
 import { readWhole } from '../../blobs/blob-store/read-whole.ts';
 import type { FetchOrigin, FetchPiece, TransferCaps, TransferStats } from '../../blobs/blobs.ts';
 import type { PieceClient } from '../../blobs/pieces/piece-client.ts';
 import type { PieceServer } from '../../blobs/pieces/piece-server.ts';
-import type { TokenBucket } from '../../../foundation/lib/token-bucket.ts';
 import type { OriginFetcher } from '../upstream/origin-fetcher.ts';
 import type { BlobCalls } from './blob-calls.ts';
 

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { dropOldest } from '../../../foundation/lib/core/drop-oldest.ts';
 import { tryJson } from '../../../foundation/lib/core/try-json.ts';
+import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import { type Challenge, parseChallenge } from './challenge.ts';
 import { invalidResponse, statusFailure, tokenFailure } from './failures.ts';
 import { type HttpClient, readBody } from './http-client.ts';

@@ -2,8 +2,8 @@ import { type ClientRequest, Agent as HttpAgent, request as httpRequest, type In
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { LookupFunction } from 'node:net';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
+import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import { checkedLookup } from './checked-lookup.ts';
 import { cancelled, connectionFailure, invalidResponse, statusFailure, timedOut } from './failures.ts';
 

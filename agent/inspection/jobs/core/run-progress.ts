@@ -2,9 +2,9 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { isActive } from '../../../../protocol/run-state.ts';
 import type { Attempt, Run } from '../../../../protocol/schemas/workloads/run.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { endRun } from '../../../workloads/apps/core/runs.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';
+import { endRun } from '../../../workloads/apps/core/runs.ts';
 import { type Observed, observeAttempt } from './attempts.ts';
 
 /** The retries of a job with the restart policy `on-failure`. */

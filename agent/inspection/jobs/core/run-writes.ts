@@ -3,13 +3,13 @@ import { problemOf } from '../../../../protocol/problem.ts';
 import { isActive } from '../../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
+import { type CatalogView, refuse, type Verdict, type Write } from '../../../foundation/catalog/core/verdict.ts';
+import type { Context } from '../../../foundation/lib/core/context.ts';
+import { endOperation, operationWrite } from '../../../foundation/operations/core/lifecycle.ts';
 import { activeApp } from '../../../workloads/apps/core/apps.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { cancelRun, runWrite } from '../../../workloads/apps/core/runs.ts';
 import { runRecords } from '../../../workloads/apps/records.ts';
-import { type CatalogView, refuse, type Verdict, type Write } from '../../../foundation/catalog/core/verdict.ts';
-import type { Context } from '../../../foundation/lib/core/context.ts';
-import { endOperation, operationWrite } from '../../../foundation/operations/core/lifecycle.ts';
 
 /** Requests the cancellation of a run. A run that has already finished is returned unchanged. */
 export function stopRun({ group, app, run: id }: CommandOf<'job.stop'>, view: CatalogView): Verdict {

@@ -1,9 +1,9 @@
 import { ownerRecords } from '../../../foundation/access/records.ts';
-import { appRecords } from '../../../workloads/apps/records.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
-import type { IngressServices } from '../../../traffic/ingress/index.ts';
 import type { OpenFolder } from '../../../foundation/lib/folder.ts';
+import type { IngressServices } from '../../../traffic/ingress/index.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
 import { type LogStorage, SegmentStore } from '../history/segment-store.ts';
 import { AccessReader, type AccessReaderDeps } from './access-reader.ts';
 import { AccessSource, type AccessSourceDeps } from './access-source.ts';

@@ -8,13 +8,13 @@ import {
   AccessLogRecord,
   type AccessLogRequest,
 } from '../../../../protocol/schemas/inspection/access-log.ts';
-import { appRecords } from '../../../workloads/apps/records.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Watchers } from '../../../foundation/catalog/watchers.ts';
 import { hostLostError } from '../../../foundation/hosts/host-loss.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { pause } from '../../../foundation/lib/pause.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
 import { type LogBatch, MergedLogs } from '../merged-logs.ts';
 import { type RecordStreamDeps, receiveRecords } from '../record-stream.ts';
 import { type AccessSource, accessLogStream, noticeOf } from './access-source.ts';

@@ -2,7 +2,13 @@ import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { ForwardScope, LogForwardRecord } from '../../../../protocol/schemas/inspection/log-forward.ts';
 import { logForwardLimits } from '../../../../protocol/schemas/inspection/log-forward.ts';
-import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { logForwardRecords } from '../records.ts';
 
 /** Returns the context to which a log forward's encrypted header value is bound. Changing it makes stored values unreadable. */

@@ -1,6 +1,10 @@
 import Type from 'typebox';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
-import { type LogForward, LogForwardState, logForwardLimits } from '../../../../protocol/schemas/inspection/log-forward.ts';
+import {
+  type LogForward,
+  LogForwardState,
+  logForwardLimits,
+} from '../../../../protocol/schemas/inspection/log-forward.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
 import type { SecretCipher } from '../../../foundation/catalog/secret-cipher.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';

@@ -1,9 +1,9 @@
 import type { LogScope } from '../../../../protocol/schemas/inspection/logs.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
-import { appRecords } from '../../../workloads/apps/records.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import type { OpenFolder } from '../../../foundation/lib/folder.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
 import { oldestMsOf } from './batches.ts';
 import { HistoryCollector, type HistoryCollectorDeps, loggingContainersOf } from './history-collector.ts';
 import { HistoryReader, type HistoryReaderDeps } from './history-reader.ts';

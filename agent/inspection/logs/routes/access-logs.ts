@@ -1,13 +1,13 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import {
   AccessLogEntry,
   AccessLogLine,
   AccessLogNotice,
   accessLogQuery,
 } from '../../../../protocol/schemas/inspection/access-log.ts';
-import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { parseDuration } from '../../../../protocol/units.ts';
 import { requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';

@@ -6,9 +6,9 @@ import { type CreateContainer, dockerArch, type Engine } from '../../../foundati
 import { makePrivateDirectory, undefinedIfMissing } from '../../../foundation/lib/local-files.ts';
 import { pause } from '../../../foundation/lib/pause.ts';
 import { systemClock } from '../../../foundation/lib/system-clock.ts';
+import { findPrograms } from '../../../storage/volumes/rsync/host-programs.ts';
 import { PAUSE_IMAGE } from '../../../workloads/runtime/core/engine-garbage.ts';
 import { pauseArchive } from '../../../workloads/runtime/pause-image.ts';
-import { findPrograms } from '../../../storage/volumes/rsync/host-programs.ts';
 import { SYSLOG_MESSAGE_BYTES } from '../core/syslog-lines.ts';
 import { relayName, type SyslogRelays } from './syslog-relays.ts';
 

@@ -3,9 +3,15 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { RECENT_APPS_MAX } from '../../../../protocol/recent-traffic.ts';
 import { AppName, containerChoice, Name } from '../../../../protocol/schemas/foundation/common.ts';
+import {
+  AppUsageHistory,
+  containerSpanMs,
+  Usage,
+  UsageHistory,
+  usageQuery,
+} from '../../../../protocol/schemas/inspection/usage.ts';
 import { RouteId } from '../../../../protocol/schemas/traffic/route.ts';
 import { RecentTraffic, TrafficHistory } from '../../../../protocol/schemas/traffic/traffic.ts';
-import { AppUsageHistory, containerSpanMs, Usage, UsageHistory, usageQuery } from '../../../../protocol/schemas/inspection/usage.ts';
 import { inReadableGroups, requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { containerParams, query, ref, responses } from '../../../foundation/http/schemas.ts';

@@ -1,9 +1,9 @@
 import type { AccessControl } from '../../../foundation/access/access-control.ts';
 import type { AuditApi } from '../../../foundation/audit/api.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
-import type { FilesPlatform } from '../../files/api.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
+import type { FilesPlatform } from '../../files/api.ts';
 import type { ShellPlatform } from '../../terminal/api.ts';
 import type { ContainerGate } from '../container-gate.ts';
 import type { HostKey } from '../host-key.ts';

@@ -1,7 +1,12 @@
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { Group } from '../../../../protocol/schemas/workloads/group.ts';
 import type { ShellSettings } from '../../../../protocol/schemas/inspection/recording.ts';
-import { type CatalogView, type DecideContext, timestamp, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import type { Group } from '../../../../protocol/schemas/workloads/group.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  timestamp,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { shellSettingsRecord } from '../records.ts';
 
 /** The settings that apply until a user changes them. */

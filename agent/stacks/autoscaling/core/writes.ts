@@ -1,14 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
-import type { Autoscaler } from '../../../../protocol/schemas/stacks/autoscale.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import { activeApp } from '../../../workloads/apps/core/apps.ts';
-import { refuseAutoscale, withAutoscale } from '../../../workloads/apps/core/autoscale-policy.ts';
-import { deployedIn, withDeployment } from '../../../workloads/apps/core/deployments.ts';
-import { runningOperation } from '../../../workloads/apps/core/operations.ts';
-import { isRolling, rescale } from '../../../workloads/apps/core/rollout/rollout.ts';
-import { readVersion } from '../../../workloads/apps/core/versions.ts';
-import { appRecords } from '../../../workloads/apps/records.ts';
+import type { Autoscaler } from '../../../../protocol/schemas/stacks/autoscale.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -18,6 +11,13 @@ import {
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
+import { activeApp } from '../../../workloads/apps/core/apps.ts';
+import { refuseAutoscale, withAutoscale } from '../../../workloads/apps/core/autoscale-policy.ts';
+import { deployedIn, withDeployment } from '../../../workloads/apps/core/deployments.ts';
+import { runningOperation } from '../../../workloads/apps/core/operations.ts';
+import { isRolling, rescale } from '../../../workloads/apps/core/rollout/rollout.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
 
 /** Returns the autoscalers of an app, without their status. */
 export const autoscalersOf = ({ group, name: app, deployments }: App): Autoscaler[] =>

@@ -1,11 +1,11 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { resolvedImage } from '../../../../protocol/image-reference.ts';
 import type { BuildResult } from '../../../../protocol/schemas/stacks/build.ts';
-import type { ImageUser, ResolvedImage } from '../../../workloads/apps/api.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
+import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { PushTarget } from '../../../images/registry/engine-pushes.ts';
 import type { Images } from '../../../images/registry/images.ts';
-import type { Clock } from '../../../foundation/lib/clock.ts';
+import type { ImageUser, ResolvedImage } from '../../../workloads/apps/api.ts';
 import type { EngineCleaner } from '../../../workloads/runtime/engine-cleaner.ts';
 import { ImageFetcher } from '../../../workloads/runtime/image-fetcher.ts';
 import type { BuildInput, ImageBuilder } from './image-builder.ts';

@@ -1,8 +1,14 @@
 import { ulid } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { BuildDefinition, BuildDefinitionSpec } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import type { BuildDefinition, BuildDefinitionSpec } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { definitionRecords, queuePrefix } from '../records.ts';
 import { definitionNotFound } from './queue.ts';

@@ -1,11 +1,10 @@
 import { deploysOf } from '../../../../protocol/build-summary.ts';
 import { newId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
 import type { BuildLimits } from '../../../../protocol/schemas/stacks/build-definition.ts';
-import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { teamCountOf } from '../../../foundation/access/core/tenants.ts';
-import { quotaOfOwner } from '../../../workloads/apps/core/team-quota.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -16,6 +15,7 @@ import {
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { shareOf } from '../../../foundation/lib/core/share.ts';
+import { quotaOfOwner } from '../../../workloads/apps/core/team-quota.ts';
 import { buildRecords, definitionRecords, type QueueId, queuePrefix } from '../records.ts';
 import { isActive, isDeploying, withState } from './progress.ts';
 import { type BuildSettings, ownedNow, refuseLogin, refuseSettings } from './rights.ts';

@@ -3,10 +3,10 @@ import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
 import type { BuildDefinitionSpec } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import { may, ownerOf } from '../../../foundation/access/core/access.ts';
-import { noSuchGroup, previewParentOf, readGroup } from '../../../workloads/apps/core/groups.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import { type CatalogView, type Refused, refuse } from '../../../foundation/catalog/core/verdict.ts';
 import { readCluster } from '../../../foundation/hosts/core/clusters.ts';
+import { noSuchGroup, previewParentOf, readGroup } from '../../../workloads/apps/core/groups.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 
 /** Every kept build has a copy of its recipe in the catalog. */

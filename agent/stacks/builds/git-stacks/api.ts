@@ -1,5 +1,5 @@
-import type { BuildWebhook, WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { BuildWebhook, WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import type { GitStack } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackPlan, GitStackRequest } from '../../../../protocol/schemas/stacks/git-stack-requests.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';

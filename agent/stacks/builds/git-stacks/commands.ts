@@ -1,8 +1,13 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { groupRecords } from '../../../workloads/apps/records.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../../foundation/catalog/core/permission.ts';
-import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
+import { groupRecords } from '../../../workloads/apps/records.ts';
 import { secretRecords } from '../../../workloads/secrets/records.ts';
 import { type GitStackRecord, gitStackRecords, pushRecords } from '../../deploys/git-records.ts';
 import { stackRecords } from '../../deploys/records.ts';

@@ -1,11 +1,11 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { isStackOperation } from '../../../../protocol/schemas/foundation/operation.ts';
-import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
-import { restoreRecord } from '../../../workloads/apps/records.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import type { Result } from '../../../foundation/lib/controllers/controller.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
+import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
+import { restoreRecord } from '../../../workloads/apps/records.ts';
 import { transient } from '../../deploys/execution.ts';
 import { gitStackRecords, pushRecords, readPushState } from '../../deploys/git-records.ts';
 import { stackRecords } from '../../deploys/records.ts';

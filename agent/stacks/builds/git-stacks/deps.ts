@@ -1,5 +1,5 @@
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import type { StacksModuleDeps } from '../../deploys/deps.ts';
+import type { DeploysModuleDeps } from '../../deploys/deps.ts';
 import type { GitStackRecord } from '../../deploys/git-records.ts';
 import type { BuildsModuleDeps } from '../deps.ts';
 import type { WebhookRequest } from '../triggers/webhook-request.ts';
@@ -12,7 +12,7 @@ export interface GitStackHooks {
   forgeSecretOf?: (group: string) => string | undefined;
 }
 
-export type GitStacksModuleDeps = StacksModuleDeps &
+export type GitStacksModuleDeps = DeploysModuleDeps &
   Pick<BuildsModuleDeps, 'git' | 'images' | 'engine'> & {
     /** The name of this host. */
     readonly name: string;

@@ -1,10 +1,14 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { limits } from '../../../../protocol/limits.ts';
-import { BuildWebhook } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
+import { BuildWebhook } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import { GitStack, PushIdSchema } from '../../../../protocol/schemas/stacks/git-stack.ts';
-import { ConfirmPushRequest, GitStackPlan, GitStackRequest } from '../../../../protocol/schemas/stacks/git-stack-requests.ts';
+import {
+  ConfirmPushRequest,
+  GitStackPlan,
+  GitStackRequest,
+} from '../../../../protocol/schemas/stacks/git-stack-requests.ts';
 import type { CatalogApi } from '../../../foundation/catalog/api.ts';
 import { actorOf, run } from '../../../foundation/http/command.ts';
 import { requires } from '../../../foundation/http/permission.ts';

@@ -1,10 +1,10 @@
 import { STACK_POLL_MS } from '../../../../protocol/build-summary.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
-import { restoreRecord } from '../../../workloads/apps/records.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
+import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
+import { restoreRecord } from '../../../workloads/apps/records.ts';
 import { type GitStackRecord, gitStackRecords, pushRecords, readPushState } from '../../deploys/git-records.ts';
 import { hasHalf } from '../../deploys/stack-controllers.ts';
 import { isPending } from '../triggers/core/deliveries.ts';

@@ -1,10 +1,10 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { Build, BuildIdSchema, BuildLog } from '../../../../protocol/schemas/stacks/build.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
-import { DigestSchema, RepositoryName } from '../../../../protocol/schemas/images/image.ts';
 import { NoRequest } from '../../../../protocol/schemas/foundation/request.ts';
+import { DigestSchema, RepositoryName } from '../../../../protocol/schemas/images/image.ts';
+import { Build, BuildIdSchema, BuildLog } from '../../../../protocol/schemas/stacks/build.ts';
 import { run } from '../../../foundation/http/command.ts';
 import { pageOfItems } from '../../../foundation/http/pages.ts';
 import { inReadableGroups, requires } from '../../../foundation/http/permission.ts';

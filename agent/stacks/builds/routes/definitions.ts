@@ -1,10 +1,10 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
+import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Build, StartBuildRequest } from '../../../../protocol/schemas/stacks/build.ts';
 import { BuildDefinition, BuildDefinitionSpec } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import { DetectBuildRequest, Detection } from '../../../../protocol/schemas/stacks/build-detection.ts';
-import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { actorOf, run, sendItem } from '../../../foundation/http/command.ts';
 import { pageOfItems } from '../../../foundation/http/pages.ts';
 import { inReadableGroups, requires } from '../../../foundation/http/permission.ts';

@@ -1,7 +1,7 @@
 import Type from 'typebox';
+import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Build } from '../../../../protocol/schemas/stacks/build.ts';
 import { BuildContext, BuildUploadRequest } from '../../../../protocol/schemas/stacks/build-context.ts';
-import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { run } from '../../../foundation/http/command.ts';
 import { requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';

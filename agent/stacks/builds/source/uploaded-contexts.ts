@@ -3,15 +3,15 @@ import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
 import type { Tenant } from '../../../../protocol/schemas/foundation/tenant.ts';
+import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
-import type { PrivateBlobs } from '../../../images/blobs/private-blobs.ts';
-import type { SizedBlob } from '../../../images/blobs/replication/replication.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
 import { type Archive, counted, fromArchiveFile } from '../../../foundation/lib/archive-file.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import type { PrivateBlobs } from '../../../images/blobs/private-blobs.ts';
+import type { SizedBlob } from '../../../images/blobs/replication/replication.ts';
 import { buildRecords } from '../records.ts';
 
 /** A random prefix. Without it, uploading a copy of an image layer would hide that layer from the registry. */

@@ -1,5 +1,5 @@
-import type { BuildWebhook, WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { BuildWebhook, WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import type { WebhookRequest } from './webhook-request.ts';
 
 /** What routes use of the triggers of builds. */

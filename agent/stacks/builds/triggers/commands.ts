@@ -2,7 +2,12 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../../foundation/catalog/core/permission.ts';
-import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { definitionNotFound } from '../core/queue.ts';
 import { definitionRecords } from '../records.ts';
 import { acceptDelivery } from './core/deliveries.ts';

@@ -1,8 +1,8 @@
 import Type from 'typebox';
+import { Timestamp } from '../../../../protocol/schemas/foundation/common.ts';
 import { GitCommit } from '../../../../protocol/schemas/stacks/build.ts';
 import { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import { TriggerProblem, WebhookDelivery } from '../../../../protocol/schemas/stacks/build-trigger.ts';
-import { Timestamp } from '../../../../protocol/schemas/foundation/common.ts';
 import { defineRecordKind, type RecordKind } from '../../../foundation/catalog/core/record-kind.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 

@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../../../../protocol/limits.ts';
-import { BuildWebhook, WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
+import { BuildWebhook, WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import type { CatalogApi } from '../../../foundation/catalog/api.ts';
 import { run } from '../../../foundation/http/command.ts';
 import { publicRoute, requires } from '../../../foundation/http/permission.ts';

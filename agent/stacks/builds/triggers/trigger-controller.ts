@@ -1,15 +1,15 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import { tenantOfGroup } from '../../../foundation/access/core/tenants.ts';
-import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
-import { restoreRecord } from '../../../workloads/apps/records.ts';
 import { RecordIndex } from '../../../foundation/catalog/record-index.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
-import { tagRecords } from '../../../images/registry/records.ts';
 import type { Controller, Result } from '../../../foundation/lib/controllers/controller.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import { tagRecords } from '../../../images/registry/records.ts';
+import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
+import { restoreRecord } from '../../../workloads/apps/records.ts';
 import { stackRecords } from '../../deploys/records.ts';
 import { isDeploying } from '../core/progress.ts';
 import { buildRecords, definitionRecords, queueIn, queueKey } from '../records.ts';

@@ -4,10 +4,10 @@ import { featuresUsed, withoutFeature } from '../../../../protocol/features-used
 import { msg } from '../../../../protocol/messages/message.ts';
 import { StackDocument, type StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StoredSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { notice } from './draft.ts';
 
 /** Deploys a stack by the rules of 0.2.0 while a member still runs that release. Afterwards, says what its next deploy changes. */

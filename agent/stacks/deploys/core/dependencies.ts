@@ -1,9 +1,9 @@
 import { countFinished } from '../../../../protocol/ended-replicas.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { ServiceStep } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { StackNotice, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { isReachable, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import { notice } from './draft.ts';
 

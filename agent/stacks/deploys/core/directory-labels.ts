@@ -1,8 +1,8 @@
 import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import type { PinnedDocument, PinnedService } from './change-set.ts';
 import { contains } from './nest-mounts.ts';
 

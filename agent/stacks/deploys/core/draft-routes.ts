@@ -1,16 +1,16 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { describeRemovedRules } from '../../../../protocol/route-policies.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
+import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import { ROUTE_POLICIES, type RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import { hasAccessRule } from '../../../../protocol/schemas/traffic/route-policy.ts';
-import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import { findBypasses } from '../../../traffic/ingress/core/bypasses.ts';
 import type { UsedPorts } from '../../../traffic/ingress/core/route-decisions.ts';
 import { readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
 import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
 import type { Put, RouteChoices } from './change-set.ts';
 import type { Draft } from './draft.ts';
 import { valueAt } from './overrides/fields.ts';

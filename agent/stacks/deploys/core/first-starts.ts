@@ -2,11 +2,11 @@ import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { ServiceStep } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { firstStarts, type Reported } from '../../../workloads/apps/core/deploy/lifecycle.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { volumeRecords } from '../../../storage/volumes/records.ts';
 
 /** Returns a container of a service that is still in its first start, if there is one. */
 export function firstStartOf(

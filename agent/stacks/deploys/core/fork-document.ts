@@ -1,13 +1,13 @@
 import { fromAllContainers, mapExtras } from '../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import type { StackDocument, StackNotice, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import type { ExtraSpec, VersionSpec, VolumeSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { hashHex } from '../../../foundation/lib/core/hash.ts';
+import { ingressSettingsRecord } from '../../../traffic/ingress/records.ts';
 import { hostAccessFields, isDefaultCapability } from '../../../workloads/apps/core/capabilities.ts';
 import { readGroup } from '../../../workloads/apps/core/groups.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { ingressSettingsRecord } from '../../../traffic/ingress/records.ts';
-import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { notice } from './draft.ts';
 import { ownObjectsOf, withoutCritical } from './preview-document.ts';
 import { previewNetworkOf } from './preview-names.ts';

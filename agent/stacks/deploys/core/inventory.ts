@@ -1,12 +1,12 @@
 import type { StackInventory } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { routeRecords } from '../../../traffic/ingress/records.ts';
-import { networkRecords } from '../../../traffic/network/records.ts';
-import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { baseName } from '../../../storage/volumes/core/mounts.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
+import { routeRecords } from '../../../traffic/ingress/records.ts';
+import { networkRecords } from '../../../traffic/network/records.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { stackRecords } from '../records.ts';
 import { withoutDatabases } from './database-parts.ts';
 import { hasReleaseJob, releaseJobOf } from './release-jobs.ts';

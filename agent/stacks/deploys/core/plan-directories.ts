@@ -1,9 +1,9 @@
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import { pathParts } from '../../../workloads/apps/core/file-paths.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { seedsOf } from '../../../storage/snapshots/core/snapshots.ts';
 import { currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
+import { pathParts } from '../../../workloads/apps/core/file-paths.ts';
 import type { PinnedDocument } from './change-set.ts';
 import { withDirectoryLabels } from './directory-labels.ts';
 import type { Draft } from './draft.ts';

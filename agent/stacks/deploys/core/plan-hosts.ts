@@ -6,16 +6,16 @@ import type { Container, Host } from '../../../../protocol/schemas/foundation/ho
 import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
 import { isRemote } from '../../../../protocol/volume-mounts.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { readCluster } from '../../../foundation/hosts/core/clusters.ts';
+import { readVolume } from '../../../storage/volumes/core/copies.ts';
+import { pluginsOf } from '../../../storage/volumes/core/mounts.ts';
 import type { ReplicaVolumes, VolumePlacement } from '../../../workloads/apps/core/deploy/version-volumes.ts';
 import { previewParentOf } from '../../../workloads/apps/core/groups.ts';
-import { readCluster } from '../../../foundation/hosts/core/clusters.ts';
 import { type HostLimits, type HostView, refuseHost } from '../../../workloads/placement/core/filter.ts';
 import { portKey } from '../../../workloads/placement/core/ports.ts';
 import { outrankedAmong } from '../../../workloads/placement/core/preemption.ts';
 import { requirementOf } from '../../../workloads/placement/core/requirement.ts';
 import type { Requirement } from '../../../workloads/placement/core/types.ts';
-import { readVolume } from '../../../storage/volumes/core/copies.ts';
-import { pluginsOf } from '../../../storage/volumes/core/mounts.ts';
 import type { Draft } from './draft.ts';
 import type { DraftedService } from './plan-services.ts';
 

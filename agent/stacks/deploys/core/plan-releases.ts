@@ -4,12 +4,12 @@ import { parseImageReference, upstreamOf } from '../../../../protocol/image-refe
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { previewParentOf } from '../../../workloads/apps/core/groups.ts';
-import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { containerMounts } from '../../../storage/volumes/core/mounts.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { previewParentOf } from '../../../workloads/apps/core/groups.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import type { Deploy, PinnedService } from './change-set.ts';
 import { isServing } from './dependencies.ts';
 import type { Draft } from './draft.ts';

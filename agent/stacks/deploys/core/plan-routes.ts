@@ -1,13 +1,13 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { SourceLocation, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import { NO_TIMEOUT_MS, type RouteRequest, routeLimits } from '../../../../protocol/schemas/traffic/route.ts';
 import { hasAccessRule } from '../../../../protocol/schemas/traffic/route-policy.ts';
-import type { SourceLocation, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { routeIdOf, type UsedPorts } from '../../../traffic/ingress/core/route-decisions.ts';
-import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
+import { routeIdOf, type UsedPorts } from '../../../traffic/ingress/core/route-decisions.ts';
+import { routeRecords } from '../../../traffic/ingress/records.ts';
 import type { Put, RouteChoices } from './change-set.ts';
 import type { Draft } from './draft.ts';
 

@@ -1,21 +1,21 @@
 import { mapExtras } from '../../../../protocol/extra-containers.ts';
 import { isActive } from '../../../../protocol/run-state.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
 import { isAppOperation, type ServiceStep } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
+import { checkSharing } from '../../../storage/volumes/core/sharing.ts';
+import { checkAttachments } from '../../../traffic/network/core/check-attachments.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { modeOf } from '../../../workloads/apps/core/modes.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { runsOf } from '../../../workloads/apps/core/runs.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords, fileRecords, versionRecords } from '../../../workloads/apps/records.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
-import { checkAttachments } from '../../../traffic/network/core/check-attachments.ts';
 import { checkSecretsExist } from '../../../workloads/secrets/core/usage.ts';
-import { checkSharing } from '../../../storage/volumes/core/sharing.ts';
 import type { Deploy, PinnedService } from './change-set.ts';
 import type { Draft } from './draft.ts';
 

@@ -6,9 +6,9 @@ import type { ServiceStep } from '../../../../protocol/schemas/foundation/operat
 import type { StackInventory, StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackReview } from '../../../../protocol/schemas/stacks/stack-review.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
-import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { type ChangeSet, declaredDocumentOf, type PinnedDocument, type PinnedService } from './change-set.ts';
 import { editableStateOf } from './concurrent-edits.ts';
 import { checkDatabaseNames } from './database-parts.ts';

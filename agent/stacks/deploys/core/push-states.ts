@@ -1,10 +1,10 @@
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import type { StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { GitAuth } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
-import type { StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
 import { type CatalogView, type Refused, refuse, type Write } from '../../../foundation/catalog/core/verdict.ts';
+import { readGroup } from '../../../workloads/apps/core/groups.ts';
 import { type GitStackRecord, gitStackRecords, type PushState, pushStateWrite, readPushState } from '../git-records.ts';
 
 const DETAIL_LENGTH = 2_048;

@@ -1,10 +1,10 @@
 import type { StackInventory } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { latestVersion } from '../../../workloads/apps/core/versions.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { latestVersion } from '../../../workloads/apps/core/versions.ts';
 
 /** Marks the job of a release command. Its value is the stack's operation, so each deploy has its own version of the job. */
 export const RELEASE_LABEL = 'stack.shoal.release';

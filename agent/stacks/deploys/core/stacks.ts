@@ -3,7 +3,6 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { isStackOperation, type StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { StackRecord } from '../../../../protocol/schemas/stacks/stack.ts';
-import { forkOf } from '../../../workloads/apps/core/groups.ts';
 import {
   accept,
   type CatalogView,
@@ -22,6 +21,7 @@ import {
   requestCancel,
   supersedeOperation,
 } from '../../../foundation/operations/core/lifecycle.ts';
+import { forkOf } from '../../../workloads/apps/core/groups.ts';
 import { type GitStackRecord, gitStackRecords } from '../git-records.ts';
 import { chunkRecords, settingsRecords, stackRecords } from '../records.ts';
 import { inventoryOf, remainingOf, union } from './inventory.ts';

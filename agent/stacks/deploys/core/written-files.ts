@@ -1,8 +1,8 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { changedFilesOf, writableFilesOf } from '../../../workloads/runtime/core/changed-files.ts';
 import type { PinnedDocument } from './change-set.ts';
 import type { Draft } from './draft.ts';

@@ -1,5 +1,9 @@
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { StackRestorePlan, StackRestoreRequest, StackSnapshot } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
+import type {
+  StackRestorePlan,
+  StackRestoreRequest,
+  StackSnapshot,
+} from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import type { OperationsPlatform } from '../../../foundation/operations/api.ts';
 
 /** What routes use of stack snapshots. */

@@ -1,10 +1,10 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { groupRecords } from '../../../workloads/apps/records.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../../foundation/catalog/core/permission.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
+import { groupRecords } from '../../../workloads/apps/records.ts';
 import { stackRecords } from '../records.ts';
 import { deleteStackSnapshot } from './core/stack-snapshots.ts';
 import { cancelOperation, startRestore, startSnapshot } from './core/start-operations.ts';

@@ -1,7 +1,10 @@
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { problemOfError } from '../../../../protocol/problem.ts';
-import type { StackDataOperationRecord, VolumeOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type {
+  StackDataOperationRecord,
+  VolumeOperationRecord,
+} from '../../../../protocol/schemas/foundation/operation.ts';
 import { endOperation, operationWrite } from '../../../foundation/operations/core/lifecycle.ts';
 import { cleanupWrites } from '../../../storage/volumes/core/cleanup-writes.ts';
 import type { DataHost } from '../../../storage/volumes/data-host.ts';

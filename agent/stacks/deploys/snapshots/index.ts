@@ -6,7 +6,11 @@ import {
   type StackDataOperation,
   type StackDataOperationRecord,
 } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { RestoreSource, RestoreTarget, StackRestoreRequest } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
+import type {
+  RestoreSource,
+  RestoreTarget,
+  StackRestoreRequest,
+} from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { counted } from '../../../foundation/lib/archive-file.ts';
 import { stackSnapshotRecords } from '../../../storage/snapshots/records.ts';

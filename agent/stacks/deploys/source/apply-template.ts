@@ -9,8 +9,8 @@ import type { StackDocument, StackNotice } from '../../../../protocol/schemas/st
 import type { TemplateChoice } from '../../../../protocol/schemas/stacks/template.ts';
 import { COMPOSE_FILE, convertTemplate } from '../../../../protocol/templates/convert-template.ts';
 import { digestOf } from '../../../../protocol/templates/header.ts';
-import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
+import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { declaredDocumentOf } from '../core/change-set.ts';
 import type { Risk } from '../core/review/risk.ts';
 import type { TemplateState } from '../core/template-state.ts';

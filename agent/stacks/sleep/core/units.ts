@@ -1,11 +1,11 @@
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
-import { activeSchedule } from '../../../workloads/apps/core/autoscale-policy.ts';
-import { runningOperation } from '../../../workloads/apps/core/operations.ts';
-import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Sleeper } from '../../../traffic/ingress/core/proxy-state.ts';
 import { type RouteTable, serviceOf } from '../../../traffic/ingress/core/route-table.ts';
+import { activeSchedule } from '../../../workloads/apps/core/autoscale-policy.ts';
+import { runningOperation } from '../../../workloads/apps/core/operations.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { runningOperationOf } from '../../deploys/core/stacks.ts';
 import { stackRecords } from '../../deploys/records.ts';
 

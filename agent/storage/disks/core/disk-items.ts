@@ -1,6 +1,12 @@
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { type ImageFacts, isGarbage, isInUse, isOwnImage, PAUSE_IMAGE } from '../../../workloads/runtime/core/engine-garbage.ts';
+import {
+  type ImageFacts,
+  isGarbage,
+  isInUse,
+  isOwnImage,
+  PAUSE_IMAGE,
+} from '../../../workloads/runtime/core/engine-garbage.ts';
 import { isCurrent } from '../../volumes/core/copies.ts';
 import { isUnfinished } from '../../volumes/core/expired-copies.ts';
 import { usesOfAll } from '../../volumes/core/mounts.ts';

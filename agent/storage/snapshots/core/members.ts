@@ -1,6 +1,6 @@
 import { idPrefix, type OperationId } from '../../../../protocol/ids.ts';
-import type { SnapshotRecord } from '../../../../protocol/schemas/storage/snapshot.ts';
 import type { RestoreTarget } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
+import type { SnapshotRecord } from '../../../../protocol/schemas/storage/snapshot.ts';
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';

@@ -5,7 +5,6 @@ import { checkSchedule, previousTick } from '../../../../protocol/schedule.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { SnapshotSchedule } from '../../../../protocol/schemas/storage/snapshot.ts';
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -15,6 +14,7 @@ import {
   type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
+import { readGroup } from '../../../workloads/apps/core/groups.ts';
 import { currentCopy, readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
 import { refuseRemote, refuseUnknown } from '../../volumes/core/start-operation.ts';
 import { volumeRecords } from '../../volumes/records.ts';

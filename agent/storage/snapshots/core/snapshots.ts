@@ -4,8 +4,6 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { DataLoss, Snapshot, SnapshotRecord } from '../../../../protocol/schemas/storage/snapshot.ts';
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
-import { putGroup, readGroup } from '../../../workloads/apps/core/groups.ts';
-import { hideBlob } from '../../../images/blobs/records.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -15,6 +13,8 @@ import {
   type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
+import { hideBlob } from '../../../images/blobs/records.ts';
+import { putGroup, readGroup } from '../../../workloads/apps/core/groups.ts';
 import { currentCopy, dataSinceOf, readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
 import { refuseRemote, refuseUnknown, startOperation } from '../../volumes/core/start-operation.ts';
 import { volumeRecords } from '../../volumes/records.ts';

@@ -1,6 +1,9 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
-import { type DatabaseOperationRecord, isDatabaseOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import {
+  type DatabaseOperationRecord,
+  isDatabaseOperation,
+} from '../../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { databaseRecords } from '../records.ts';

@@ -1,8 +1,8 @@
 import { limits } from '../../../../protocol/limits.ts';
 import type { VolumeCopy, VolumeDeletion } from '../../../../protocol/schemas/storage/volume.ts';
-import { appRecords, runRecords } from '../../../workloads/apps/records.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
+import { appRecords, runRecords } from '../../../workloads/apps/records.ts';
 import { deletionRecords } from '../records.ts';
 import { copyKey, copyWrite, currentCopy, readVolume, volumeWrite } from './copies.ts';
 import { usesOfAll } from './mounts.ts';

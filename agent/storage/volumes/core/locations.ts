@@ -1,13 +1,17 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { REFUSAL_DETAIL_MAX } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { isRemote } from '../../../../protocol/volume-mounts.ts';
-import { NO_VOLUMES, type ReplicaVolumes, type VersionVolumes } from '../../../workloads/apps/core/deploy/version-volumes.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
+import {
+  NO_VOLUMES,
+  type ReplicaVolumes,
+  type VersionVolumes,
+} from '../../../workloads/apps/core/deploy/version-volumes.ts';
 import { currentCopy, readVolume, runningOperationOf } from './copies.ts';
 import {
   changesRemote,

@@ -3,12 +3,12 @@ import { isActive, isJob } from '../../../../protocol/run-state.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version, VersionSpec, VolumeSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { mountPointsOf, pathParts } from '../../../workloads/apps/core/file-paths.ts';
 import { runsOf } from '../../../workloads/apps/core/runs.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { volumeRecords } from '../records.ts';
 import { readVolume } from './copies.ts';
 

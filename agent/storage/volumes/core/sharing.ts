@@ -3,9 +3,9 @@ import { extrasWithPointers } from '../../../../protocol/extra-containers.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { currentCopy, readVolume } from './copies.ts';
 import { isSoleWriter, type Mount, normalPath, volumeNameOf, workloadsOf } from './mounts.ts';
 

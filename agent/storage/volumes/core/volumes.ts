@@ -3,7 +3,6 @@ import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import { isRemote } from '../../../../protocol/volume-mounts.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -13,6 +12,7 @@ import {
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { requestCancel } from '../../../foundation/operations/core/lifecycle.ts';
+import { readGroup } from '../../../workloads/apps/core/groups.ts';
 import { deletionRecords, volumeRecords } from '../records.ts';
 import { copiesOf, copyWrite, currentCopy, readVolume, readVolumeOperation, volumeWrite } from './copies.ts';
 import { isLeftBehind } from './left-behind.ts';

@@ -1,15 +1,15 @@
 import { extrasOf } from '../../../../protocol/extra-containers.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import type { WorkerAssignment } from '../../../../protocol/schemas/foundation/worker.ts';
+import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { activeMember } from '../../../foundation/hosts/core/members.ts';
 import { mayRunOn, workerRoleOf } from '../../../foundation/hosts/core/worker-rules.ts';
 import { memberRecords } from '../../../foundation/hosts/records.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { volumeRecords } from '../records.ts';
 import type { VolumeAssignment } from './assignment.ts';
 import { copyKey, readVolume } from './copies.ts';

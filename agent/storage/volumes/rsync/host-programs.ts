@@ -11,7 +11,7 @@ const PROGRAMS =
   'cat comm cp cut find join ln mkdir mv rm rmdir rsync sh sleep socat sort sync tail tar timeout xargs'.split(' ');
 const PROGRAM_FOLDERS = ['/usr/bin', '/bin', '/usr/local/bin'];
 /** Where the installation's root may be, seen from the bundle, its chunks and this source file. */
-const ROOTS = ['..', '../..', '../../..'].map((up) => join(import.meta.dirname, up));
+const ROOTS = ['..', '../..', '../../../..'].map((up) => join(import.meta.dirname, up));
 const LDD_TIMEOUT_MS = 30_000;
 
 export type HostPrograms = Required<Pick<CreateContainer, 'entrypoint' | 'files' | 'env'>>;

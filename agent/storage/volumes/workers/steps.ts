@@ -1,6 +1,12 @@
 import Type from 'typebox';
 import { limits } from '../../../../protocol/limits.ts';
-import { Bytes, ContainerIdSchema, HostIdSchema, Name, VolumeName } from '../../../../protocol/schemas/foundation/common.ts';
+import {
+  Bytes,
+  ContainerIdSchema,
+  HostIdSchema,
+  Name,
+  VolumeName,
+} from '../../../../protocol/schemas/foundation/common.ts';
 import { SeedEntry } from '../../../../protocol/schemas/storage/seed.ts';
 import { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import { defineStep } from './step-client.ts';

@@ -1,9 +1,9 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { appRecords, fileRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { deletedOf } from '../../../foundation/catalog/core/deleted-records.ts';
 import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { appRecords, fileRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { missingRecords } from './references.ts';
 import { deletedValue, NO_REPAIR, type Repair, type RepairView } from './repair.ts';
 import { adoptVersions, pruneVersions, versionNumbersOf } from './versions.ts';

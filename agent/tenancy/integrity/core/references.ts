@@ -1,22 +1,22 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { imagesOf } from '../../../../protocol/extra-containers.ts';
 import { parseResolvedImage } from '../../../../protocol/image-reference.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { DanglingReference } from '../../../../protocol/schemas/tenancy/dangling-reference.ts';
 import { DEFAULT_NETWORK } from '../../../../protocol/schemas/traffic/network.ts';
-import { versionsInUse } from '../../../workloads/apps/core/delete-versions.ts';
-import { fileChunksOf } from '../../../workloads/apps/core/files.ts';
-import { readVersion, versionIdOf } from '../../../workloads/apps/core/versions.ts';
-import { appRecords, groupRecords, versionRecords } from '../../../workloads/apps/records.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { clusterRecords } from '../../../foundation/hosts/records.ts';
 import { manifestRecords } from '../../../images/registry/records.ts';
-import { deployedAttachments } from '../../../traffic/network/core/desired-state.ts';
-import { networkRecords } from '../../../traffic/network/records.ts';
-import { appsBySecret, liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { mustRestore, restoreVolume, usersOf } from '../../../storage/volumes/core/deletions.ts';
 import { deletionRecords } from '../../../storage/volumes/records.ts';
+import { deployedAttachments } from '../../../traffic/network/core/desired-state.ts';
+import { networkRecords } from '../../../traffic/network/records.ts';
+import { versionsInUse } from '../../../workloads/apps/core/delete-versions.ts';
+import { fileChunksOf } from '../../../workloads/apps/core/files.ts';
+import { readVersion, versionIdOf } from '../../../workloads/apps/core/versions.ts';
+import { appRecords, groupRecords, versionRecords } from '../../../workloads/apps/records.ts';
+import { appsBySecret, liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { deletedValue, type RepairView } from './repair.ts';
 
 /** A missing record that an app refers to. `writes` restores it, and is empty if that is not possible. */

@@ -1,13 +1,13 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
-import { dropVersions, versionsInUse } from '../../../workloads/apps/core/delete-versions.ts';
-import { knownVersions, versionIdOf } from '../../../workloads/apps/core/versions.ts';
-import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { stackRecords } from '../../../stacks/deploys/records.ts';
 import { databaseOperationOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { dropVersions, versionsInUse } from '../../../workloads/apps/core/delete-versions.ts';
+import { knownVersions, versionIdOf } from '../../../workloads/apps/core/versions.ts';
+import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { NO_REPAIR, type Repair } from './repair.ts';
 
 /** Limits the size of one change. The next round continues. */

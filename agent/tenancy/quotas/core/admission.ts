@@ -5,14 +5,14 @@ import type { Quota } from '../../../../protocol/schemas/tenancy/quota.ts';
 import type { OwnedKind } from '../../../../protocol/schemas/tenancy/team.ts';
 import { formatBytes, writeCores } from '../../../../protocol/units.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
-import { quotaOfOwner } from '../../../workloads/apps/core/team-quota.ts';
-import { appRecords, quotaRecords, runRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import { type CatalogView, type Refused, refuse, type Write } from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { countedBlobs, countedIn } from '../../../images/registry/core/quotas.ts';
 import { uniqueSizeBytes } from '../../../images/registry/core/sizes.ts';
 import { manifestRecords } from '../../../images/registry/records.ts';
+import { quotaOfOwner } from '../../../workloads/apps/core/team-quota.ts';
+import { appRecords, quotaRecords, runRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { appDemand, groupsDemand, hasGrown, sizesOf } from './demand.ts';
 import { groupsWrittenBy, type QuotaResource, quotaResources, usedBy } from './resource-usage.ts';
 

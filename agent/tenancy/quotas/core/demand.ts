@@ -3,11 +3,11 @@ import { reservationOf } from '../../../../protocol/memory.ts';
 import { peakOf, replicaCpuLimitOf } from '../../../../protocol/replica-resources.ts';
 import { isActive, isJob } from '../../../../protocol/run-state.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { runsOf } from '../../../workloads/apps/core/runs.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { resolvedSpec } from '../../../workloads/placement/core/resolved-spec.ts';
 
 const fields = ['memoryBytes', 'cpuMilli', 'containers', 'withoutMemoryLimit', 'withoutCpuLimit'] as const;

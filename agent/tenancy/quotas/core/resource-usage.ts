@@ -1,13 +1,13 @@
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
-import { appRecords, runRecords } from '../../../workloads/apps/records.ts';
-import { buildRecords } from '../../../stacks/builds/records.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
+import { buildRecords } from '../../../stacks/builds/records.ts';
 import { restoreTargetOf } from '../../../storage/snapshots/core/members.ts';
 import { snapshotRecords } from '../../../storage/snapshots/records.ts';
 import { currentCopy, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
 import { baseName, volumeNameOf, workloadsOf } from '../../../storage/volumes/core/mounts.ts';
 import { standbyBytes } from '../../../storage/volumes/core/standby-copies.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
+import { appRecords, runRecords } from '../../../workloads/apps/records.ts';
 import type { Span } from './usage-days.ts';
 
 const sum = (amounts: readonly number[]): number => amounts.reduce((total, amount) => total + amount, 0);

@@ -1,9 +1,9 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
-import { quotaRecords } from '../../../workloads/apps/records.ts';
 import type { RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
 import { type CatalogView, refuse, type Verdict, type Write } from '../../../foundation/catalog/core/verdict.ts';
+import { quotaRecords } from '../../../workloads/apps/records.ts';
 import { pricesRecord } from '../records.ts';
 
 function update(view: CatalogView, key: RecordKey<object>, change: object): Verdict {

@@ -1,9 +1,9 @@
 import { isLegacyApp } from '../../../../protocol/ids.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import type { CatalogView, Refused } from '../../../foundation/catalog/core/verdict.ts';
 import { earlierVersion } from '../../../workloads/apps/core/rollouts.ts';
 import { appRecords, groupRecords, versionRecords } from '../../../workloads/apps/records.ts';
-import type { CatalogView, Refused } from '../../../foundation/catalog/core/verdict.ts';
 import { excessesOf } from './ceilings.ts';
 import { refuseUngranted } from './grants.ts';
 

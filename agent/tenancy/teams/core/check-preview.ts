@@ -3,14 +3,14 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
-import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
 import type { AnyCommand } from '../../../foundation/catalog/core/command.ts';
 import { type CatalogView, type Refused, refuse, refuseField } from '../../../foundation/catalog/core/verdict.ts';
+import { isPreviewHost, isPreviewNetwork } from '../../../stacks/deploys/core/preview-names.ts';
 import { nameOf, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
 import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
 import { labelled } from '../../../traffic/network/core/networks.ts';
-import { isPreviewHost, isPreviewNetwork } from '../../../stacks/deploys/core/preview-names.ts';
+import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
+import { readGroup } from '../../../workloads/apps/core/groups.ts';
 import { excessesOf } from './ceilings.ts';
 import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
 

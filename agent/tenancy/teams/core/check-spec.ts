@@ -1,16 +1,16 @@
 import { extrasWithPointers } from '../../../../protocol/extra-containers.ts';
 import { GPU_VARIABLE, hasGpuVariable, privilegeOfBind, privilegeOfDevice } from '../../../../protocol/host-grants.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
+import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { Privilege } from '../../../../protocol/team-values.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
-import { hostAccessFields } from '../../../workloads/apps/core/capabilities.ts';
 import { type CatalogView, type Refused, refuse } from '../../../foundation/catalog/core/verdict.ts';
+import { copyRecords, volumeRecords } from '../../../storage/volumes/records.ts';
 import { SHOAL_PORTS } from '../../../traffic/ingress/core/route-validation.ts';
 import { labelled } from '../../../traffic/network/core/networks.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
-import { copyRecords, volumeRecords } from '../../../storage/volumes/records.ts';
+import { hostAccessFields } from '../../../workloads/apps/core/capabilities.ts';
 import { FIRST_UNPRIVILEGED_PORT, refuseUngranted } from './grants.ts';
 
 /** Whose spec it is and where it will run. A version that is only stored has no cluster. */

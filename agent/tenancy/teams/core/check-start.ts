@@ -1,8 +1,8 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { type CatalogView, type Refused, refuse } from '../../../foundation/catalog/core/verdict.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';
-import { type CatalogView, type Refused, refuse } from '../../../foundation/catalog/core/verdict.ts';
 import { type AppTarget, refuseExcesses } from './check-ceilings.ts';
 import { adoptedVolumesOf, refuseNeeds } from './check-spec.ts';
 import { refuseGpuVariable } from './confinement.ts';

@@ -1,8 +1,8 @@
 import { isActive, isJob } from '../../../../protocol/run-state.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { Grant, GrantUse } from '../../../../protocol/schemas/tenancy/team-requests.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import {
   includesOnAllHosts,
@@ -10,13 +10,13 @@ import {
   keptPrivileges,
   type Privilege,
 } from '../../../../protocol/team-values.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { buildRecords } from '../../../stacks/builds/records.ts';
+import { isPortForward } from '../../../traffic/ingress/core/route-validation.ts';
+import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { runsOf } from '../../../workloads/apps/core/runs.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
-import { buildRecords } from '../../../stacks/builds/records.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { isPortForward } from '../../../traffic/ingress/core/route-validation.ts';
-import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { excessesOf } from './ceilings.ts';
 import { adoptedVolumesOf, gpuVariablesOf, needsOfSpec } from './check-spec.ts';
 import { FIRST_UNPRIVILEGED_PORT, privilegesOf } from './grants.ts';

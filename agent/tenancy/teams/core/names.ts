@@ -5,7 +5,6 @@ import type { OwnedKind, Ownership } from '../../../../protocol/schemas/tenancy/
 import type { AcquirableKind } from '../../../../protocol/team-values.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
-import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
 import { deletedOf } from '../../../foundation/catalog/core/deleted-records.ts';
 import type { KeyPrefix, RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
 import { valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
@@ -14,11 +13,12 @@ import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { eventRecords } from '../../../foundation/events/records.ts';
 import { clusterRecords } from '../../../foundation/hosts/records.ts';
 import { manifestRecords, namespaceRecords, repositoryRecords } from '../../../images/registry/records.ts';
-import { networkRecords } from '../../../traffic/network/records.ts';
-import { secretRecords } from '../../../workloads/secrets/records.ts';
-import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { settingsRecords, stackRecords } from '../../../stacks/deploys/records.ts';
+import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { copyRecords, volumeRecords } from '../../../storage/volumes/records.ts';
+import { networkRecords } from '../../../traffic/network/records.ts';
+import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
+import { secretRecords } from '../../../workloads/secrets/records.ts';
 import { usedNameRecords } from '../records.ts';
 
 /** Names with a meaning of their own. A group named `google` could answer DNS queries for `metadata.google.internal`. */

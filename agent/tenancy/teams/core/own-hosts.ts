@@ -1,15 +1,15 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { AdmitCommand } from '../../../../protocol/schemas/foundation/admission.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { AdmitCommand } from '../../../../protocol/schemas/foundation/admission.ts';
 import type { TokenRecord } from '../../../../protocol/schemas/foundation/join-token.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { includesOnAllHosts, includesPrivilege, type Privilege } from '../../../../protocol/team-values.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
-import { restoreRecord } from '../../../workloads/apps/records.ts';
 import { type CatalogView, type Refused, refuse } from '../../../foundation/catalog/core/verdict.ts';
 import { workerNameOf } from '../../../foundation/hosts/core/admission.ts';
 import { evictionRecords, tokenRecords } from '../../../foundation/hosts/records.ts';
+import { restoreRecord } from '../../../workloads/apps/records.ts';
 import { excessesOf } from './ceilings.ts';
 import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
 import { hasAddedHost, ownHostsOf, privilegesOf, refuseUngranted } from './grants.ts';

@@ -1,10 +1,10 @@
 import type { StackDocument, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { stackRecords } from '../../../stacks/deploys/records.ts';
 import { wildcardOf } from '../../../traffic/certificates/core/names.ts';
 import { nameOf, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
 import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
-import { stackRecords } from '../../../stacks/deploys/records.ts';
 import { excessesOf } from './ceilings.ts';
 import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
 import { FIRST_UNPRIVILEGED_PORT } from './grants.ts';

@@ -4,7 +4,13 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { TeamInvitation } from '../../../../protocol/schemas/tenancy/team-requests.ts';
 import { findUser, teamsOf } from '../../../foundation/access/core/users.ts';
-import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import { TEAM_INVITATION_MS, teamInvitationRecords } from '../records.ts';
 import { accept, deleteMember, isMember, putMember } from './teams.ts';

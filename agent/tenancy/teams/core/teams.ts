@@ -17,8 +17,8 @@ import {
   type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { upstreamRecords } from '../../../images/registry/records.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
+import { upstreamRecords } from '../../../images/registry/records.ts';
 import { grantRecords, teamInvitationRecords } from '../records.ts';
 import { hasUnrecordedHistory, isFree, isInUse, ownedBy, ownerWrite, releaseWrites } from './names.ts';
 

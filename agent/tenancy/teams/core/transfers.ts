@@ -6,7 +6,6 @@ import type { OwnedKind } from '../../../../protocol/schemas/tenancy/team.ts';
 import { teamLimits } from '../../../../protocol/schemas/tenancy/team-requests.ts';
 import { may, ownerOf } from '../../../foundation/access/core/access.ts';
 import { ownerRecords, teamRecords } from '../../../foundation/access/records.ts';
-import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import { meshResource } from '../../../foundation/catalog/core/permission.ts';
 import {
@@ -24,6 +23,7 @@ import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { brokenRuleOf, databaseKeyOf, targetOf } from '../../../traffic/network/core/database-links.ts';
 import { listNetworks } from '../../../traffic/network/core/networks.ts';
 import { linkRecords } from '../../../traffic/network/records.ts';
+import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { refuseSpec } from './check-spec.ts';
 import { privateHosts } from './list-teams.ts';
 import { domainOf, isOwnable, ownedBy, ownerWrite, releaseWrites } from './names.ts';

@@ -3,7 +3,12 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Membership, UserName } from '../../../../protocol/schemas/tenancy/team.ts';
-import { MembershipChange, Team, TeamChange, TeamInvitation } from '../../../../protocol/schemas/tenancy/team-requests.ts';
+import {
+  MembershipChange,
+  Team,
+  TeamChange,
+  TeamInvitation,
+} from '../../../../protocol/schemas/tenancy/team-requests.ts';
 import { run } from '../../../foundation/http/command.ts';
 import { pageOfItems } from '../../../foundation/http/pages.ts';
 import { requires } from '../../../foundation/http/permission.ts';

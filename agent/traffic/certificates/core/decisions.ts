@@ -1,4 +1,5 @@
 import { msg } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import {
   type AcmeRecord,
   type AuthorityRecord,
@@ -6,8 +7,13 @@ import {
   LETS_ENCRYPT_DIRECTORY,
   type UploadRecord,
 } from '../../../../protocol/schemas/traffic/certificate.ts';
-import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { acmeRecord, authorityRecords, consoleRecord, uploadRecords } from '../records.ts';
 import { authoritiesOf } from './inventory.ts';
 

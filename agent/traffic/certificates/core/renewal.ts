@@ -1,4 +1,9 @@
-import type { AcmeRecord, ChallengeType, IssuedRecord, OrderRecord } from '../../../../protocol/schemas/traffic/certificate.ts';
+import type {
+  AcmeRecord,
+  ChallengeType,
+  IssuedRecord,
+  OrderRecord,
+} from '../../../../protocol/schemas/traffic/certificate.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import { issuedRecords, orderRecords } from '../records.ts';
 import { type ChallengeZone, type Inventory, isExpired, uploadFor } from './inventory.ts';

@@ -1,6 +1,11 @@
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { type DnsZoneRecord, dnsLimits } from '../../../../protocol/schemas/traffic/dns.ts';
-import type { DnsCheckRecord, DnsProblem, DnsRecord, NameServer } from '../../../../protocol/schemas/traffic/dns-zone.ts';
+import type {
+  DnsCheckRecord,
+  DnsProblem,
+  DnsRecord,
+  NameServer,
+} from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import type { DnsHost } from './wanted-addresses.ts';
 import { isWithin, nameServersOf } from './zones.ts';
 

@@ -11,10 +11,10 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { setIngress } from '../../ingress/core/route-decisions.ts';
-import { nameOf, type RouteTable, readRouteTable } from '../../ingress/core/route-table.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';
+import { setIngress } from '../../ingress/core/route-decisions.ts';
+import { nameOf, type RouteTable, readRouteTable } from '../../ingress/core/route-table.ts';
 import { dnsZoneRecords } from '../records.ts';
 import { isWithin, nameServersOf, readZones } from './zones.ts';
 

@@ -1,10 +1,10 @@
 import { isAwaitedRoute } from '../../../../protocol/route-ports.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import { ROUTE_POLICIES, type RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { routeRecords } from '../records.ts';
 
 /** Returns the routes of an app, without those of an earlier app of the same name. */

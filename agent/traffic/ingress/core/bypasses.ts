@@ -3,10 +3,10 @@ import { isWithin, policyPathOf } from '../../../../protocol/route-policies.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import { accessRules, type RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { versionRecords } from '../../../workloads/apps/records.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { versionRecords } from '../../../workloads/apps/records.ts';
 import { serviceOf } from './route-table.ts';
 
 /** A way to reach a container port that avoids the access policy of a route. */

@@ -1,11 +1,15 @@
 import { effectiveOptions } from '../../../../protocol/route-options.ts';
-import { defaultRouteOptions, type RouteOptions, type RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
+import {
+  defaultRouteOptions,
+  type RouteOptions,
+  type RouteRecord,
+} from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { MultiMap } from '../../../foundation/lib/core/multi-map.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
+import { engineName } from '../../../workloads/runtime/core/engine-name.ts';
 import { inRole, type NetworkService, type NetworkState } from '../../network/core/network-state.ts';
 import { type Locality, preferZone } from '../../network/core/prefer-zone.ts';
-import { engineName } from '../../../workloads/runtime/core/engine-name.ts';
 import type { ProxyBackend, ProxyPassthrough, ProxyPolicy, ProxyRoute, ProxyState, Sleeper } from './proxy-state.ts';
 import { nameOf, type RouteTable, serviceOf } from './route-table.ts';
 

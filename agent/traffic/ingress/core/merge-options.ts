@@ -1,6 +1,10 @@
 import { hasLegacyBreaker, LEGACY_MAX_BODY_BYTES } from '../../../../protocol/route-options.ts';
 import { policyPathOf } from '../../../../protocol/route-policies.ts';
-import { defaultRouteOptions, type RouteOptions, type RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
+import {
+  defaultRouteOptions,
+  type RouteOptions,
+  type RouteRequest,
+} from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 

@@ -9,11 +9,15 @@ import {
 } from '../../../../protocol/route-policies.ts';
 import { isDnsName, isPathPrefix } from '../../../../protocol/route-syntax.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
-import { type BasicAuthUser, policyLimits, type RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import {
+  type BasicAuthUser,
+  policyLimits,
+  type RoutePolicy,
+} from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { HIDDEN } from '../../../foundation/access/core/hide-config.ts';
-import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
 
 /** A field of a policy, and what is wrong with it. */
 type Fault = readonly [field: string, message: Message];

@@ -1,7 +1,6 @@
 import { isAddressRange } from '../../../../protocol/address-range.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { formatRoute, isDnsName } from '../../../../protocol/route-syntax.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import {
   type IngressSettings,
@@ -11,9 +10,7 @@ import {
   type RouteRequest,
   routeLimits,
 } from '../../../../protocol/schemas/traffic/route.ts';
-import { activeApp, readApp } from '../../../workloads/apps/core/apps.ts';
-import { forkOf, previewParentOf } from '../../../workloads/apps/core/groups.ts';
-import { versionRecords } from '../../../workloads/apps/records.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import {
   type CatalogView,
   type Refused,
@@ -25,6 +22,9 @@ import {
 import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
+import { activeApp, readApp } from '../../../workloads/apps/core/apps.ts';
+import { forkOf, previewParentOf } from '../../../workloads/apps/core/groups.ts';
+import { versionRecords } from '../../../workloads/apps/records.ts';
 import { ingressSettingsRecord, routeRecords } from '../records.ts';
 import { mergeOptions } from './merge-options.ts';
 import { validatePolicies } from './policy-validation.ts';

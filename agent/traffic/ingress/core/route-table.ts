@@ -7,11 +7,11 @@ import { type IngressSettings, type RouteRecord, routeLimits } from '../../../..
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { WORKER_LABEL } from '../../../../protocol/worker-labels.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
-import { forkOf } from '../../../workloads/apps/core/groups.ts';
-import { appRecords } from '../../../workloads/apps/records.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hash64 } from '../../../foundation/lib/core/hash.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
+import { forkOf } from '../../../workloads/apps/core/groups.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
 import type { PortKey } from '../../../workloads/placement/core/ports.ts';
 import { ingressSettingsRecord, routeRecords } from '../records.ts';
 import { inheritedPolicies, withForkSignIn, withInherited } from './inherited-policies.ts';

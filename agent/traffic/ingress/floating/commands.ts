@@ -1,7 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import { appResource, meshResource } from '../../../foundation/catalog/core/permission.ts';
+import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
 import { ingressSettingsRecord } from '../records.ts';
 import { deletePool, putPool, releaseAddress, takeAddress, takeForApp } from './core/allocation.ts';
 import { floatingPoolRecord, floatingRecords } from './records.ts';

@@ -1,6 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { FloatingAddress, FloatingAddresses, FloatingFailure } from '../../../../protocol/schemas/traffic/floating.ts';
+import type {
+  FloatingAddress,
+  FloatingAddresses,
+  FloatingFailure,
+} from '../../../../protocol/schemas/traffic/floating.ts';
 import { watch } from '../../../foundation/lib/controllers/controller.ts';
 import type { Emitter } from '../../../foundation/lib/emitter.ts';
 import type { IngressModuleDeps } from '../index.ts';

@@ -1,8 +1,8 @@
 import { type FieldError, ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { DEFAULT_NETWORK, type NetworkAttachment } from '../../../../protocol/schemas/traffic/network.ts';
-import { type SpecCommand, specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { type SpecCommand, specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
 import { networkRecords } from '../records.ts';
 import { errorIf, labelled } from './networks.ts';
 

@@ -1,9 +1,9 @@
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { DatabaseLinkRecord } from '../../../../protocol/schemas/data/database-link.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { forkOf, hasForkLimit, previewParentOf } from '../../../workloads/apps/core/groups.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { linkRecords } from '../records.ts';
 
 type Link = DatabaseLinkRecord;

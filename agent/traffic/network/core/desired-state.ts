@@ -1,12 +1,16 @@
 import { gatewayOf } from '../../../../protocol/ipv4.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
-import { DEFAULT_NETWORK, type NetworkAttachment, type SubnetRecord } from '../../../../protocol/schemas/traffic/network.ts';
+import {
+  DEFAULT_NETWORK,
+  type NetworkAttachment,
+  type SubnetRecord,
+} from '../../../../protocol/schemas/traffic/network.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { RoleSpec, StoredSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { hasForkLimit } from '../../../workloads/apps/core/groups.ts';
-import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
+import { hasForkLimit } from '../../../workloads/apps/core/groups.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { networkRecords } from '../records.ts';
 import { linkNetworkPrefixOf } from './database-links.ts';
 import { policyOf } from './egress-policy.ts';

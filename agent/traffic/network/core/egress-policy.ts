@@ -8,9 +8,9 @@ import { DEFAULT_NETWORK, type NetworkCheck } from '../../../../protocol/schemas
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { allowListOf } from '../../../foundation/access/core/allow-lists.ts';
 import { allowListRecords, teamRecords } from '../../../foundation/access/records.ts';
+import { type CatalogView, type Refused, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
 import { hasForkLimit } from '../../../workloads/apps/core/groups.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
-import { type CatalogView, type Refused, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
 import { exceptionRecords, networkRecords } from '../records.ts';
 import { checkOf } from './network-checks.ts';
 import type { NetworkContainer } from './network-state.ts';

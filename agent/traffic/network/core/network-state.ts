@@ -1,8 +1,8 @@
 import type { AllowList } from '../../../../protocol/egress.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
-import type { ContainerOptions } from '../../../../protocol/schemas/workloads/container-options.ts';
 import type { PathReport } from '../../../../protocol/schemas/traffic/nat-paths.ts';
 import type { NetworkAttachment, ServiceEndpoint } from '../../../../protocol/schemas/traffic/network.ts';
+import type { ContainerOptions } from '../../../../protocol/schemas/workloads/container-options.ts';
 import type { HeldRole } from '../../../../protocol/schemas/workloads/role.ts';
 import type { PublicDns } from './public-dns.ts';
 

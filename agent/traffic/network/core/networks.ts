@@ -11,9 +11,15 @@ import {
   networkLimits,
 } from '../../../../protocol/schemas/traffic/network.ts';
 import { allowListDeletion, allowListField } from '../../../foundation/access/core/allow-lists.ts';
-import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
-import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { networkSettingsRecord } from '../../../foundation/hosts/records.ts';
+import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
 import { networkRecords } from '../records.ts';
 import { deployedAttachments, qualifiedName } from './desired-state.ts';
 

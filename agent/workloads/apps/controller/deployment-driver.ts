@@ -1,8 +1,8 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { graceLeftMs, isReachable, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';

@@ -1,6 +1,6 @@
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Cluster } from '../../../../protocol/schemas/foundation/cluster.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import type { Pins } from '../core/deploy/plan.ts';

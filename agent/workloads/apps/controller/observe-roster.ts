@@ -1,5 +1,5 @@
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Cluster } from '../../../../protocol/schemas/foundation/cluster.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { isReachable, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import { hostItem } from '../../../foundation/hosts/host-item.ts';

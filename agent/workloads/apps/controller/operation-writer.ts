@@ -3,9 +3,13 @@ import { newId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { copyDetail, fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
-import { type AppOperationRecord, type Decision, isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import {
+  type AppOperationRecord,
+  type Decision,
+  isAppOperation,
+} from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Probation } from '../../../../protocol/schemas/workloads/rollout.ts';
 import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { historyOf, type KeyPrefix } from '../../../foundation/catalog/core/record-kind.ts';

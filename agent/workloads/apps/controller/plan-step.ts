@@ -1,6 +1,6 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { AppOperationRecord, Refusal } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import {
   isReachable,

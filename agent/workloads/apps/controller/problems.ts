@@ -1,8 +1,8 @@
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { AuctionOutcome } from '../../placement/core/auction-types.ts';
 import { shortfallOf, unusedSlotsByHost } from '../../placement/core/shortfall.ts';
 import { refusalMessage } from '../core/messages.ts';

@@ -1,9 +1,9 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { operationName } from '../../../foundation/operations/core/messages.ts';

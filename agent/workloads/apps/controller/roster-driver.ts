@@ -1,8 +1,8 @@
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
-import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { AppOperationRecord, Refusal } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';

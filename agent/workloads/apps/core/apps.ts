@@ -2,8 +2,8 @@ import { newId, type OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { RolloutPolicy } from '../../../../protocol/schemas/workloads/rollout.ts';
 import { serviceNamesOf } from '../../../../protocol/service-names.ts';
 import {

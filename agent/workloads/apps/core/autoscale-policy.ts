@@ -1,8 +1,8 @@
 import { settingOf, targetsOf } from '../../../../protocol/autoscale-settings.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import { checkSchedule, previousTick } from '../../../../protocol/schedule.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { AutoscalePolicy, AutoscaleSchedule } from '../../../../protocol/schemas/stacks/autoscale.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { type Refused, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';

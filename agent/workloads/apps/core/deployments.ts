@@ -2,9 +2,9 @@ import { newId, type OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { RolloutOrigin } from '../../../../protocol/schemas/workloads/rollout.ts';
 import {
   type CatalogView,

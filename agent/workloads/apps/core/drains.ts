@@ -3,11 +3,21 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { HostIntent } from '../../../../protocol/schemas/foundation/host.ts';
 import { isMoveOperation, type MoveOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
-import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
 import { activeMember } from '../../../foundation/hosts/core/members.ts';
 import { hostIntentRecords, memberRecords } from '../../../foundation/hosts/records.ts';
-import { beginOperation, operationWrite, readOperation, requestCancel } from '../../../foundation/operations/core/lifecycle.ts';
+import {
+  beginOperation,
+  operationWrite,
+  readOperation,
+  requestCancel,
+} from '../../../foundation/operations/core/lifecycle.ts';
 
 const DEADLINE_MS = 10 * 60_000;
 

@@ -1,8 +1,8 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
+import type { Container, ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
-import type { Container, ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';

@@ -1,7 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { isActive, isJob } from '../../../../protocol/run-state.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import {

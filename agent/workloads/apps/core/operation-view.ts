@@ -1,8 +1,12 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { copyDetail, fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
-import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { ContainerState, Liveness } from '../../../../protocol/schemas/foundation/host.ts';
-import type { AppOperation, AppOperationRecord, OperationStep } from '../../../../protocol/schemas/foundation/operation.ts';
+import type {
+  AppOperation,
+  AppOperationRecord,
+  OperationStep,
+} from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { assertNever } from '../../../foundation/lib/core/context.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { isRolling, type Rolling, viewOf } from './rollout/rollout.ts';

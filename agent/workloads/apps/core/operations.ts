@@ -1,8 +1,8 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { type AppOperationRecord, isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -11,7 +11,12 @@ import {
   type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { alreadyEnded, readOperation, requestCancel, supersedeOperation } from '../../../foundation/operations/core/lifecycle.ts';
+import {
+  alreadyEnded,
+  readOperation,
+  requestCancel,
+  supersedeOperation,
+} from '../../../foundation/operations/core/lifecycle.ts';
 
 export function readAppOperation(view: CatalogView, id: string): AppOperationRecord | undefined {
   const operation = readOperation(view, id);

@@ -1,8 +1,8 @@
 import { fullName, parseImageReference } from '../../../../protocol/image-reference.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { BulkAction, SelectedApp } from '../../../../protocol/schemas/workloads/app-selection.ts';
-import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { earlierVersion } from './rollouts.ts';

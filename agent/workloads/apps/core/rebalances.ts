@@ -1,11 +1,21 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { RebalanceRecord } from '../../../../protocol/schemas/workloads/move.ts';
 import type { MoveOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
-import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import type { RebalanceRecord } from '../../../../protocol/schemas/workloads/move.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { rebalanceRecord } from '../../../foundation/hosts/records.ts';
-import { beginOperation, endOperation, operationWrite, requestCancel } from '../../../foundation/operations/core/lifecycle.ts';
+import {
+  beginOperation,
+  endOperation,
+  operationWrite,
+  requestCancel,
+} from '../../../foundation/operations/core/lifecycle.ts';
 import { readMoveOperation } from './drains.ts';
 
 /** Starts a rebalance. The mesh runs one at a time, so if one is already running, that operation is returned. */

@@ -1,6 +1,11 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { operationKindName } from '../../../foundation/operations/core/messages.ts';
 import { healthyDeadlineOf } from '../../placement/core/resolved-spec.ts';
 import { applyChange, deployedIn } from './deployments.ts';

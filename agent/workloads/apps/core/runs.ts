@@ -4,7 +4,13 @@ import { type Message, msg, toDetail } from '../../../../protocol/messages/messa
 import { isActive, runOrder } from '../../../../protocol/run-state.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { RUN_DETAIL_MAX, type Run } from '../../../../protocol/schemas/workloads/run.ts';
-import { type CatalogView, type Refused, refuse, timestamp, type Write } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type Refused,
+  refuse,
+  timestamp,
+  type Write,
+} from '../../../foundation/catalog/core/verdict.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { runRecords } from '../records.ts';

@@ -1,8 +1,8 @@
 import { COMPOSE_PARITY } from '../../../../protocol/features.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { deletedOf } from '../../../foundation/catalog/core/deleted-records.ts';
 import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';

@@ -1,8 +1,8 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { LastTick } from '../../../../protocol/schemas/workloads/cron.ts';
 import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
 import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';

@@ -1,8 +1,8 @@
 import { staleReason } from '../../../../protocol/container-status.ts';
 import type { HostId, OperationId } from '../../../../protocol/ids.ts';
 import type { HostIntent } from '../../../../protocol/schemas/foundation/host.ts';
-import type { RebalanceRecord } from '../../../../protocol/schemas/workloads/move.ts';
 import type { MoveOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { RebalanceRecord } from '../../../../protocol/schemas/workloads/move.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';

@@ -1,8 +1,8 @@
 import Type from 'typebox';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { App, AppChange } from '../../../../protocol/schemas/workloads/app.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { App, AppChange } from '../../../../protocol/schemas/workloads/app.ts';
 import { run, sendItem } from '../../../foundation/http/command.ts';
 import { pageOfItems } from '../../../foundation/http/pages.ts';
 import { inReadableGroups, requires } from '../../../foundation/http/permission.ts';

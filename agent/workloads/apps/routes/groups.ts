@@ -1,7 +1,12 @@
 import Type from 'typebox';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
-import { Group, GroupChange, GroupDefaults, GroupDefaultsChange } from '../../../../protocol/schemas/workloads/group.ts';
+import {
+  Group,
+  GroupChange,
+  GroupDefaults,
+  GroupDefaultsChange,
+} from '../../../../protocol/schemas/workloads/group.ts';
 import { run, sendItem } from '../../../foundation/http/command.ts';
 import { pageOfItems } from '../../../foundation/http/pages.ts';
 import { requires } from '../../../foundation/http/permission.ts';

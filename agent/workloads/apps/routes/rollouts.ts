@@ -1,4 +1,6 @@
 import Type from 'typebox';
+import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
+import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import {
   RestartRequest,
   RollbackRequest,
@@ -6,8 +8,6 @@ import {
   RolloutRequest,
   TrafficRequest,
 } from '../../../../protocol/schemas/workloads/app.ts';
-import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
-import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { ref, responses } from '../../../foundation/http/schemas.ts';

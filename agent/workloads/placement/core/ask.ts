@@ -3,7 +3,11 @@ import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { isReservedForOther } from '../../../../protocol/private-cluster.ts';
 import type { PublishedPort } from '../../../../protocol/schemas/foundation/host.ts';
-import { REFUSAL_DETAIL_MAX, type Refusal, type RefusalRule } from '../../../../protocol/schemas/foundation/operation.ts';
+import {
+  REFUSAL_DETAIL_MAX,
+  type Refusal,
+  type RefusalRule,
+} from '../../../../protocol/schemas/foundation/operation.ts';
 import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
 import { match } from '../../../foundation/hosts/core/constraints.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';

@@ -4,7 +4,11 @@ import { type Message, msg, toDetail } from '../../../../protocol/messages/messa
 import { isReservedForOther } from '../../../../protocol/private-cluster.ts';
 import type { Constraint } from '../../../../protocol/schemas/foundation/common.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
-import { REFUSAL_DETAIL_MAX, type Refusal, type RefusalRule } from '../../../../protocol/schemas/foundation/operation.ts';
+import {
+  REFUSAL_DETAIL_MAX,
+  type Refusal,
+  type RefusalRule,
+} from '../../../../protocol/schemas/foundation/operation.ts';
 import { isUnwantedWorker } from '../../../../protocol/worker-labels.ts';
 import { match } from '../../../foundation/hosts/core/constraints.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';

@@ -3,7 +3,6 @@ import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { Secret, SecretRecord, SecretVersionRecord } from '../../../../protocol/schemas/workloads/secret.ts';
-import { putGroup, readGroup } from '../../apps/core/groups.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -13,6 +12,7 @@ import {
   type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
+import { putGroup, readGroup } from '../../apps/core/groups.ts';
 import { secretRecords, secretVersionRecords } from '../records.ts';
 import { appsBySecret, liveSecret, liveSecrets, NAMES_LISTED_MAX } from './usage.ts';
 

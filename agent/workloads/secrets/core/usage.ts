@@ -5,10 +5,10 @@ import { isActive } from '../../../../protocol/run-state.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { SecretRecord } from '../../../../protocol/schemas/workloads/secret.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { modeOf } from '../../apps/core/modes.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import { appRecords, runRecords } from '../../apps/records.ts';
-import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { secretRecords } from '../records.ts';
 
 /** The most apps or secrets that a message names. */

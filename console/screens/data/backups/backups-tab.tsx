@@ -1,4 +1,8 @@
-import type { BackupOperationKind, BackupStatus, BackupTarget } from '../../../../protocol/schemas/data/offsite-backup.ts';
+import type {
+  BackupOperationKind,
+  BackupStatus,
+  BackupTarget,
+} from '../../../../protocol/schemas/data/offsite-backup.ts';
 import { call } from '../../../api/client.ts';
 import { formatDateTime } from '../../../format/time.ts';
 import { linkTo } from '../../../store/link.ts';

@@ -19,9 +19,9 @@ import { ActionDialog, openDialog, STAY_OPEN } from '../../../ui/dialog.tsx';
 import { Notices } from '../../../ui/notices.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
-import { nameOf, useDatabases } from '../databases/display.tsx';
 import { asChoices, SecretNames } from '../../workloads/fields/common-rows.tsx';
 import { ListField } from '../../workloads/fields/rows.tsx';
+import { nameOf, useDatabases } from '../databases/display.tsx';
 
 const timeOf = (at: string) => formatDateTime(at, language.value);
 

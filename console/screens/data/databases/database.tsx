@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
+import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import { call } from '../../../api/client.ts';
 import { problemOf } from '../../../api/problem.ts';
 import { linkTo } from '../../../store/link.ts';

@@ -1,7 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { parseCredentials } from '../../../../protocol/pool-credentials.ts';
-import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { MachinePool } from '../../../../protocol/schemas/fleet/machine-pool.ts';
+import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import {
   parseBytes,
   parseCores,
@@ -17,9 +17,9 @@ import { machineText } from '../../../text/machine-pool-text.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
+import { useForm } from '../../traffic/network/use-form.ts';
 import { PairRows } from '../../workloads/fields/common-rows.tsx';
 import { QuantityField } from '../../workloads/fields/quantity-field.tsx';
-import { useForm } from '../../traffic/network/use-form.ts';
 import { labelChanges } from './label-changes.ts';
 
 const linesOf = (pairs: Readonly<Record<string, string>> = {}) =>

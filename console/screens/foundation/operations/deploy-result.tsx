@@ -13,11 +13,11 @@ import { Facts } from '../../../ui/panel.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
-import { DialogButton } from '../../stacks/builds/dialog-button.tsx';
 import { ConnectionDialog } from '../../data/databases/database-dialogs.tsx';
 import { databaseHref, engineOf, useDatabases } from '../../data/databases/display.tsx';
 import type { Linking } from '../../data/databases/link-when-ready.ts';
 import { DatabaseLinksPanel } from '../../data/databases/links-panel.tsx';
+import { DialogButton } from '../../stacks/builds/dialog-button.tsx';
 import { canOpen } from '../../traffic/network/display.ts';
 import { RouteUrl } from '../../traffic/network/route-url.tsx';
 

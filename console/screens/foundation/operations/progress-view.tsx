@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
-import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useEach } from '../../../store/resource.ts';
 import { route } from '../../../store/router.ts';
@@ -14,9 +14,9 @@ import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Shape } from '../../../ui/status.tsx';
-import { SkippedHosts } from '../../workloads/apps/skipped-hosts.tsx';
 import { StackPlanView } from '../../stacks/deploys/stack-plan-view.tsx';
 import { ImageVolumesPanel } from '../../storage/volumes/related-volumes.tsx';
+import { SkippedHosts } from '../../workloads/apps/skipped-hosts.tsx';
 import { Decisions } from './decisions.tsx';
 import { ReleaseOutput, ServiceBuild } from './deploy-logs.tsx';
 import { DeployResult } from './deploy-result.tsx';

@@ -1,5 +1,5 @@
-import type { RebootOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { RebootPlan, RebootStep } from '../../../../protocol/schemas/fleet/reboot.ts';
+import type { RebootOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { linkTo } from '../../../store/link.ts';
 import { rebootText as text } from '../../../text/reboot-text.ts';
 import { detailText, t } from '../../../text/text.ts';

@@ -1,5 +1,5 @@
-import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { Operation, ServiceStep } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 
 export interface Stage {
   readonly name: 'fetch' | 'build' | 'release' | 'rollout' | 'live';

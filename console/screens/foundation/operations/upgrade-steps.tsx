@@ -1,5 +1,5 @@
-import type { MeshUpgrade } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { UpgradeStep } from '../../../../protocol/schemas/fleet/release.ts';
+import type { MeshUpgrade } from '../../../../protocol/schemas/foundation/operation.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { detailText, t } from '../../../text/text.ts';

@@ -20,11 +20,11 @@ import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
+import { POLL_MS } from '../../traffic/network/display.ts';
+import { useForm } from '../../traffic/network/use-form.ts';
 import { asChoices, ConstraintRows } from '../../workloads/fields/common-rows.tsx';
 import { checkPort } from '../../workloads/fields/route-rows.tsx';
 import { LineRows } from '../../workloads/fields/rows.tsx';
-import { POLL_MS } from '../../traffic/network/display.ts';
-import { useForm } from '../../traffic/network/use-form.ts';
 
 const INGRESS = 'ingress';
 const targetOf = ({ group, app }: FloatingAddress) => (group ? `${group}/${app}` : INGRESS);

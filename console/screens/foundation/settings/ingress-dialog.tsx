@@ -6,9 +6,9 @@ import { routeText } from '../../../text/route-text.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
+import { useForm } from '../../traffic/network/use-form.ts';
 import { ConstraintRows } from '../../workloads/fields/common-rows.tsx';
 import { ListField } from '../../workloads/fields/rows.tsx';
-import { useForm } from '../../traffic/network/use-form.ts';
 import { controlOf, draftOf, type IngressDraft, settingsOf } from './ingress-draft.ts';
 
 /** Edits the ingress settings. It sends only those that changed, because members of 0.2.0 do not know all of them. */

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Role } from '../../../../protocol/schemas/foundation/credential.ts';
-import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { CreatedInvitation, Invitation } from '../../../../protocol/schemas/foundation/user.ts';
+import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import { call } from '../../../api/client.ts';
 import { formatDateTime } from '../../../format/time.ts';
 import { can, me } from '../../../store/permissions.ts';

@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import { limits } from '../../../../protocol/limits.ts';
 import { isName } from '../../../../protocol/names.ts';
-import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { ListedAccessToken } from '../../../../protocol/schemas/foundation/user.ts';
+import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import { call } from '../../../api/client.ts';
 import { isCount } from '../../../format/name.ts';
 import { formatDateTime } from '../../../format/time.ts';

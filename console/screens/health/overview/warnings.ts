@@ -1,10 +1,10 @@
 import type { Detail } from '../../../../protocol/messages/message.ts';
-import type { Alert } from '../../../../protocol/schemas/health/alert.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { Operation, StackOperation } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import type { Alert } from '../../../../protocol/schemas/health/alert.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { appState, containerState, hostState, routeProblems, type StatusDisplay } from '../../../format/state.ts';
 import { severityOf } from '../../../format/tone.ts';
 import { linkTo } from '../../../store/link.ts';

@@ -11,8 +11,8 @@ import { Age } from '../../../ui/age.tsx';
 import { Icon, type IconName } from '../../../ui/icon.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { DatabaseStatus, databaseHref, engineOf } from '../../data/databases/display.tsx';
-import { canOpen } from '../../traffic/network/display.ts';
 import { stackTones } from '../../stacks/deploys/display.ts';
+import { canOpen } from '../../traffic/network/display.ts';
 import { TrafficChart } from './traffic-chart.tsx';
 import { urlsOfStack, type Workload } from './workloads.ts';
 

@@ -1,8 +1,8 @@
 import { urlToOpen } from '../../../../protocol/main-url.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
-import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { appState } from '../../../format/state.ts';
 import { severityOf } from '../../../format/tone.ts';
 

@@ -1,5 +1,5 @@
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useOperations, useRoutes } from '../../../store/lists.ts';
 import { useItem } from '../../../store/resource.ts';

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
+import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
 import { call } from '../../../api/client.ts';
 import { saveFile } from '../../../api/files.ts';
 import { problemOf } from '../../../api/problem.ts';

@@ -10,8 +10,8 @@ import {
 } from '../../../../protocol/build-settings.ts';
 import { type DefinitionName, queueName } from '../../../../protocol/build-summary.ts';
 import { isName } from '../../../../protocol/names.ts';
-import type { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
+import type { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import { call } from '../../../api/client.ts';
 import { unlessMissing } from '../../../api/problem.ts';
 import { buildText } from '../../../text/build-text.ts';

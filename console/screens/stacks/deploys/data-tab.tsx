@@ -14,11 +14,11 @@ import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { LeftOutList } from '../../data/backups/backup-list.tsx';
 import { RestoreStackDialog } from '../../data/backups/restore-stack-dialog.tsx';
-import { DialogButton } from '../builds/dialog-button.tsx';
 import { useLinks } from '../../data/databases/display.tsx';
 import { StackDatabasesPanel } from '../../data/databases/links-panel.tsx';
 import { useVolumes } from '../../storage/volumes/use-volumes.ts';
 import { VolumeTable } from '../../storage/volumes/volume-table.tsx';
+import { DialogButton } from '../builds/dialog-button.tsx';
 import { DrillsPanel } from './drills-panel.tsx';
 import { StackSnapshotsPanel } from './snapshots-panel.tsx';
 

@@ -17,10 +17,10 @@ import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
-import { DialogButton } from '../builds/dialog-button.tsx';
 import { SecretNames } from '../../workloads/fields/common-rows.tsx';
 import { QuantityField } from '../../workloads/fields/quantity-field.tsx';
 import { describeSchedule, ScheduleField, TimeZoneField } from '../../workloads/fields/schedule-field.tsx';
+import { DialogButton } from '../builds/dialog-button.tsx';
 
 type Props = { readonly stack: string };
 

@@ -16,8 +16,8 @@ import { Notices } from '../../../ui/notices.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
-import { DialogButton } from '../builds/dialog-button.tsx';
 import { sizeOf } from '../../storage/volumes/volume-table.tsx';
+import { DialogButton } from '../builds/dialog-button.tsx';
 
 type Props = { readonly snapshot: StackSnapshot };
 

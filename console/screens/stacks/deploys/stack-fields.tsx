@@ -5,9 +5,9 @@ import { t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { CodeEditor, languageOf, marksOf } from '../../../ui/code-editor.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
-import { VariablesTable } from '../changes/variables-table.tsx';
 import { QuantityField } from '../../workloads/fields/quantity-field.tsx';
 import { ListField } from '../../workloads/fields/rows.tsx';
+import { VariablesTable } from '../changes/variables-table.tsx';
 import {
   type DraftFile,
   type DraftProps,

@@ -11,7 +11,16 @@ import { stackPageText as text } from '../../../text/stack-page-text.ts';
 import { t } from '../../../text/text.ts';
 import { Icon } from '../../../ui/icon.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
-import { DatabaseStatus, databaseHref, engineOf, nameOf, useDatabases, useLinks } from '../../data/databases/display.tsx';
+import {
+  DatabaseStatus,
+  databaseHref,
+  engineOf,
+  nameOf,
+  useDatabases,
+  useLinks,
+} from '../../data/databases/display.tsx';
+import { useVolumes } from '../../storage/volumes/use-volumes.ts';
+import { sizeOf, volumeTones } from '../../storage/volumes/volume-table.tsx';
 import { AppBox } from '../../workloads/topology/app-box.tsx';
 import { Dependencies } from '../../workloads/topology/dependencies.tsx';
 import {
@@ -27,8 +36,6 @@ import { arrange, type Edge } from '../../workloads/topology/layout.ts';
 import { StartedOperation } from '../../workloads/topology/started-operation.tsx';
 import type { AppNode } from '../../workloads/topology/tree-of.ts';
 import { boxStyle } from '../../workloads/topology/viewport.tsx';
-import { useVolumes } from '../../storage/volumes/use-volumes.ts';
-import { sizeOf, volumeTones } from '../../storage/volumes/volume-table.tsx';
 import { JobState } from './job-state.tsx';
 
 /** In a narrower space, the boxes form a list. */

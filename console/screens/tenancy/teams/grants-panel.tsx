@@ -1,6 +1,11 @@
 import { useState } from 'preact/hooks';
 import type { GrantUse } from '../../../../protocol/schemas/tenancy/team-requests.ts';
-import { isNamedPrivilege, namedPrivilegeKinds, pathOfPrivilege, privileges } from '../../../../protocol/team-values.ts';
+import {
+  isNamedPrivilege,
+  namedPrivilegeKinds,
+  pathOfPrivilege,
+  privileges,
+} from '../../../../protocol/team-values.ts';
 import { call } from '../../../api/client.ts';
 import { useClusters } from '../../../store/lists.ts';
 import { teamText } from '../../../text/team-text.ts';

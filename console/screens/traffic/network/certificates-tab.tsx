@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import type { Certificate } from '../../../../protocol/schemas/traffic/certificate.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
+import type { Certificate } from '../../../../protocol/schemas/traffic/certificate.ts';
 import { call } from '../../../api/client.ts';
 import { saveFile } from '../../../api/files.ts';
 import { problemOf } from '../../../api/problem.ts';

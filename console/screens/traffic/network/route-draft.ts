@@ -1,5 +1,10 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { defaultRouteOptions, NO_TIMEOUT_MS, type Route, type RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
+import {
+  defaultRouteOptions,
+  NO_TIMEOUT_MS,
+  type Route,
+  type RouteRequest,
+} from '../../../../protocol/schemas/traffic/route.ts';
 import { parseBytes, parseDuration, writeBytes, writeDuration } from '../../../../protocol/units.ts';
 import { FieldReader, PORT_MAX, type ReadForm, words } from '../../../format/field-reader.ts';
 import { isSame } from '../../../format/same.ts';

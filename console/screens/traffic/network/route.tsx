@@ -1,5 +1,10 @@
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
-import { NO_TIMEOUT_MS, type Route, type RouteFallback, type RouteOptions } from '../../../../protocol/schemas/traffic/route.ts';
+import {
+  NO_TIMEOUT_MS,
+  type Route,
+  type RouteFallback,
+  type RouteOptions,
+} from '../../../../protocol/schemas/traffic/route.ts';
 import { formatBytes, writeDuration } from '../../../../protocol/units.ts';
 import { linkTo } from '../../../store/link.ts';
 import type { AppName } from '../../../store/lists.ts';

@@ -5,8 +5,8 @@ import { PERIODS_MS, periodText, policyText } from '../../../text/policy-text.ts
 import { routeText } from '../../../text/route-text.ts';
 import { t } from '../../../text/text.ts';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
-import { ListField, type RowColumn, Rows } from '../../workloads/fields/rows.tsx';
 import { useTeams } from '../../tenancy/teams/parts.tsx';
+import { ListField, type RowColumn, Rows } from '../../workloads/fields/rows.tsx';
 import {
   keepsPassword,
   newHeader,

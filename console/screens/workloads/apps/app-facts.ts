@@ -1,8 +1,8 @@
 import { isCrashLooping } from '../../../../protocol/crash-loop.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { AppOperation, Decision } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { containerState } from '../../../format/state.ts';
 
 /** Lists the failing containers of a service. A crash loop also counts between its crashes. */

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { isJob } from '../../../../protocol/run-state.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { AppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { downloadLog, type LogQuery, type LogSource } from '../../../api/logs.ts';
 import { appState, containerState, routeProblems } from '../../../format/state.ts';
 import { minuteMs } from '../../../store/clock.ts';
@@ -14,9 +14,9 @@ import { detailText, t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { Icon } from '../../../ui/icon.tsx';
 import { Notices } from '../../../ui/notices.tsx';
+import { isAppOperation } from '../../foundation/operations/subject.tsx';
 import { plain } from '../../inspection/logs/ansi.ts';
 import { rowPart } from '../../inspection/logs/row-text.ts';
-import { isAppOperation } from '../../foundation/operations/subject.tsx';
 import { failingContainers, isDeploy } from './app-facts.ts';
 import { useRecentOperations } from './use-app-data.ts';
 

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { formatCpu } from '../../../format/cpu.ts';
 import { appState } from '../../../format/state.ts';

@@ -1,6 +1,6 @@
 import { DEV_LOG } from '../../../../protocol/log-sources.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { HealthSpec, StoredSpec, Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { call } from '../../../api/client.ts';
 import { formatCpu } from '../../../format/cpu.ts';

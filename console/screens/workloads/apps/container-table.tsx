@@ -11,10 +11,10 @@ import { Icon } from '../../../ui/icon.tsx';
 import { openMenu } from '../../../ui/menu.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { type Column, Table, TwoLines } from '../../../ui/table.tsx';
+import { CpuUsed, MemoryUsed } from '../../inspection/metrics/usage-cells.tsx';
 import { ContainerAddress } from '../containers/container-address.tsx';
 import { ExtraStates } from '../containers/extra-containers.tsx';
 import { RoleBadges } from '../containers/role-badges.tsx';
-import { CpuUsed, MemoryUsed } from '../../inspection/metrics/usage-cells.tsx';
 import { containerMenu } from '../topology/menus.tsx';
 
 interface ContainerTableProps {

@@ -1,5 +1,5 @@
-import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useOperation } from '../../../store/lists.ts';

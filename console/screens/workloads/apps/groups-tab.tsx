@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import { isName } from '../../../../protocol/names.ts';
+import type { OnOff } from '../../../../protocol/schemas/inspection/recording.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Group } from '../../../../protocol/schemas/workloads/group.ts';
-import type { OnOff } from '../../../../protocol/schemas/inspection/recording.ts';
 import { formatBytes, parseBytes, writeBytes } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
 import { edit } from '../../../api/edit.ts';

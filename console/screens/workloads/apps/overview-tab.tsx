@@ -1,6 +1,6 @@
 import { isJob } from '../../../../protocol/run-state.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
 import { operationState } from '../../../format/state.ts';
 import { linkTo } from '../../../store/link.ts';

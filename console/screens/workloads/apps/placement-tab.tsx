@@ -1,5 +1,5 @@
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { appText } from '../../../text/app-text.ts';
 import { t } from '../../../text/text.ts';
 import { Empty } from '../../../ui/panel.tsx';

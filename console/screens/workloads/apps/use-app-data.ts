@@ -1,5 +1,5 @@
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { AppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { useOperations, useStacks, useVersions } from '../../../store/lists.ts';
 import { isAppOperation } from '../../foundation/operations/subject.tsx';

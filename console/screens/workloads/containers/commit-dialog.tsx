@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { decodeEvent } from '../../../../protocol/api-client.ts';
-import type { CommitResult } from '../../../../protocol/schemas/inspection/container-files.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { CommitResult } from '../../../../protocol/schemas/inspection/container-files.ts';
 import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
 import { open } from '../../../api/client.ts';
 import { eventStreamParser } from '../../../api/event-stream.ts';

@@ -5,10 +5,10 @@ import { fieldText } from '../../../text/field-text.ts';
 import { t } from '../../../text/text.ts';
 import { openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
+import { useVolumes } from '../../storage/volumes/use-volumes.ts';
 import { SecretDialog } from '../apps/secret-dialog.tsx';
 import { asChoices, useSecretNames } from '../fields/common-rows.tsx';
 import { LineRows, type LinesProps, type RowColumn, Rows } from '../fields/rows.tsx';
-import { useVolumes } from '../../storage/volumes/use-volumes.ts';
 import { errorAt, type FieldsProps } from './form-fields.tsx';
 import { cellsOfVolume, volumeOfCells } from './volume-draft.ts';
 

@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { ApiBody } from '../../../../protocol/api-client.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
-import type { DeploymentPlan } from '../../../../protocol/schemas/workloads/plan.ts';
 import type { Route, RoutePlan } from '../../../../protocol/schemas/traffic/route.ts';
+import type { DeploymentPlan } from '../../../../protocol/schemas/workloads/plan.ts';
 import { call } from '../../../api/client.ts';
 import { problemOf } from '../../../api/problem.ts';
 import type { AppName } from '../../../store/lists.ts';

@@ -2,8 +2,8 @@ import Type from 'typebox';
 import { Errors } from 'typebox/value';
 import { type Detail, toDetail } from '../../../../protocol/messages/message.ts';
 import { readRouteEntry } from '../../../../protocol/route-settings.ts';
-import { DeployRequest } from '../../../../protocol/schemas/workloads/app.ts';
 import { Name, type Problem } from '../../../../protocol/schemas/foundation/common.ts';
+import { DeployRequest } from '../../../../protocol/schemas/workloads/app.ts';
 
 /** Validation errors by JSON pointer into the request. The group and app names use `/group` and `/app`. */
 export type FieldErrors = ReadonlyMap<string, string>;

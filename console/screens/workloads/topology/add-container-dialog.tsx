@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { call } from '../../../api/client.ts';
 import { useContainersOf, useVersions } from '../../../store/lists.ts';
 import { t } from '../../../text/text.ts';

@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'preact/hooks';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useRoutes } from '../../../store/lists.ts';
 import { useItem } from '../../../store/resource.ts';

@@ -1,7 +1,7 @@
 import { staleReason } from '../../../../protocol/container-status.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
-import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import { trafficShares } from '../../../../protocol/traffic-shares.ts';
 import { arrange, type Edge, type Layout, layOut, type Size } from './layout.ts';
 import type { AppNode, ClusterNode, VersionNode } from './tree-of.ts';

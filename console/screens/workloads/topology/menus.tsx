@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import type { AccessAction } from '../../../../protocol/actions.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { can } from '../../../store/permissions.ts';

@@ -1,7 +1,7 @@
 import { memo } from 'preact/compat';
 import { useMemo, useState } from 'preact/hooks';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { t } from '../../../text/text.ts';
 import { topologyText } from '../../../text/topology-text.ts';
 import { Empty, Panel } from '../../../ui/panel.tsx';

@@ -1,5 +1,5 @@
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { isSameList } from '../../../format/same.ts';
 
 /** The root of the tree app > cluster > version > containers. */

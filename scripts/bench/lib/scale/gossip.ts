@@ -7,9 +7,9 @@ import type { Delta, GossipMessage } from '../../../../agent/foundation/mesh/cor
 import type { SignedHostRecord } from '../../../../agent/foundation/mesh/core/records/host-record.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
+import { type Member, MeshWorld } from '../../../../test/sim/foundation/mesh/mesh-world.ts';
 import { calmNetwork } from '../../../../test/sim/framework/network.ts';
 import { intBetween } from '../../../../test/sim/framework/rng.ts';
-import { type Member, MeshWorld } from '../../../../test/sim/foundation/mesh/mesh-world.ts';
 import { median, round, spread } from '../results.ts';
 import { hostRecordOf, randomContainer } from './host-records.ts';
 

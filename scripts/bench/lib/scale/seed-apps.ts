@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
-import { appRecords, groupRecords, versionRecords } from '../../../../agent/workloads/apps/records.ts';
 import type { CreateContainer } from '../../../../agent/foundation/docker/engine.ts';
 import { subnetRecords } from '../../../../agent/foundation/hosts/records.ts';
 import type { CatalogWrite } from '../../../../agent/foundation/mesh/core/records/draft.ts';
 import { chooseSubnet } from '../../../../agent/traffic/network/core/address-plan.ts';
 import { serviceAddressRecords } from '../../../../agent/traffic/network/records.ts';
+import { appRecords, groupRecords, versionRecords } from '../../../../agent/workloads/apps/records.ts';
 import { engineName } from '../../../../agent/workloads/runtime/core/engine-name.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import { type ContainerId, newId } from '../../../../protocol/ids.ts';

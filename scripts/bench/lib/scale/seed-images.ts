@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { Layout } from '../../../../agent/images/blobs/blob-store/layout.ts';
-import { encodeMetadata } from '../../../../agent/images/blobs/blob-store/metadata.ts';
 import { dataFiles } from '../../../../agent/daemon/data-dir.ts';
-import { manifestRecords, tagRecords } from '../../../../agent/images/registry/records.ts';
 import { formatHlc } from '../../../../agent/foundation/mesh/core/records/hlc.ts';
 import { LevelStore } from '../../../../agent/foundation/mesh/level/level-store.ts';
 import { storeRecords } from '../../../../agent/foundation/mesh/mesh-disk.ts';
+import { Layout } from '../../../../agent/images/blobs/blob-store/layout.ts';
+import { encodeMetadata } from '../../../../agent/images/blobs/blob-store/metadata.ts';
+import { manifestRecords, tagRecords } from '../../../../agent/images/registry/records.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { Descriptor, ManifestRecord, TagRecord } from '../../../../protocol/schemas/images/image.ts';

@@ -1,7 +1,13 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { CreateContainer, Engine, EngineContainer, EngineEvent, LogRange } from '../../../../agent/foundation/docker/engine.ts';
+import type {
+  CreateContainer,
+  Engine,
+  EngineContainer,
+  EngineEvent,
+  LogRange,
+} from '../../../../agent/foundation/docker/engine.ts';
 import type { ShoalError } from '../../../../protocol/errors.ts';
 
 /** The engine under test, and what the suite needs to know about it. */

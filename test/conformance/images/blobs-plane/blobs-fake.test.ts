@@ -1,8 +1,8 @@
+import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { FakeBlobStore } from '../../../../agent/images/blobs/blob-store/blob-store-fake.ts';
 import { FakeBlobs } from '../../../../agent/images/blobs/blobs-fake.ts';
 import { FakePieceNetwork } from '../../../../agent/images/blobs/pieces/piece-network-fake.ts';
 import { FakeUpstream } from '../../../../agent/images/registry/upstream/upstream-fake.ts';
-import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { blobsSuite, type FixtureHost } from './blobs.suite.ts';
 

@@ -1,9 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startImageThread } from '../../../../agent/images/registry/thread/start-image-thread.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { newIdentity } from '../../../../agent/foundation/mesh/libp2p/identity.ts';
+import { startImageThread } from '../../../../agent/images/registry/thread/start-image-thread.ts';
 import { digestOf } from '../blobs/content.ts';
 import { ScriptedRegistry, sendBlob } from '../upstream/scripted-registry.ts';
 import { blobsSuite, type FixtureHost } from './blobs.suite.ts';

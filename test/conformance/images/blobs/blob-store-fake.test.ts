@@ -1,6 +1,6 @@
 import { describe } from 'vitest';
-import { FakeBlobStore } from '../../../../agent/images/blobs/blob-store/blob-store-fake.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
+import { FakeBlobStore } from '../../../../agent/images/blobs/blob-store/blob-store-fake.ts';
 import { blobStoreSuite, type OpenedStore } from './blob-store.suite.ts';
 import { MiB } from './content.ts';
 import { diskSpaceSuite } from './disk-space.suite.ts';

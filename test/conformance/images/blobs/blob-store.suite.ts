@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import type { BlobStore, BlobStoreEvent } from '../../../../agent/images/blobs/blob-store/blob-store.ts';
 import { readWhole } from '../../../../agent/images/blobs/blob-store/read-whole.ts';
 import { PieceSet } from '../../../../agent/images/blobs/core/pieces.ts';
-import type { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import { waitFor } from '../../../framework/wait.ts';
 import { bodyOf, chunksOf, cut, digestOf, fill, MiB, randomBytes, readAll, sha256Of } from './content.ts';

@@ -16,11 +16,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
+import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { DiskStore } from '../../../../agent/images/blobs/blob-store/disk-store.ts';
 import { Layout } from '../../../../agent/images/blobs/blob-store/layout.ts';
 import { PieceSet } from '../../../../agent/images/blobs/core/pieces.ts';
-import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
-import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { isDigest } from '../../../../protocol/digest.ts';
 import { bodyOf, cut, digestOf, fill, MiB, randomBytes, readAll } from './content.ts';
 

@@ -1,8 +1,8 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { DiskStore } from '../../../../agent/images/blobs/blob-store/disk-store.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
+import { DiskStore } from '../../../../agent/images/blobs/blob-store/disk-store.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { bodyOf, cut, digestOf, fill, MiB, randomBytes } from './content.ts';
 

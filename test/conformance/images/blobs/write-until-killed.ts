@@ -1,6 +1,6 @@
-import { DiskStore } from '../../../../agent/images/blobs/blob-store/disk-store.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
+import { DiskStore } from '../../../../agent/images/blobs/blob-store/disk-store.ts';
 import { bodyOf, cut, digestOf, MiB, randomBytes } from './content.ts';
 
 /**

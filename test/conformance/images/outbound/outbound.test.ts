@@ -3,10 +3,10 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
+import { systemClock as clock } from '../../../../agent/foundation/lib/system-clock.ts';
 import { FakeBlobStore } from '../../../../agent/images/blobs/blob-store/blob-store-fake.ts';
 import { S3Buckets } from '../../../../agent/images/registry/bucket/s3-buckets.ts';
 import { OutboundClient } from '../../../../agent/images/registry/outbound/outbound-client.ts';
-import { systemClock as clock } from '../../../../agent/foundation/lib/system-clock.ts';
 
 // These are the responses that MinIO and Debian's registry, in test/cluster/images/bucket.test.ts, cannot be made to send.
 

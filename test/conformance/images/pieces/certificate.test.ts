@@ -1,8 +1,8 @@
 import { createPrivateKey, generateKeyPairSync, sign, X509Certificate } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { newIdentity } from '../../../../agent/foundation/mesh/libp2p/identity.ts';
 import { hostOfCertificate, makeCertificate } from '../../../../agent/images/blobs/pieces/certificate.ts';
 import { encode, encodeObjectId, encodeTime, explicit, tags } from '../../../../agent/images/blobs/pieces/der.ts';
-import { newIdentity } from '../../../../agent/foundation/mesh/libp2p/identity.ts';
 
 const NOW_MS = Date.UTC(2030, 0, 1);
 const YEAR_MS = 365 * 24 * 3_600_000;

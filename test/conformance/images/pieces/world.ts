@@ -1,15 +1,15 @@
 import { createHash, randomBytes } from 'node:crypto';
+import type { Clock } from '../../../../agent/foundation/lib/clock.ts';
+import { silentLog } from '../../../../agent/foundation/lib/log.ts';
+import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
+import { TokenBucket } from '../../../../agent/foundation/lib/token-bucket.ts';
+import { type HostIdentity, newIdentity } from '../../../../agent/foundation/mesh/libp2p/identity.ts';
 import type { FetchPiece } from '../../../../agent/images/blobs/blobs.ts';
 import { pieceRange } from '../../../../agent/images/blobs/core/pieces.ts';
 import { BufferPool } from '../../../../agent/images/blobs/pieces/buffer-pool.ts';
 import { type HostCertificate, makeCertificate } from '../../../../agent/images/blobs/pieces/certificate.ts';
 import { PieceClient } from '../../../../agent/images/blobs/pieces/piece-client.ts';
 import { PieceServer } from '../../../../agent/images/blobs/pieces/piece-server.ts';
-import type { Clock } from '../../../../agent/foundation/lib/clock.ts';
-import { silentLog } from '../../../../agent/foundation/lib/log.ts';
-import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
-import { TokenBucket } from '../../../../agent/foundation/lib/token-bucket.ts';
-import { type HostIdentity, newIdentity } from '../../../../agent/foundation/mesh/libp2p/identity.ts';
 import { type Digest, isDigest } from '../../../../protocol/digest.ts';
 import { FakePieceStore } from '../../../framework/piece-store-fake.ts';
 

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import type { BlobStore } from '../../../../agent/images/blobs/blob-store/blob-store.ts';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
+import { compareNames } from '../../../../agent/foundation/lib/core/order.ts';
+import type { BlobStore } from '../../../../agent/images/blobs/blob-store/blob-store.ts';
 import type {
   PutManifest,
   Referrer,
@@ -11,7 +12,6 @@ import type {
 } from '../../../../agent/images/registry/registry-backend.ts';
 import type { RegistryGate } from '../../../../agent/images/registry/registry-gate.ts';
 import type { ListPath, UpstreamList } from '../../../../agent/images/registry/upstream/upstream.ts';
-import { compareNames } from '../../../../agent/foundation/lib/core/order.ts';
 import { type Digest, isDigest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { upstreamOf } from '../../../../protocol/image-reference.ts';

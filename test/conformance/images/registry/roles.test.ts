@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { makeCertificate } from '../../../../agent/images/blobs/pieces/certificate.ts';
 import { newIdentity } from '../../../../agent/foundation/mesh/libp2p/identity.ts';
+import { makeCertificate } from '../../../../agent/images/blobs/pieces/certificate.ts';
 import { errorCode, jsonOf, locationOf, newImage, OCI_MANIFEST, RegistryClient, randomBlob } from './client.ts';
 import { type MemoryWorld, memoryWorld } from './world.ts';
 

@@ -1,7 +1,11 @@
-import { FakeBlobStore } from '../../../../agent/images/blobs/blob-store/blob-store-fake.ts';
-import { createRegistry, type ListenOptions, type Registry } from '../../../../agent/images/registry/server/registry.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { type Log, silentLog } from '../../../../agent/foundation/lib/log.ts';
+import { FakeBlobStore } from '../../../../agent/images/blobs/blob-store/blob-store-fake.ts';
+import {
+  createRegistry,
+  type ListenOptions,
+  type Registry,
+} from '../../../../agent/images/registry/server/registry.ts';
 import { RegistryClient } from './client.ts';
 import { FakeRegistryBackend } from './registry-backend-fake.ts';
 

@@ -3,9 +3,9 @@
 
 import { MessageChannel } from 'node:worker_threads';
 import { afterEach, describe, expect, it } from 'vitest';
+import { type Log, silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { type CallerOptions, callerOf, type MethodOf } from '../../../../agent/images/registry/thread/caller.ts';
 import { serve } from '../../../../agent/images/registry/thread/serve.ts';
-import { type Log, silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import { waitFor } from '../../../framework/wait.ts';

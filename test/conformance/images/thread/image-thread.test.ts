@@ -7,14 +7,14 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { silentLog } from '../../../../agent/foundation/lib/log.ts';
+import { newIdentity } from '../../../../agent/foundation/mesh/libp2p/identity.ts';
 import type { RegistryBackend } from '../../../../agent/images/registry/registry-backend.ts';
 import {
   type ImageThread,
   type ImageThreadOptions,
   startImageThread,
 } from '../../../../agent/images/registry/thread/start-image-thread.ts';
-import { silentLog } from '../../../../agent/foundation/lib/log.ts';
-import { newIdentity } from '../../../../agent/foundation/mesh/libp2p/identity.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import { waitFor } from '../../../framework/wait.ts';

@@ -2,10 +2,10 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { UpstreamAccess } from '../../../../agent/images/blobs/blobs.ts';
-import { UpstreamClient } from '../../../../agent/images/registry/upstream/upstream-client.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
+import type { UpstreamAccess } from '../../../../agent/images/blobs/blobs.ts';
+import { UpstreamClient } from '../../../../agent/images/registry/upstream/upstream-client.ts';
 import { waitFor } from '../../../framework/wait.ts';
 import { digestOf, ScriptedRegistry } from './scripted-registry.ts';
 

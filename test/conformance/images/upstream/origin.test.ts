@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { FetchOrigin } from '../../../../agent/images/blobs/blobs.ts';
-import { pieceCountOf, pieceRange } from '../../../../agent/images/blobs/core/pieces.ts';
-import { OriginFetcher } from '../../../../agent/images/registry/upstream/origin-fetcher.ts';
-import { UpstreamClient } from '../../../../agent/images/registry/upstream/upstream-client.ts';
 import type { Clock } from '../../../../agent/foundation/lib/clock.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
 import { TokenBucket } from '../../../../agent/foundation/lib/token-bucket.ts';
+import type { FetchOrigin } from '../../../../agent/images/blobs/blobs.ts';
+import { pieceCountOf, pieceRange } from '../../../../agent/images/blobs/core/pieces.ts';
+import { OriginFetcher } from '../../../../agent/images/registry/upstream/origin-fetcher.ts';
+import { UpstreamClient } from '../../../../agent/images/registry/upstream/upstream-client.ts';
 import { FakePieceStore } from '../../../framework/piece-store-fake.ts';
 import { waitFor } from '../../../framework/wait.ts';
 import { digestOf, ScriptedRegistry, sendBlob } from './scripted-registry.ts';

@@ -7,7 +7,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type ForwardedLine, octetCounted, syslogMessage } from '../../../../agent/inspection/logs/core/forwarded-line.ts';
+import {
+  type ForwardedLine,
+  octetCounted,
+  syslogMessage,
+} from '../../../../agent/inspection/logs/core/forwarded-line.ts';
 import { NetCollectors } from '../../../../agent/inspection/logs/forwarding/net-collectors.ts';
 import { waitFor } from '../../../framework/wait.ts';
 

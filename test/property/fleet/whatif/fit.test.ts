@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { Bids } from '../../../../agent/fleet/whatif/core/bids.ts';
+import { type Fit, fitOf, type Move, marketOf } from '../../../../agent/fleet/whatif/core/fit.ts';
+import type { LiveHost } from '../../../../agent/fleet/whatif/core/state.ts';
 import { ask } from '../../../../agent/workloads/placement/core/ask.ts';
 import { award, createLedger, type Ledger } from '../../../../agent/workloads/placement/core/ledger.ts';
 import { defaultPortRange } from '../../../../agent/workloads/placement/core/ports.ts';
 import type { Requirement } from '../../../../agent/workloads/placement/core/types.ts';
-import { Bids } from '../../../../agent/fleet/whatif/core/bids.ts';
-import { type Fit, fitOf, type Move, marketOf } from '../../../../agent/fleet/whatif/core/fit.ts';
-import type { LiveHost } from '../../../../agent/fleet/whatif/core/state.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 
 function hostOf(allocatableBytes: number, index: number): LiveHost {

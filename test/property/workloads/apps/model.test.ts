@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { composeOperation } from '../../../../agent/workloads/apps/core/operation-view.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { newWorld, type World } from '../../../framework/model-world.ts';
 

@@ -1,9 +1,15 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import type { PlacedContainer } from '../../../../agent/foundation/hosts/core/placed-container.ts';
 import { type Pace, planReplacements } from '../../../../agent/workloads/apps/core/deploy/replacements.ts';
 import { arrangeSlots, type Slot } from '../../../../agent/workloads/apps/core/deploy/slots.ts';
-import { type Rolling, rescale, resume, revert, startRollout } from '../../../../agent/workloads/apps/core/rollout/rollout.ts';
-import type { PlacedContainer } from '../../../../agent/foundation/hosts/core/placed-container.ts';
+import {
+  type Rolling,
+  rescale,
+  resume,
+  revert,
+  startRollout,
+} from '../../../../agent/workloads/apps/core/rollout/rollout.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
 

@@ -2,7 +2,11 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ask, quote } from '../../../../agent/workloads/placement/core/ask.ts';
 import { Auction } from '../../../../agent/workloads/placement/core/auction.ts';
-import type { AuctionEffect, AuctionOutcome, AwardReply } from '../../../../agent/workloads/placement/core/auction-types.ts';
+import type {
+  AuctionEffect,
+  AuctionOutcome,
+  AwardReply,
+} from '../../../../agent/workloads/placement/core/auction-types.ts';
 import { adopt, award, createLedger, type Ledger, release } from '../../../../agent/workloads/placement/core/ledger.ts';
 import type { Requirement } from '../../../../agent/workloads/placement/core/types.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';

@@ -2,7 +2,14 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ask } from '../../../../agent/workloads/placement/core/ask.ts';
 import { fill } from '../../../../agent/workloads/placement/core/fill.ts';
-import { adopt, award, createLedger, free, totals, victimsOf } from '../../../../agent/workloads/placement/core/ledger.ts';
+import {
+  adopt,
+  award,
+  createLedger,
+  free,
+  totals,
+  victimsOf,
+} from '../../../../agent/workloads/placement/core/ledger.ts';
 import type { Displaceable } from '../../../../agent/workloads/placement/core/victims.ts';
 import { outranks, type Priority, priorities } from '../../../../protocol/priority.ts';
 import { awardOf, container, facts, offer, requirement } from '../../../unit/workloads/placement/fixtures.ts';

@@ -1,6 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { deadlineOf, isCalling, type ManagedContainer, newContainer } from '../../../../agent/workloads/runtime/core/container.ts';
+import {
+  deadlineOf,
+  isCalling,
+  type ManagedContainer,
+  newContainer,
+} from '../../../../agent/workloads/runtime/core/container.ts';
 import type { ContainerEvent, Effect } from '../../../../agent/workloads/runtime/core/messages.ts';
 import { report } from '../../../../agent/workloads/runtime/core/report.ts';
 import { step } from '../../../../agent/workloads/runtime/core/step.ts';

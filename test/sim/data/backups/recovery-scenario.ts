@@ -1,7 +1,8 @@
 import { vi } from 'vitest';
+import { assemble } from '../../../../agent/daemon/assemble.ts';
+import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import { resticError } from '../../../../agent/data/backups/offsite/core/restic-errors.ts';
 import { readOffsiteBackup, recoverMesh } from '../../../../agent/data/backups/recovery/read-offsite-backup.ts';
-import { assemble } from '../../../../agent/daemon/assemble.ts';
 import { memberRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { encodeJson } from '../../../../agent/foundation/mesh/codec/json.ts';
 import { replaceRecords, storedRecords } from '../../../../agent/foundation/mesh/mesh-disk.ts';

@@ -4,10 +4,10 @@ import type { Actor } from '../../../../agent/foundation/catalog/core/permission
 import { subnetRecords } from '../../../../agent/foundation/hosts/records.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { lossOf } from '../../fleet/whatif/scenario.ts';
 import { begin, deployed, deployOf, MiB, onEngines, onMesh } from '../../framework/agent-scenario.ts';
 import { push, testImage } from '../../images/registry/image-scenario.ts';
 import { data, onData, onlyReplica, replicasOf, volumesOf } from '../../storage/volumes/scenario.ts';
-import { lossOf } from '../../fleet/whatif/scenario.ts';
 import { putTarget, repository } from './offsite-scenario.ts';
 import { backUp, join, onRestored, restoredAgent, signal } from './recovery-scenario.ts';
 

@@ -1,17 +1,17 @@
 import { expect, it } from 'vitest';
+import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import { rejoinedRecords } from '../../../../agent/data/backups/core/rejoined-records.ts';
 import { restoredRecords } from '../../../../agent/data/backups/core/restored-records.ts';
 import { readBackup } from '../../../../agent/data/backups/read-backup.ts';
-import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import { memberRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { encodeJson } from '../../../../agent/foundation/mesh/codec/json.ts';
 import { replaceRecords, storedRecords } from '../../../../agent/foundation/mesh/mesh-disk.ts';
 import type { BackupOptions } from '../../../../protocol/schemas/data/backup.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { addAnn, enrol, tryCode } from '../../foundation/users/enrol.ts';
 import { deployed, deployOf, onEngines, onMesh, scaleOf, settledAt } from '../../framework/agent-scenario.ts';
 import { pulling, push, testImage } from '../../images/registry/image-scenario.ts';
-import { addAnn, enrol, tryCode } from '../../foundation/users/enrol.ts';
 import { data, dockerVolumes, onData, onlyReplica, otherThan, replicasOf } from '../../storage/volumes/scenario.ts';
 
 /** h1 and h2 are the old mesh, and h3 is the fresh host. */

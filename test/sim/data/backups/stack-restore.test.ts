@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { OperationId } from '../../../../protocol/ids.ts';
-import { filesOf, services } from '../forks/fork-scenario.ts';
 import { context } from '../../stacks/deploys/stack-scenario.ts';
+import { filesOf, services } from '../forks/fork-scenario.ts';
 import { withBackups } from './stack-scenario.ts';
 
 const developerOf = (team: string) => ({

@@ -2,8 +2,8 @@ import { expect } from 'vitest';
 import type { PlanContext } from '../../../../agent/workloads/apps/api.ts';
 import type { DrillRequest } from '../../../../protocol/schemas/data/drill.ts';
 import type { StackBackupRequest } from '../../../../protocol/schemas/data/stack-backup.ts';
-import { filesOf, type Shop, withShop } from '../forks/fork-scenario.ts';
 import { context } from '../../stacks/deploys/stack-scenario.ts';
+import { filesOf, type Shop, withShop } from '../forks/fork-scenario.ts';
 import { putTarget } from './offsite-scenario.ts';
 
 function backupsOf(shop: Shop) {

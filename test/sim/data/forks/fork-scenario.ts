@@ -1,17 +1,17 @@
 import { expect } from 'vitest';
-import type { PlanContext } from '../../../../agent/workloads/apps/api.ts';
-import type { KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import type { ForkOptions } from '../../../../agent/data/forks/api.ts';
+import type { KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import { NameResolver } from '../../../../agent/traffic/network/core/name-resolver.ts';
+import type { PlanContext } from '../../../../agent/workloads/apps/api.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { isStackOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { databaseImages } from '../../../framework/linked-containers.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { onMesh } from '../../framework/agent-scenario.ts';
-import { linksOn } from '../links/link-scenario.ts';
 import { context, stackOn } from '../../stacks/deploys/stack-scenario.ts';
+import { linksOn } from '../links/link-scenario.ts';
 // It is loaded on demand, which would take real time while the virtual clock runs.
 import '../../../../agent/data/forks/plan-fork.ts';
 

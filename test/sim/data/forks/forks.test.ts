@@ -1,12 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
+import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
 import { CommandRunner } from '../../../../agent/foundation/catalog/command-runner.ts';
 import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
 import type { KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
-import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
-import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import { stackRecords } from '../../../../agent/stacks/deploys/records.ts';
+import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { databaseImages } from '../../../framework/linked-containers.ts';
+import { asAdmin } from '../../fleet/whatif/scenario.ts';
 import { push as pushImage, testImage } from '../../images/registry/image-scenario.ts';
 import { composeOf, withPreviews } from '../previews/preview-scenario.ts';
-import { asAdmin } from '../../fleet/whatif/scenario.ts';
 import { linksOn } from './link-scenario.ts';
 
 const preview = 'shop-pr-1';

@@ -1,6 +1,6 @@
-import type { KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import type { CommitStatus, PullRequest } from '../../../../agent/data/previews/core/pull-request.ts';
+import type { KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import type { PreviewsChange } from '../../../../protocol/schemas/data/preview.ts';
 import type { MemoryMesh, MemoryMeshOptions } from '../../../framework/memory-mesh.ts';
 import { onMesh } from '../../framework/agent-scenario.ts';

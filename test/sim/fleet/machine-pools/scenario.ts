@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { afterAll, expect } from 'vitest';
-import { memberRecords, tokenRecords } from '../../../../agent/foundation/hosts/records.ts';
 import type { FakeMachine } from '../../../../agent/fleet/machine-pools/pool-driver-fake.ts';
 import { STEWARD_KEY } from '../../../../agent/fleet/machine-pools/records.ts';
+import { memberRecords, tokenRecords } from '../../../../agent/foundation/hosts/records.ts';
 import type { MachinePoolRequest } from '../../../../protocol/schemas/fleet/machine-pool.ts';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
 

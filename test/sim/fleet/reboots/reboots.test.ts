@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { OperationId } from '../../../../protocol/ids.ts';
-import type { RebootOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { RebootRequest } from '../../../../protocol/schemas/fleet/reboot.ts';
+import type { RebootOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onEngines, onMesh, seeds, settledAt } from '../../framework/agent-scenario.ts';

@@ -1,6 +1,10 @@
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { type ReleaseManifest, releaseLimits, type UpgradeRequest } from '../../../../protocol/schemas/fleet/release.ts';
+import {
+  type ReleaseManifest,
+  releaseLimits,
+  type UpgradeRequest,
+} from '../../../../protocol/schemas/fleet/release.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { releaseSigner } from '../../../framework/release-signer.ts';
 import { begin, deployed, deployOf, onMesh, settledAt } from '../../framework/agent-scenario.ts';

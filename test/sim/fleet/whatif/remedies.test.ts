@@ -3,8 +3,8 @@ import type { LossFinding, WhatIf } from '../../../../protocol/schemas/fleet/wha
 import { databaseImages } from '../../../framework/linked-containers.ts';
 import { composeOf, startStackCli } from '../../../framework/stack-cli.ts';
 import { putTarget } from '../../data/backups/offsite-scenario.ts';
-import { deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 import { linksOn } from '../../data/links/link-scenario.ts';
+import { deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 import { asAdmin, lossOf } from './scenario.ts';
 
 const { mesh, cli, fails, json, pushImage } = await startStackCli(3);

@@ -1,8 +1,8 @@
 import { assemble } from '../../../../agent/daemon/assemble.ts';
+import { recordCall } from '../../../../agent/fleet/workers/uplink-calls.ts';
 import type { Transport } from '../../../../agent/foundation/mesh/transport.ts';
 import { bidCodec } from '../../../../agent/workloads/placement/auction-codec.ts';
 import type { Offer } from '../../../../agent/workloads/placement/core/types.ts';
-import { recordCall } from '../../../../agent/fleet/workers/uplink-calls.ts';
 import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
 import type { AgentBuild, MemoryMesh } from '../../../framework/memory-mesh.ts';
 

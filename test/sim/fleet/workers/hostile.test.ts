@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { appRecords } from '../../../../agent/workloads/apps/records.ts';
 import { eventRecords, surplusEventRecords } from '../../../../agent/foundation/events/records.ts';
 import {
   assignmentRecords,
@@ -8,6 +7,7 @@ import {
   supportedFeatureRecords,
 } from '../../../../agent/foundation/hosts/records.ts';
 import { defineCall, noBody } from '../../../../agent/foundation/mesh/define-call.ts';
+import { appRecords } from '../../../../agent/workloads/apps/records.ts';
 import { secretVersionRecords } from '../../../../agent/workloads/secrets/records.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { calls } from '../../../../protocol/messages/calls.ts';

@@ -1,12 +1,12 @@
 import Type from 'typebox';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { recordCall, writeCall } from '../../../../agent/fleet/workers/uplink-calls.ts';
 import { hostIntentRecords, supportedFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { joinReplyCodec, joinRequestCodec } from '../../../../agent/foundation/mesh/codec/join.ts';
 import { defineCall, defineStream, type Method } from '../../../../agent/foundation/mesh/define-call.ts';
 import { FakeIdentity } from '../../../../agent/foundation/mesh/identity-fake.ts';
 import { signedBytes } from '../../../../agent/foundation/mesh/mesh-service.ts';
 import { secretVersionRecords } from '../../../../agent/workloads/secrets/records.ts';
-import { recordCall, writeCall } from '../../../../agent/fleet/workers/uplink-calls.ts';
 import { FEATURES } from '../../../../protocol/features.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { parseJoinToken } from '../../../../protocol/token.ts';

@@ -1,15 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { restoreRecord } from '../../../../agent/workloads/apps/records.ts';
+import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import { restoredRecords, valuesOf } from '../../../../agent/data/backups/core/restored-records.ts';
 import { listBackups, readManifest } from '../../../../agent/data/backups/offsite/manifests.ts';
 import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
 import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
-import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import { memberRecords, tokenRecords } from '../../../../agent/foundation/hosts/records.ts';
-import { refuseOwnHost } from '../../../../agent/tenancy/teams/core/own-hosts.ts';
 import { copiesOf, copyWrite, currentCopy } from '../../../../agent/storage/volumes/core/copies.ts';
 import { stepStream } from '../../../../agent/storage/volumes/workers/step-client.ts';
 import { offerCall, reportCall } from '../../../../agent/storage/volumes/workers/worker-calls.ts';
+import { refuseOwnHost } from '../../../../agent/tenancy/teams/core/own-hosts.ts';
+import { restoreRecord } from '../../../../agent/workloads/apps/records.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';

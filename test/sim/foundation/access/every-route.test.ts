@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
 import { createApi } from '../../../../agent/daemon/api.ts';
 import { commandTable, type Platform } from '../../../../agent/daemon/modules.ts';
+import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
 import type { Api } from '../../../../agent/foundation/http/typed.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { appRecords, versionRecords } from '../../../../agent/workloads/apps/records.ts';
 import { operationRecords } from '../../../../agent/foundation/catalog/records.ts';
 import { eventRecords } from '../../../../agent/foundation/events/records.ts';
 import { clusterRecords, hostIntentRecords, tokenRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { encodeJson } from '../../../../agent/foundation/mesh/codec/json.ts';
 import type { CatalogRecord, Hlc } from '../../../../agent/foundation/mesh/core/records/record.ts';
+import { appRecords, versionRecords } from '../../../../agent/workloads/apps/records.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, deployOf, onMesh, settledAt } from '../../framework/agent-scenario.ts';

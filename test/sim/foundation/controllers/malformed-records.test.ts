@@ -1,16 +1,16 @@
 import Value from 'typebox/value';
 import { it, onTestFinished } from 'vitest';
-import type { AnyRecordKind, KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import { recordKinds } from '../../../../agent/daemon/modules.ts';
+import type { AnyRecordKind, KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import { hashHex } from '../../../../agent/foundation/lib/core/hash.ts';
 import { newCatalog } from '../../../../agent/foundation/mesh/core/records/catalog.ts';
 import { draft } from '../../../../agent/foundation/mesh/core/records/draft.ts';
 import { isKey } from '../../../../agent/foundation/mesh/core/records/keys.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { deployed, deployOf } from '../../framework/agent-scenario.ts';
 import { VICTIM } from '../access/api-scenario.ts';
 import { FuzzedMesh } from '../access/fuzzed-mesh.ts';
 import { mutationsOf, validValue } from '../access/mutations.ts';
-import { deployed, deployOf } from '../../framework/agent-scenario.ts';
 
 // Writes records as a faulty member could: some that break their schema, and some that fit it but make no sense.
 

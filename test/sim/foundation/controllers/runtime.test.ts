@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LocalCatalog } from '../../../../agent/foundation/catalog/local-catalog.ts';
 import { eventRecords } from '../../../../agent/foundation/events/records.ts';
-import { FuzzedMesh } from '../access/fuzzed-mesh.ts';
 import { begin, deployed, deployOf, MiB, onMesh, scaleOf } from '../../framework/agent-scenario.ts';
+import { FuzzedMesh } from '../access/fuzzed-mesh.ts';
 
 it('survives an exception in each controller in turn, and reports it after a minute', async () => {
   const fuzzed = new FuzzedMesh();

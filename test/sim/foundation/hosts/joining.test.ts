@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest';
-import { activeFeatureRecords, memberRecords, networkSettingsRecord } from '../../../../agent/foundation/hosts/records.ts';
+import {
+  activeFeatureRecords,
+  memberRecords,
+  networkSettingsRecord,
+} from '../../../../agent/foundation/hosts/records.ts';
 import { joinReplyCodec, joinRequestCodec } from '../../../../agent/foundation/mesh/codec/join.ts';
 import { FakeIdentity } from '../../../../agent/foundation/mesh/identity-fake.ts';
 import type { HostId } from '../../../../protocol/ids.ts';

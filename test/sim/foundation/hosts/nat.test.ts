@@ -1,11 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { assemble } from '../../../../agent/daemon/assemble.ts';
-import { dnsHosts } from '../../../../agent/traffic/dns/dns-hosts.ts';
 import { eventRecords } from '../../../../agent/foundation/events/records.ts';
 import { MeshView } from '../../../../agent/foundation/hosts/mesh-view.ts';
-import { activeFeatureRecords, reachabilityRecords, supportedFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
+import {
+  activeFeatureRecords,
+  reachabilityRecords,
+  supportedFeatureRecords,
+} from '../../../../agent/foundation/hosts/records.ts';
 import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
 import type { FakeSite } from '../../../../agent/foundation/mesh/nat-fake.ts';
+import { dnsHosts } from '../../../../agent/traffic/dns/dns-hosts.ts';
 import { NAT_TRAVERSAL } from '../../../../protocol/features.ts';
 import type { CreatedToken } from '../../../../protocol/schemas/foundation/join-token.ts';
 import { shortIdOf } from '../../../../protocol/schemas/traffic/nat-paths.ts';

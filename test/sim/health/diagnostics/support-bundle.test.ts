@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
-import { clientBundle } from '../../../../agent/health/diagnostics/client-bundle.ts';
 import { toArchiveFile } from '../../../../agent/foundation/lib/archive-file.ts';
+import { clientBundle } from '../../../../agent/health/diagnostics/client-bundle.ts';
 import { MiB, onMesh } from '../../framework/agent-scenario.ts';
 
 const tar = (input: Buffer, ...args: string[]) => execFileSync('tar', ['-zf', '-', ...args], { input }).toString();

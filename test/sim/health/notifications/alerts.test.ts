@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
 import { createApi } from '../../../../agent/daemon/api.ts';
 import { assemble } from '../../../../agent/daemon/assemble.ts';
+import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { FakeDiskMeter } from '../../../../agent/workloads/runtime/disk-guard/disk-meter-fake.ts';
 import type { AlertThresholds } from '../../../../protocol/schemas/health/alert.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
 import { createApi } from '../../../../agent/daemon/api.ts';
+import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import type { WebhookRequest } from '../../../../agent/health/notifications/post-webhook.ts';
 import { channelRecords, smtpRecord } from '../../../../agent/health/notifications/records.ts';

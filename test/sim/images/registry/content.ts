@@ -1,5 +1,5 @@
-import { pieceCountOf, pieceRange } from '../../../../agent/images/blobs/core/pieces.ts';
 import { hashHex } from '../../../../agent/foundation/lib/core/hash.ts';
+import { pieceCountOf, pieceRange } from '../../../../agent/images/blobs/core/pieces.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 
 /** A simulated blob that has hashes but no data. */

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
-import { BlobPeers } from '../../../../agent/images/blobs/blob-peers.ts';
 import { LocalCatalog } from '../../../../agent/foundation/catalog/local-catalog.ts';
 import { FakeStore } from '../../../../agent/foundation/mesh/store-fake.ts';
+import { BlobPeers } from '../../../../agent/images/blobs/blob-peers.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { onMesh } from '../../framework/agent-scenario.ts';

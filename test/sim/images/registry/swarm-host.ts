@@ -1,3 +1,5 @@
+import { stewardOf } from '../../../../agent/foundation/mesh/core/rendezvous.ts';
+import type { PieceProof, SwarmMessage } from '../../../../agent/foundation/mesh/core/swarm-messages.ts';
 import { PieceSet } from '../../../../agent/images/blobs/core/pieces.ts';
 import type {
   FetchResult,
@@ -9,8 +11,6 @@ import type {
 import { peerLimits, REJOIN_MS } from '../../../../agent/images/blobs/core/swarm/limits.ts';
 import { createPeer, type PeerState, stepPeer } from '../../../../agent/images/blobs/core/swarm/peer.ts';
 import { createTracker, stepTracker, type TrackerState } from '../../../../agent/images/blobs/core/swarm/tracker.ts';
-import { stewardOf } from '../../../../agent/foundation/mesh/core/rendezvous.ts';
-import type { PieceProof, SwarmMessage } from '../../../../agent/foundation/mesh/core/swarm-messages.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { invariant } from '../../framework/invariants.ts';
 import type { Rng } from '../../framework/rng.ts';

@@ -1,8 +1,8 @@
+import { DueQueue } from '../../../../agent/foundation/lib/due-queue.ts';
+import type { SwarmMessage } from '../../../../agent/foundation/mesh/core/swarm-messages.ts';
 import { Distance } from '../../../../agent/images/blobs/core/swarm/distance.ts';
 import type { FetchResult } from '../../../../agent/images/blobs/core/swarm/events.ts';
 import { SWARM_TICK_MS } from '../../../../agent/images/blobs/core/swarm/limits.ts';
-import { DueQueue } from '../../../../agent/foundation/lib/due-queue.ts';
-import type { SwarmMessage } from '../../../../agent/foundation/mesh/core/swarm-messages.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { invariant } from '../../framework/invariants.ts';
 import { forkRng, makeRng, type Rng } from '../../framework/rng.ts';

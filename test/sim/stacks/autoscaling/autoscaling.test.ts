@@ -2,7 +2,16 @@ import { describe, expect, it } from 'vitest';
 import type { AutoscalePolicy } from '../../../../protocol/schemas/stacks/autoscale.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { begin, deployed, deployOf, MiB, onEngines, onMesh, scaleOf, settledAt } from '../../framework/agent-scenario.ts';
+import {
+  begin,
+  deployed,
+  deployOf,
+  MiB,
+  onEngines,
+  onMesh,
+  scaleOf,
+  settledAt,
+} from '../../framework/agent-scenario.ts';
 
 const three = { hosts: 3, latencyMs: 2 };
 const web = { group: 'team', app: 'web', cluster: 'default' };

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { queueKey } from '../../../../agent/stacks/builds/records.ts';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
+import { queueKey } from '../../../../agent/stacks/builds/records.ts';
 import { reportRows } from '../../../../agent/tenancy/quotas/core/report.ts';
 import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
 import type { BuildDefinitionSpec } from '../../../../protocol/schemas/stacks/build-definition.ts';

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { FakeRepository } from '../../../../agent/stacks/builds/source/git-fake.ts';
-import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import { stackRecords } from '../../../../agent/stacks/deploys/records.ts';
+import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackRequest } from '../../../../protocol/schemas/stacks/git-stack-requests.ts';

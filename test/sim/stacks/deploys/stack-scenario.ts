@@ -1,6 +1,6 @@
-import type { RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { OverrideSelector } from '../../../../protocol/schemas/stacks/stack-review.ts';
+import type { RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, onMesh } from '../../framework/agent-scenario.ts';
 

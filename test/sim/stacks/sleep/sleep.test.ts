@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { deployed, deployOf, onEngines, onMesh, scaleOf, settledAt } from '../../framework/agent-scenario.ts';
 import { composeOf, withPreviews } from '../../data/previews/preview-scenario.ts';
+import { deployed, deployOf, onEngines, onMesh, scaleOf, settledAt } from '../../framework/agent-scenario.ts';
 
 const three = { hosts: 3, latencyMs: 2 };
 const web = { group: 'team', app: 'web' };

@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import { deployed, deployOf, seeds } from '../../framework/agent-scenario.ts';
 import { linksOn } from '../../data/links/link-scenario.ts';
+import { deployed, deployOf, seeds } from '../../framework/agent-scenario.ts';
 import { context, stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { data, dockerVolumes, onlyReplica, powerOff } from '../volumes/scenario.ts';
 import { type Shop, services, take, withShop, withSnapshot } from './stack-scenario.ts';

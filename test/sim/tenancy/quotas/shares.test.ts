@@ -1,6 +1,6 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
-import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
 import { retentionRules } from '../../../../agent/daemon/modules.ts';
+import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
 import { pools } from '../../../../agent/tenancy/quotas/shares/core/pools.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
+import { outsidePauseRecord } from '../../../../agent/foundation/hosts/records.ts';
 import { challengeAtProvider } from '../../../../agent/traffic/dns/providers/core/challenge-at-provider.ts';
 import { ProviderError } from '../../../../agent/traffic/dns/providers/dns-provider.ts';
 import { dnsChallengeRecords, dnsZoneRecords } from '../../../../agent/traffic/dns/records.ts';
-import { outsidePauseRecord } from '../../../../agent/foundation/hosts/records.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { startStackCli } from '../../../framework/stack-cli.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { dnsChallengeRecords } from '../../../../agent/traffic/dns/records.ts';
-import type { DnsZone } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import type { WhatIf } from '../../../../protocol/schemas/fleet/whatif.ts';
+import type { DnsZone } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import { startStackCli } from '../../../framework/stack-cli.ts';
 
 // The tests follow one zone from its creation to its removal.

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { FloatingAddresses } from '../../../../protocol/schemas/traffic/floating.ts';
 import type { WhatIf } from '../../../../protocol/schemas/fleet/whatif.ts';
+import type { FloatingAddresses } from '../../../../protocol/schemas/traffic/floating.ts';
 import { startStackCli } from '../../../framework/stack-cli.ts';
 
 const { mesh, cli, fails, json } = await startStackCli(3);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { x509Signer } from '../../../../agent/traffic/certificates/x509-signer.ts';
 import { routeRequest } from '../../../../agent/cli/parse/route.ts';
 import { assemble, type Services } from '../../../../agent/daemon/assemble.ts';
 import { supportedFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
+import { x509Signer } from '../../../../agent/traffic/certificates/x509-signer.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { RouteRecord, RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { RouteRecord, RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import { chainWith } from '../../../framework/certificate-chain.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onEngines, onMesh, scaleOf } from '../../framework/agent-scenario.ts';

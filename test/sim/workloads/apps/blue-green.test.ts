@@ -1,8 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import type { RolloutAction } from '../../../../protocol/schemas/workloads/app.ts';
 import type { AppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { RolloutAction } from '../../../../protocol/schemas/workloads/app.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { begin, deployed, deployOf, drain, onEngines, onMesh, seeds, settledAt } from '../../framework/agent-scenario.ts';
+import {
+  begin,
+  deployed,
+  deployOf,
+  drain,
+  onEngines,
+  onMesh,
+  seeds,
+  settledAt,
+} from '../../framework/agent-scenario.ts';
 
 const REPLICAS = 5;
 const five = { hosts: 5, latencyMs: 2 };

@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { fileRecords } from '../../../../agent/workloads/apps/records.ts';
 import type { Store } from '../../../../agent/foundation/mesh/store.ts';
+import { fileRecords } from '../../../../agent/workloads/apps/records.ts';
 import type { ContainerId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';

@@ -5,6 +5,7 @@ import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { lossOf, on } from '../../fleet/whatif/scenario.ts';
 import {
   begin,
   deployed,
@@ -19,7 +20,6 @@ import {
 } from '../../framework/agent-scenario.ts';
 import { powerOff, reached, runOf, runsOn, starts } from '../../inspection/jobs/job-scenario.ts';
 import { stackOn } from '../../stacks/deploys/stack-scenario.ts';
-import { lossOf, on } from '../../fleet/whatif/scenario.ts';
 
 /** Each host has 1,024 MiB. */
 const sized = (app: string, priority: Priority, replicas: number, sizeMiB: number, spec: Partial<VersionSpec> = {}) =>

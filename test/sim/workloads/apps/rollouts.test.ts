@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { RolloutAction } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { AppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { RolloutAction } from '../../../../protocol/schemas/workloads/app.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, MiB, onEngines, onMesh, seeds, settledAt } from '../../framework/agent-scenario.ts';

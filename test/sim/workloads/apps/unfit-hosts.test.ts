@@ -4,7 +4,14 @@ import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { AppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, MiB, onEngines, onMesh, planOf } from '../../framework/agent-scenario.ts';
-import { asAdmin, descriptorOf, MANIFEST_TYPE, namedBy, push, putUpstream } from '../../images/registry/image-scenario.ts';
+import {
+  asAdmin,
+  descriptorOf,
+  MANIFEST_TYPE,
+  namedBy,
+  push,
+  putUpstream,
+} from '../../images/registry/image-scenario.ts';
 
 // Placement routes around hosts that cannot run a version, and names the real cause.
 

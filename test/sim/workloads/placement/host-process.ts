@@ -1,8 +1,18 @@
 import { assertNever, type Context } from '../../../../agent/foundation/lib/core/context.ts';
 import { ask, type HostFacts } from '../../../../agent/workloads/placement/core/ask.ts';
 import { Auction } from '../../../../agent/workloads/placement/core/auction.ts';
-import type { AuctionEffect, AuctionOutcome, AuctionSetup } from '../../../../agent/workloads/placement/core/auction-types.ts';
-import { type AwardResult, award, expire, type Ledger, release } from '../../../../agent/workloads/placement/core/ledger.ts';
+import type {
+  AuctionEffect,
+  AuctionOutcome,
+  AuctionSetup,
+} from '../../../../agent/workloads/placement/core/auction-types.ts';
+import {
+  type AwardResult,
+  award,
+  expire,
+  type Ledger,
+  release,
+} from '../../../../agent/workloads/placement/core/ledger.ts';
 import type { Ask, Award, Bid } from '../../../../agent/workloads/placement/core/types.ts';
 import type { HostId, ReservationId } from '../../../../protocol/ids.ts';
 import type { Process } from '../../framework/world.ts';

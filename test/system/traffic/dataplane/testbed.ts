@@ -2,7 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { byId } from '../../../../agent/traffic/network/core/network-model.ts';
-import type { NetworkContainer, NetworkService, NetworkState } from '../../../../agent/traffic/network/core/network-state.ts';
+import type {
+  NetworkContainer,
+  NetworkService,
+  NetworkState,
+} from '../../../../agent/traffic/network/core/network-state.ts';
 import { SocketDataplane } from '../../../../agent/traffic/network/socket-dataplane.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 import { waitFor } from '../../../framework/wait.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { inheritedPolicies, withInherited } from '../../../../agent/traffic/ingress/core/inherited-policies.ts';
 import { previewNameOf, previewNetworkOf } from '../../../../agent/stacks/deploys/core/preview-names.ts';
 import { previewRoutes } from '../../../../agent/stacks/deploys/core/preview-routes.ts';
+import { inheritedPolicies, withInherited } from '../../../../agent/traffic/ingress/core/inherited-policies.ts';
 import { isName } from '../../../../protocol/names.ts';
+import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import { defaultRouteOptions, type RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
-import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
 
 const route = (fields: Partial<RouteRecord> = {}, policies: RoutePolicy[] = [], stripPrefix = false): RouteRecord => ({
   id: '',

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { restoredRecords } from '../../../../agent/data/backups/core/restored-records.ts';
 import { recordKinds } from '../../../../agent/daemon/modules.ts';
+import { restoredRecords } from '../../../../agent/data/backups/core/restored-records.ts';
 import { type MachineFacts, nextStep } from '../../../../agent/fleet/machine-pools/core/next-step.ts';
 import { type Demand, planGrowth } from '../../../../agent/fleet/machine-pools/core/plan-growth.ts';
 import { refuseVariables } from '../../../../agent/fleet/machine-pools/core/pools.ts';
@@ -12,8 +12,8 @@ import { reportRows } from '../../../../agent/tenancy/quotas/core/report.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { parseCredentials } from '../../../../protocol/pool-credentials.ts';
-import type { Capacity } from '../../../../protocol/schemas/foundation/host.ts';
 import type { MachineRecord } from '../../../../protocol/schemas/fleet/machine-pool.ts';
+import type { Capacity } from '../../../../protocol/schemas/foundation/host.ts';
 
 const machines = fc
   .record(

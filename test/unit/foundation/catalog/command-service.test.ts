@@ -1,15 +1,15 @@
 import { Check } from 'typebox/value';
 import { describe, expect, it } from 'vitest';
-import { groupRecords } from '../../../../agent/workloads/apps/records.ts';
+import { commandTable } from '../../../../agent/daemon/modules.ts';
 import { CommandService } from '../../../../agent/foundation/catalog/command-service.ts';
 import type { KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import { retrySlotRecords } from '../../../../agent/foundation/catalog/records.ts';
 import { CommandRequest } from '../../../../agent/foundation/catalog/request.ts';
 import { Steward } from '../../../../agent/foundation/catalog/steward.ts';
-import { commandTable } from '../../../../agent/daemon/modules.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { decodeJson, encodeJson } from '../../../../agent/foundation/mesh/codec/json.ts';
 import { HISTORY_PREFIX } from '../../../../agent/foundation/mesh/core/records/keys.ts';
+import { groupRecords } from '../../../../agent/workloads/apps/records.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { groupRecords } from '../../../../agent/workloads/apps/records.ts';
 import type { KeyPrefix, RecordKey } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import { idempotencyRecords } from '../../../../agent/foundation/catalog/records.ts';
 import { evictionRecords } from '../../../../agent/foundation/hosts/records.ts';
+import { groupRecords } from '../../../../agent/workloads/apps/records.ts';
 import { CatalogMember, hostIdOf } from '../../../framework/catalog-member.ts';
 
 const group = { name: 'team', createdAt: '2030-01-01T00:00:00Z' };

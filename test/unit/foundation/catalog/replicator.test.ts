@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { groupRecords } from '../../../../agent/workloads/apps/records.ts';
 import { type CommitOptions, Replicator } from '../../../../agent/foundation/catalog/replicator.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
+import { groupRecords } from '../../../../agent/workloads/apps/records.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';

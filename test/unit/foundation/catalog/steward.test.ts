@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { appRecords, groupRecords } from '../../../../agent/workloads/apps/records.ts';
+import { commandTable } from '../../../../agent/daemon/modules.ts';
 import { operationRecords, retrySlotRecords } from '../../../../agent/foundation/catalog/records.ts';
 import type { CommitOptions } from '../../../../agent/foundation/catalog/replicator.ts';
 import type { CommandRequest } from '../../../../agent/foundation/catalog/request.ts';
 import { Steward } from '../../../../agent/foundation/catalog/steward.ts';
-import { commandTable } from '../../../../agent/daemon/modules.ts';
 import { memberRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { tagRecords } from '../../../../agent/images/registry/records.ts';
+import { appRecords, groupRecords } from '../../../../agent/workloads/apps/records.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { CatalogMember, hostIdOf } from '../../../framework/catalog-member.ts';

@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { detectNat, isLoss, mayBeTranslated, type NatReport } from '../../../../agent/foundation/hosts/core/detect-nat.ts';
+import {
+  detectNat,
+  isLoss,
+  mayBeTranslated,
+  type NatReport,
+} from '../../../../agent/foundation/hosts/core/detect-nat.ts';
 import { directAddresses, publicAddresses } from '../../../../agent/foundation/hosts/core/host-addresses.ts';
 import { globalIpv6 } from '../../../../agent/foundation/mesh/libp2p/addresses.ts';
 import type { HostId } from '../../../../protocol/ids.ts';

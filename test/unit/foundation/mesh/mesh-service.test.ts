@@ -1,5 +1,4 @@
 import { describe, expect, it, vi } from 'vitest';
-import { groupRecords } from '../../../../agent/workloads/apps/records.ts';
 import { retentionRules } from '../../../../agent/daemon/modules.ts';
 import { eventRecords } from '../../../../agent/foundation/events/records.ts';
 import { evictionRecords, memberRecords } from '../../../../agent/foundation/hosts/records.ts';
@@ -15,6 +14,7 @@ import { loadMesh, storeRecords } from '../../../../agent/foundation/mesh/mesh-d
 import { type MeshListener, MeshService } from '../../../../agent/foundation/mesh/mesh-service.ts';
 import { FakeStore } from '../../../../agent/foundation/mesh/store-fake.ts';
 import { FakeNetwork } from '../../../../agent/foundation/mesh/transport-fake.ts';
+import { groupRecords } from '../../../../agent/workloads/apps/records.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import { type HostId, newId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';

@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { ALL_BUCKETS, LEAF_BUCKETS, leafOf, UPPER_BUCKETS } from '../../../../agent/foundation/mesh/core/records/hash-tree.ts';
+import {
+  ALL_BUCKETS,
+  LEAF_BUCKETS,
+  leafOf,
+  UPPER_BUCKETS,
+} from '../../../../agent/foundation/mesh/core/records/hash-tree.ts';
 import type { Hlc } from '../../../../agent/foundation/mesh/core/records/record.ts';
 import { syncStep } from '../../../../agent/foundation/mesh/core/sync/sync.ts';
 import { syncLimits } from '../../../../agent/foundation/mesh/core/sync/sync-limits.ts';

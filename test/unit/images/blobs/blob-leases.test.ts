@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { BlobLeases } from '../../../../agent/images/blobs/replication/blob-leases.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
+import { BlobLeases } from '../../../../agent/images/blobs/replication/blob-leases.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 
 const MINUTE_MS = 60_000;

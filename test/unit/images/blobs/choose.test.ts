@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { PieceSet } from '../../../../agent/images/blobs/core/pieces.ts';
-import { type Candidate, chooseCandidate, choosePiece, isOverdue } from '../../../../agent/images/blobs/core/swarm/choose.ts';
+import {
+  type Candidate,
+  chooseCandidate,
+  choosePiece,
+  isOverdue,
+} from '../../../../agent/images/blobs/core/swarm/choose.ts';
 import { TransferTimes } from '../../../../agent/images/blobs/core/swarm/transfer-times.ts';
 import { makeRng } from '../../../sim/framework/rng.ts';
 

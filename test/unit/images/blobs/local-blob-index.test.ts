@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { announceCall } from '../../../../agent/images/blobs/blob-calls.ts';
-import { LocalBlobIndex } from '../../../../agent/images/blobs/replication/local-blob-index.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { ControllerRuntime } from '../../../../agent/foundation/lib/controllers/controller-runtime.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import type { RequestOf } from '../../../../agent/foundation/mesh/define-call.ts';
+import type { announceCall } from '../../../../agent/images/blobs/blob-calls.ts';
+import { LocalBlobIndex } from '../../../../agent/images/blobs/replication/local-blob-index.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';

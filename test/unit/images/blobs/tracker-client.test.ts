@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
+import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import type { BlobPeers } from '../../../../agent/images/blobs/blob-peers.ts';
 import { Download } from '../../../../agent/images/blobs/swarm/download.ts';
 import { TrackerClient } from '../../../../agent/images/blobs/swarm/tracker-client.ts';
-import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
-import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';

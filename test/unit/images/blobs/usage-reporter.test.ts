@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { UsageReporter } from '../../../../agent/images/blobs/replication/usage-reporter.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { ControllerRuntime } from '../../../../agent/foundation/lib/controllers/controller-runtime.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
+import { UsageReporter } from '../../../../agent/images/blobs/replication/usage-reporter.ts';
 
 const MiB = 1024 ** 2;
 const GiB = 1024 ** 3;

@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { evaluateImageOperation, type TaskHost } from '../../../../agent/images/registry/core/evaluate-image-operation.ts';
+import {
+  evaluateImageOperation,
+  type TaskHost,
+} from '../../../../agent/images/registry/core/evaluate-image-operation.ts';
 import { composeImageOperation } from '../../../../agent/images/registry/core/image-operation-view.ts';
 import type { HostId, OperationId } from '../../../../protocol/ids.ts';
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { GarbageCollector, type GarbageCollectorDeps } from '../../../../agent/images/registry/garbage-collector.ts';
-import { ImageCatalog } from '../../../../agent/images/registry/image-catalog.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { ControllerRuntime } from '../../../../agent/foundation/lib/controllers/controller-runtime.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
+import { GarbageCollector, type GarbageCollectorDeps } from '../../../../agent/images/registry/garbage-collector.ts';
+import { ImageCatalog } from '../../../../agent/images/registry/image-catalog.ts';
 import type { TagRecord } from '../../../../protocol/schemas/images/image.ts';
 import { hostA, newWorld } from '../../../framework/model-world.ts';
 import { digestOf, factsOf } from './fixtures.ts';

@@ -1,6 +1,11 @@
 import { expect, it } from 'vitest';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
-import { actingIn, mayPull, repositoryFor, repositoryForClient } from '../../../../agent/images/registry/core/image-access.ts';
+import {
+  actingIn,
+  mayPull,
+  repositoryFor,
+  repositoryForClient,
+} from '../../../../agent/images/registry/core/image-access.ts';
 import { newWorld } from '../../../framework/model-world.ts';
 
 it("does not serve a team's upstream images to a user just because the team added that user", () => {

@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { artifactTypeOf, readManifestFacts, revisionOfConfig } from '../../../../agent/images/registry/core/manifest-facts.ts';
+import {
+  artifactTypeOf,
+  readManifestFacts,
+  revisionOfConfig,
+} from '../../../../agent/images/registry/core/manifest-facts.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
 import { digestOf } from './fixtures.ts';
 

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { PendingBlobs } from '../../../../agent/images/registry/pending-blobs.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
+import { PendingBlobs } from '../../../../agent/images/registry/pending-blobs.ts';
 import { digestOf } from './fixtures.ts';
 
 const MINUTE_MS = 60_000;

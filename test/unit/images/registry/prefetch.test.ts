@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { Prefetch } from '../../../../agent/images/registry/prefetch.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
+import { Prefetch } from '../../../../agent/images/registry/prefetch.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import { blob, factsOf, digestOf as layer, recordOf } from './fixtures.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import type { BlobStore } from '../../../../agent/images/blobs/blob-store/blob-store.ts';
 import { SentBlobs } from '../../../../agent/images/registry/server/sent-blobs.ts';
-import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 
 const MINUTE_MS = 60_000;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { StallWatch } from '../../../../agent/images/registry/upstream/stall-watch.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
+import { StallWatch } from '../../../../agent/images/registry/upstream/stall-watch.ts';
 
 it('waits longer for the first byte of a download than for later ones', async () => {
   const clock = new FakeClock();

@@ -12,12 +12,12 @@ import { gzipSync } from 'node:zlib';
 import { type Header, pack } from 'tar-stream';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { localTree } from '../../../../agent/cli/local-tree.ts';
+import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
 import { BLOCK_BYTES, BlockWriter, ContainerTree } from '../../../../agent/inspection/files/container-tree.ts';
 import { committedConfig } from '../../../../agent/inspection/files/core/committed-config.ts';
 import { FILE_SCRIPT, parseEntries } from '../../../../agent/inspection/files/core/file-script.ts';
 import { serveSftp } from '../../../../agent/inspection/files/sftp/serve-sftp.ts';
 import { SftpSession } from '../../../../agent/inspection/files/sftp/sftp-session.ts';
-import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
 import { packFiles, unpackFiles } from '../../../../protocol/file-archive.ts';
 
 const large = randomBytes(2 * BLOCK_BYTES + 17);

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { accessLogFields } from '../../../../agent/traffic/ingress/core/proxy-state.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { FakeFolder } from '../../../../agent/foundation/lib/folder-fake.ts';
 import { AccessSource } from '../../../../agent/inspection/logs/access/access-source.ts';
@@ -8,6 +7,7 @@ import { forwardedAccessLine, syslogMessage } from '../../../../agent/inspection
 import { logKeyOf } from '../../../../agent/inspection/logs/core/log-keys.ts';
 import { fakeLogStorage } from '../../../../agent/inspection/logs/history/log-storage-fake.ts';
 import { SegmentStore } from '../../../../agent/inspection/logs/history/segment-store.ts';
+import { accessLogFields } from '../../../../agent/traffic/ingress/core/proxy-state.ts';
 import type { AccessLogRequest } from '../../../../protocol/schemas/inspection/access-log.ts';
 import { callsOver } from '../../../framework/calls-over.ts';
 import { accessLine } from '../../../framework/synthetic-access-log.ts';

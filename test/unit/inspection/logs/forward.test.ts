@@ -1,11 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { FakeFolder } from '../../../../agent/foundation/lib/folder-fake.ts';
-import { type ContainerLine, octetCounted, syslogMessage } from '../../../../agent/inspection/logs/core/forwarded-line.ts';
+import { FakeStore } from '../../../../agent/foundation/mesh/store-fake.ts';
+import {
+  type ContainerLine,
+  octetCounted,
+  syslogMessage,
+} from '../../../../agent/inspection/logs/core/forwarded-line.ts';
 import { SEGMENT_BYTES, Segments } from '../../../../agent/inspection/logs/core/segments.ts';
 import { FakeCollectors } from '../../../../agent/inspection/logs/forwarding/collector-fake.ts';
 import { Forwarder } from '../../../../agent/inspection/logs/forwarding/forwarder.ts';
-import { FakeStore } from '../../../../agent/foundation/mesh/store-fake.ts';
 
 const line = (text: string, change: Partial<ContainerLine> = {}): ContainerLine => ({
   at: '2026-01-31T12:00:00.123456789Z',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Group } from '../../../../protocol/schemas/workloads/group.ts';
 import type { LogForwardRecord } from '../../../../protocol/schemas/inspection/log-forward.ts';
+import type { Group } from '../../../../protocol/schemas/workloads/group.ts';
 import { World } from '../../../framework/model-world.ts';
 
 const put = { kind: 'log-forward.put', forward: 'main' } as const;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { validateSpec } from '../../../../agent/workloads/apps/core/validate-spec.ts';
 import { specFromFlags } from '../../../../agent/cli/parse/spec.ts';
+import { validateSpec } from '../../../../agent/workloads/apps/core/validate-spec.ts';
 import { mapCompose } from '../../stacks/compose/map-compose.ts';
 
 const settings = { logFiles: ['/log/*.log'], devLog: true as const };

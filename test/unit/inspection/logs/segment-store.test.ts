@@ -6,7 +6,11 @@ import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { FakeFolder } from '../../../../agent/foundation/lib/folder-fake.ts';
 import { RateBudget } from '../../../../agent/inspection/logs/core/rate-budget.ts';
 import { encodeBatch, encodeLine } from '../../../../agent/inspection/logs/history/batches.ts';
-import { compressSegment, decompressSegment, pooledZstd } from '../../../../agent/inspection/logs/history/compression.ts';
+import {
+  compressSegment,
+  decompressSegment,
+  pooledZstd,
+} from '../../../../agent/inspection/logs/history/compression.ts';
 import { fakeLogStorage } from '../../../../agent/inspection/logs/history/log-storage-fake.ts';
 import { scanSegment } from '../../../../agent/inspection/logs/history/scan-segment.ts';
 import { type LogStorage, SegmentStore } from '../../../../agent/inspection/logs/history/segment-store.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import type { MeshConditions, PlacedContainer } from '../../../../agent/foundation/hosts/core/placed-container.ts';
 import { type EvaluateInput, evaluate, type History } from '../../../../agent/stacks/autoscaling/core/evaluate.ts';
 import { type MeasureInput, measure } from '../../../../agent/stacks/autoscaling/core/measure.ts';
 import { type Measurement, recommend } from '../../../../agent/stacks/autoscaling/core/recommend.ts';
 import { restrictionOf } from '../../../../agent/stacks/autoscaling/core/restriction.ts';
-import type { MeshConditions, PlacedContainer } from '../../../../agent/foundation/hosts/core/placed-container.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { Rollout } from '../../../../protocol/schemas/workloads/rollout.ts';
 

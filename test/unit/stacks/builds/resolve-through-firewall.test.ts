@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { resolveThroughFirewall } from '../../../../agent/stacks/builds/source/resolve-through-firewall.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
+import { resolveThroughFirewall } from '../../../../agent/stacks/builds/source/resolve-through-firewall.ts';
 
 it("allows the host's own address only while containers can connect to the port", async () => {
   const clock = new FakeClock();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { expect } from 'vitest';
-import { validateSpec } from '../../../../agent/workloads/apps/core/validate-spec.ts';
 import { validateRoute } from '../../../../agent/traffic/ingress/core/route-validation.ts';
+import { validateSpec } from '../../../../agent/workloads/apps/core/validate-spec.ts';
 import { loadProject } from '../../../../protocol/compose/load-project.ts';
 import { mapProject } from '../../../../protocol/compose/map-project.ts';
 import { memoryFiles } from '../../../../protocol/compose/memory-files.ts';

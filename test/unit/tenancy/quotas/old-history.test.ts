@@ -1,6 +1,10 @@
 import { expect, it } from 'vitest';
 import type { CatalogView } from '../../../../agent/foundation/catalog/core/verdict.ts';
-import { classifyHistory, type HistoryRecord, overCount } from '../../../../agent/tenancy/quotas/shares/core/old-history.ts';
+import {
+  classifyHistory,
+  type HistoryRecord,
+  overCount,
+} from '../../../../agent/tenancy/quotas/shares/core/old-history.ts';
 import { limits } from '../../../../protocol/limits.ts';
 
 const HOUR_MS = 3_600_000;

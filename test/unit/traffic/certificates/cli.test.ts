@@ -2,9 +2,9 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { x509Signer } from '../../../../agent/traffic/certificates/x509-signer.ts';
 import { createApi } from '../../../../agent/daemon/api.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
+import { x509Signer } from '../../../../agent/traffic/certificates/x509-signer.ts';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { shoal } from '../../cli/io-fake.ts';
 

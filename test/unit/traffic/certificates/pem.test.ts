@@ -2,7 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { createPrivateKey, generateKeyPairSync, randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { SecretCipher } from '../../../../agent/foundation/catalog/secret-cipher.ts';
-import { encryptKey, generateKey, parseCaBundle, parseCertificate, pemOf } from '../../../../agent/traffic/certificates/pem.ts';
+import {
+  encryptKey,
+  generateKey,
+  parseCaBundle,
+  parseCertificate,
+  pemOf,
+} from '../../../../agent/traffic/certificates/pem.ts';
 import { chainWith } from '../../../framework/certificate-chain.ts';
 
 const DAY_MS = 86_400_000;

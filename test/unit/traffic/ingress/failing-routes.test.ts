@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { type ErrorHistory, nextHistory } from '../../../../agent/traffic/ingress/core/failing-routes.ts';
 import { fairShare } from '../../../../agent/foundation/lib/core/fair-share.ts';
+import { type ErrorHistory, nextHistory } from '../../../../agent/traffic/ingress/core/failing-routes.ts';
 
 type Poll = readonly [requests: number, errors: number];
 const times = (count: number, poll: Poll): Poll[] => Array(count).fill(poll);

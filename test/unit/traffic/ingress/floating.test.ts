@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { reachableAddresses } from '../../../../agent/foundation/mesh/libp2p/addresses.ts';
 import { readAllocation } from '../../../../agent/traffic/ingress/floating/core/allocation.ts';
 import { describeAddresses } from '../../../../agent/traffic/ingress/floating/core/holders.ts';
 import { parseRange, whyUnfit } from '../../../../agent/traffic/ingress/floating/core/pool.ts';
-import { reachableAddresses } from '../../../../agent/foundation/mesh/libp2p/addresses.ts';
 import {
   FLOATING_LABEL,
   keepalivedConfig,

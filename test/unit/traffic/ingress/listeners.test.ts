@@ -1,5 +1,10 @@
 import { expect, it } from 'vitest';
-import { canBind, formatListeners, parseHostSockets, parseListeners } from '../../../../agent/traffic/ingress/core/listeners.ts';
+import {
+  canBind,
+  formatListeners,
+  parseHostSockets,
+  parseListeners,
+} from '../../../../agent/traffic/ingress/core/listeners.ts';
 
 const host = parseHostSockets({
   tcp: [

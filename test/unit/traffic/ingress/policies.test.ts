@@ -8,7 +8,11 @@ import { createPasswordHasher } from '../../../../agent/traffic/ingress/password
 import { isAddressRange } from '../../../../protocol/address-range.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
 import { effectiveOptions, LEGACY_MAX_BODY_BYTES } from '../../../../protocol/route-options.ts';
-import { defaultRouteOptions, type RouteOptions, type RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
+import {
+  defaultRouteOptions,
+  type RouteOptions,
+  type RouteRequest,
+} from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { add, put, worldWithApps } from './fixtures.ts';
 

@@ -1,6 +1,12 @@
 import { expect, it } from 'vitest';
 import type { ProxyStats } from '../../../../agent/traffic/ingress/core/proxy-state.ts';
-import { addSample, newTransitions, ratesOf, type Sample, sumRates } from '../../../../agent/traffic/ingress/core/traffic.ts';
+import {
+  addSample,
+  newTransitions,
+  ratesOf,
+  type Sample,
+  sumRates,
+} from '../../../../agent/traffic/ingress/core/traffic.ts';
 
 const statsOf = (requests: number, bootId = 'a', sequences: readonly number[] = []): ProxyStats => ({
   bootId,

@@ -1,4 +1,8 @@
-import type { NetworkContainer, NetworkService, NetworkState } from '../../../../agent/traffic/network/core/network-state.ts';
+import type {
+  NetworkContainer,
+  NetworkService,
+  NetworkState,
+} from '../../../../agent/traffic/network/core/network-state.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 
 /** Creates a ready container of `GROUP/APP` on its group's default network. */

@@ -11,7 +11,11 @@ import type {
 } from '../../../../agent/traffic/network/core/network-state.ts';
 import { renderResolvConf } from '../../../../agent/traffic/network/core/resolv-conf.ts';
 import { staleFlows } from '../../../../agent/traffic/network/core/stale-flows.ts';
-import { parseEndpoint, parseTunnelDump, tunnelChanges } from '../../../../agent/traffic/network/core/tunnel-changes.ts';
+import {
+  parseEndpoint,
+  parseTunnelDump,
+  tunnelChanges,
+} from '../../../../agent/traffic/network/core/tunnel-changes.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 
 const hostId = 'host' as HostId;

@@ -1,9 +1,18 @@
 import dnsPacket, { type Packet, type RecordType } from 'dns-packet';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { afterProbe, hostsInAnswers, type IngressHealth, UNKNOWN } from '../../../../agent/traffic/network/core/ingress-health.ts';
+import {
+  afterProbe,
+  hostsInAnswers,
+  type IngressHealth,
+  UNKNOWN,
+} from '../../../../agent/traffic/network/core/ingress-health.ts';
 import { PublicNames } from '../../../../agent/traffic/network/core/public-names.ts';
-import { networkOfClient, ResponseLimiter, responseRate } from '../../../../agent/traffic/network/core/response-limiter.ts';
+import {
+  networkOfClient,
+  ResponseLimiter,
+  responseRate,
+} from '../../../../agent/traffic/network/core/response-limiter.ts';
 import { type Channel, respond } from '../../../../agent/traffic/network/service/public-dns/respond.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 

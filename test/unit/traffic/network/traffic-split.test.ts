@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { startRollout } from '../../../../agent/workloads/apps/core/rollout/rollout.ts';
 import type { NetworkContainer } from '../../../../agent/traffic/network/core/network-state.ts';
 import { splitTraffic } from '../../../../agent/traffic/network/core/traffic-split.ts';
+import { startRollout } from '../../../../agent/workloads/apps/core/rollout/rollout.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Rollout } from '../../../../protocol/schemas/workloads/rollout.ts';

@@ -3,8 +3,8 @@ import { assignedNetworkOf, withTrustedNetwork } from '../../../../agent/foundat
 import { withoutCopiedKeys } from '../../../../agent/traffic/network/core/address-plan.ts';
 import { trustedEnd } from '../../../../agent/traffic/network/core/direct-path.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
-import type { SubnetRecord } from '../../../../protocol/schemas/traffic/network.ts';
 import type { WorkerAssignment } from '../../../../protocol/schemas/foundation/worker.ts';
+import type { SubnetRecord } from '../../../../protocol/schemas/traffic/network.ts';
 
 describe("the network fields of a worker's container", () => {
   const host = { hostId: 'w', hostName: 'w1', labels: {}, subnet: '10.208.2.0/24' };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { validateSpec } from '../../../../agent/workloads/apps/core/validate-spec.ts';
 import { commandTable } from '../../../../agent/daemon/modules.ts';
+import { validateSpec } from '../../../../agent/workloads/apps/core/validate-spec.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { World } from '../../../framework/model-world.ts';
 

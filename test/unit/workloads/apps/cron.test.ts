@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { surplusRuns } from '../../../../agent/inspection/jobs/core/run-progress.ts';
 import { planTicks } from '../../../../agent/workloads/apps/core/cron/ticks.ts';
 import { isVoteWon, type Vote, voteOn, votersOf } from '../../../../agent/workloads/apps/core/cron/votes.ts';
 import { runsOf, runWrite } from '../../../../agent/workloads/apps/core/runs.ts';
-import { surplusRuns } from '../../../../agent/inspection/jobs/core/run-progress.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { hostA, hostB, hostC, World } from '../../../framework/model-world.ts';
 
 const names = { group: 'web', app: 'backup' };

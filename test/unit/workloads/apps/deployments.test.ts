@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { type AppOperationRecord, isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { newWorld, type World } from '../../../framework/model-world.ts';
 

@@ -9,8 +9,8 @@ import type { ContainerId, HostId, OperationId } from '../../../../protocol/ids.
 import { limits } from '../../../../protocol/limits.ts';
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { Liveness } from '../../../../protocol/schemas/foundation/host.ts';
-import type { StuckRecord } from '../../../../protocol/schemas/workloads/move.ts';
 import type { MoveOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { StuckRecord } from '../../../../protocol/schemas/workloads/move.ts';
 
 const record: MoveOperationRecord = {
   id: 'op_1' as OperationId,

@@ -1,11 +1,11 @@
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { validateSpec } from '../../../../agent/workloads/apps/core/validate-spec.ts';
 import { type ExtraFlags, withExtras } from '../../../../agent/cli/flags/extra-containers.ts';
 import { withSpecFlags } from '../../../../agent/cli/flags/spec.ts';
 import type { DraftSpec } from '../../../../agent/cli/parse/spec.ts';
 import { parseSpecFile } from '../../../../agent/cli/parse/spec-file.ts';
 import { sumOf } from '../../../../agent/inspection/metrics/core/rates.ts';
+import { validateSpec } from '../../../../agent/workloads/apps/core/validate-spec.ts';
 import { imagesOf } from '../../../../protocol/extra-containers.ts';
 import { replicaLimitOf, replicaReservationOf } from '../../../../protocol/replica-resources.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';

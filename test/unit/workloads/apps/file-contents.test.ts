@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { FileContents } from '../../../../agent/workloads/apps/file-contents.ts';
-import { appRecords, fileRecords } from '../../../../agent/workloads/apps/records.ts';
 import type { CatalogRecord } from '../../../../agent/foundation/mesh/core/records/record.ts';
 import { rank } from '../../../../agent/foundation/mesh/core/rendezvous.ts';
 import type { CallHandler } from '../../../../agent/foundation/mesh/transport.ts';
+import { FileContents } from '../../../../agent/workloads/apps/file-contents.ts';
+import { appRecords, fileRecords } from '../../../../agent/workloads/apps/records.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';

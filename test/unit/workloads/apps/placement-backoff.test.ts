@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { PlacementBackoff } from '../../../../agent/workloads/apps/controller/placement-backoff.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
+import { PlacementBackoff } from '../../../../agent/workloads/apps/controller/placement-backoff.ts';
 import { RESERVATION_MS } from '../../../../agent/workloads/placement/core/ledger.ts';
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { MeshConditions, PlacedContainer } from '../../../../agent/foundation/hosts/core/placed-container.ts';
 import {
   evaluateFailures,
   type Plan,
@@ -7,7 +8,6 @@ import {
   restoreDeployments,
 } from '../../../../agent/workloads/apps/core/deploy/plan.ts';
 import { NO_VOLUMES } from '../../../../agent/workloads/apps/core/deploy/version-volumes.ts';
-import type { MeshConditions, PlacedContainer } from '../../../../agent/foundation/hosts/core/placed-container.ts';
 import type { ContainerId, HostId, OperationId } from '../../../../protocol/ids.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 

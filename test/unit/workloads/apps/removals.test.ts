@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { Removals } from '../../../../agent/workloads/apps/controller/removals.ts';
 import type { PlacedContainer } from '../../../../agent/foundation/hosts/core/placed-container.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
+import { Removals } from '../../../../agent/workloads/apps/controller/removals.ts';
 
 const containers = ['ct_a', 'ct_b'].map((id) => ({ id, hostId: 'h1', phase: 'running' }) as PlacedContainer);
 const removal = { type: 'remove', hostId: 'h1' as never, containerId: 'ct_a' as never, why: 'moved' } as const;

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import type { PlacedContainer } from '../../../../agent/foundation/hosts/core/placed-container.ts';
 import { type HostFit, rosterOf } from '../../../../agent/workloads/apps/core/global/roster.ts';
 import { rolloutPolicyOf } from '../../../../agent/workloads/apps/core/modes.ts';
 import { startRollout } from '../../../../agent/workloads/apps/core/rollout/rollout.ts';
-import type { PlacedContainer } from '../../../../agent/foundation/hosts/core/placed-container.ts';
 import { refusal } from '../../../../agent/workloads/placement/core/filter.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { RefusalRule } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 
 const [h1, h2, gone] = ['h1' as HostId, 'h2' as HostId, 'gone' as HostId];
 const refused = (rule: RefusalRule) => refusal({ id: h2, name: 'h2' }, rule, verbatim(rule));

@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { ask, type HostFacts } from '../../../../agent/workloads/placement/core/ask.ts';
-import { award, createLedger, RESERVATION_MS, RESERVATIONS_MAX, totals } from '../../../../agent/workloads/placement/core/ledger.ts';
+import {
+  award,
+  createLedger,
+  RESERVATION_MS,
+  RESERVATIONS_MAX,
+  totals,
+} from '../../../../agent/workloads/placement/core/ledger.ts';
 import type { Requirement } from '../../../../agent/workloads/placement/core/types.ts';
 import { makeRng } from '../../../sim/framework/rng.ts';
 import { awardOf, facts, MiB, offered, requirement } from './fixtures.ts';

@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { match } from '../../../../agent/foundation/hosts/core/constraints.ts';
 import { fill, type SpreadTarget } from '../../../../agent/workloads/placement/core/fill.ts';
-import { planRebalance, type RebalanceContainer, type RebalanceHost } from '../../../../agent/workloads/placement/core/rebalance.ts';
+import {
+  planRebalance,
+  type RebalanceContainer,
+  type RebalanceHost,
+} from '../../../../agent/workloads/placement/core/rebalance.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
 import { makeRng } from '../../../sim/framework/rng.ts';

@@ -1,5 +1,9 @@
 import { Auction } from '../../../../agent/workloads/placement/core/auction.ts';
-import type { AuctionEffect, AuctionOutcome, AuctionSetup } from '../../../../agent/workloads/placement/core/auction-types.ts';
+import type {
+  AuctionEffect,
+  AuctionOutcome,
+  AuctionSetup,
+} from '../../../../agent/workloads/placement/core/auction-types.ts';
 import type { Award, Bid, Offer } from '../../../../agent/workloads/placement/core/types.ts';
 import type { HostId, ReservationId } from '../../../../protocol/ids.ts';
 import type { Refusal, RefusalRule } from '../../../../protocol/schemas/foundation/operation.ts';

@@ -1,6 +1,10 @@
 import { Check } from 'typebox/value';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { readSystemInventory, selectDisks, selectInterfaces } from '../../../../agent/workloads/runtime/system-inventory.ts';
+import {
+  readSystemInventory,
+  selectDisks,
+  selectInterfaces,
+} from '../../../../agent/workloads/runtime/system-inventory.ts';
 import { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
 import { HostInventory, inventoryLimits } from '../../../../protocol/schemas/foundation/host-inventory.ts';
 import { HostWorld } from './host-world.ts';

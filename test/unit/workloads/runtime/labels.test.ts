@@ -1,7 +1,13 @@
 import { expect, it } from 'vitest';
 import type { EngineContainer } from '../../../../agent/foundation/docker/engine.ts';
 import type { ContainerIdentity } from '../../../../agent/workloads/runtime/core/container.ts';
-import { decodeAddresses, encodeLabels, extraLabels, extraOf, labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
+import {
+  decodeAddresses,
+  encodeLabels,
+  extraLabels,
+  extraOf,
+  labelKeys,
+} from '../../../../agent/workloads/runtime/labels.ts';
 import type { MeshId } from '../../../../protocol/ids.ts';
 
 const meshId = 'mesh' as MeshId;

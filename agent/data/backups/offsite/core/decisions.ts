@@ -15,7 +15,12 @@ import {
 } from '../../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../../foundation/catalog/records.ts';
 import { memberRecords } from '../../../../foundation/hosts/records.ts';
-import { beginOperation, operationWrite, readOperation, requestCancel } from '../../../../foundation/operations/core/lifecycle.ts';
+import {
+  beginOperation,
+  operationWrite,
+  readOperation,
+  requestCancel,
+} from '../../../../foundation/operations/core/lifecycle.ts';
 import { backupScheduleRecord, targetRecords, targetStateRecords } from '../records.ts';
 import { isDamaged, nextBackupMs, stateOf, stateWrite } from './schedule.ts';
 

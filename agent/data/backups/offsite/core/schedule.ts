@@ -1,12 +1,12 @@
 import { fromDetail, type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import { nextTick } from '../../../../../protocol/schedule.ts';
 import { BACKUP_DETAIL_MAX } from '../../../../../protocol/schemas/data/backup-manifest.ts';
-import type { Problem } from '../../../../../protocol/schemas/foundation/common.ts';
 import type {
   BackupOperationKind,
   BackupSchedule,
   BackupTargetState,
 } from '../../../../../protocol/schemas/data/offsite-backup.ts';
+import type { Problem } from '../../../../../protocol/schemas/foundation/common.ts';
 import type { BackupOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
 import { type CatalogView, timestamp, type Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { outsidePauseOf, resumedAtMs } from '../../../../foundation/hosts/core/outside-pause.ts';

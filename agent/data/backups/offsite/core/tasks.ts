@@ -5,9 +5,9 @@ import { type BackupTask, backupLimits } from '../../../../../protocol/schemas/d
 import type { BackupOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
 import { type CatalogView, timestamp, type Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../../foundation/lib/core/hash.ts';
-import { scheduleOf } from '../../../../storage/snapshots/core/schedules.ts';
 import { stackRecords } from '../../../../stacks/deploys/records.ts';
 import { stackDataOf } from '../../../../stacks/deploys/snapshots/core/stack-data.ts';
+import { scheduleOf } from '../../../../storage/snapshots/core/schedules.ts';
 import { linkedVolumes } from '../../../../storage/volumes/core/mounts.ts';
 import type { VolumeRef } from '../../../../storage/volumes/point-in-time.ts';
 import { backupScheduleRecord, taskRecords } from '../records.ts';

@@ -1,15 +1,12 @@
 import { type HostId, ulid } from '../../../../../protocol/ids.ts';
 import { msg, toDetail } from '../../../../../protocol/messages/message.ts';
-import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
-import type { DnsZoneRecord } from '../../../../../protocol/schemas/traffic/dns.ts';
 import { recoveryLimits } from '../../../../../protocol/schemas/data/recovery.ts';
-import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
 import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
+import type { DnsZoneRecord } from '../../../../../protocol/schemas/traffic/dns.ts';
+import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
+import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
 import { isRemote } from '../../../../../protocol/volume-mounts.ts';
-import { specHashOf } from '../../../../workloads/apps/core/versions.ts';
-import { appRecords, restoreRecord, versionRecords } from '../../../../workloads/apps/records.ts';
 import type { AnyRecordKind } from '../../../../foundation/catalog/core/record-kind.ts';
-import { dnsZoneRecords } from '../../../../traffic/dns/records.ts';
 import {
   assignmentRecords,
   clusterRecords,
@@ -19,16 +16,19 @@ import {
   restartRecords,
   subnetRecords,
 } from '../../../../foundation/hosts/records.ts';
-import { ingressSettingsRecord } from '../../../../traffic/ingress/records.ts';
 import { newCatalog } from '../../../../foundation/mesh/core/records/catalog.ts';
 import { draft } from '../../../../foundation/mesh/core/records/draft.ts';
 import { parseHistoryKey } from '../../../../foundation/mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../../../foundation/mesh/core/records/record.ts';
-import { lanLeaseRecords } from '../../../../traffic/network/records.ts';
-import { snapshotRecords, stackSnapshotRecords } from '../../../../storage/snapshots/records.ts';
 import { stackRecords } from '../../../../stacks/deploys/records.ts';
+import { snapshotRecords, stackSnapshotRecords } from '../../../../storage/snapshots/records.ts';
 import { copyKey } from '../../../../storage/volumes/core/copies.ts';
 import { copyRecords, deletionRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
+import { dnsZoneRecords } from '../../../../traffic/dns/records.ts';
+import { ingressSettingsRecord } from '../../../../traffic/ingress/records.ts';
+import { lanLeaseRecords } from '../../../../traffic/network/records.ts';
+import { specHashOf } from '../../../../workloads/apps/core/versions.ts';
+import { appRecords, restoreRecord, versionRecords } from '../../../../workloads/apps/records.ts';
 import { restoredRecords, valuesOf } from '../../core/restored-records.ts';
 import { backupScheduleRecord, targetRecords, taskRecords } from '../../offsite/records.ts';
 import { recoveryRecord } from '../records.ts';

@@ -1,12 +1,12 @@
 import { upstreamOf } from '../../../../../protocol/image-reference.ts';
 import { type Message, msg } from '../../../../../protocol/messages/message.ts';
 import type { BackedUpPath } from '../../../../../protocol/schemas/data/backup-manifest.ts';
-import type { VersionSpec } from '../../../../../protocol/schemas/workloads/version.ts';
 import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
-import { appRecords, versionRecords } from '../../../../workloads/apps/records.ts';
+import type { VersionSpec } from '../../../../../protocol/schemas/workloads/version.ts';
 import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
 import { bucketObjectRecords, tagRecords } from '../../../../images/registry/records.ts';
 import { snapshotRecords } from '../../../../storage/snapshots/records.ts';
+import { appRecords, versionRecords } from '../../../../workloads/apps/records.ts';
 import { valuesOf } from '../../core/restored-records.ts';
 import { paths } from '../../offsite/core/layout.ts';
 import { keyOfVolume } from '../../offsite/core/tasks.ts';

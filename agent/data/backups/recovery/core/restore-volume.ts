@@ -1,10 +1,9 @@
 import { limits } from '../../../../../protocol/limits.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import type { BackedUpVolume } from '../../../../../protocol/schemas/data/backup-manifest.ts';
 import type { VolumeBackup } from '../../../../../protocol/schemas/data/backup-source.ts';
-import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
-import { noSuchGroup, readGroup } from '../../../../workloads/apps/core/groups.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -15,6 +14,7 @@ import {
 import { currentCopy, readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { startOperation } from '../../../../storage/volumes/core/start-operation.ts';
 import { volumeRecords } from '../../../../storage/volumes/records.ts';
+import { noSuchGroup, readGroup } from '../../../../workloads/apps/core/groups.ts';
 
 type Restore = CommandOf<'volume.restore-backup'>;
 

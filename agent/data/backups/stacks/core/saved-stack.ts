@@ -1,14 +1,14 @@
 import { noticeOf } from '../../../../../protocol/compose/notices.ts';
 import { fromDetail, type Message, msg } from '../../../../../protocol/messages/message.ts';
-import type { BackedUpVolume } from '../../../../../protocol/schemas/data/backup-manifest.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
+import type { BackedUpVolume } from '../../../../../protocol/schemas/data/backup-manifest.ts';
 import { isSystemPath } from '../../../../../protocol/system-paths.ts';
 import type { Actor } from '../../../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
-import type { StoredStack } from '../../../forks/api.ts';
-import { brokenRuleOf, databaseKeyOf, storedLinksOf } from '../../../../traffic/network/core/database-links.ts';
 import type { StoredData } from '../../../../stacks/deploys/core/fork-changes.ts';
 import { fullNameOf, type StackVolume, stackDataOf } from '../../../../stacks/deploys/snapshots/core/stack-data.ts';
+import { brokenRuleOf, databaseKeyOf, storedLinksOf } from '../../../../traffic/network/core/database-links.ts';
+import type { StoredStack } from '../../../forks/api.ts';
 import { backupRecordsOf, type IndexedBackup, withPages } from '../../offsite/core/backup-index.ts';
 import { backupOwnerOf, hasSameOwner } from '../../offsite/core/owners.ts';
 import { sourceOf } from '../../recovery/core/restore-volume.ts';

@@ -1,13 +1,13 @@
-import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
 import type { WorkerAssignment } from '../../../../../protocol/schemas/foundation/worker.ts';
+import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { ownerRecords, teamRecords } from '../../../../foundation/access/records.ts';
-import { readChunks } from '../../../../workloads/apps/core/file-chunks.ts';
-import { appRecords, groupRecords, quotaRecords, versionRecords } from '../../../../workloads/apps/records.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { mayRunOn } from '../../../../foundation/hosts/core/worker-rules.ts';
-import { secretPurposeOf, secretVersionRecords } from '../../../../workloads/secrets/records.ts';
 import { grantRecords } from '../../../../tenancy/teams/records.ts';
+import { readChunks } from '../../../../workloads/apps/core/file-chunks.ts';
+import { appRecords, groupRecords, quotaRecords, versionRecords } from '../../../../workloads/apps/records.ts';
+import { secretPurposeOf, secretVersionRecords } from '../../../../workloads/secrets/records.ts';
 import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
 
 /** Gives a worker the apps of its replicas, with the files and the current secrets that their versions name. */

@@ -1,17 +1,14 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
 import { newVersionPercent } from '../../../../../protocol/rollout-phase.ts';
 import { isAwaitedRoute } from '../../../../../protocol/route-ports.ts';
-import type { App, Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { ContainerState, HostRecord } from '../../../../../protocol/schemas/foundation/host.ts';
 import { shortIdOf } from '../../../../../protocol/schemas/traffic/nat-paths.ts';
 import type { NetworkAttachment } from '../../../../../protocol/schemas/traffic/network.ts';
+import type { App, Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
 import { unknownCapacity } from '../../../../../protocol/unknown-capacity.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { allowListRecords, ownerRecords } from '../../../../foundation/access/records.ts';
-import { runningOperation } from '../../../../workloads/apps/core/operations.ts';
-import { readVersion, versionIdOf } from '../../../../workloads/apps/core/versions.ts';
-import { appRecords, versionRecords } from '../../../../workloads/apps/records.ts';
 import { operationRecords } from '../../../../foundation/catalog/records.ts';
 import { workerRoleOf } from '../../../../foundation/hosts/core/worker-rules.ts';
 import {
@@ -24,7 +21,15 @@ import {
 } from '../../../../foundation/hosts/records.ts';
 import { routesOfApp } from '../../../../traffic/ingress/core/awaited-ports.ts';
 import { routeRecords } from '../../../../traffic/ingress/records.ts';
-import { exceptionRecords, linkRecords, networkRecords, serviceAddressRecords } from '../../../../traffic/network/records.ts';
+import {
+  exceptionRecords,
+  linkRecords,
+  networkRecords,
+  serviceAddressRecords,
+} from '../../../../traffic/network/records.ts';
+import { runningOperation } from '../../../../workloads/apps/core/operations.ts';
+import { readVersion, versionIdOf } from '../../../../workloads/apps/core/versions.ts';
+import { appRecords, versionRecords } from '../../../../workloads/apps/records.ts';
 import { neighboursOf } from '../neighbours.ts';
 import type { WorkerScope } from '../scope.ts';
 import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';

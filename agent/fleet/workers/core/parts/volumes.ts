@@ -1,9 +1,12 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
-import { isStackDataOperation, type VolumeOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
+import {
+  isStackDataOperation,
+  type VolumeOperationRecord,
+} from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
+import { taskRecords } from '../../../../data/backups/offsite/records.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { allowListRecords } from '../../../../foundation/access/records.ts';
-import { taskRecords } from '../../../../data/backups/offsite/records.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../../foundation/catalog/records.ts';
 import { fullMembersOf } from '../../../../foundation/hosts/core/worker-rules.ts';

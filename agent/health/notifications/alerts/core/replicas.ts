@@ -1,8 +1,8 @@
 import { maxThresholds } from '../../../../../protocol/alert-settings.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
+import type { ContainerState } from '../../../../../protocol/schemas/foundation/host.ts';
 import { alertLimits } from '../../../../../protocol/schemas/health/alert.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
-import type { ContainerState } from '../../../../../protocol/schemas/foundation/host.ts';
 import { formatBytes } from '../../../../../protocol/units.ts';
 import { type Level, levelOf, type Reading } from './latch.ts';
 import { thresholdOf } from './thresholds.ts';

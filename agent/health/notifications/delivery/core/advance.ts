@@ -1,4 +1,8 @@
-import type { DeliveryState, QueuedNotification, TrackedAlert } from '../../../../../protocol/schemas/health/delivery.ts';
+import type {
+  DeliveryState,
+  QueuedNotification,
+  TrackedAlert,
+} from '../../../../../protocol/schemas/health/delivery.ts';
 import { notificationLimits } from '../../../../../protocol/schemas/health/notification.ts';
 import { covers } from '../../silences/core/silences.ts';
 import { messageIdOf, outageMessage, plainMessage, recoveryMessage } from './messages.ts';

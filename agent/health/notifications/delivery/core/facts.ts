@@ -3,13 +3,18 @@ import { isJob } from '../../../../../protocol/run-state.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import { isAsleep } from '../../../../../protocol/sleep.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
-import { isGone, isReachable, isSettled, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
-import { linkRecords } from '../../../../traffic/network/records.ts';
+import {
+  isGone,
+  isReachable,
+  isSettled,
+  type PlacedContainer,
+} from '../../../../foundation/hosts/core/placed-container.ts';
 import { standbySetsOf } from '../../../../storage/standbys/core/sets.ts';
 import { isCurrent } from '../../../../storage/volumes/core/copies.ts';
 import { usesOfAll } from '../../../../storage/volumes/core/mounts.ts';
 import { finishedStandbys, isFinishedStandby } from '../../../../storage/volumes/core/standby-copies.ts';
 import { copyRecords } from '../../../../storage/volumes/records.ts';
+import { linkRecords } from '../../../../traffic/network/records.ts';
 import type { AppFacts, VolumeFacts } from './situation.ts';
 
 /** Lists the copies on a host that matter when it is down. Without a majority, nothing fails over automatically. */

@@ -1,4 +1,8 @@
-import type { DeliveryRecord, DeliveryState, QueuedNotification } from '../../../../../protocol/schemas/health/delivery.ts';
+import type {
+  DeliveryRecord,
+  DeliveryState,
+  QueuedNotification,
+} from '../../../../../protocol/schemas/health/delivery.ts';
 import type { Notification } from '../../core/incidents.ts';
 
 const utf8 = new TextEncoder();

@@ -5,7 +5,6 @@ import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import { type Silence, silenceLimits } from '../../../../../protocol/schemas/health/silence.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { teamRecords } from '../../../../foundation/access/records.ts';
-import { appRecords, groupRecords } from '../../../../workloads/apps/records.ts';
 import {
   accept,
   type CatalogView,
@@ -15,6 +14,7 @@ import {
   timestamp,
   type Verdict,
 } from '../../../../foundation/catalog/core/verdict.ts';
+import { appRecords, groupRecords } from '../../../../workloads/apps/records.ts';
 import type { Incident } from '../../core/incidents.ts';
 import { silenceRecords } from '../records.ts';
 

@@ -4,7 +4,6 @@ import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import type { GitSettings } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackRequest } from '../../../../../protocol/schemas/stacks/git-stack-requests.ts';
-import { noSuchGroup, readGroup } from '../../../../workloads/apps/core/groups.ts';
 import {
   accept,
   type CatalogView,
@@ -13,6 +12,7 @@ import {
   timestamp,
   type Verdict,
 } from '../../../../foundation/catalog/core/verdict.ts';
+import { noSuchGroup, readGroup } from '../../../../workloads/apps/core/groups.ts';
 import { runningOperationOf } from '../../../deploys/core/stacks.ts';
 import {
   type GitStackRecord,

@@ -1,7 +1,7 @@
 import { type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import type { BuildDefinition } from '../../../../../protocol/schemas/stacks/build-definition.ts';
 import type { WebhookDelivery, WebhookReceipt } from '../../../../../protocol/schemas/stacks/build-trigger.ts';
-import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import {
   type CatalogView,
   type DecideContext,

@@ -1,9 +1,9 @@
 import type { StackDocument, StackService } from '../../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StoredSpec } from '../../../../../protocol/schemas/workloads/version.ts';
+import type { CatalogView, DecideContext } from '../../../../foundation/catalog/core/verdict.ts';
 import { storeSpec } from '../../../../workloads/apps/core/extra-containers.ts';
 import { readGroup } from '../../../../workloads/apps/core/groups.ts';
 import { quotaOfOwner, withQuotaLimits } from '../../../../workloads/apps/core/team-quota.ts';
-import type { CatalogView, DecideContext } from '../../../../foundation/catalog/core/verdict.ts';
 import type { Baseline, ChangeSet, Put } from '../change-set.ts';
 import { choicesOf, readRoute, wantedRoutes } from '../plan-routes.ts';
 import { type Change, changesBetween, type Fields, fieldsOf } from './fields.ts';

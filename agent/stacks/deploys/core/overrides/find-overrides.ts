@@ -1,5 +1,5 @@
-import { defaultRouteOptions, NO_TIMEOUT_MS } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { OverrideSelector } from '../../../../../protocol/schemas/stacks/stack-review.ts';
+import { defaultRouteOptions, NO_TIMEOUT_MS } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import type { Baseline } from '../change-set.ts';
 import { inventoryOf } from '../inventory.ts';

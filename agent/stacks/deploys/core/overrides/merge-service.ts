@@ -1,7 +1,7 @@
 import { extrasOf, mapExtras } from '../../../../../protocol/extra-containers.ts';
 import type { Command } from '../../../../../protocol/schemas/commands.ts';
-import type { StoredFile } from '../../../../../protocol/schemas/workloads/file.ts';
 import type { StackDocument } from '../../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StoredFile } from '../../../../../protocol/schemas/workloads/file.ts';
 import type { StoredSpec, Version, VersionSpec } from '../../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import type { PinnedService } from '../change-set.ts';

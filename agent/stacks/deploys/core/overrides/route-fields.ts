@@ -1,6 +1,10 @@
 import { effectiveOptions } from '../../../../../protocol/route-options.ts';
 import { policyPathOf } from '../../../../../protocol/route-policies.ts';
-import { defaultRouteOptions, type RouteRecord, type RouteRequest } from '../../../../../protocol/schemas/traffic/route.ts';
+import {
+  defaultRouteOptions,
+  type RouteRecord,
+  type RouteRequest,
+} from '../../../../../protocol/schemas/traffic/route.ts';
 import type { BasicAuthUser, RoutePolicy } from '../../../../../protocol/schemas/traffic/route-policy.ts';
 import { normalizeAddress } from '../../../../traffic/ingress/core/route-validation.ts';
 import { type Fields, fieldsOf, filterFields, parseValue } from './fields.ts';

@@ -1,9 +1,9 @@
 import { msg } from '../../../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../../../protocol/route-syntax.ts';
-import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { StackInventory } from '../../../../../protocol/schemas/stacks/stack.ts';
-import { appRecords } from '../../../../workloads/apps/records.ts';
+import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { appRecords } from '../../../../workloads/apps/records.ts';
 import type { Baseline } from '../change-set.ts';
 import type { Draft } from '../draft.ts';
 import type { Drifts } from '../overrides/find-overrides.ts';

@@ -1,6 +1,6 @@
 import { msg, toDetail } from '../../../../../protocol/messages/message.ts';
-import { ROUTE_POLICIES } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { StackReview, StackRisk } from '../../../../../protocol/schemas/stacks/stack-review.ts';
+import { ROUTE_POLICIES } from '../../../../../protocol/schemas/traffic/route.ts';
 import { isFeatureUsable } from '../../../../foundation/hosts/core/usable-feature.ts';
 import type { Baseline, PinnedDocument, PinnedService, Put } from '../change-set.ts';
 import type { Draft } from '../draft.ts';

@@ -3,7 +3,10 @@ import type { HostId } from '../../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../../protocol/problem.ts';
 import type { Problem } from '../../../../../protocol/schemas/foundation/common.ts';
-import type { StackDataOperationRecord, VolumeOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type {
+  StackDataOperationRecord,
+  VolumeOperationRecord,
+} from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView, Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { endOperation, operationWrite } from '../../../../foundation/operations/core/lifecycle.ts';
 import { dataSinceAfterRestore } from '../../../../storage/snapshots/core/snapshots.ts';

@@ -7,10 +7,10 @@ import type {
   StackSnapshotRecord,
 } from '../../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
-import { brokenRuleOf, databaseKeyOf, targetOf } from '../../../../traffic/network/core/database-links.ts';
-import { linkRecords } from '../../../../traffic/network/records.ts';
 import { readDatabase } from '../../../../storage/volumes/core/database-owners.ts';
 import { usesOfAll } from '../../../../storage/volumes/core/mounts.ts';
+import { brokenRuleOf, databaseKeyOf, targetOf } from '../../../../traffic/network/core/database-links.ts';
+import { linkRecords } from '../../../../traffic/network/records.ts';
 import { inventoryOf } from '../../core/inventory.ts';
 import { releaseJobOf } from '../../core/release-jobs.ts';
 import { runningOperationOf } from '../../core/stacks.ts';

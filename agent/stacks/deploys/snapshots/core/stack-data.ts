@@ -2,14 +2,14 @@ import { fromAllContainers } from '../../../../../protocol/extra-containers.ts';
 import { type Message, msg } from '../../../../../protocol/messages/message.ts';
 import type { DatabaseRecord } from '../../../../../protocol/schemas/data/database.ts';
 import type { VolumeCopy, VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
-import { readApp } from '../../../../workloads/apps/core/apps.ts';
-import { readVersion } from '../../../../workloads/apps/core/versions.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
-import { databaseKeyOf, linksOf } from '../../../../traffic/network/core/database-links.ts';
 import { currentCopy, readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../../../storage/volumes/core/database-owners.ts';
 import { baseName, workloadsOf } from '../../../../storage/volumes/core/mounts.ts';
 import { volumeRecords } from '../../../../storage/volumes/records.ts';
+import { databaseKeyOf, linksOf } from '../../../../traffic/network/core/database-links.ts';
+import { readApp } from '../../../../workloads/apps/core/apps.ts';
+import { readVersion } from '../../../../workloads/apps/core/versions.ts';
 import { inventoryOf, volumesOf } from '../../core/inventory.ts';
 
 /** A local volume that has a copy. */

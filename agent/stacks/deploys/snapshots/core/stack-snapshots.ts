@@ -1,12 +1,12 @@
 import { limits } from '../../../../../protocol/limits.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
-import type { DataLoss, SnapshotRecord } from '../../../../../protocol/schemas/storage/snapshot.ts';
 import type {
   StackSnapshot,
   StackSnapshotMember,
   StackSnapshotRecord,
 } from '../../../../../protocol/schemas/stacks/stack-snapshot.ts';
+import type { DataLoss, SnapshotRecord } from '../../../../../protocol/schemas/storage/snapshot.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { type CatalogView, refuse, type Verdict, type Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { lastWithData } from '../../../../storage/snapshots/core/last-with-data.ts';

@@ -10,7 +10,6 @@ import {
 import type { RestoreTarget, StackSnapshotRecord } from '../../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
-import { noSuchGroup, readGroup } from '../../../../workloads/apps/core/groups.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -21,13 +20,19 @@ import {
   type Write,
 } from '../../../../foundation/catalog/core/verdict.ts';
 import { mayUseHost } from '../../../../foundation/hosts/core/hosts.ts';
-import { beginOperation, operationWrite, readOperation, requestCancel } from '../../../../foundation/operations/core/lifecycle.ts';
+import {
+  beginOperation,
+  operationWrite,
+  readOperation,
+  requestCancel,
+} from '../../../../foundation/operations/core/lifecycle.ts';
 import { stackSnapshotIdOf } from '../../../../storage/snapshots/core/members.ts';
 import { snapshotRecords } from '../../../../storage/snapshots/records.ts';
 import { readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { databaseOperationOf } from '../../../../storage/volumes/core/database-owners.ts';
 import { startOperation } from '../../../../storage/volumes/core/start-operation.ts';
 import { databaseRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
+import { noSuchGroup, readGroup } from '../../../../workloads/apps/core/groups.ts';
 import { stackRecords } from '../../records.ts';
 import { describeLeftOut, fullNameOf, stackDataOf } from './stack-data.ts';
 import { isSameTeam, stackSnapshotsOf } from './stack-snapshots.ts';

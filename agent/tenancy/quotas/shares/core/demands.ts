@@ -1,12 +1,12 @@
 import { poolNames } from '../../../../../protocol/schemas/tenancy/pool.ts';
 import { ownerRecords } from '../../../../foundation/access/records.ts';
-import { appRecords } from '../../../../workloads/apps/records.ts';
 import type { AnyCommand } from '../../../../foundation/catalog/core/command.ts';
 import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
 import type { Actor } from '../../../../foundation/catalog/core/permission.ts';
 import type { CatalogView, Write } from '../../../../foundation/catalog/core/verdict.ts';
 import type { FootprintChange } from '../../../../foundation/mesh/core/records/footprint.ts';
 import { kindOf } from '../../../../foundation/mesh/core/records/key-index.ts';
+import { appRecords } from '../../../../workloads/apps/records.ts';
 import { type Holder, holderOf } from './accounts.ts';
 import { type Charge, chargesOf, isHistory, isRequestPool, isSizePool } from './pools.ts';
 import type { Demand, PoolState } from './standing.ts';

@@ -1,15 +1,15 @@
 import { limits } from '../../../../../protocol/limits.ts';
-import { DEFAULT_NETWORK_RANGE, networkLimits } from '../../../../../protocol/schemas/traffic/network.ts';
 import type { PoolName } from '../../../../../protocol/schemas/tenancy/pool.ts';
+import { DEFAULT_NETWORK_RANGE, networkLimits } from '../../../../../protocol/schemas/traffic/network.ts';
 import { routeLimits } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { senderIn } from '../../../../foundation/catalog/records.ts';
 import { networkSettingsRecord } from '../../../../foundation/hosts/records.ts';
-import { addressesOfPool } from '../../../../traffic/ingress/floating/core/pool.ts';
-import { floatingPoolRecord } from '../../../../traffic/ingress/floating/records.ts';
 import { BULK_SHARE } from '../../../../foundation/mesh/core/records/capacity.ts';
 import type { Footprint } from '../../../../foundation/mesh/core/records/footprint.ts';
 import { kindOf } from '../../../../foundation/mesh/core/records/key-index.ts';
+import { addressesOfPool } from '../../../../traffic/ingress/floating/core/pool.ts';
+import { floatingPoolRecord } from '../../../../traffic/ingress/floating/records.ts';
 import { serviceAddressCountOf } from '../../../../traffic/network/core/address-plan.ts';
 import { type Account, accountOf, type Fields, keysIn } from './accounts.ts';
 

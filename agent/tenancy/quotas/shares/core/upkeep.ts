@@ -1,9 +1,9 @@
-import { versionRecords } from '../../../../workloads/apps/records.ts';
 import type { AnyCommand } from '../../../../foundation/catalog/core/command.ts';
 import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
 import type { RecordKey } from '../../../../foundation/catalog/core/record-kind.ts';
 import type { CatalogView, Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { kindOf } from '../../../../foundation/mesh/core/records/key-index.ts';
+import { versionRecords } from '../../../../workloads/apps/records.ts';
 import { capacityOf, isSizePool } from './pools.ts';
 import { type Demand, excessOf, type PoolState } from './standing.ts';
 

@@ -3,14 +3,20 @@ import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import type { FloatingPool, FloatingPort, FloatingRecord } from '../../../../../protocol/schemas/traffic/floating.ts';
 import { DEFAULT_NETWORK_RANGE } from '../../../../../protocol/schemas/traffic/network.ts';
 import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
-import { activeApp } from '../../../../workloads/apps/core/apps.ts';
-import { forkOf, previewParentOf } from '../../../../workloads/apps/core/groups.ts';
-import { appRecords } from '../../../../workloads/apps/records.ts';
-import { type CatalogView, refuse, refuseField, timestamp, type Verdict } from '../../../../foundation/catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  refuse,
+  refuseField,
+  timestamp,
+  type Verdict,
+} from '../../../../foundation/catalog/core/verdict.ts';
 import { networkSettingsRecord } from '../../../../foundation/hosts/records.ts';
 import type { Context } from '../../../../foundation/lib/core/context.ts';
 import { hash64 } from '../../../../foundation/lib/core/hash.ts';
 import { compareText } from '../../../../foundation/lib/core/order.ts';
+import { activeApp } from '../../../../workloads/apps/core/apps.ts';
+import { forkOf, previewParentOf } from '../../../../workloads/apps/core/groups.ts';
+import { appRecords } from '../../../../workloads/apps/records.ts';
 import { networkRecords } from '../../../network/records.ts';
 import { isProtectedPort } from '../../core/bypasses.ts';
 import { hasNetwork } from '../../core/route-decisions.ts';

@@ -1,9 +1,9 @@
 import { endedOf } from '../../../../../protocol/ended-replicas.ts';
 import { limits } from '../../../../../protocol/limits.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
-import type { App, Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { ContainerState } from '../../../../../protocol/schemas/foundation/host.ts';
 import type { AppOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type { App, Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
 import { isReachable, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
 import { healthyDeadlineOf } from '../../../placement/core/resolved-spec.ts';

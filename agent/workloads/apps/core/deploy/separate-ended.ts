@@ -1,6 +1,10 @@
 import { endedOf } from '../../../../../protocol/ended-replicas.ts';
 import type { Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
-import { isGone, type MeshConditions, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
+import {
+  isGone,
+  type MeshConditions,
+  type PlacedContainer,
+} from '../../../../foundation/hosts/core/placed-container.ts';
 import type { Excess, Slot } from './slots.ts';
 
 interface Input {

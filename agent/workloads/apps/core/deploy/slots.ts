@@ -1,6 +1,11 @@
 import { isPrimary } from '../../../../../protocol/held-roles.ts';
 import type { HostId } from '../../../../../protocol/ids.ts';
-import { byKeepPriority, isReachable, isSettled, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
+import {
+  byKeepPriority,
+  isReachable,
+  isSettled,
+  type PlacedContainer,
+} from '../../../../foundation/hosts/core/placed-container.ts';
 
 /** One desired replica and its containers. */
 export interface Slot {

@@ -1,7 +1,11 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
 import type { Message } from '../../../../../protocol/messages/message.ts';
+import type {
+  MoveOperationRecord,
+  Refusal,
+  VolumeOperation,
+} from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
-import type { MoveOperationRecord, Refusal, VolumeOperation } from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
 
 /** Where a replica's volumes are. */

@@ -1,7 +1,7 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
 import { copyDetail } from '../../../../../protocol/messages/message.ts';
-import type { Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { Refusal, SkippedHost } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type { Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import { isGone, isReachable, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
 import { compareText, sortedByKey } from '../../../../foundation/lib/core/order.ts';
 import { isRolling, rescale } from '../rollout/rollout.ts';

@@ -1,6 +1,11 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
 import { copyDetail, msg, toDetail } from '../../../../../protocol/messages/message.ts';
-import type { Move, MoveOperation, MoveOperationRecord, MoveStep } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type {
+  Move,
+  MoveOperation,
+  MoveOperationRecord,
+  MoveStep,
+} from '../../../../../protocol/schemas/foundation/operation.ts';
 import { phaseName } from '../messages.ts';
 import {
   type ObservedContainer,

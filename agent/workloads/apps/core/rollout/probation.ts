@@ -1,9 +1,9 @@
 import type { OperationId } from '../../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../../protocol/problem.ts';
-import type { Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { ContainerState } from '../../../../../protocol/schemas/foundation/host.ts';
 import type { AppOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type { Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { Probation, RolloutPolicy } from '../../../../../protocol/schemas/workloads/rollout.ts';
 import { type Rolling, revert, startRollout } from './rollout.ts';
 

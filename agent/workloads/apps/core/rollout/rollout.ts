@@ -2,9 +2,9 @@ import { limits } from '../../../../../protocol/limits.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../../protocol/problem.ts';
 import { awaitsSwitch, isHeld, phaseOf } from '../../../../../protocol/rollout-phase.ts';
-import type { Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { Problem } from '../../../../../protocol/schemas/foundation/common.ts';
 import type { Refusal } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type { Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type {
   Canary,
   CanaryTraffic,

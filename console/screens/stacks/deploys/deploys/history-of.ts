@@ -1,5 +1,5 @@
-import type { Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import type { StackOperation } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type { Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import type { Stack } from '../../../../../protocol/schemas/stacks/stack.ts';
 
 /** One attempt to change a stack. Each of its parts is kept for a different time, and a failed one has no revision. */

@@ -6,11 +6,11 @@ import { t } from '../../../../text/text.ts';
 import { CheckField } from '../../../../ui/check-field.tsx';
 import { Panel } from '../../../../ui/panel.tsx';
 import { TextField } from '../../../../ui/text-field.tsx';
+import { QuantityField } from '../../../workloads/fields/quantity-field.tsx';
+import { ListField } from '../../../workloads/fields/rows.tsx';
 import { CopyField } from '../../builds/copy-field.tsx';
 import { DockerfileEditor } from '../../builds/dockerfile-editor.tsx';
 import { GitLoginFields } from '../../builds/git-login-fields.tsx';
-import { QuantityField } from '../../../workloads/fields/quantity-field.tsx';
-import { ListField } from '../../../workloads/fields/rows.tsx';
 import type { DraftProps } from '../stack-draft.ts';
 import { type GitDraft, tokenSecretName, unreadableFields } from './git-draft.ts';
 

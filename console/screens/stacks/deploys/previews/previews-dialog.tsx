@@ -9,8 +9,8 @@ import { t } from '../../../../text/text.ts';
 import { CheckField } from '../../../../ui/check-field.tsx';
 import { ActionDialog } from '../../../../ui/dialog.tsx';
 import { TextField } from '../../../../ui/text-field.tsx';
-import { VariablesTable } from '../../changes/variables-table.tsx';
 import { QuantityField } from '../../../workloads/fields/quantity-field.tsx';
+import { VariablesTable } from '../../changes/variables-table.tsx';
 import { changesOf, NO_EDITS } from '../source/variable-edits.ts';
 
 /** Turns previews on, or changes their limits and variables. */

@@ -1,8 +1,8 @@
 import { isSame } from '../../../../format/same.ts';
 import type { Change } from '../../../stacks/changes/change.ts';
+import { countEdits } from '../../../stacks/deploys/source/variable-edits.ts';
 import { type Form, formOf, type Request, requestOf } from '../../deploy/draft.ts';
 import { writeYaml } from '../../deploy/yaml.ts';
-import { countEdits } from '../../../stacks/deploys/source/variable-edits.ts';
 import { specDocument } from '../spec-document.ts';
 
 /** What a user has changed on an app's page. It holds only the edited fields, so that it keeps the rest of a later deploy. */

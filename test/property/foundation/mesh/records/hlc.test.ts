@@ -1,6 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareHlc, formatHlc, newClock, parseHlc, receive, tick } from '../../../../../agent/foundation/mesh/core/records/hlc.ts';
+import {
+  compareHlc,
+  formatHlc,
+  newClock,
+  parseHlc,
+  receive,
+  tick,
+} from '../../../../../agent/foundation/mesh/core/records/hlc.ts';
 import type { HostId } from '../../../../../protocol/ids.ts';
 import { limits } from '../../../../../protocol/limits.ts';
 

@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { decodeFrame, encodeFrame, encodeMessage, joinFrame } from '../../../../../agent/foundation/mesh/codec/gossip.ts';
+import {
+  decodeFrame,
+  encodeFrame,
+  encodeMessage,
+  joinFrame,
+} from '../../../../../agent/foundation/mesh/codec/gossip.ts';
 import type { GossipMessage } from '../../../../../agent/foundation/mesh/core/messages.ts';
 import type { CatalogRecord, Hlc } from '../../../../../agent/foundation/mesh/core/records/record.ts';
 import type { HostId } from '../../../../../protocol/ids.ts';

@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { type Interfaces, reachableAddresses, withPort } from '../../../../../agent/foundation/mesh/libp2p/addresses.ts';
+import {
+  type Interfaces,
+  reachableAddresses,
+  withPort,
+} from '../../../../../agent/foundation/mesh/libp2p/addresses.ts';
 
 const entry = (address: string, internal = false) =>
   ({

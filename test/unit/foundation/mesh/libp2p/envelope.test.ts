@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { decodeReply, decodeRequest, encodeReply, encodeRequest } from '../../../../../agent/foundation/mesh/libp2p/envelope.ts';
+import {
+  decodeReply,
+  decodeRequest,
+  encodeReply,
+  encodeRequest,
+} from '../../../../../agent/foundation/mesh/libp2p/envelope.ts';
 import { ShoalError } from '../../../../../protocol/errors.ts';
 import { shoal } from '../../../../../protocol/generated/wire.js';
 import { formatMessage, verbatim } from '../../../../../protocol/messages/message.ts';

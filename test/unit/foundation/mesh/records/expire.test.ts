@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { retrySlotRecords } from '../../../../../agent/foundation/catalog/records.ts';
 import { retentionRules } from '../../../../../agent/daemon/modules.ts';
+import { retrySlotRecords } from '../../../../../agent/foundation/catalog/records.ts';
 import { newCatalog } from '../../../../../agent/foundation/mesh/core/records/catalog.ts';
 import { expire } from '../../../../../agent/foundation/mesh/core/records/expire.ts';
 import { merge, wants } from '../../../../../agent/foundation/mesh/core/records/merge.ts';

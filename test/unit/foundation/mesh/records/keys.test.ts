@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { credentialRecords } from '../../../../../agent/foundation/access/records.ts';
-import { appRecords, groupRecords, versionRecords } from '../../../../../agent/workloads/apps/records.ts';
 import { idempotencyRecords, operationRecords } from '../../../../../agent/foundation/catalog/records.ts';
 import { eventRecords } from '../../../../../agent/foundation/events/records.ts';
 import {
@@ -10,7 +9,6 @@ import {
   memberRecords,
   tokenRecords,
 } from '../../../../../agent/foundation/hosts/records.ts';
-import { manifestRecords, repositoryRecords, tagRecords, upstreamRecords } from '../../../../../agent/images/registry/records.ts';
 import {
   EVICTION_PREFIX,
   historyKey,
@@ -18,6 +16,13 @@ import {
   MEMBER_PREFIX,
   parseHistoryKey,
 } from '../../../../../agent/foundation/mesh/core/records/keys.ts';
+import {
+  manifestRecords,
+  repositoryRecords,
+  tagRecords,
+  upstreamRecords,
+} from '../../../../../agent/images/registry/records.ts';
+import { appRecords, groupRecords, versionRecords } from '../../../../../agent/workloads/apps/records.ts';
 import type { Digest } from '../../../../../protocol/digest.ts';
 import type { HostId, OperationId } from '../../../../../protocol/ids.ts';
 import { isRepository, REPOSITORY_LENGTH_MAX } from '../../../../../protocol/image-reference.ts';

@@ -1,6 +1,10 @@
 import { expect, it } from 'vitest';
 import { retentionRules } from '../../../../../agent/daemon/modules.ts';
-import { type CatalogState, catalogSummary, newCatalog } from '../../../../../agent/foundation/mesh/core/records/catalog.ts';
+import {
+  type CatalogState,
+  catalogSummary,
+  newCatalog,
+} from '../../../../../agent/foundation/mesh/core/records/catalog.ts';
 import { encodeRecord, loadRecord } from '../../../../../agent/foundation/mesh/core/records/codec.ts';
 import { draft } from '../../../../../agent/foundation/mesh/core/records/draft.ts';
 import { anna, bert, catalogOf, heldKeys, heldRecords, NOW_MS, record, stamp } from './records.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { BufferPool } from '../../../../../agent/images/blobs/pieces/buffer-pool.ts';
 import { FakeClock } from '../../../../../agent/foundation/lib/clock-fake.ts';
+import { BufferPool } from '../../../../../agent/images/blobs/pieces/buffer-pool.ts';
 
 const MiB = 1_048_576;
 
