@@ -8,7 +8,7 @@
  *   const { method, path, body } = buildRequest(name, request);
  *   ...
  * }
- * await call('getApp', { params: { group, app } });
+ * await call('getApp', { params: { stack, app } });
  * ```
  */
 import { type RouteTypes, routes } from './generated/api-routes.ts';

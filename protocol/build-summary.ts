@@ -5,11 +5,11 @@ import type { BuildDefinition, BuildDefinitionSpec } from './schemas/stacks/buil
 export const STACK_POLL_MS = 60_000;
 
 /** The path parameters of a build definition. */
-export type DefinitionName = { readonly group: string; readonly definition: string };
+export type DefinitionName = { readonly stack: string; readonly definition: string };
 
-/** Returns `GROUP/NAME`, or `GROUP` for the build of an uploaded directory. */
-export const queueName = ({ group, definition }: Pick<Build, 'group' | 'definition'>): string =>
-  definition === undefined ? group : `${group}/${definition}`;
+/** Returns `STACK/NAME`, or `STACK` for the build of an uploaded directory. */
+export const queueName = ({ stack, definition }: Pick<Build, 'stack' | 'definition'>): string =>
+  definition === undefined ? stack : `${stack}/${definition}`;
 
 /** Returns the public half of a definition's generated deploy key. */
 export const deployKeyOf = ({ spec: { git } }: BuildDefinition): string | undefined =>

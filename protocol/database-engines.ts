@@ -67,19 +67,19 @@ export function dataPathOf(engine: DatabaseEngine, version: string): string {
   return { mariadb: '/var/lib/mysql', redis: '/data', valkey: '/data', mongodb: '/data/db' }[engine];
 }
 
-/** Returns the URL with which the apps of a database's group connect to it. */
+/** Returns the URL with which the apps of a database's stack connect to it. */
 export function connectionStringOf(
   {
-    group,
+    stack,
     name,
     engine,
     user,
     databaseName,
-  }: Pick<DatabaseRecord, 'group' | 'name' | 'engine' | 'user' | 'databaseName'>,
+  }: Pick<DatabaseRecord, 'stack' | 'name' | 'engine' | 'user' | 'databaseName'>,
   password: string,
 ): string {
   const { scheme, port } = databaseEngines[engine];
-  const host = serviceNamesOf({ group, app: name }).internal;
+  const host = serviceNamesOf({ stack, app: name }).internal;
   const query = engine === 'mongodb' ? '?authSource=admin' : '';
   return `${scheme}://${user}:${encodeURIComponent(password)}@${host}:${port}/${databaseName}${query}`;
 }

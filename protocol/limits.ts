@@ -93,8 +93,8 @@ export const limits = {
   requestHistoryRecords: 10_000,
 
   // Resources that users create
-  groups: 1_000,
-  appsPerGroup: 1_000,
+  stacks: 1_000,
+  appsPerStack: 1_000,
   clusters: 256,
   joinTokens: 1_000,
   machinePools: 32,
@@ -115,15 +115,15 @@ export const limits = {
   signInsPerAddress: 60,
   signInFailuresPerAddress: 10,
   signInFailuresPerUser: 25,
-  secretsPerGroup: 500,
-  linksPerGroup: 16,
+  secretsPerStack: 500,
+  linksPerStack: 16,
   /** The value of a secret. */
   secretBytes: 64 * KiB,
   /** Versions that are kept of one secret. */
   secretVersions: 10,
   /** How long a deleted secret can be restored, in case an app on the other side of a partition uses it. */
   deletedSecretMs: 7 * 24 * 3_600_000,
-  snapshotsPerGroup: 5_000,
+  volumeSnapshotsPerStack: 5_000,
   snapshotsPerStack: 200,
   /** The volumes of one stack snapshot, or of one restore of a stack. */
   stackSnapshotVolumes: 256,
@@ -238,7 +238,7 @@ export const limits = {
   volumes: 32,
   /** Volumes that move together because replicas mount them together. */
   volumesPerMove: 64,
-  volumesPerGroup: 2_000,
+  volumesPerStack: 2_000,
   /** The longest that a point-in-time copy pauses a container. */
   pauseMs: 10_000,
   /** The volume plugins that a mesh can allow. */

@@ -1,4 +1,4 @@
-/** The reservation of a container without memory settings, unless its group or the mesh has another default. */
+/** The reservation of a container without memory settings, unless its stack or the mesh has another default. */
 export const DEFAULT_RESERVATION_BYTES = 64 * 1024 ** 2;
 
 /** The memory settings of a container, as a spec has them. */

@@ -1,6 +1,6 @@
 /** The syntax of names. This file imports nothing, so that the console can check names without loading the schemas. */
 
-/** Matches a DNS label: lowercase letters, digits and dashes, with no dash at either end. Groups, clusters and hosts have such names. */
+/** Matches a DNS label: lowercase letters, digits and dashes, with no dash at either end. Stacks, clusters and hosts have such names. */
 export const NAME_PATTERN = '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$';
 
 /** The name of an app or a volume, without anchors. Unlike a DNS label, it may contain capitals, underscores and single dots. */
@@ -13,7 +13,7 @@ export const VOLUME_NAME_PATTERN = `^${APP_NAME}(@[a-z0-9][a-z0-9.-]{0,126})?$`;
 const name = new RegExp(NAME_PATTERN);
 const appName = new RegExp(APP_NAME_PATTERN);
 
-/** Checks the name of a group, cluster or host. */
+/** Checks the name of a stack, cluster or host. */
 export const isName = (text: string): boolean => name.test(text);
 
 /** Checks the name of an app or a volume. */

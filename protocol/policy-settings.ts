@@ -51,10 +51,10 @@ const redirectStatus = like('301, 302, 307, 308', (text) =>
   ([301, 302, 307, 308] as const).find((status) => String(status) === text),
 );
 const forwardAuth = like('auth:9091/verify', (text): ForwardAuth | undefined => {
-  const [, group, app = '', digits = '', path] = /^(?:([^/:]+)\/)?([^/:]+):(\d+)(\/[!"$-~]*)?$/.exec(text) ?? [];
+  const [, stack, app = '', digits = '', path] = /^(?:([^/:]+)\/)?([^/:]+):(\d+)(\/[!"$-~]*)?$/.exec(text) ?? [];
   const port = integer(1, 65_535).parse(digits);
-  const isValid = port !== undefined && isAppName(app) && (group === undefined || isName(group));
-  return isValid ? { app, port, ...withoutUndefined({ group, path }) } : undefined;
+  const isValid = port !== undefined && isAppName(app) && (stack === undefined || isName(stack));
+  return isValid ? { app, port, ...withoutUndefined({ stack, path }) } : undefined;
 });
 const rateLimit = like('100/1m', (text) => {
   const [, count = '', period = ''] = /^(\d+)\/(.+)$/.exec(text) ?? [];
@@ -166,7 +166,7 @@ export function writePolicy({ forwardAuth: auth, rateLimit: rate, redirect, main
   return withoutUndefined({
     ...same,
     forwardAuth:
-      auth && `${auth.group === undefined ? '' : `${auth.group}/`}${auth.app}:${auth.port}${auth.path ?? ''}`,
+      auth && `${auth.stack === undefined ? '' : `${auth.stack}/`}${auth.app}:${auth.port}${auth.path ?? ''}`,
     forwardAuthHeaders: auth?.copyHeaders?.length ? auth.copyHeaders : undefined,
     rateLimit: rate && `${rate.requests}/${writeDuration(rate.periodMs)}`,
     rateBurst: rate?.burst,

@@ -6,7 +6,7 @@ export type Priority = (typeof priorities)[number];
 export interface Rank {
   /** Default: `normal`. */
   readonly priority?: Priority | undefined;
-  /** Undefined for a group of the mesh admins. */
+  /** Undefined for a stack of the mesh admins. */
   readonly team?: string | undefined;
 }
 

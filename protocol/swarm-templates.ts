@@ -15,20 +15,20 @@ export interface TemplateHost {
 /** Returns the values of the placeholders for one replica. */
 export function templateValuesOf(
   {
-    group,
+    stack,
     app,
     appUid,
     replica,
     containerId,
-  }: Readonly<Record<'group' | 'app' | 'appUid' | 'containerId', string>> & { readonly replica: number },
+  }: Readonly<Record<'stack' | 'app' | 'appUid' | 'containerId', string>> & { readonly replica: number },
   { hostId, hostName, labels: { arch = '', os = '' } }: TemplateHost,
 ): TemplateValues {
   const taskId = containerId.replace('ct_', '').toLowerCase();
   return {
     'Service.ID': appUid,
-    'Service.Name': `${group}_${app}`,
+    'Service.Name': `${stack}_${app}`,
     'Task.ID': taskId,
-    'Task.Name': `${group}_${app}.${replica + 1}.${taskId}`,
+    'Task.Name': `${stack}_${app}.${replica + 1}.${taskId}`,
     'Task.Slot': String(replica + 1),
     'Node.ID': hostId,
     'Node.Hostname': hostName,

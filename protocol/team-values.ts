@@ -2,7 +2,7 @@
 export const teamRoles = ['admin', 'developer', 'guest'] as const;
 
 /** The kinds of names that a team can take by being the first to use them. */
-export const acquirableKinds = ['group', 'namespace', 'cluster', 'network'] as const;
+export const acquirableKinds = ['stack', 'namespace', 'cluster', 'network'] as const;
 export type AcquirableKind = (typeof acquirableKinds)[number];
 
 export const ownedKinds = [...acquirableKinds, 'domain'] as const;

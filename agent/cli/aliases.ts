@@ -25,7 +25,7 @@ export const OLD_NAMES: Readonly<Record<string, string>> = {
   'credential ls': 'token ls --type mesh',
   'credential revoke': 'token revoke --type mesh',
   cron: 'job cron',
-  group: 'app group',
+  stack: 'app stack',
   'ingress dns': 'dns',
   key: 'mesh key',
   'log-forward': 'mesh log-forward',

@@ -4,11 +4,11 @@ import { leftOutText } from './view/backups.ts';
 
 /** Only the first line, because the output of a service may follow. */
 const drillProblems = async (api: Api) =>
-  ((await api.list('listDrills').catch(ignoreRefusal)) ?? []).flatMap(({ group, problems }) =>
+  ((await api.list('listDrills').catch(ignoreRefusal)) ?? []).flatMap(({ stack, problems }) =>
     problems.map(({ detail }) => ({
       ok: false,
       what: detail.replace(/\n.*/s, ''),
-      next: `shoal backup drill ${group} --history`,
+      next: `shoal backup drill ${stack} --history`,
     })),
   );
 

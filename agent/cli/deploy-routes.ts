@@ -93,7 +93,7 @@ export class DeployRoutes {
   async abandon(operationId: string | undefined): Promise<void> {
     const [session, params] = [this.#session, this.#name];
     for (const request of this.#postponed) {
-      const command = `shoal route add ${params.group}/${params.app} ${formatRoute({ protocol: 'http', ...request })}`;
+      const command = `shoal route add ${params.stack}/${params.app} ${formatRoute({ protocol: 'http', ...request })}`;
       if (request.role) session.info(`a route stays as it was; to change it: ${command} --role ${request.role}`);
       else session.info(`the route for ${request.host} keeps its port; to change it: ${command}`);
     }

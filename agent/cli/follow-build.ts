@@ -9,9 +9,9 @@ import { watchOperation } from './watch.ts';
 
 const POLL_MS = 250;
 
-type BuildName = Pick<Build, 'group' | 'id'>;
+type BuildName = Pick<Build, 'stack' | 'id'>;
 
-export const buildParams = ({ group, id }: BuildName) => ({ group, build: id });
+export const buildParams = ({ stack, id }: BuildName) => ({ stack, build: id });
 
 const reload = async (session: Session, build: BuildName) =>
   (await session.api()).call('getBuild', { params: buildParams(build) });

@@ -8,12 +8,12 @@ import { watchOperation } from './watch.ts';
 export async function followRestarts(
   session: Session,
   { detach }: DetachFlag,
-  group: string,
+  stack: string,
   restarts: readonly SecretRestart[],
 ): Promise<string[]> {
   const failures: string[] = [];
   for (const { app, cluster, operationId, problem } of restarts) {
-    const fail = (reason: string) => failures.push(`${group}/${app} in ${cluster}: ${reason}`);
+    const fail = (reason: string) => failures.push(`${stack}/${app} in ${cluster}: ${reason}`);
     if (operationId === undefined) fail(problem?.detail ?? '');
     else if (detach !== true)
       await waitFor(session, operationId).catch((error: unknown) => fail(reasonOf(session, error)));

@@ -15,7 +15,7 @@ const EXIT_NO_RESULT = 125;
 /** A run that has shown nothing for this long gets a line that says what it is waiting for. */
 const EXPLAIN_WAIT_MS = 3_000;
 
-export const paramsOf = ({ group, app, id }: Run) => ({ group, app, run: id });
+export const paramsOf = ({ stack, app, id }: Run) => ({ stack, app, run: id });
 
 /** Prints a line of a run's output to the stream that the container wrote it to. Escapes are removed only for a terminal. */
 export async function printOutput(session: Session, entry: LogEntry): Promise<void> {
@@ -63,7 +63,7 @@ export async function followRun(
     clearTimeout(explaining);
   }
   throw new CliError(exitCodes.unreachable, `lost contact with run ${run.id}; it may still be running`, {
-    next: `shoal job wait ${run.group}/${run.app} ${run.id}`,
+    next: `shoal job wait ${run.stack}/${run.app} ${run.id}`,
   });
 }
 
@@ -80,7 +80,7 @@ async function explainWait(session: Session, api: Api, run: Run): Promise<void> 
 export function reportRun(session: Session, run: Run): void {
   if (session.options.json === true) session.jsonLine(run);
   if (run.state === 'succeeded') return;
-  const job = `${run.group}/${run.app}`;
+  const job = `${run.stack}/${run.app}`;
   const tries = run.attempts.length > 1 ? ` after ${run.attempts.length} attempts` : '';
   const text = `run ${run.id} of ${job} did not succeed${tries}: ${run.detail ?? run.state}`;
   if (run.state === 'failed' && run.exitCode !== undefined && run.exitCode > 0 && run.exitCode <= 255) {

@@ -16,7 +16,7 @@ export const ENVIRONMENT_VARIABLES: HelpTable = [
   ['SHOAL_API', 'Comma-separated API addresses of members'],
   ['SHOAL_TOKEN_FILE', 'File that contains the API token'],
   ['SHOAL_CONTEXT', 'Context to use'],
-  ['SHOAL_TEAM', 'Team that owns new groups, clusters and networks'],
+  ['SHOAL_TEAM', 'Team that owns new stacks, clusters and networks'],
   ['SHOAL_REGISTRY', "Registry for local builds of 'stack deploy' and 'up'"],
   ['NO_COLOR', 'Disable colored output'],
 ];

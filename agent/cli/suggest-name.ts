@@ -13,7 +13,7 @@ const LOOKUP_TIMEOUT_MS = 3_000;
 
 type Suggest = (api: Api, typed: string) => Promise<string | undefined>;
 
-/** Returns the name that was probably meant, unless `typed` exists. A name may have been typed without its group. */
+/** Returns the name that was probably meant, unless `typed` exists. A name may have been typed without its stack. */
 function correct(typed: string, names: readonly string[]): string | undefined {
   if (names.includes(typed)) return undefined;
   const lastPart = (name: string) => name.slice(name.lastIndexOf('/') + 1);
@@ -21,16 +21,16 @@ function correct(typed: string, names: readonly string[]): string | undefined {
   return names.find((name) => lastPart(name) === part) ?? closestName(typed, names);
 }
 
-const inGroup =
+const inStack =
   (route: 'listApps' | 'listSecrets' | 'listVolumes'): Suggest =>
   async (api, typed) => {
-    const names = (await api.list(route)).map(({ group, name }) => `${group}/${name}`);
-    // Drops the replica of GROUP/APP/REPLICA and the count of GROUP/APP=REPLICAS.
+    const names = (await api.list(route)).map(({ stack, name }) => `${stack}/${name}`);
+    // Drops the replica of STACK/APP/REPLICA and the count of STACK/APP=REPLICAS.
     return correct(typed.replace(/=.*/, '').split('/', 2).join('/'), names);
   };
 
 const inMesh =
-  (route: 'listHosts' | 'listGroups'): Suggest =>
+  (route: 'listHosts' | 'listStackRecords'): Suggest =>
   async (api, typed) =>
     correct(
       typed,
@@ -56,11 +56,11 @@ const suggestImage: Suggest = async (api, typed) => {
 
 /** How to correct a command's first argument, by the argument's name. */
 const BY_ARGUMENT: Readonly<Record<string, Suggest>> = {
-  'group/app': inGroup('listApps'),
-  'app-or-container': inGroup('listApps'),
-  'group/secret': inGroup('listSecrets'),
-  'group/volume': inGroup('listVolumes'),
-  group: inMesh('listGroups'),
+  'stack/app': inStack('listApps'),
+  'app-or-container': inStack('listApps'),
+  'stack/secret': inStack('listSecrets'),
+  'stack/volume': inStack('listVolumes'),
+  stack: inMesh('listStackRecords'),
   host: inMesh('listHosts'),
   image: suggestImage,
   repository: suggestImage,

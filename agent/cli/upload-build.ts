@@ -19,14 +19,14 @@ import { formatBytes, printableLine } from './view/format.ts';
 const ADDED_DOCKERFILE = '.uploaded.Dockerfile';
 
 export interface DirectoryBuild extends Omit<BuildUploadRequest, 'ticket'> {
-  readonly group: string;
+  readonly stack: string;
   readonly directory: string;
   readonly dockerfileInline?: string | undefined;
 }
 
 /** Uploads a directory and queues its build. The recipe's Dockerfile may be outside the directory. @throws CliError */
 export async function uploadBuild(session: Session, build: DirectoryBuild): Promise<Build> {
-  const { group, directory, dockerfileInline: _, ...settings } = build;
+  const { stack, directory, dockerfileInline: _, ...settings } = build;
   const api = await session.api();
   const isGenerated = build.dockerfileInline === undefined && needsDetection(directory, build.recipe);
   if (isGenerated) {
@@ -52,7 +52,7 @@ export async function uploadBuild(session: Session, build: DirectoryBuild): Prom
     const gzip = createGzip({ level: constants.Z_BEST_SPEED });
     await pipeline(packContext(entries), hashing, gzip, createWriteStream(archive), { signal: session.signal });
   });
-  const params = { group };
+  const params = { stack };
   const { ticket } = await api.upload('uploadBuildContext', () => createReadStream(archive), { params });
   const recipe = { ...settings.recipe, ...(dockerfile && { dockerfile }) };
   if (isGenerated) delete recipe.dockerfile;

@@ -5,7 +5,7 @@ import type { Session } from './session.ts';
 import { printableLine } from './view/format.ts';
 import { volumeNames } from './view/volumes.ts';
 
-type VolumeFilter = Partial<Record<'group' | 'app' | 'host', string | undefined>>;
+type VolumeFilter = Partial<Record<'stack' | 'app' | 'host', string | undefined>>;
 
 /** Lists volumes for a note in another command's output. That command succeeds even if they cannot be listed. */
 export async function relatedVolumes(session: Session, query: VolumeFilter = {}): Promise<readonly Volume[]> {

@@ -155,7 +155,7 @@ function reportOutcome(session: Session, operation: Operation, isCancelExpected 
       session.info(session.paint('busy', `warning: ${printableLine(detail)}`));
     if (isAppOperation(operation) && operation.runId !== undefined) {
       if (operation.replicas === 0) session.info('this version already has a run; to start another, use shoal run');
-      session.suggest(`shoal job logs -f ${operation.group}/${operation.app} ${operation.runId}`);
+      session.suggest(`shoal job logs -f ${operation.stack}/${operation.app} ${operation.runId}`);
     }
     return operation;
   }
@@ -206,7 +206,7 @@ export function operationError(session: Session, operation: Operation): CliError
 }
 
 function adviceFor(code: string, operation: AppOperation): string {
-  const name = `${operation.group}/${operation.app}`;
+  const name = `${operation.stack}/${operation.app}`;
   // A version that this operation created was deleted when it failed.
   const version = operation.created?.version === true ? undefined : operation.version;
   switch (code) {

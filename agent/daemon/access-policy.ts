@@ -28,8 +28,8 @@ export function accessPolicyOf(platform: Pick<Platform, 'access' | 'container' |
     tenantOf: (actor) => platform.access.tenantOf(actor),
     visibleTo(actor, body, resource) {
       if (platform.access.may(actor, 'config.read', { type: 'mesh' })) return body;
-      const mayRead = (group: string) => platform.access.may(actor, 'config.read', { type: 'group', group });
-      return hideConfig(body, mayRead, 'group' in resource && resource.group !== undefined && mayRead(resource.group));
+      const mayRead = (stack: string) => platform.access.may(actor, 'config.read', { type: 'stack', stack });
+      return hideConfig(body, mayRead, 'stack' in resource && resource.stack !== undefined && mayRead(resource.stack));
     },
   };
 }

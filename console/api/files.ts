@@ -2,7 +2,7 @@ import { open } from './client.ts';
 
 /** Loads a configuration file of an app. It returns undefined for a binary file. @throws ApiProblem */
 export async function fileText(
-  app: { readonly group: string; readonly app: string },
+  app: { readonly stack: string; readonly app: string },
   sha256: string,
 ): Promise<string | undefined> {
   const response = await open('getFile', { params: { ...app, sha256 } });

@@ -3,8 +3,8 @@ import { open, type RequestOptions } from './client.ts';
 
 /** The app, apps, run or container whose log is read. */
 export type LogSource =
-  | { readonly group: string; readonly app: string; readonly run?: string }
-  | { readonly group: string; readonly apps: readonly string[] }
+  | { readonly stack: string; readonly app: string; readonly run?: string }
+  | { readonly stack: string; readonly apps: readonly string[] }
   | { readonly container: string };
 export type LogQuery = ApiQuery<'readAppLogs'>;
 
@@ -17,8 +17,8 @@ export function openLog(params: LogSource, query: LogQuery, options: RequestOpti
   if ('container' in params) return open('readContainerLogs', { params, query, ...options });
   if ('apps' in params) {
     const { previous: _previous, container: _container, containerName: _name, replica: _replica, ...rest } = query;
-    return open('readGroupLogs', {
-      params: { group: params.group },
+    return open('readStackLogs', {
+      params: { stack: params.stack },
       query: { ...rest, apps: params.apps.join() },
       ...options,
     });

@@ -9,11 +9,11 @@ interface EventLink {
 export function eventLinks(
   {
     kind,
-    group,
+    stack,
     container = '',
     build,
     codedMessage,
-  }: Pick<Event, 'kind' | 'group' | 'container' | 'build' | 'codedMessage'>,
+  }: Pick<Event, 'kind' | 'stack' | 'container' | 'build' | 'codedMessage'>,
   containerNames: ReadonlyMap<string, string>,
 ): readonly EventLink[] {
   const { volume, number } = codedMessage?.params ?? {};
@@ -22,7 +22,7 @@ export function eventLinks(
   if (name !== undefined) links.push({ name, path: ['containers', container] });
   if (typeof volume === 'string' && volume.includes('/') && kind !== 'volume.deleted')
     links.push({ name: volume, path: ['volumes', ...volume.split('/')] });
-  if (group !== undefined && build !== undefined)
-    links.push({ name: typeof number === 'number' ? `#${number}` : build, path: ['builds', group, build] });
+  if (stack !== undefined && build !== undefined)
+    links.push({ name: typeof number === 'number' ? `#${number}` : build, path: ['builds', stack, build] });
   return links;
 }

@@ -83,8 +83,8 @@ export const operationState = ({ state, problem }: Operation): StatusDisplay => 
 });
 
 /** Returns the problems of an app's routes that fail most requests. */
-export const routeProblems = ({ group, name }: App, routes: readonly Route[]) =>
-  routes.flatMap((route) => (route.group === group && route.app === name && route.problem) || []);
+export const routeProblems = ({ stack, name }: App, routes: readonly Route[]) =>
+  routes.flatMap((route) => (route.stack === stack && route.app === name && route.problem) || []);
 
 /** Returns an app's status, with its ready and desired replica counts. `routes` must include the failing ones. */
 export function appState(

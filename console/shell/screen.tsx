@@ -47,7 +47,7 @@ const UsersScreen = lazy(async () => (await import('../screens/foundation/users/
 const VolumeScreen = lazy(async () => (await import('../screens/storage/volumes/volume.tsx')).VolumeScreen);
 const VolumesScreen = lazy(async () => (await import('../screens/storage/volumes/volumes.tsx')).VolumesScreen);
 
-/** Renders the screen that the URL selects, such as `#/apps/GROUP/APP`, or "Page not found". */
+/** Renders the screen that the URL selects, such as `#/apps/STACK/APP`, or "Page not found". */
 export function Screen() {
   const [noun = 'overview', first, second, third] = route.value.parts;
   switch (noun) {
@@ -59,13 +59,13 @@ export function Screen() {
       return first === undefined ? <HostsScreen /> : <HostScreen key={first} id={first} />;
     case 'apps':
       if (first === undefined || second === undefined) return <AppsScreen />;
-      return <AppScreen key={`${first}/${second}`} group={first} app={second} section={third} />;
+      return <AppScreen key={`${first}/${second}`} stack={first} app={second} section={third} />;
     case 'containers':
       if (first === undefined) return <TopologyScreen />;
       return <ContainerScreen key={first} id={first} section={second} />;
     case 'databases':
       if (first === undefined || second === undefined) return <NotFound />;
-      return <DatabaseScreen key={`${first}/${second}`} group={first} name={second} />;
+      return <DatabaseScreen key={`${first}/${second}`} stack={first} name={second} />;
     case 'new':
       return <NewScreen key={route.value.parts.join('/')} />;
     case 'deploy':
@@ -91,10 +91,10 @@ export function Screen() {
       );
     case 'network':
       if (first === undefined || second === undefined || third === undefined) return <NetworkScreen />;
-      return <RouteScreen key={third} group={first} app={second} id={third} />;
+      return <RouteScreen key={third} stack={first} app={second} id={third} />;
     case 'volumes':
       if (first === undefined || second === undefined) return <VolumesScreen />;
-      return <VolumeScreen key={`${first}/${second}`} group={first} name={second} />;
+      return <VolumeScreen key={`${first}/${second}`} stack={first} name={second} />;
     case 'images':
       if (first === undefined) return <ImagesScreen />;
       if (second === undefined) return <RepositoryScreen key={first} name={first} />;

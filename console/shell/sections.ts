@@ -58,7 +58,7 @@ const sections: readonly Section[] = [
       page('apps', 'nav.apps'),
       page('stacks', 'nav.stacks'),
       page('apps/secrets', 'secret.many', meshRoleOr('secret.set')),
-      page('apps/groups', 'group.many'),
+      page('apps/stacks', 'stack.many'),
     ],
     others: ['deploy', 'deploy-stack', 'templates', 'containers'],
   },

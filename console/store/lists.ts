@@ -8,7 +8,7 @@ const idOf = ({ id }: { readonly id: string }): string => id;
 const nameOf = ({ name }: { readonly name: string }): string => name;
 const containerTopics: readonly Topic[] = ['containers', 'hosts'];
 
-export type AppName = { readonly group: string; readonly app: string };
+export type AppName = { readonly stack: string; readonly app: string };
 
 export const useHosts = () => useSyncedList('listHosts', ['hosts', 'members']);
 
@@ -19,7 +19,7 @@ export const useContainersOf = (query: ApiQuery<'listContainers'>) =>
   useList('listContainers', { query, topics: containerTopics, keyOf: idOf });
 
 export const useApps = (selector?: string) =>
-  useList('listApps', { query: { selector }, topics: ['apps'], keyOf: ({ group, name }) => `${group}/${name}` });
+  useList('listApps', { query: { selector }, topics: ['apps'], keyOf: ({ stack, name }) => `${stack}/${name}` });
 
 export const useApp = (params: AppName) => useItem('getApp', { params, topics: ['apps'] });
 
@@ -38,13 +38,13 @@ const stackTopics: readonly Topic[] = ['apps', 'operations', ...containerTopics]
 
 export const useStacks = () => useList('listStacks', { topics: stackTopics, keyOf: nameOf });
 
-export const useStack = (group: string) => useItem('getStack', { params: { group }, topics: stackTopics });
+export const useStack = (stack: string) => useItem('getStack', { params: { stack }, topics: stackTopics });
 
 export const useAlerts = () => useList('listAlerts', { topics: ['apps'], pollMs: 10_000, keyOf: ({ id }) => id });
 
-export const useGroups = () => useList('listGroups', { topics: ['apps'], keyOf: nameOf });
+export const useStackRecords = () => useList('listStackRecords', { topics: ['apps'], keyOf: nameOf });
 
-export const useGroupDefaults = () => useItem('getGroupDefaults', { topics: ['apps'] });
+export const useStackDefaults = () => useItem('getStackDefaults', { topics: ['apps'] });
 
 /** Loads the mesh-wide shell settings. The agent reports changes to any settings under the `images` topic. */
 export const useShellSettings = () => useItem('getShellSettings', { topics: ['images'] });

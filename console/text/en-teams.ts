@@ -25,7 +25,7 @@ export const enTeams = {
   kind: 'Type',
   'kind.cluster': 'Private cluster',
   'kind.domain': 'Domain',
-  'kind.group': 'Group',
+  'kind.stack': 'Stack',
   'kind.namespace': 'Image namespace',
   'kind.network': 'Network',
   members: 'Members',

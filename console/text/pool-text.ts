@@ -18,7 +18,7 @@ const texts = {
   deletions: { en: 'Records deleted in the last 2 hours', zh: '最近 2 小时内删除的记录' },
   'deleted-values': { en: 'Copies of deleted records', zh: '已删除记录的副本' },
   events: { en: 'Events in the timeline', zh: '时间线中的事件' },
-  groups: { en: 'Groups', zh: '组' },
+  stacks: { en: 'Stacks', zh: '堆栈' },
   clusters: { en: 'Clusters', zh: '集群' },
   networks: { en: 'Named networks', zh: '命名网络' },
   routes: { en: 'Routes and their ports', zh: '路由及其端口' },

@@ -34,9 +34,9 @@ export function EventList({ events, emptyText }: { readonly events: readonly Eve
                   {event.kind === 'host.joined' ? t('event.byJoinToken') : t('event.by', { actor: event.actor })}
                 </a>
               )}
-              {event.group !== undefined && event.app !== undefined && (
-                <a href={linkTo(['apps', event.group, event.app])}>
-                  {event.group}/{event.app}
+              {event.stack !== undefined && event.app !== undefined && (
+                <a href={linkTo(['apps', event.stack, event.app])}>
+                  {event.stack}/{event.app}
                 </a>
               )}
               {eventLinks(event, containerNames).map(({ name, path }) => (

@@ -92,10 +92,6 @@ interface Schemas {
   GitStackRequest: Static<typeof import('../schemas/stacks/git-stack-requests.ts').GitStackRequest>;
   GrantChange: Static<typeof import('../schemas/tenancy/team-requests.ts').GrantChange>;
   GrantUse: Static<typeof import('../schemas/tenancy/team-requests.ts').GrantUse>;
-  Group: Static<typeof import('../schemas/workloads/group.ts').Group>;
-  GroupChange: Static<typeof import('../schemas/workloads/group.ts').GroupChange>;
-  GroupDefaults: Static<typeof import('../schemas/workloads/group.ts').GroupDefaults>;
-  GroupDefaultsChange: Static<typeof import('../schemas/workloads/group.ts').GroupDefaultsChange>;
   HeartbeatRequest: Static<typeof import('../schemas/health/notification-settings.ts').HeartbeatRequest>;
   HeartbeatSettings: Static<typeof import('../schemas/health/notification-settings.ts').HeartbeatSettings>;
   Host: Static<typeof import('../schemas/foundation/host.ts').Host>;
@@ -230,12 +226,16 @@ interface Schemas {
   StackBackup: Static<typeof import('../schemas/data/stack-backup.ts').StackBackup>;
   StackBackupPlan: Static<typeof import('../schemas/data/stack-backup.ts').StackBackupPlan>;
   StackBackupRequest: Static<typeof import('../schemas/data/stack-backup.ts').StackBackupRequest>;
+  StackChange: Static<typeof import('../schemas/workloads/stack.ts').StackChange>;
+  StackDefaults: Static<typeof import('../schemas/workloads/stack.ts').StackDefaults>;
+  StackDefaultsChange: Static<typeof import('../schemas/workloads/stack.ts').StackDefaultsChange>;
   StackDiff: Static<typeof import('../schemas/stacks/stack-review.ts').StackDiff>;
   StackDrills: Static<typeof import('../schemas/data/drill.ts').StackDrills>;
   StackExport: Static<typeof import('../schemas/stacks/stack-source.ts').StackExport>;
   StackForge: Static<typeof import('../schemas/data/preview.ts').StackForge>;
   StackForgeChange: Static<typeof import('../schemas/data/preview.ts').StackForgeChange>;
   StackPlan: Static<typeof import('../schemas/stacks/stack.ts').StackPlan>;
+  StackRecord: Static<typeof import('../schemas/workloads/stack.ts').StackRecord>;
   StackRequest: Static<typeof import('../schemas/stacks/stack.ts').StackRequest>;
   StackRestorePlan: Static<typeof import('../schemas/stacks/stack-snapshot.ts').StackRestorePlan>;
   StackRestoreRequest: Static<typeof import('../schemas/stacks/stack-snapshot.ts').StackRestoreRequest>;
@@ -293,7 +293,7 @@ export interface RouteTypes {
     response: Schemas['Membership'];
   };
   actOnRollout: {
-    request: { params: { group: string | number; app: string | number; action: 'continue' | 'pause' | 'resume' | 'abort' }; query?: never; body?: Schemas['RolloutRequest'] };
+    request: { params: { stack: string | number; app: string | number; action: 'continue' | 'pause' | 'resume' | 'abort' }; query?: never; body?: Schemas['RolloutRequest'] };
     response: Schemas['Operation'];
   };
   addClusterHost: {
@@ -301,7 +301,7 @@ export interface RouteTypes {
     response: { isApproved: boolean };
   };
   addForgeWebhook: {
-    request: { params: { group: string | number }; query?: never; body: Schemas['ForgeWebhookRequest'] };
+    request: { params: { stack: string | number }; query?: never; body: Schemas['ForgeWebhookRequest'] };
     response: { url: string };
   };
   addRelease: {
@@ -309,7 +309,7 @@ export interface RouteTypes {
     response: Schemas['ReleaseArchive'];
   };
   addRoute: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['RouteRequest'] };
+    request: { params: { stack: string | number; app: string | number }; query?: never; body: Schemas['RouteRequest'] };
     response: Schemas['Route'];
   };
   addSshKey: {
@@ -321,18 +321,18 @@ export interface RouteTypes {
     response: Schemas['VolumePlugin'];
   };
   approvePreview: {
-    request: { params: { group: string | number; number: string | number }; query?: never; body: Schemas['PreviewApproval'] };
+    request: { params: { stack: string | number; number: string | number }; query?: never; body: Schemas['PreviewApproval'] };
     response: Schemas['Previews'];
   };
   attachShell: {
     request: { params: { container: string | number; session: string | number }; query: { ticket: string; offset?: number; client?: string }; body?: never };
   };
   buildUpload: {
-    request: { params: { group: string | number }; query?: never; body: Schemas['BuildUploadRequest'] };
+    request: { params: { stack: string | number }; query?: never; body: Schemas['BuildUploadRequest'] };
     response: Schemas['Build'];
   };
   cancelBuild: {
-    request: { params: { group: string | number; build: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    request: { params: { stack: string | number; build: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Build'];
   };
   cancelDrain: {
@@ -340,16 +340,12 @@ export interface RouteTypes {
     response: Schemas['Operation'];
   };
   cancelDrill: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['StackDrills'];
   };
   cancelOperation: {
     request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Operation'];
-  };
-  changeGroupDefaults: {
-    request: { params?: never; query?: never; body?: Schemas['GroupDefaultsChange'] };
-    response: Schemas['GroupDefaults'];
   };
   changeHost: {
     request: { params: { host: string | number }; query?: never; body?: Schemas['HostChange'] };
@@ -371,6 +367,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: Schemas['ShellSettingsChange'] };
     response: Schemas['ShellSettings'];
   };
+  changeStackDefaults: {
+    request: { params?: never; query?: never; body?: Schemas['StackDefaultsChange'] };
+    response: Schemas['StackDefaults'];
+  };
   checkBackupHosts: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['BackupHostCheck'];
@@ -389,10 +389,10 @@ export interface RouteTypes {
   };
   checkReferences: {
     request: { params?: never; query?: never; body?: never };
-    response: { dangling: Array<{ group: string; app: string; kind: 'group' | 'cluster' | 'version' | 'file' | 'secret' | 'volume' | 'network' | 'image'; name: string }> };
+    response: { dangling: Array<{ stack: string; app: string; kind: 'stack' | 'cluster' | 'version' | 'file' | 'secret' | 'volume' | 'network' | 'image'; name: string }> };
   };
   checkRouteDns: {
-    request: { params: { group: string | number; app: string | number; route: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number; route: string | number }; query?: never; body?: never };
     response: Schemas['DomainCheck'];
   };
   claimName: {
@@ -412,7 +412,7 @@ export interface RouteTypes {
     event: { event: 'progress'; data: { sizeBytes: number } } | { event: 'done'; data: Schemas['CommitResult'] } | { event: 'failed'; data: Schemas['Problem'] };
   };
   confirmPush: {
-    request: { params: { group: string | number; push: string | number }; query?: never; body: Schemas['ConfirmPushRequest'] };
+    request: { params: { stack: string | number; push: string | number }; query?: never; body: Schemas['ConfirmPushRequest'] };
     response: Schemas['GitStack'];
   };
   connectDnsZone: {
@@ -420,7 +420,7 @@ export interface RouteTypes {
     response: Schemas['DnsZone'];
   };
   connectStack: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['GitStackRequest'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['GitStackRequest'] };
     response: Schemas['GitStack'];
   };
   createAccessToken: {
@@ -432,7 +432,7 @@ export interface RouteTypes {
     response: Schemas['CreatedCredential'];
   };
   createDatabase: {
-    request: { params: { group: string | number }; query?: never; body: Schemas['DatabaseRequest'] };
+    request: { params: { stack: string | number }; query?: never; body: Schemas['DatabaseRequest'] };
     response: Schemas['Operation'];
   };
   createInvitation: {
@@ -464,11 +464,11 @@ export interface RouteTypes {
     response: Schemas['Silence'];
   };
   createSnapshot: {
-    request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['SnapshotRequest'] };
+    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: Schemas['SnapshotRequest'] };
     response: Schemas['Operation'];
   };
   createStackSnapshot: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['StackSnapshotRequest'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackSnapshotRequest'] };
     response: Schemas['Operation'];
   };
   createToken: {
@@ -480,11 +480,11 @@ export interface RouteTypes {
     response: Schemas['TotpSecret'];
   };
   createVersion: {
-    request: { params: { group: string | number; app: string | number }; query?: { keepImageOf?: string }; body: Schemas['VersionRequest'] };
+    request: { params: { stack: string | number; app: string | number }; query?: { keepImageOf?: string }; body: Schemas['VersionRequest'] };
     response: Schemas['Version'];
   };
   createVolume: {
-    request: { params: { group: string | number }; query?: never; body: Schemas['VolumeRequest'] };
+    request: { params: { stack: string | number }; query?: never; body: Schemas['VolumeRequest'] };
     response: Schemas['Volume'];
   };
   declineTeamInvitation: {
@@ -492,11 +492,11 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteApp: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
   };
   deleteAutoscaler: {
-    request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteBackupSchedule: {
@@ -508,11 +508,11 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteBuildDefinition: {
-    request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteBuildWebhook: {
-    request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteCertificate: {
@@ -524,7 +524,7 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteDatabase: {
-    request: { params: { group: string | number; database: string | number }; query?: { volumes?: boolean }; body?: never };
+    request: { params: { stack: string | number; database: string | number }; query?: { volumes?: boolean }; body?: never };
     response: Schemas['Operation'];
   };
   deleteDnsZone: {
@@ -532,15 +532,11 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteDrillSchedule: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['StackDrills'];
   };
   deleteFloatingPool: {
     request: { params?: never; query?: never; body?: never };
-    response: undefined;
-  };
-  deleteGroup: {
-    request: { params: { group: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteHeartbeat: {
@@ -572,11 +568,11 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteOldCopy: {
-    request: { params: { group: string | number; volume: string | number; copy: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; volume: string | number; copy: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteOwner: {
-    request: { params: { kind: 'group' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body?: never };
+    request: { params: { kind: 'stack' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteRebootWindow: {
@@ -596,11 +592,11 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteRoute: {
-    request: { params: { group: string | number; app: string | number; route: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number; route: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteSecret: {
-    request: { params: { group: string | number; secret: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; secret: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteSession: {
@@ -616,23 +612,27 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteSnapshot: {
-    request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; snapshot: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteSnapshotSchedule: {
-    request: { params: { group: string | number; volume: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteStack: {
-    request: { params: { group: string | number }; query?: { volumes?: boolean }; body?: never };
+    request: { params: { stack: string | number }; query?: { volumes?: boolean }; body?: never };
     response: Schemas['Operation'];
   };
+  deleteStackRecord: {
+    request: { params: { stack: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   deleteStackSnapshot: {
-    request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; snapshot: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteStackWebhook: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteTeam: {
@@ -656,43 +656,43 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteVersion: {
-    request: { params: { group: string | number; app: string | number; number: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number; number: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteVolume: {
-    request: { params: { group: string | number; volume: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deliverBuildWebhook: {
-    request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
     response: { status: 'accepted' | 'duplicate' | 'ignored' };
   };
   deliverStackWebhook: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: { status: 'accepted' | 'duplicate' | 'ignored' };
   };
   deploy: {
-    request: { params: { group: string | number; app: string | number }; query?: { keepImageOf?: string }; body?: Schemas['DeployRequest'] };
+    request: { params: { stack: string | number; app: string | number }; query?: { keepImageOf?: string }; body?: Schemas['DeployRequest'] };
     response: Schemas['Operation'];
   };
   deployStack: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['StackRequest'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackRequest'] };
     response: Schemas['Operation'];
   };
   detectBuild: {
-    request: { params: { group: string | number }; query?: never; body: Schemas['DetectBuildRequest'] };
+    request: { params: { stack: string | number }; query?: never; body: Schemas['DetectBuildRequest'] };
     response: Schemas['Detection'];
   };
   diffRevision: {
-    request: { params: { group: string | number; revision: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; revision: string | number }; query?: never; body?: never };
     response: Schemas['RevisionDiff'];
   };
   diffStacks: {
-    request: { params: { group: string | number }; query: { to: string }; body?: never };
+    request: { params: { stack: string | number }; query: { to: string }; body?: never };
     response: Schemas['StackDiff'];
   };
   diffVersions: {
-    request: { params: { group: string | number; app: string | number; from: string | number; to: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number; from: string | number; to: string | number }; query?: never; body?: never };
     response: Schemas['VersionDiff'];
   };
   disableSecondFactor: {
@@ -704,7 +704,7 @@ export interface RouteTypes {
     response: undefined;
   };
   disconnectStack: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: undefined;
   };
   downloadContainerFiles: {
@@ -715,7 +715,7 @@ export interface RouteTypes {
     response: Schemas['Operation'];
   };
   dumpDatabase: {
-    request: { params: { group: string | number; database: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; database: string | number }; query?: never; body?: never };
   };
   enableSecondFactor: {
     request: { params?: never; query?: never; body: Schemas['SecondFactorRequest'] };
@@ -733,7 +733,7 @@ export interface RouteTypes {
     request: { params?: never; query?: { images?: boolean; snapshots?: boolean }; body?: never };
   };
   exportSnapshot: {
-    request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; snapshot: string | number }; query?: never; body?: never };
   };
   exportSupportBundle: {
     request: { params?: never; query?: never; body?: never };
@@ -742,7 +742,7 @@ export interface RouteTypes {
     request: { params?: never; query?: { month?: string; team?: string; by?: 'team' | 'app' | 'day' }; body?: never };
   };
   failOverVolume: {
-    request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Operation'];
   };
   finishOidcSignIn: {
@@ -758,7 +758,7 @@ export interface RouteTypes {
     response: Schemas['BucketStatus'];
   };
   forkStack: {
-    request: { params: { group: string | number }; query?: never; body: Schemas['ForkRequest'] };
+    request: { params: { stack: string | number }; query?: never; body: Schemas['ForkRequest'] };
     response: Schemas['Operation'];
   };
   forwardPort: {
@@ -769,15 +769,15 @@ export interface RouteTypes {
     response: Schemas['AcmeSettings'];
   };
   getApp: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['App'];
   };
   getAppMetrics: {
-    request: { params: { group: string | number; app: string | number }; query?: { since?: string; until?: string; step?: '5s' | '30s' | '5m' | '1h' }; body?: never };
+    request: { params: { stack: string | number; app: string | number }; query?: { since?: string; until?: string; step?: '5s' | '30s' | '5m' | '1h' }; body?: never };
     response: Schemas['AppUsageHistory'];
   };
   getAppRequests: {
-    request: { params: { group: string | number; app: string | number }; query?: { since?: string; until?: string; step?: '5s' | '30s' | '5m' | '1h'; route?: string }; body?: never };
+    request: { params: { stack: string | number; app: string | number }; query?: { since?: string; until?: string; step?: '5s' | '30s' | '5m' | '1h'; route?: string }; body?: never };
     response: Schemas['TrafficHistory'];
   };
   getAuditSettings: {
@@ -785,7 +785,7 @@ export interface RouteTypes {
     response: Schemas['AuditSettings'];
   };
   getAutoscaler: {
-    request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: Schemas['Autoscaler'];
   };
   getBackup: {
@@ -797,15 +797,15 @@ export interface RouteTypes {
     response: Schemas['BackupStatus'];
   };
   getBuild: {
-    request: { params: { group: string | number; build: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; build: string | number }; query?: never; body?: never };
     response: Schemas['Build'];
   };
   getBuildDefinition: {
-    request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
     response: Schemas['BuildDefinition'];
   };
   getBuildWebhook: {
-    request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
     response: Schemas['BuildWebhook'];
   };
   getCa: {
@@ -837,11 +837,11 @@ export interface RouteTypes {
     response: Schemas['UsageHistory'];
   };
   getDatabase: {
-    request: { params: { group: string | number; database: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; database: string | number }; query?: never; body?: never };
     response: Schemas['Database'];
   };
   getDatabaseConnection: {
-    request: { params: { group: string | number; database: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; database: string | number }; query?: never; body?: never };
     response: Schemas['DatabaseConnection'];
   };
   getDiskUsage: {
@@ -849,31 +849,23 @@ export interface RouteTypes {
     response: Schemas['DiskUsage'];
   };
   getDrills: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['StackDrills'];
   };
   getFile: {
-    request: { params: { group: string | number; app: string | number; sha256: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number; sha256: string | number }; query?: never; body?: never };
   };
   getFloatingAddresses: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['FloatingAddresses'];
   };
   getGitStack: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['GitStack'];
   };
   getGrantUses: {
     request: { params: { team: string | number; cluster: string | number }; query: { privilege: string }; body?: never };
     response: { uses: Array<Schemas['GrantUse']> };
-  };
-  getGroup: {
-    request: { params: { group: string | number }; query?: never; body?: never };
-    response: Schemas['Group'];
-  };
-  getGroupDefaults: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['GroupDefaults'];
   };
   getHost: {
     request: { params: { host: string | number }; query?: never; body?: never };
@@ -913,7 +905,7 @@ export interface RouteTypes {
     request: { params?: never; query?: { resume?: boolean }; body?: never };
   };
   getListeningPorts: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
     response: { ports: Array<number>; loopbackPorts: Array<number> };
   };
   getLogForward: {
@@ -936,11 +928,11 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
   };
   getMetricsTargets: {
-    request: { params?: never; query?: { group?: string; app?: string; direct?: boolean }; body?: never };
+    request: { params?: never; query?: { stack?: string; app?: string; direct?: boolean }; body?: never };
     response: Array<Schemas['MetricsTarget']>;
   };
   getNetwork: {
-    request: { params: { network: string | number }; query?: { group?: string }; body?: never };
+    request: { params: { network: string | number }; query?: { stack?: string }; body?: never };
     response: Schemas['Network'];
   };
   getNotificationSettings: {
@@ -964,7 +956,7 @@ export interface RouteTypes {
     response: { pools: Array<Schemas['PoolStatus']> };
   };
   getPreviews: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['Previews'];
   };
   getPrices: {
@@ -972,7 +964,7 @@ export interface RouteTypes {
     response: Schemas['Prices'];
   };
   getPushPlan: {
-    request: { params: { group: string | number; push: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; push: string | number }; query?: never; body?: never };
     response: Schemas['GitStackPlan'];
   };
   getQuota: {
@@ -1004,11 +996,11 @@ export interface RouteTypes {
     response: Schemas['RestoreStatus'];
   };
   getRoute: {
-    request: { params: { group: string | number; app: string | number; route: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number; route: string | number }; query?: never; body?: never };
     response: Schemas['Route'];
   };
   getRun: {
-    request: { params: { group: string | number; app: string | number; run: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number; run: string | number }; query?: never; body?: never };
     response: Schemas['Run'];
   };
   getSecondFactor: {
@@ -1016,11 +1008,11 @@ export interface RouteTypes {
     response: Schemas['SecondFactorStatus'];
   };
   getSecret: {
-    request: { params: { group: string | number; secret: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; secret: string | number }; query?: never; body?: never };
     response: Schemas['Secret'];
   };
   getService: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['Service'];
   };
   getShellSettings: {
@@ -1040,23 +1032,31 @@ export interface RouteTypes {
     response: Schemas['SshHostKey'];
   };
   getStack: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['Stack'];
   };
+  getStackDefaults: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['StackDefaults'];
+  };
   getStackForge: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['StackForge'];
   };
+  getStackRecord: {
+    request: { params: { stack: string | number }; query?: never; body?: never };
+    response: Schemas['StackRecord'];
+  };
   getStackSource: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['StackExport'];
   };
   getStackValues: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['StackExport'];
   };
   getStackWebhook: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['BuildWebhook'];
   };
   getTeam: {
@@ -1076,11 +1076,11 @@ export interface RouteTypes {
     response: Schemas['UsageReport'];
   };
   getVersion: {
-    request: { params: { group: string | number; app: string | number; number: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number; number: string | number }; query?: never; body?: never };
     response: Schemas['Version'];
   };
   getVolume: {
-    request: { params: { group: string | number; volume: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: never };
     response: Schemas['Volume'];
   };
   getWhatIf: {
@@ -1088,11 +1088,11 @@ export interface RouteTypes {
     response: Schemas['WhatIf'];
   };
   importDatabase: {
-    request: { params: { group: string | number; database: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    request: { params: { stack: string | number; database: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Operation'];
   };
   importSnapshot: {
-    request: { params: { group: string | number; volume: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: never };
     response: Schemas['Snapshot'];
   };
   isLive: {
@@ -1108,7 +1108,7 @@ export interface RouteTypes {
     response: Schemas['Container'];
   };
   linkDatabase: {
-    request: { params: { group: string | number; database: string | number }; query?: never; body: Schemas['LinkRequest'] };
+    request: { params: { stack: string | number; database: string | number }; query?: never; body: Schemas['LinkRequest'] };
     response: Schemas['LinkResult'];
   };
   listAccessTokens: {
@@ -1122,7 +1122,7 @@ export interface RouteTypes {
     item: Schemas['Alert'];
   };
   listApps: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; selector?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; selector?: string }; body?: never };
     response: { items: Array<Schemas['App']>; nextCursor?: string };
     item: Schemas['App'];
   };
@@ -1132,7 +1132,7 @@ export interface RouteTypes {
     item: Schemas['AuditEntry'];
   };
   listAutoscalers: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string }; body?: never };
     response: { items: Array<Schemas['Autoscaler']>; nextCursor?: string };
     item: Schemas['Autoscaler'];
   };
@@ -1152,12 +1152,12 @@ export interface RouteTypes {
     item: Schemas['BaseImage'];
   };
   listBuildDefinitions: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
     response: { items: Array<Schemas['BuildDefinition']>; nextCursor?: string };
     item: Schemas['BuildDefinition'];
   };
   listBuilds: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; definition?: string; repository?: string; digest?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; definition?: string; repository?: string; digest?: string }; body?: never };
     response: { items: Array<Schemas['Build']>; nextCursor?: string };
     item: Schemas['Build'];
   };
@@ -1172,7 +1172,7 @@ export interface RouteTypes {
     item: Schemas['Cluster'];
   };
   listContainers: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; host?: string; since?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; host?: string; since?: string }; body?: never };
     response: { items: Array<Schemas['Container']>; nextCursor?: string; revision?: string; removed?: Array<string>; stale?: boolean };
     item: Schemas['Container'];
   };
@@ -1182,12 +1182,12 @@ export interface RouteTypes {
     item: Schemas['Credential'];
   };
   listDatabaseLinks: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
     response: { items: Array<Schemas['DatabaseLink']>; nextCursor?: string };
     item: Schemas['DatabaseLink'];
   };
   listDatabases: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
     response: { items: Array<Schemas['Database']>; nextCursor?: string };
     item: Schemas['Database'];
   };
@@ -1197,7 +1197,7 @@ export interface RouteTypes {
     item: Schemas['Decision'];
   };
   listDeployments: {
-    request: { params: { group: string | number; app: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
+    request: { params: { stack: string | number; app: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Deployment']>; nextCursor?: string };
     item: Schemas['Deployment'];
   };
@@ -1212,14 +1212,9 @@ export interface RouteTypes {
     item: Schemas['StackDrills'];
   };
   listEvents: {
-    request: { params?: never; query?: { kind?: string; severity?: 'info' | 'warning' | 'error'; group?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; limit?: number; cursor?: string; after?: string; before?: string }; body?: never };
+    request: { params?: never; query?: { kind?: string; severity?: 'info' | 'warning' | 'error'; stack?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; limit?: number; cursor?: string; after?: string; before?: string }; body?: never };
     response: { items: Array<Schemas['Event']>; nextCursor?: string };
     item: Schemas['Event'];
-  };
-  listGroups: {
-    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['Group']>; nextCursor?: string };
-    item: Schemas['Group'];
   };
   listHosts: {
     request: { params?: never; query?: { limit?: number; cursor?: string; since?: string }; body?: never };
@@ -1276,7 +1271,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'volume-failover' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'stack-fork' | 'mesh-upgrade' | 'reboot' | 'database-import' | 'database-upgrade' | 'database-remove' | 'backup-run' | 'backup-prune' | 'backup-check' | 'snapshot-stack' | 'restore-stack' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'volume-failover' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'stack-fork' | 'mesh-upgrade' | 'reboot' | 'database-import' | 'database-upgrade' | 'database-remove' | 'backup-run' | 'backup-prune' | 'backup-check' | 'snapshot-stack' | 'restore-stack' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1286,7 +1281,7 @@ export interface RouteTypes {
     item: Schemas['QuotaStatus'];
   };
   listRecordings: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; id?: string; group?: string; app?: string; container?: string; host?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; id?: string; stack?: string; app?: string; container?: string; host?: string }; body?: never };
     response: { items: Array<Schemas['Recording']>; nextCursor?: string; missing: Array<{ hostId: string; hostName: string; code: string }> };
     item: Schemas['Recording'];
   };
@@ -1306,22 +1301,22 @@ export interface RouteTypes {
     item: Schemas['Repository'];
   };
   listRoutes: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; failing?: boolean; ports?: boolean; stats?: boolean }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; failing?: boolean; ports?: boolean; stats?: boolean }; body?: never };
     response: { items: Array<Schemas['Route']>; nextCursor?: string };
     item: Schemas['Route'];
   };
   listRuns: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string }; body?: never };
     response: { items: Array<Schemas['Run']>; nextCursor?: string };
     item: Schemas['Run'];
   };
   listSecrets: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
     response: { items: Array<Schemas['Secret']>; nextCursor?: string };
     item: Schemas['Secret'];
   };
   listServices: {
-    request: { params?: never; query?: { group?: string; limit?: number; cursor?: string }; body?: never };
+    request: { params?: never; query?: { stack?: string; limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Service']>; nextCursor?: string };
     item: Schemas['Service'];
   };
@@ -1336,12 +1331,12 @@ export interface RouteTypes {
     item: Schemas['Silence'];
   };
   listSnapshotSchedules: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; volume?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; volume?: string }; body?: never };
     response: { items: Array<Schemas['SnapshotSchedule']>; nextCursor?: string };
     item: Schemas['SnapshotSchedule'];
   };
   listSnapshots: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; volume?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; volume?: string }; body?: never };
     response: { items: Array<Schemas['Snapshot']>; nextCursor?: string };
     item: Schemas['Snapshot'];
   };
@@ -1351,12 +1346,17 @@ export interface RouteTypes {
     item: Schemas['SshKey'];
   };
   listStackBackups: {
-    request: { params: { group: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
+    request: { params: { stack: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['StackBackup']>; nextCursor?: string };
     item: Schemas['StackBackup'];
   };
+  listStackRecords: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['StackRecord']>; nextCursor?: string };
+    item: Schemas['StackRecord'];
+  };
   listStackSnapshots: {
-    request: { params: { group: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
+    request: { params: { stack: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['StackSnapshot']>; nextCursor?: string };
     item: Schemas['StackSnapshot'];
   };
@@ -1406,12 +1406,12 @@ export interface RouteTypes {
     item: Schemas['ListedUser'];
   };
   listVersions: {
-    request: { params: { group: string | number; app: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
+    request: { params: { stack: string | number; app: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Version']>; nextCursor?: string };
     item: Schemas['Version'];
   };
   listVolumeBackups: {
-    request: { params: { group: string | number; volume: string | number }; query?: { target?: string; backup?: string; count?: string }; body?: never };
+    request: { params: { stack: string | number; volume: string | number }; query?: { target?: string; backup?: string; count?: string }; body?: never };
     response: { backups: Array<Schemas['VolumeBackup']> };
   };
   listVolumePlugins: {
@@ -1420,12 +1420,12 @@ export interface RouteTypes {
     item: Schemas['VolumePlugin'];
   };
   listVolumes: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; host?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; host?: string }; body?: never };
     response: { items: Array<Schemas['Volume']>; nextCursor?: string };
     item: Schemas['Volume'];
   };
   moveVolume: {
-    request: { params: { group: string | number; volume: string | number }; query?: never; body: Schemas['VolumeMoveRequest'] };
+    request: { params: { stack: string | number; volume: string | number }; query?: never; body: Schemas['VolumeMoveRequest'] };
     response: Schemas['Operation'];
   };
   openShell: {
@@ -1437,11 +1437,11 @@ export interface RouteTypes {
     response: Schemas['Operation'];
   };
   planDeployment: {
-    request: { params: { group: string | number; app: string | number }; query?: { keepImageOf?: string; withGroup?: boolean }; body?: Schemas['DeployRequest'] };
+    request: { params: { stack: string | number; app: string | number }; query?: { keepImageOf?: string; withStack?: boolean }; body?: Schemas['DeployRequest'] };
     response: Schemas['DeploymentPlan'];
   };
   planGitStack: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['GitStackRequest'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['GitStackRequest'] };
     response: Schemas['GitStackPlan'];
   };
   planRebalance: {
@@ -1453,27 +1453,27 @@ export interface RouteTypes {
     response: Schemas['RebootPlan'];
   };
   planRoutes: {
-    request: { params: { group: string | number; app: string | number }; query?: { ports?: boolean }; body: Schemas['RoutePlanRequest'] };
+    request: { params: { stack: string | number; app: string | number }; query?: { ports?: boolean }; body: Schemas['RoutePlanRequest'] };
     response: Schemas['RoutePlan'];
   };
   planStack: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['StackRequest'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackRequest'] };
     response: Schemas['StackPlan'];
   };
   planStackBackupRestore: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['StackBackupRequest'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackBackupRequest'] };
     response: Schemas['StackBackupPlan'];
   };
   planStackFork: {
-    request: { params: { group: string | number }; query?: never; body: Schemas['ForkRequest'] };
+    request: { params: { stack: string | number }; query?: never; body: Schemas['ForkRequest'] };
     response: Schemas['StackPlan'];
   };
   planStackRestore: {
-    request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: Schemas['StackRestoreRequest'] };
+    request: { params: { stack: string | number; snapshot: string | number }; query?: never; body?: Schemas['StackRestoreRequest'] };
     response: Schemas['StackRestorePlan'];
   };
   planStackRollback: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['StackRollbackRequest'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackRollbackRequest'] };
     response: Schemas['StackPlan'];
   };
   preheatImage: {
@@ -1481,11 +1481,11 @@ export interface RouteTypes {
     response: Schemas['Operation'];
   };
   putApp: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['AppChange'] };
+    request: { params: { stack: string | number; app: string | number }; query?: never; body?: Schemas['AppChange'] };
     response: Schemas['App'];
   };
   putAutoscaler: {
-    request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['AutoscalePolicy'] };
+    request: { params: { stack: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['AutoscalePolicy'] };
     response: Schemas['Autoscaler'];
   };
   putBackupSchedule: {
@@ -1497,7 +1497,7 @@ export interface RouteTypes {
     response: Schemas['CheckedBackupTarget'];
   };
   putBuildDefinition: {
-    request: { params: { group: string | number; definition: string | number }; query?: never; body: Schemas['BuildDefinitionSpec'] };
+    request: { params: { stack: string | number; definition: string | number }; query?: never; body: Schemas['BuildDefinitionSpec'] };
     response: Schemas['BuildDefinition'];
   };
   putCertificate: {
@@ -1509,12 +1509,8 @@ export interface RouteTypes {
     response: Schemas['Cluster'];
   };
   putDrillSchedule: {
-    request: { params: { group: string | number }; query?: never; body: Schemas['DrillScheduleRequest'] };
+    request: { params: { stack: string | number }; query?: never; body: Schemas['DrillScheduleRequest'] };
     response: Schemas['StackDrills'];
-  };
-  putGroup: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['GroupChange'] };
-    response: Schemas['Group'];
   };
   putLogForward: {
     request: { params: { forward: string | number }; query?: never; body?: Schemas['LogForwardChange'] };
@@ -1544,6 +1540,10 @@ export interface RouteTypes {
     request: { params: { repository: string | number }; query?: never; body: Schemas['ReplicationRequest'] };
     response: Schemas['Replication'];
   };
+  putStack: {
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackChange'] };
+    response: Schemas['StackRecord'];
+  };
   putTeam: {
     request: { params: { team: string | number }; query?: never; body?: Schemas['TeamChange'] };
     response: Schemas['Team'];
@@ -1561,17 +1561,17 @@ export interface RouteTypes {
     response: Schemas['Upstream'];
   };
   readAccessLog: {
-    request: { params: { group: string | number; app: string | number }; query?: { route?: string; status?: string; slowMs?: number; requestId?: string; tail?: number; follow?: boolean; since?: string; until?: string }; body?: never };
+    request: { params: { stack: string | number; app: string | number }; query?: { route?: string; status?: string; slowMs?: number; requestId?: string; tail?: number; follow?: boolean; since?: string; until?: string }; body?: never };
     event: { event: 'line'; data: Schemas['AccessLogLine'] } | { event: 'notice'; data: Schemas['AccessLogNotice'] } | { event: 'end'; data: {  } };
     line: Schemas['AccessLogEntry'];
   };
   readAppLogs: {
-    request: { params: { group: string | number; app: string | number }; query?: { container?: string; follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; previous?: boolean; history?: boolean; grep?: string; replica?: number; containerName?: string }; body?: never };
+    request: { params: { stack: string | number; app: string | number }; query?: { container?: string; follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; previous?: boolean; history?: boolean; grep?: string; replica?: number; containerName?: string }; body?: never };
     event: { event: 'line'; data: Schemas['LogLine'] } | { event: 'missing'; data: Schemas['LogMissing'] } | { event: 'end'; data: {  } };
     line: Schemas['LogEntry'];
   };
   readBuildLog: {
-    request: { params: { group: string | number; build: string | number }; query?: { after?: string }; body?: never };
+    request: { params: { stack: string | number; build: string | number }; query?: { after?: string }; body?: never };
     response: Schemas['BuildLog'];
   };
   readContainerLogs: {
@@ -1579,16 +1579,16 @@ export interface RouteTypes {
     event: { event: 'line'; data: Schemas['LogLine'] } | { event: 'missing'; data: Schemas['LogMissing'] } | { event: 'end'; data: {  } };
     line: Schemas['LogEntry'];
   };
-  readGroupLogs: {
-    request: { params: { group: string | number }; query: { follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; history?: boolean; grep?: string; apps: string }; body?: never };
-    event: { event: 'line'; data: Schemas['LogLine'] } | { event: 'missing'; data: Schemas['LogMissing'] } | { event: 'end'; data: {  } };
-    line: Schemas['LogEntry'];
-  };
   readRecording: {
     request: { params: { recording: string | number }; query?: never; body?: never };
   };
   readRunLogs: {
-    request: { params: { group: string | number; app: string | number; run: string | number }; query?: { container?: string; follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; grep?: string }; body?: never };
+    request: { params: { stack: string | number; app: string | number; run: string | number }; query?: { container?: string; follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; grep?: string }; body?: never };
+    event: { event: 'line'; data: Schemas['LogLine'] } | { event: 'missing'; data: Schemas['LogMissing'] } | { event: 'end'; data: {  } };
+    line: Schemas['LogEntry'];
+  };
+  readStackLogs: {
+    request: { params: { stack: string | number }; query: { follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; history?: boolean; grep?: string; apps: string }; body?: never };
     event: { event: 'line'; data: Schemas['LogLine'] } | { event: 'missing'; data: Schemas['LogMissing'] } | { event: 'end'; data: {  } };
     line: Schemas['LogEntry'];
   };
@@ -1601,15 +1601,15 @@ export interface RouteTypes {
     response: Schemas['RebootPlan'] | Schemas['Operation'];
   };
   recoverOldCopy: {
-    request: { params: { group: string | number; volume: string | number; copy: string | number }; query?: never; body: Schemas['OldCopyRecovery'] };
+    request: { params: { stack: string | number; volume: string | number; copy: string | number }; query?: never; body: Schemas['OldCopyRecovery'] };
     response: undefined;
   };
   refreshPreviews: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Previews'];
   };
   releaseAppAddress: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
     response: undefined;
   };
   releaseIngressAddress: {
@@ -1637,7 +1637,7 @@ export interface RouteTypes {
     response: Schemas['MeshAuthority'];
   };
   rerunBuild: {
-    request: { params: { group: string | number; build: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    request: { params: { stack: string | number; build: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Build'];
   };
   resetPassword: {
@@ -1649,11 +1649,11 @@ export interface RouteTypes {
     response: undefined;
   };
   resetVolume: {
-    request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['VolumeResetRequest'] };
+    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: Schemas['VolumeResetRequest'] };
     response: Schemas['Operation'];
   };
   restartApp: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['RestartRequest'] };
+    request: { params: { stack: string | number; app: string | number }; query?: never; body?: Schemas['RestartRequest'] };
     response: Schemas['Operation'];
   };
   restartContainer: {
@@ -1661,19 +1661,19 @@ export interface RouteTypes {
     response: Schemas['Container'];
   };
   restoreSnapshot: {
-    request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['RestoreRequest'] };
+    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: Schemas['RestoreRequest'] };
     response: Schemas['Operation'];
   };
   restoreStackBackup: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['StackBackupRequest'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackBackupRequest'] };
     response: Schemas['Operation'];
   };
   restoreStackSnapshot: {
-    request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: Schemas['StackRestoreRequest'] };
+    request: { params: { stack: string | number; snapshot: string | number }; query?: never; body?: Schemas['StackRestoreRequest'] };
     response: Schemas['Operation'];
   };
   restoreVolumeBackup: {
-    request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['BackupRestoreRequest'] };
+    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: Schemas['BackupRestoreRequest'] };
     response: Schemas['Operation'];
   };
   resumeMeshUpgrade: {
@@ -1709,11 +1709,11 @@ export interface RouteTypes {
     response: undefined;
   };
   rollBack: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['RollbackRequest'] };
+    request: { params: { stack: string | number; app: string | number }; query?: never; body?: Schemas['RollbackRequest'] };
     response: Schemas['Operation'];
   };
   rollbackStack: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['StackRollbackRequest'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackRollbackRequest'] };
     response: Schemas['Operation'];
   };
   rotateMeshKey: {
@@ -1725,11 +1725,11 @@ export interface RouteTypes {
     response: Schemas['SshHostKey'];
   };
   saveStackSettings: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['StackSettings'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackSettings'] };
     response: {  };
   };
   scale: {
-    request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['ScaleRequest'] };
+    request: { params: { stack: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['ScaleRequest'] };
     response: Schemas['Operation'];
   };
   scanBackupHostKey: {
@@ -1740,7 +1740,7 @@ export interface RouteTypes {
     request: { params: { container: string | number }; query?: never; body?: never };
   };
   selectApps: {
-    request: { params?: never; query: { limit?: number; cursor?: string; selector: string; action: 'upgrade' | 'restart' | 'rollback'; group?: string; cluster?: string; image?: string; tag?: string }; body?: never };
+    request: { params?: never; query: { limit?: number; cursor?: string; selector: string; action: 'upgrade' | 'restart' | 'rollback'; stack?: string; cluster?: string; image?: string; tag?: string }; body?: never };
     response: { items: Array<Schemas['SelectedApp']>; nextCursor?: string };
     item: Schemas['SelectedApp'];
   };
@@ -1757,7 +1757,7 @@ export interface RouteTypes {
     response: Schemas['AuditSettings'];
   };
   setBuildWebhook: {
-    request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
     response: Schemas['BuildWebhook'];
   };
   setConsole: {
@@ -1769,7 +1769,7 @@ export interface RouteTypes {
     response: Schemas['FloatingPool'];
   };
   setForkLimits: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['ForkLimitsChange'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['ForkLimitsChange'] };
     response: { source: string; revision: number; dataAt: string; limits: Array<'cron' | 'network' | 'url'>; drill?: number; withheldSecrets: Array<string>; databaseSecrets: Array<string>; emptyVolumes: Array<string> };
   };
   setGrant: {
@@ -1793,7 +1793,7 @@ export interface RouteTypes {
     response: Schemas['EgressSettings'];
   };
   setNetworkExceptions: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['NetworkExceptions'] };
+    request: { params: { stack: string | number; app: string | number }; query?: never; body?: Schemas['NetworkExceptions'] };
     response: Schemas['NetworkExceptions'];
   };
   setOidc: {
@@ -1801,11 +1801,11 @@ export interface RouteTypes {
     response: Schemas['OidcSettings'];
   };
   setOwner: {
-    request: { params: { kind: 'group' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body: Schemas['OwnerChange'] };
+    request: { params: { kind: 'stack' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body: Schemas['OwnerChange'] };
     response: Schemas['Ownership'];
   };
   setPreviews: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['PreviewsChange'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['PreviewsChange'] };
     response: Schemas['Previews'];
   };
   setRebootWindow: {
@@ -1817,11 +1817,11 @@ export interface RouteTypes {
     response: Schemas['ReleaseKey'];
   };
   setRolloutTraffic: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['TrafficRequest'] };
+    request: { params: { stack: string | number; app: string | number }; query?: never; body: Schemas['TrafficRequest'] };
     response: Schemas['Operation'];
   };
   setSecret: {
-    request: { params: { group: string | number; secret: string | number }; query?: never; body?: Schemas['SecretChange'] };
+    request: { params: { stack: string | number; secret: string | number }; query?: never; body?: Schemas['SecretChange'] };
     response: Schemas['SecretUpdate'];
   };
   setSmtp: {
@@ -1829,15 +1829,15 @@ export interface RouteTypes {
     response: Schemas['SmtpSettings'];
   };
   setSnapshotSchedule: {
-    request: { params: { group: string | number; volume: string | number }; query?: never; body: Schemas['SnapshotScheduleRequest'] };
+    request: { params: { stack: string | number; volume: string | number }; query?: never; body: Schemas['SnapshotScheduleRequest'] };
     response: Schemas['SnapshotSchedule'];
   };
   setStackForge: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['StackForgeChange'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackForgeChange'] };
     response: Schemas['StackForge'];
   };
   setStackWebhook: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['BuildWebhook'];
   };
   setTeamEgress: {
@@ -1845,7 +1845,7 @@ export interface RouteTypes {
     response: Schemas['EgressSettings'];
   };
   signInToRoute: {
-    request: { params: { group: string | number; app: string | number; route: string | number }; query?: never; body: Schemas['RouteSignInRequest'] };
+    request: { params: { stack: string | number; app: string | number; route: string | number }; query?: never; body: Schemas['RouteSignInRequest'] };
     response: Schemas['RouteSignIn'];
   };
   startBackupOperation: {
@@ -1853,7 +1853,7 @@ export interface RouteTypes {
     response: Schemas['Operation'];
   };
   startBuild: {
-    request: { params: { group: string | number; definition: string | number }; query?: never; body?: Schemas['StartBuildRequest'] };
+    request: { params: { stack: string | number; definition: string | number }; query?: never; body?: Schemas['StartBuildRequest'] };
     response: Schemas['Build'];
   };
   startContainer: {
@@ -1861,7 +1861,7 @@ export interface RouteTypes {
     response: Schemas['Container'];
   };
   startDrill: {
-    request: { params: { group: string | number }; query?: never; body?: Schemas['DrillRequest'] };
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['DrillRequest'] };
     response: Schemas['StackDrills'];
   };
   startOidcSignIn: {
@@ -1869,7 +1869,7 @@ export interface RouteTypes {
     response: Schemas['OidcRedirect'];
   };
   startRun: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['RunRequest'] };
+    request: { params: { stack: string | number; app: string | number }; query?: never; body?: Schemas['RunRequest'] };
     response: Schemas['Run'];
   };
   stopContainer: {
@@ -1881,11 +1881,11 @@ export interface RouteTypes {
     response: { uses: Array<Schemas['GrantUse']> };
   };
   stopRun: {
-    request: { params: { group: string | number; app: string | number; run: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    request: { params: { stack: string | number; app: string | number; run: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Run'];
   };
   takeAppAddress: {
-    request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['AppAddressRequest'] };
+    request: { params: { stack: string | number; app: string | number }; query?: never; body: Schemas['AppAddressRequest'] };
     response: Schemas['TakenAddress'];
   };
   takeIngressAddress: {
@@ -1905,11 +1905,11 @@ export interface RouteTypes {
     response: undefined;
   };
   undeploy: {
-    request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
   };
   unlinkDatabase: {
-    request: { params: { group: string | number; database: string | number }; query?: never; body: Schemas['UnlinkRequest'] };
+    request: { params: { stack: string | number; database: string | number }; query?: never; body: Schemas['UnlinkRequest'] };
     response: Schemas['LinkResult'];
   };
   updateSignInPolicy: {
@@ -1921,11 +1921,11 @@ export interface RouteTypes {
     response: Schemas['User'];
   };
   updateVolume: {
-    request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['VolumeChange'] };
+    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: Schemas['VolumeChange'] };
     response: Schemas['Volume'];
   };
   upgradeDatabase: {
-    request: { params: { group: string | number; database: string | number }; query?: never; body?: Schemas['DatabaseUpgradeRequest'] };
+    request: { params: { stack: string | number; database: string | number }; query?: never; body?: Schemas['DatabaseUpgradeRequest'] };
     response: Schemas['Operation'];
   };
   upgradeMesh: {
@@ -1933,7 +1933,7 @@ export interface RouteTypes {
     response: Schemas['Operation'];
   };
   uploadBuildContext: {
-    request: { params: { group: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['BuildContext'];
   };
   uploadContainerFiles: {
@@ -1941,7 +1941,7 @@ export interface RouteTypes {
     response: Schemas['CopyResult'];
   };
   uploadDatabaseDump: {
-    request: { params: { group: string | number; database: string | number; operation: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; database: string | number; operation: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
   };
   verifyAudit: {
@@ -1961,7 +1961,7 @@ export interface RouteTypes {
     event: { event: 'changes'; data: { topics: Array<string>; meshId: string; hostId: string; hostName: string; agentVersion: string; alive: number; members: number; isolated: boolean; catalogFullness?: number; pausedAt?: string; evicted: boolean } };
   };
   watchEvents: {
-    request: { params?: never; query?: { kind?: string; severity?: 'info' | 'warning' | 'error'; group?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; after?: string }; body?: never };
+    request: { params?: never; query?: { kind?: string; severity?: 'info' | 'warning' | 'error'; stack?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; after?: string }; body?: never };
     event: { event: 'event'; data: Schemas['Event'] };
   };
   watchOperation: {
@@ -1977,42 +1977,42 @@ export interface RouteTypes {
 export const routes = {
   acceptInvitation: { method: 'POST', path: '/v1/sessions/invitation', hasBody: true },
   acceptTeamInvitation: { method: 'POST', path: '/v1/me/team-invitations/{team}/accept', hasBody: true, hasIdempotencyKey: true },
-  actOnRollout: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollout/{action}', hasBody: true, hasIdempotencyKey: true },
+  actOnRollout: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/rollout/{action}', hasBody: true, hasIdempotencyKey: true },
   addClusterHost: { method: 'PUT', path: '/v1/clusters/{cluster}/hosts/{host}' },
-  addForgeWebhook: { method: 'PUT', path: '/v1/stacks/{group}/forge/webhook', hasBody: true },
+  addForgeWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/forge/webhook', hasBody: true },
   addRelease: { method: 'POST', path: '/v1/releases' },
-  addRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
+  addRoute: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
   addSshKey: { method: 'POST', path: '/v1/ssh-keys', hasBody: true, hasIdempotencyKey: true },
   allowVolumePlugin: { method: 'PUT', path: '/v1/volume-plugins/{driver}' },
-  approvePreview: { method: 'POST', path: '/v1/stacks/{group}/previews/{number}/approve', hasBody: true, hasIdempotencyKey: true },
+  approvePreview: { method: 'POST', path: '/v1/stacks/{stack}/previews/{number}/approve', hasBody: true, hasIdempotencyKey: true },
   attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
-  buildUpload: { method: 'POST', path: '/v1/groups/{group}/builds', hasBody: true, hasIdempotencyKey: true },
-  cancelBuild: { method: 'POST', path: '/v1/groups/{group}/builds/{build}/cancel', hasBody: true, hasIdempotencyKey: true },
+  buildUpload: { method: 'POST', path: '/v1/stacks/{stack}/builds', hasBody: true, hasIdempotencyKey: true },
+  cancelBuild: { method: 'POST', path: '/v1/stacks/{stack}/builds/{build}/cancel', hasBody: true, hasIdempotencyKey: true },
   cancelDrain: { method: 'DELETE', path: '/v1/hosts/{host}/drain' },
-  cancelDrill: { method: 'POST', path: '/v1/stacks/{group}/drills/cancel', hasBody: true, hasIdempotencyKey: true },
+  cancelDrill: { method: 'POST', path: '/v1/stacks/{stack}/drills/cancel', hasBody: true, hasIdempotencyKey: true },
   cancelOperation: { method: 'POST', path: '/v1/operations/{operation}/cancel', hasBody: true, hasIdempotencyKey: true },
-  changeGroupDefaults: { method: 'PATCH', path: '/v1/group-defaults', hasBody: true },
   changeHost: { method: 'PATCH', path: '/v1/hosts/{host}', hasBody: true },
   changeImageSettings: { method: 'PATCH', path: '/v1/image-settings', hasBody: true },
   changePassword: { method: 'PUT', path: '/v1/me/password', hasBody: true },
   changeRepository: { method: 'PATCH', path: '/v1/repositories/{repository}', hasBody: true },
   changeShellSettings: { method: 'PATCH', path: '/v1/shell-settings', hasBody: true },
+  changeStackDefaults: { method: 'PATCH', path: '/v1/stack-defaults', hasBody: true },
   checkBackupHosts: { method: 'GET', path: '/v1/backup-hosts' },
   checkControllers: { method: 'GET', path: '/v1/controller-checks' },
   checkDnsZone: { method: 'GET', path: '/v1/ingress/dns/{zone}/check' },
   checkNetwork: { method: 'GET', path: '/v1/network-checks' },
   checkReferences: { method: 'GET', path: '/v1/reference-checks' },
-  checkRouteDns: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/routes/{route}/dns' },
+  checkRouteDns: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}/dns' },
   claimName: { method: 'POST', path: '/v1/teams/{team}/claims', hasBody: true, hasIdempotencyKey: true },
   closeShell: { method: 'DELETE', path: '/v1/containers/{container}/shells/{session}' },
   collectImages: { method: 'POST', path: '/v1/images/collect', hasBody: true, hasIdempotencyKey: true },
   commitContainer: { method: 'POST', path: '/v1/containers/{container}/commit', hasBody: true },
-  confirmPush: { method: 'POST', path: '/v1/stacks/{group}/git/pushes/{push}/confirm', hasBody: true, hasIdempotencyKey: true },
+  confirmPush: { method: 'POST', path: '/v1/stacks/{stack}/git/pushes/{push}/confirm', hasBody: true, hasIdempotencyKey: true },
   connectDnsZone: { method: 'PUT', path: '/v1/ingress/dns/{zone}/provider', hasBody: true },
-  connectStack: { method: 'PUT', path: '/v1/stacks/{group}/git', hasBody: true },
+  connectStack: { method: 'PUT', path: '/v1/stacks/{stack}/git', hasBody: true },
   createAccessToken: { method: 'POST', path: '/v1/access-tokens', hasBody: true },
   createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
-  createDatabase: { method: 'POST', path: '/v1/groups/{group}/databases', hasBody: true, hasIdempotencyKey: true },
+  createDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases', hasBody: true, hasIdempotencyKey: true },
   createInvitation: { method: 'POST', path: '/v1/invitations', hasBody: true },
   createJoinCommand: { method: 'POST', path: '/v1/join/commands', hasBody: true, hasIdempotencyKey: true },
   createNetwork: { method: 'POST', path: '/v1/networks', hasBody: true, hasIdempotencyKey: true },
@@ -2020,26 +2020,25 @@ export const routes = {
   createSession: { method: 'POST', path: '/v1/sessions', hasBody: true },
   createShellTicket: { method: 'POST', path: '/v1/containers/{container}/shells/{session}/tickets', hasBody: true },
   createSilence: { method: 'POST', path: '/v1/silences', hasBody: true, hasIdempotencyKey: true },
-  createSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/snapshots', hasBody: true, hasIdempotencyKey: true },
-  createStackSnapshot: { method: 'POST', path: '/v1/stacks/{group}/snapshots', hasBody: true, hasIdempotencyKey: true },
+  createSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/snapshots', hasBody: true, hasIdempotencyKey: true },
+  createStackSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/snapshots', hasBody: true, hasIdempotencyKey: true },
   createToken: { method: 'POST', path: '/v1/tokens', hasBody: true, hasIdempotencyKey: true },
   createTotpSecret: { method: 'POST', path: '/v1/me/second-factor/secret', hasBody: true },
-  createVersion: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/versions', hasBody: true, hasIdempotencyKey: true },
-  createVolume: { method: 'POST', path: '/v1/groups/{group}/volumes', hasBody: true, hasIdempotencyKey: true },
+  createVersion: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/versions', hasBody: true, hasIdempotencyKey: true },
+  createVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes', hasBody: true, hasIdempotencyKey: true },
   declineTeamInvitation: { method: 'DELETE', path: '/v1/me/team-invitations/{team}' },
-  deleteApp: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}' },
-  deleteAutoscaler: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
+  deleteApp: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}' },
+  deleteAutoscaler: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}/autoscaler' },
   deleteBackupSchedule: { method: 'DELETE', path: '/v1/backup-schedule' },
   deleteBackupTarget: { method: 'DELETE', path: '/v1/backup-targets/{target}' },
-  deleteBuildDefinition: { method: 'DELETE', path: '/v1/groups/{group}/build-definitions/{definition}' },
-  deleteBuildWebhook: { method: 'DELETE', path: '/v1/groups/{group}/build-definitions/{definition}/webhook' },
+  deleteBuildDefinition: { method: 'DELETE', path: '/v1/stacks/{stack}/build-definitions/{definition}' },
+  deleteBuildWebhook: { method: 'DELETE', path: '/v1/stacks/{stack}/build-definitions/{definition}/webhook' },
   deleteCertificate: { method: 'DELETE', path: '/v1/certificates/{certificate}' },
   deleteCluster: { method: 'DELETE', path: '/v1/clusters/{cluster}' },
-  deleteDatabase: { method: 'DELETE', path: '/v1/groups/{group}/databases/{database}' },
+  deleteDatabase: { method: 'DELETE', path: '/v1/stacks/{stack}/databases/{database}' },
   deleteDnsZone: { method: 'DELETE', path: '/v1/ingress/dns/{zone}' },
-  deleteDrillSchedule: { method: 'DELETE', path: '/v1/stacks/{group}/drills/schedule' },
+  deleteDrillSchedule: { method: 'DELETE', path: '/v1/stacks/{stack}/drills/schedule' },
   deleteFloatingPool: { method: 'DELETE', path: '/v1/ingress/floating-pool' },
-  deleteGroup: { method: 'DELETE', path: '/v1/groups/{group}' },
   deleteHeartbeat: { method: 'DELETE', path: '/v1/notification-settings/heartbeat' },
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
   deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{forward}' },
@@ -2047,67 +2046,68 @@ export const routes = {
   deleteNetwork: { method: 'DELETE', path: '/v1/networks/{network}' },
   deleteNotificationChannel: { method: 'DELETE', path: '/v1/notification-channels/{channel}' },
   deleteOidc: { method: 'DELETE', path: '/v1/oidc' },
-  deleteOldCopy: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}/old-copies/{copy}' },
+  deleteOldCopy: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}' },
   deleteOwner: { method: 'DELETE', path: '/v1/owners/{kind}/{name}' },
   deleteRebootWindow: { method: 'DELETE', path: '/v1/reboot-window' },
   deleteRecording: { method: 'DELETE', path: '/v1/recordings/{recording}' },
   deleteReplication: { method: 'DELETE', path: '/v1/repositories/{repository}/replication' },
   deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
-  deleteRoute: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
-  deleteSecret: { method: 'DELETE', path: '/v1/groups/{group}/secrets/{secret}' },
+  deleteRoute: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}' },
+  deleteSecret: { method: 'DELETE', path: '/v1/stacks/{stack}/secrets/{secret}' },
   deleteSession: { method: 'DELETE', path: '/v1/sessions/current' },
   deleteSilence: { method: 'DELETE', path: '/v1/silences/{silence}' },
   deleteSmtp: { method: 'DELETE', path: '/v1/notification-settings/smtp' },
-  deleteSnapshot: { method: 'DELETE', path: '/v1/groups/{group}/snapshots/{snapshot}' },
-  deleteSnapshotSchedule: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}/schedule' },
-  deleteStack: { method: 'DELETE', path: '/v1/stacks/{group}' },
-  deleteStackSnapshot: { method: 'DELETE', path: '/v1/stacks/{group}/snapshots/{snapshot}' },
-  deleteStackWebhook: { method: 'DELETE', path: '/v1/stacks/{group}/git/webhook' },
+  deleteSnapshot: { method: 'DELETE', path: '/v1/stacks/{stack}/volume-snapshots/{snapshot}' },
+  deleteSnapshotSchedule: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}/schedule' },
+  deleteStack: { method: 'DELETE', path: '/v1/stacks/{stack}' },
+  deleteStackRecord: { method: 'DELETE', path: '/v1/stack-records/{stack}' },
+  deleteStackSnapshot: { method: 'DELETE', path: '/v1/stacks/{stack}/snapshots/{snapshot}' },
+  deleteStackWebhook: { method: 'DELETE', path: '/v1/stacks/{stack}/git/webhook' },
   deleteTeam: { method: 'DELETE', path: '/v1/teams/{team}' },
   deleteTeamMember: { method: 'DELETE', path: '/v1/teams/{team}/members/{user}' },
   deleteTemplateCatalog: { method: 'DELETE', path: '/v1/template-catalogs/{catalog}' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
   deleteUser: { method: 'DELETE', path: '/v1/users/{user}' },
-  deleteVersion: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
-  deleteVolume: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}' },
-  deliverBuildWebhook: { method: 'POST', path: '/v1/webhooks/{group}/{definition}' },
-  deliverStackWebhook: { method: 'POST', path: '/v1/webhooks/{group}' },
-  deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
-  deployStack: { method: 'PUT', path: '/v1/stacks/{group}', hasBody: true },
-  detectBuild: { method: 'POST', path: '/v1/groups/{group}/build-detections', hasBody: true, hasIdempotencyKey: true },
-  diffRevision: { method: 'GET', path: '/v1/stacks/{group}/diff/{revision}' },
-  diffStacks: { method: 'GET', path: '/v1/stacks/{group}/diff' },
-  diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
+  deleteVersion: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/versions/{number}' },
+  deleteVolume: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}' },
+  deliverBuildWebhook: { method: 'POST', path: '/v1/webhooks/{stack}/{definition}' },
+  deliverStackWebhook: { method: 'POST', path: '/v1/webhooks/{stack}' },
+  deploy: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
+  deployStack: { method: 'PUT', path: '/v1/stacks/{stack}', hasBody: true },
+  detectBuild: { method: 'POST', path: '/v1/stacks/{stack}/build-detections', hasBody: true, hasIdempotencyKey: true },
+  diffRevision: { method: 'GET', path: '/v1/stacks/{stack}/diff/{revision}' },
+  diffStacks: { method: 'GET', path: '/v1/stacks/{stack}/diff' },
+  diffVersions: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/versions/{from}/diff/{to}' },
   disableSecondFactor: { method: 'POST', path: '/v1/me/second-factor/disable', hasBody: true },
   disallowVolumePlugin: { method: 'DELETE', path: '/v1/volume-plugins/{driver}' },
-  disconnectStack: { method: 'DELETE', path: '/v1/stacks/{group}/git' },
+  disconnectStack: { method: 'DELETE', path: '/v1/stacks/{stack}/git' },
   downloadContainerFiles: { method: 'GET', path: '/v1/containers/{container}/files' },
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
-  dumpDatabase: { method: 'GET', path: '/v1/groups/{group}/databases/{database}/dump' },
+  dumpDatabase: { method: 'GET', path: '/v1/stacks/{stack}/databases/{database}/dump' },
   enableSecondFactor: { method: 'PUT', path: '/v1/me/second-factor', hasBody: true },
   evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
   exportAudit: { method: 'GET', path: '/v1/audit/export' },
   exportBackup: { method: 'GET', path: '/v1/backup' },
-  exportSnapshot: { method: 'GET', path: '/v1/groups/{group}/snapshots/{snapshot}/archive' },
+  exportSnapshot: { method: 'GET', path: '/v1/stacks/{stack}/volume-snapshots/{snapshot}/archive' },
   exportSupportBundle: { method: 'GET', path: '/v1/support-bundle' },
   exportUsageReport: { method: 'GET', path: '/v1/usage-report/csv' },
-  failOverVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/failover', hasBody: true, hasIdempotencyKey: true },
+  failOverVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/failover', hasBody: true, hasIdempotencyKey: true },
   finishOidcSignIn: { method: 'POST', path: '/v1/sessions/oidc', hasBody: true },
   finishRestore: { method: 'POST', path: '/v1/restore/finish', hasIdempotencyKey: true },
   forgetImageBuckets: { method: 'DELETE', path: '/v1/image-bucket/previous' },
-  forkStack: { method: 'POST', path: '/v1/stacks/{group}/forks', hasBody: true, hasIdempotencyKey: true },
+  forkStack: { method: 'POST', path: '/v1/stacks/{stack}/forks', hasBody: true, hasIdempotencyKey: true },
   forwardPort: { method: 'GET', path: '/v1/containers/{container}/port-forward' },
   getAcme: { method: 'GET', path: '/v1/acme' },
-  getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
-  getAppMetrics: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/metrics' },
-  getAppRequests: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/requests' },
+  getApp: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}' },
+  getAppMetrics: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/metrics' },
+  getAppRequests: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/requests' },
   getAuditSettings: { method: 'GET', path: '/v1/audit/settings' },
-  getAutoscaler: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
+  getAutoscaler: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}/autoscaler' },
   getBackup: { method: 'GET', path: '/v1/backups/{backup}' },
   getBackupSchedule: { method: 'GET', path: '/v1/backup-schedule' },
-  getBuild: { method: 'GET', path: '/v1/groups/{group}/builds/{build}' },
-  getBuildDefinition: { method: 'GET', path: '/v1/groups/{group}/build-definitions/{definition}' },
-  getBuildWebhook: { method: 'GET', path: '/v1/groups/{group}/build-definitions/{definition}/webhook' },
+  getBuild: { method: 'GET', path: '/v1/stacks/{stack}/builds/{build}' },
+  getBuildDefinition: { method: 'GET', path: '/v1/stacks/{stack}/build-definitions/{definition}' },
+  getBuildWebhook: { method: 'GET', path: '/v1/stacks/{stack}/build-definitions/{definition}/webhook' },
   getCa: { method: 'GET', path: '/v1/ca' },
   getCapacity: { method: 'GET', path: '/v1/capacity' },
   getCertificate: { method: 'GET', path: '/v1/certificates/{certificate}' },
@@ -2115,16 +2115,14 @@ export const routes = {
   getConsole: { method: 'GET', path: '/v1/console' },
   getContainer: { method: 'GET', path: '/v1/containers/{container}' },
   getContainerMetrics: { method: 'GET', path: '/v1/containers/{container}/metrics' },
-  getDatabase: { method: 'GET', path: '/v1/groups/{group}/databases/{database}' },
-  getDatabaseConnection: { method: 'GET', path: '/v1/groups/{group}/databases/{database}/connection' },
+  getDatabase: { method: 'GET', path: '/v1/stacks/{stack}/databases/{database}' },
+  getDatabaseConnection: { method: 'GET', path: '/v1/stacks/{stack}/databases/{database}/connection' },
   getDiskUsage: { method: 'GET', path: '/v1/disk-usage' },
-  getDrills: { method: 'GET', path: '/v1/stacks/{group}/drills' },
-  getFile: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/files/{sha256}' },
+  getDrills: { method: 'GET', path: '/v1/stacks/{stack}/drills' },
+  getFile: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/files/{sha256}' },
   getFloatingAddresses: { method: 'GET', path: '/v1/ingress/floating-addresses' },
-  getGitStack: { method: 'GET', path: '/v1/stacks/{group}/git' },
+  getGitStack: { method: 'GET', path: '/v1/stacks/{stack}/git' },
   getGrantUses: { method: 'GET', path: '/v1/teams/{team}/grants/{cluster}/uses' },
-  getGroup: { method: 'GET', path: '/v1/groups/{group}' },
-  getGroupDefaults: { method: 'GET', path: '/v1/group-defaults' },
   getHost: { method: 'GET', path: '/v1/hosts/{host}' },
   getHostMetrics: { method: 'GET', path: '/v1/hosts/{host}/metrics' },
   getImage: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}' },
@@ -2135,7 +2133,7 @@ export const routes = {
   getJoinArchive: { method: 'GET', path: '/v1/join/archives/{sha256}' },
   getJoinScript: { method: 'GET', path: '/v1/join/scripts/{fingerprint}' },
   getJoinToken: { method: 'GET', path: '/v1/join/token' },
-  getListeningPorts: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/listening-ports' },
+  getListeningPorts: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/listening-ports' },
   getLogForward: { method: 'GET', path: '/v1/log-forwards/{forward}' },
   getMe: { method: 'GET', path: '/v1/me' },
   getMesh: { method: 'GET', path: '/v1' },
@@ -2148,9 +2146,9 @@ export const routes = {
   getOpenApi: { method: 'GET', path: '/v1/openapi.json' },
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
   getPools: { method: 'GET', path: '/v1/pools' },
-  getPreviews: { method: 'GET', path: '/v1/stacks/{group}/previews' },
+  getPreviews: { method: 'GET', path: '/v1/stacks/{stack}/previews' },
   getPrices: { method: 'GET', path: '/v1/prices' },
-  getPushPlan: { method: 'GET', path: '/v1/stacks/{group}/git/pushes/{push}/plan' },
+  getPushPlan: { method: 'GET', path: '/v1/stacks/{stack}/git/pushes/{push}/plan' },
   getQuota: { method: 'GET', path: '/v1/teams/{team}/quota' },
   getRebootWindow: { method: 'GET', path: '/v1/reboot-window' },
   getRecentTraffic: { method: 'GET', path: '/v1/traffic' },
@@ -2158,33 +2156,35 @@ export const routes = {
   getReleaseKey: { method: 'GET', path: '/v1/release-key' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
   getRestore: { method: 'GET', path: '/v1/restore' },
-  getRoute: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
-  getRun: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/runs/{run}' },
+  getRoute: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}' },
+  getRun: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/runs/{run}' },
   getSecondFactor: { method: 'GET', path: '/v1/me/second-factor' },
-  getSecret: { method: 'GET', path: '/v1/groups/{group}/secrets/{secret}' },
-  getService: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/service' },
+  getSecret: { method: 'GET', path: '/v1/stacks/{stack}/secrets/{secret}' },
+  getService: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/service' },
   getShellSettings: { method: 'GET', path: '/v1/shell-settings' },
   getSignInMethods: { method: 'GET', path: '/v1/sign-in' },
   getSignInPolicy: { method: 'GET', path: '/v1/sign-in-policy' },
   getSshHostKey: { method: 'GET', path: '/v1/ssh-host-key' },
-  getStack: { method: 'GET', path: '/v1/stacks/{group}' },
-  getStackForge: { method: 'GET', path: '/v1/stacks/{group}/forge' },
-  getStackSource: { method: 'GET', path: '/v1/stacks/{group}/source' },
-  getStackValues: { method: 'GET', path: '/v1/stacks/{group}/source/values' },
-  getStackWebhook: { method: 'GET', path: '/v1/stacks/{group}/git/webhook' },
+  getStack: { method: 'GET', path: '/v1/stacks/{stack}' },
+  getStackDefaults: { method: 'GET', path: '/v1/stack-defaults' },
+  getStackForge: { method: 'GET', path: '/v1/stacks/{stack}/forge' },
+  getStackRecord: { method: 'GET', path: '/v1/stack-records/{stack}' },
+  getStackSource: { method: 'GET', path: '/v1/stacks/{stack}/source' },
+  getStackValues: { method: 'GET', path: '/v1/stacks/{stack}/source/values' },
+  getStackWebhook: { method: 'GET', path: '/v1/stacks/{stack}/git/webhook' },
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
   getTemplate: { method: 'GET', path: '/v1/templates/{catalog}/{template}' },
   getUsage: { method: 'GET', path: '/v1/usage' },
   getUsageReport: { method: 'GET', path: '/v1/usage-report' },
-  getVersion: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
-  getVolume: { method: 'GET', path: '/v1/groups/{group}/volumes/{volume}' },
+  getVersion: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/versions/{number}' },
+  getVolume: { method: 'GET', path: '/v1/stacks/{stack}/volumes/{volume}' },
   getWhatIf: { method: 'GET', path: '/v1/whatif' },
-  importDatabase: { method: 'POST', path: '/v1/groups/{group}/databases/{database}/imports', hasBody: true, hasIdempotencyKey: true },
-  importSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/import' },
+  importDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/imports', hasBody: true, hasIdempotencyKey: true },
+  importSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/import' },
   isLive: { method: 'GET', path: '/livez' },
   isReady: { method: 'GET', path: '/readyz' },
   killContainer: { method: 'POST', path: '/v1/containers/{container}/kill', hasBody: true, hasIdempotencyKey: true },
-  linkDatabase: { method: 'POST', path: '/v1/groups/{group}/databases/{database}/link', hasBody: true },
+  linkDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/link', hasBody: true },
   listAccessTokens: { method: 'GET', path: '/v1/access-tokens' },
   listAlerts: { method: 'GET', path: '/v1/alerts' },
   listApps: { method: 'GET', path: '/v1/apps' },
@@ -2202,11 +2202,10 @@ export const routes = {
   listDatabaseLinks: { method: 'GET', path: '/v1/database-links' },
   listDatabases: { method: 'GET', path: '/v1/databases' },
   listDecisions: { method: 'GET', path: '/v1/operations/{operation}/decisions' },
-  listDeployments: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments' },
+  listDeployments: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/deployments' },
   listDnsZones: { method: 'GET', path: '/v1/ingress/dns' },
   listDrills: { method: 'GET', path: '/v1/drills' },
   listEvents: { method: 'GET', path: '/v1/events' },
-  listGroups: { method: 'GET', path: '/v1/groups' },
   listHosts: { method: 'GET', path: '/v1/hosts' },
   listImageLocations: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}/locations' },
   listImageUsage: { method: 'GET', path: '/v1/image-usage' },
@@ -2233,8 +2232,9 @@ export const routes = {
   listSnapshotSchedules: { method: 'GET', path: '/v1/snapshot-schedules' },
   listSnapshots: { method: 'GET', path: '/v1/snapshots' },
   listSshKeys: { method: 'GET', path: '/v1/ssh-keys' },
-  listStackBackups: { method: 'GET', path: '/v1/stacks/{group}/backups' },
-  listStackSnapshots: { method: 'GET', path: '/v1/stacks/{group}/snapshots' },
+  listStackBackups: { method: 'GET', path: '/v1/stacks/{stack}/backups' },
+  listStackRecords: { method: 'GET', path: '/v1/stack-records' },
+  listStackSnapshots: { method: 'GET', path: '/v1/stacks/{stack}/snapshots' },
   listStacks: { method: 'GET', path: '/v1/stacks' },
   listTeamInvitations: { method: 'GET', path: '/v1/me/team-invitations' },
   listTeams: { method: 'GET', path: '/v1/teams' },
@@ -2244,33 +2244,32 @@ export const routes = {
   listTransfers: { method: 'GET', path: '/v1/transfers' },
   listUpstreams: { method: 'GET', path: '/v1/upstreams' },
   listUsers: { method: 'GET', path: '/v1/users' },
-  listVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions' },
-  listVolumeBackups: { method: 'GET', path: '/v1/groups/{group}/volumes/{volume}/backups' },
+  listVersions: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/versions' },
+  listVolumeBackups: { method: 'GET', path: '/v1/stacks/{stack}/volumes/{volume}/backups' },
   listVolumePlugins: { method: 'GET', path: '/v1/volume-plugins' },
   listVolumes: { method: 'GET', path: '/v1/volumes' },
-  moveVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/move', hasBody: true, hasIdempotencyKey: true },
+  moveVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/move', hasBody: true, hasIdempotencyKey: true },
   openShell: { method: 'POST', path: '/v1/containers/{container}/shells', hasBody: true },
   pauseMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/pause', hasBody: true, hasIdempotencyKey: true },
-  planDeployment: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments/plan', hasBody: true },
-  planGitStack: { method: 'POST', path: '/v1/stacks/{group}/git/plan', hasBody: true },
+  planDeployment: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/deployments/plan', hasBody: true },
+  planGitStack: { method: 'POST', path: '/v1/stacks/{stack}/git/plan', hasBody: true },
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
   planReboot: { method: 'POST', path: '/v1/reboots/plan', hasBody: true },
-  planRoutes: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
-  planStack: { method: 'POST', path: '/v1/stacks/{group}/plan', hasBody: true },
-  planStackBackupRestore: { method: 'POST', path: '/v1/stacks/{group}/backups/restore/plan', hasBody: true },
-  planStackFork: { method: 'POST', path: '/v1/stacks/{group}/forks/plan', hasBody: true },
-  planStackRestore: { method: 'POST', path: '/v1/stacks/{group}/snapshots/{snapshot}/restore/plan', hasBody: true },
-  planStackRollback: { method: 'POST', path: '/v1/stacks/{group}/rollback/plan', hasBody: true },
+  planRoutes: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
+  planStack: { method: 'POST', path: '/v1/stacks/{stack}/plan', hasBody: true },
+  planStackBackupRestore: { method: 'POST', path: '/v1/stacks/{stack}/backups/restore/plan', hasBody: true },
+  planStackFork: { method: 'POST', path: '/v1/stacks/{stack}/forks/plan', hasBody: true },
+  planStackRestore: { method: 'POST', path: '/v1/stacks/{stack}/snapshots/{snapshot}/restore/plan', hasBody: true },
+  planStackRollback: { method: 'POST', path: '/v1/stacks/{stack}/rollback/plan', hasBody: true },
   preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
-  putApp: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}', hasBody: true },
-  putAutoscaler: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler', hasBody: true },
+  putApp: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}', hasBody: true },
+  putAutoscaler: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}/autoscaler', hasBody: true },
   putBackupSchedule: { method: 'PUT', path: '/v1/backup-schedule', hasBody: true },
   putBackupTarget: { method: 'PUT', path: '/v1/backup-targets/{target}', hasBody: true },
-  putBuildDefinition: { method: 'PUT', path: '/v1/groups/{group}/build-definitions/{definition}', hasBody: true },
+  putBuildDefinition: { method: 'PUT', path: '/v1/stacks/{stack}/build-definitions/{definition}', hasBody: true },
   putCertificate: { method: 'PUT', path: '/v1/certificates/{certificate}', hasBody: true },
   putCluster: { method: 'PUT', path: '/v1/clusters/{cluster}', hasBody: true },
-  putDrillSchedule: { method: 'PUT', path: '/v1/stacks/{group}/drills/schedule', hasBody: true },
-  putGroup: { method: 'PUT', path: '/v1/groups/{group}', hasBody: true },
+  putDrillSchedule: { method: 'PUT', path: '/v1/stacks/{stack}/drills/schedule', hasBody: true },
   putLogForward: { method: 'PUT', path: '/v1/log-forwards/{forward}', hasBody: true },
   putMachinePool: { method: 'PUT', path: '/v1/machine-pools/{pool}', hasBody: true },
   putNamespace: { method: 'PUT', path: '/v1/namespaces/{namespace}', hasBody: true },
@@ -2278,38 +2277,39 @@ export const routes = {
   putPrices: { method: 'PUT', path: '/v1/prices', hasBody: true },
   putQuota: { method: 'PUT', path: '/v1/teams/{team}/quota', hasBody: true },
   putReplication: { method: 'PUT', path: '/v1/repositories/{repository}/replication', hasBody: true },
+  putStack: { method: 'PUT', path: '/v1/stack-records/{stack}', hasBody: true },
   putTeam: { method: 'PUT', path: '/v1/teams/{team}', hasBody: true },
   putTeamMember: { method: 'PUT', path: '/v1/teams/{team}/members/{user}', hasBody: true },
   putTemplateCatalog: { method: 'PUT', path: '/v1/template-catalogs/{catalog}', hasBody: true },
   putUpstream: { method: 'PUT', path: '/v1/upstreams/{host}', hasBody: true },
-  readAccessLog: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/access-log' },
-  readAppLogs: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/logs' },
-  readBuildLog: { method: 'GET', path: '/v1/groups/{group}/builds/{build}/log' },
+  readAccessLog: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/access-log' },
+  readAppLogs: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/logs' },
+  readBuildLog: { method: 'GET', path: '/v1/stacks/{stack}/builds/{build}/log' },
   readContainerLogs: { method: 'GET', path: '/v1/containers/{container}/logs' },
-  readGroupLogs: { method: 'GET', path: '/v1/groups/{group}/logs' },
   readRecording: { method: 'GET', path: '/v1/recordings/{recording}' },
-  readRunLogs: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/runs/{run}/logs' },
+  readRunLogs: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/runs/{run}/logs' },
+  readStackLogs: { method: 'GET', path: '/v1/stacks/{stack}/logs' },
   rebalance: { method: 'POST', path: '/v1/rebalance', hasBody: true, hasIdempotencyKey: true },
   rebootHosts: { method: 'POST', path: '/v1/reboots', hasBody: true, hasIdempotencyKey: true },
-  recoverOldCopy: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/old-copies/{copy}/recover', hasBody: true, hasIdempotencyKey: true },
-  refreshPreviews: { method: 'POST', path: '/v1/stacks/{group}/previews/refresh', hasBody: true, hasIdempotencyKey: true },
-  releaseAppAddress: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/floating-address' },
+  recoverOldCopy: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}/recover', hasBody: true, hasIdempotencyKey: true },
+  refreshPreviews: { method: 'POST', path: '/v1/stacks/{stack}/previews/refresh', hasBody: true, hasIdempotencyKey: true },
+  releaseAppAddress: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/floating-address' },
   releaseIngressAddress: { method: 'DELETE', path: '/v1/ingress/floating-address' },
   removeClusterHost: { method: 'DELETE', path: '/v1/clusters/{cluster}/hosts/{host}' },
   removeContainer: { method: 'DELETE', path: '/v1/containers/{container}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}' },
   renewRecoveryCodes: { method: 'PUT', path: '/v1/me/second-factor/recovery-codes', hasBody: true },
   replaceCa: { method: 'POST', path: '/v1/ca/replacements', hasIdempotencyKey: true },
-  rerunBuild: { method: 'POST', path: '/v1/groups/{group}/builds/{build}/rerun', hasBody: true, hasIdempotencyKey: true },
+  rerunBuild: { method: 'POST', path: '/v1/stacks/{stack}/builds/{build}/rerun', hasBody: true, hasIdempotencyKey: true },
   resetPassword: { method: 'POST', path: '/v1/users/{user}/password-reset', hasBody: true },
   resetSecondFactor: { method: 'DELETE', path: '/v1/users/{user}/second-factor' },
-  resetVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/reset', hasBody: true, hasIdempotencyKey: true },
-  restartApp: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
+  resetVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/reset', hasBody: true, hasIdempotencyKey: true },
+  restartApp: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
   restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
-  restoreSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/restore', hasBody: true, hasIdempotencyKey: true },
-  restoreStackBackup: { method: 'POST', path: '/v1/stacks/{group}/backups/restore', hasBody: true, hasIdempotencyKey: true },
-  restoreStackSnapshot: { method: 'POST', path: '/v1/stacks/{group}/snapshots/{snapshot}/restore', hasBody: true, hasIdempotencyKey: true },
-  restoreVolumeBackup: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/restore-backup', hasBody: true, hasIdempotencyKey: true },
+  restoreSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/restore', hasBody: true, hasIdempotencyKey: true },
+  restoreStackBackup: { method: 'POST', path: '/v1/stacks/{stack}/backups/restore', hasBody: true, hasIdempotencyKey: true },
+  restoreStackSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/snapshots/{snapshot}/restore', hasBody: true, hasIdempotencyKey: true },
+  restoreVolumeBackup: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/restore-backup', hasBody: true, hasIdempotencyKey: true },
   resumeMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/resume', hasBody: true, hasIdempotencyKey: true },
   resumeRestore: { method: 'POST', path: '/v1/restore/resume', hasIdempotencyKey: true },
   retireImageBucket: { method: 'DELETE', path: '/v1/image-bucket' },
@@ -2318,65 +2318,65 @@ export const routes = {
   revokeInvitation: { method: 'DELETE', path: '/v1/invitations/{invitation}' },
   revokeSshKey: { method: 'DELETE', path: '/v1/ssh-keys/{sshKey}' },
   revokeToken: { method: 'DELETE', path: '/v1/tokens/{token}' },
-  rollBack: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollbacks', hasBody: true, hasIdempotencyKey: true },
-  rollbackStack: { method: 'POST', path: '/v1/stacks/{group}/rollback', hasBody: true, hasIdempotencyKey: true },
+  rollBack: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/rollbacks', hasBody: true, hasIdempotencyKey: true },
+  rollbackStack: { method: 'POST', path: '/v1/stacks/{stack}/rollback', hasBody: true, hasIdempotencyKey: true },
   rotateMeshKey: { method: 'POST', path: '/v1/key/rotations' },
   rotateSshHostKey: { method: 'POST', path: '/v1/ssh-host-key/rotations', hasBody: true, hasIdempotencyKey: true },
-  saveStackSettings: { method: 'PUT', path: '/v1/stacks/{group}/settings', hasBody: true },
-  scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
+  saveStackSettings: { method: 'PUT', path: '/v1/stacks/{stack}/settings', hasBody: true },
+  scale: { method: 'PATCH', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}', hasBody: true },
   scanBackupHostKey: { method: 'POST', path: '/v1/backup-host-key', hasBody: true, hasIdempotencyKey: true },
   scrapeContainer: { method: 'GET', path: '/v1/containers/{container}/scrape' },
   selectApps: { method: 'GET', path: '/v1/app-selection' },
   serveDnsZone: { method: 'PUT', path: '/v1/ingress/dns/{zone}', hasBody: true },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
   setAuditSettings: { method: 'PUT', path: '/v1/audit/settings', hasBody: true },
-  setBuildWebhook: { method: 'PUT', path: '/v1/groups/{group}/build-definitions/{definition}/webhook' },
+  setBuildWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/build-definitions/{definition}/webhook' },
   setConsole: { method: 'PUT', path: '/v1/console', hasBody: true },
   setFloatingPool: { method: 'PUT', path: '/v1/ingress/floating-pool', hasBody: true },
-  setForkLimits: { method: 'POST', path: '/v1/stacks/{group}/limits', hasBody: true, hasIdempotencyKey: true },
+  setForkLimits: { method: 'POST', path: '/v1/stacks/{stack}/limits', hasBody: true, hasIdempotencyKey: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
   setHeartbeat: { method: 'PUT', path: '/v1/notification-settings/heartbeat', hasBody: true },
   setImageBucket: { method: 'PUT', path: '/v1/image-bucket', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
   setNetworkEgress: { method: 'PUT', path: '/v1/networks/{network}/egress', hasBody: true },
-  setNetworkExceptions: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/network-exceptions', hasBody: true },
+  setNetworkExceptions: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/network-exceptions', hasBody: true },
   setOidc: { method: 'PUT', path: '/v1/oidc', hasBody: true },
   setOwner: { method: 'PUT', path: '/v1/owners/{kind}/{name}', hasBody: true },
-  setPreviews: { method: 'PUT', path: '/v1/stacks/{group}/previews', hasBody: true },
+  setPreviews: { method: 'PUT', path: '/v1/stacks/{stack}/previews', hasBody: true },
   setRebootWindow: { method: 'PUT', path: '/v1/reboot-window', hasBody: true },
   setReleaseKey: { method: 'PUT', path: '/v1/release-key', hasBody: true },
-  setRolloutTraffic: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/rollout/traffic', hasBody: true },
-  setSecret: { method: 'PUT', path: '/v1/groups/{group}/secrets/{secret}', hasBody: true },
+  setRolloutTraffic: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/rollout/traffic', hasBody: true },
+  setSecret: { method: 'PUT', path: '/v1/stacks/{stack}/secrets/{secret}', hasBody: true },
   setSmtp: { method: 'PUT', path: '/v1/notification-settings/smtp', hasBody: true },
-  setSnapshotSchedule: { method: 'PUT', path: '/v1/groups/{group}/volumes/{volume}/schedule', hasBody: true },
-  setStackForge: { method: 'PUT', path: '/v1/stacks/{group}/forge', hasBody: true },
-  setStackWebhook: { method: 'PUT', path: '/v1/stacks/{group}/git/webhook' },
+  setSnapshotSchedule: { method: 'PUT', path: '/v1/stacks/{stack}/volumes/{volume}/schedule', hasBody: true },
+  setStackForge: { method: 'PUT', path: '/v1/stacks/{stack}/forge', hasBody: true },
+  setStackWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/git/webhook' },
   setTeamEgress: { method: 'PUT', path: '/v1/teams/{team}/egress', hasBody: true },
-  signInToRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/{route}/sign-in', hasBody: true, hasIdempotencyKey: true },
+  signInToRoute: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}/sign-in', hasBody: true, hasIdempotencyKey: true },
   startBackupOperation: { method: 'POST', path: '/v1/backup-operations', hasBody: true, hasIdempotencyKey: true },
-  startBuild: { method: 'POST', path: '/v1/groups/{group}/build-definitions/{definition}/builds', hasBody: true, hasIdempotencyKey: true },
+  startBuild: { method: 'POST', path: '/v1/stacks/{stack}/build-definitions/{definition}/builds', hasBody: true, hasIdempotencyKey: true },
   startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },
-  startDrill: { method: 'POST', path: '/v1/stacks/{group}/drills', hasBody: true, hasIdempotencyKey: true },
+  startDrill: { method: 'POST', path: '/v1/stacks/{stack}/drills', hasBody: true, hasIdempotencyKey: true },
   startOidcSignIn: { method: 'POST', path: '/v1/sign-in/oidc', hasBody: true },
-  startRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },
+  startRun: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },
   stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },
   stopGrantUses: { method: 'POST', path: '/v1/teams/{team}/grants/{cluster}/stop', hasBody: true, hasIdempotencyKey: true },
-  stopRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
-  takeAppAddress: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/floating-address', hasBody: true },
+  stopRun: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
+  takeAppAddress: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/floating-address', hasBody: true },
   takeIngressAddress: { method: 'PUT', path: '/v1/ingress/floating-address', hasBody: true },
   testHeartbeat: { method: 'POST', path: '/v1/notification-settings/heartbeat/test' },
   testNotificationChannel: { method: 'POST', path: '/v1/notification-channels/{channel}/test', hasIdempotencyKey: true },
   testSmtp: { method: 'POST', path: '/v1/notification-settings/smtp/test', hasBody: true },
-  undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },
-  unlinkDatabase: { method: 'POST', path: '/v1/groups/{group}/databases/{database}/unlink', hasBody: true },
+  undeploy: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}' },
+  unlinkDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/unlink', hasBody: true },
   updateSignInPolicy: { method: 'PATCH', path: '/v1/sign-in-policy', hasBody: true },
   updateUser: { method: 'PATCH', path: '/v1/users/{user}', hasBody: true },
-  updateVolume: { method: 'PATCH', path: '/v1/groups/{group}/volumes/{volume}', hasBody: true },
-  upgradeDatabase: { method: 'POST', path: '/v1/groups/{group}/databases/{database}/upgrade', hasBody: true, hasIdempotencyKey: true },
+  updateVolume: { method: 'PATCH', path: '/v1/stacks/{stack}/volumes/{volume}', hasBody: true },
+  upgradeDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/upgrade', hasBody: true, hasIdempotencyKey: true },
   upgradeMesh: { method: 'POST', path: '/v1/upgrades', hasBody: true, hasIdempotencyKey: true },
-  uploadBuildContext: { method: 'POST', path: '/v1/groups/{group}/build-contexts' },
+  uploadBuildContext: { method: 'POST', path: '/v1/stacks/{stack}/build-contexts' },
   uploadContainerFiles: { method: 'POST', path: '/v1/containers/{container}/files' },
-  uploadDatabaseDump: { method: 'POST', path: '/v1/groups/{group}/databases/{database}/imports/{operation}' },
+  uploadDatabaseDump: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/imports/{operation}' },
   verifyAudit: { method: 'GET', path: '/v1/audit/verification' },
   verifyImages: { method: 'POST', path: '/v1/images/verify', hasBody: true, hasIdempotencyKey: true },
   verifyRelease: { method: 'POST', path: '/v1/release-signatures', hasBody: true, hasIdempotencyKey: true },

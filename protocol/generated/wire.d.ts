@@ -170,8 +170,8 @@ export namespace shoal {
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** Requirement group. */
-            group: string;
+            /** Requirement stack. */
+            stack: string;
 
             /** Requirement app. */
             app: string;
@@ -242,8 +242,8 @@ export namespace shoal {
             /** Properties of a Requirement. */
             interface $Properties {
 
-                /** Requirement group */
-                group?: (string|null);
+                /** Requirement stack */
+                stack?: (string|null);
 
                 /** Requirement app */
                 app?: (string|null);
@@ -1058,8 +1058,8 @@ export namespace shoal {
             /** Award operationId. */
             operationId: string;
 
-            /** Award group. */
-            group: string;
+            /** Award stack. */
+            stack: string;
 
             /** Award app. */
             app: string;
@@ -1115,8 +1115,8 @@ export namespace shoal {
                 /** Award operationId */
                 operationId?: (string|null);
 
-                /** Award group */
-                group?: (string|null);
+                /** Award stack */
+                stack?: (string|null);
 
                 /** Award app */
                 app?: (string|null);

@@ -269,7 +269,7 @@ export const shoal = $root.shoal = (() => {
                             this[keys[i]] = properties[keys[i]];
             };
 
-            Requirement.prototype.group = "";
+            Requirement.prototype.stack = "";
             Requirement.prototype.app = "";
             Requirement.prototype.appUid = "";
             Requirement.prototype.cluster = "";
@@ -325,8 +325,8 @@ export const shoal = $root.shoal = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && message.group !== "")
-                    writer.uint32(10).string(message.group);
+                if (message.stack != null && $Object.hasOwnProperty.call(message, "stack") && message.stack !== "")
+                    writer.uint32(10).string(message.stack);
                 if (message.app != null && $Object.hasOwnProperty.call(message, "app") && message.app !== "")
                     writer.uint32(18).string(message.app);
                 if (message.appUid != null && $Object.hasOwnProperty.call(message, "appUid") && message.appUid !== "")
@@ -398,9 +398,9 @@ export const shoal = $root.shoal = (() => {
                             if (wireType !== 2)
                                 break;
                             if ((value = reader.stringVerify()).length)
-                                message.group = value;
+                                message.stack = value;
                             else
-                                delete message.group;
+                                delete message.stack;
                             continue;
                         }
                     case 2: {
@@ -1797,7 +1797,7 @@ export const shoal = $root.shoal = (() => {
 
             Award.prototype.reservationId = "";
             Award.prototype.operationId = "";
-            Award.prototype.group = "";
+            Award.prototype.stack = "";
             Award.prototype.app = "";
             Award.prototype.appUid = "";
             Award.prototype.cluster = "";
@@ -1826,8 +1826,8 @@ export const shoal = $root.shoal = (() => {
                     writer.uint32(10).string(message.reservationId);
                 if (message.operationId != null && $Object.hasOwnProperty.call(message, "operationId") && message.operationId !== "")
                     writer.uint32(18).string(message.operationId);
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && message.group !== "")
-                    writer.uint32(26).string(message.group);
+                if (message.stack != null && $Object.hasOwnProperty.call(message, "stack") && message.stack !== "")
+                    writer.uint32(26).string(message.stack);
                 if (message.app != null && $Object.hasOwnProperty.call(message, "app") && message.app !== "")
                     writer.uint32(34).string(message.app);
                 if (message.appUid != null && $Object.hasOwnProperty.call(message, "appUid") && message.appUid !== "")
@@ -1900,9 +1900,9 @@ export const shoal = $root.shoal = (() => {
                             if (wireType !== 2)
                                 break;
                             if ((value = reader.stringVerify()).length)
-                                message.group = value;
+                                message.stack = value;
                             else
-                                delete message.group;
+                                delete message.stack;
                             continue;
                         }
                     case 4: {

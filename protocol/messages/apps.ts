@@ -1,30 +1,30 @@
 /** English templates for the messages of `agent/workloads/apps`. */
 export const apps = {
-  // Groups, apps and versions
-  'apps.group-not-found': 'Group "{group}" does not exist.',
-  'apps.group-not-found-create': 'Group "{group}" does not exist. Create it first.',
-  'apps.group-not-empty': 'Group "{group}" still has apps: {apps}. Delete them first.',
+  // Stacks, apps and versions
+  'apps.stack-not-found': 'Stack "{stack}" does not exist.',
+  'apps.stack-not-found-create': 'Stack "{stack}" does not exist. Create it first.',
+  'apps.stack-not-empty': 'Stack "{stack}" still has apps: {apps}. Delete them first.',
   'apps.and-more': '{items} and {count} more',
   'apps.default-reservation-above-limit':
     'The default memory reservation of {reservation} exceeds the default memory limit of {limit}. Lower the reservation or raise the limit.',
-  'apps.too-many-groups': 'The mesh has reached its limit of {max} groups. Delete one first.',
-  'apps.app-not-found': 'App "{group}/{app}" does not exist.',
-  'apps.app-not-found-create': 'App "{group}/{app}" does not exist. Create it, or deploy it with a spec.',
+  'apps.too-many-stacks': 'The mesh has reached its limit of {max} stacks. Delete one first.',
+  'apps.app-not-found': 'App "{stack}/{app}" does not exist.',
+  'apps.app-not-found-create': 'App "{stack}/{app}" does not exist. Create it, or deploy it with a spec.',
   'apps.dns-name-taken':
-    'App "{app}" would have the DNS name {dnsName}, which belongs to app "{group}/{existing}". Choose another name.',
+    'App "{app}" would have the DNS name {dnsName}, which belongs to app "{stack}/{existing}". Choose another name.',
   'apps.app-being-deleted':
-    'App "{group}/{app}" is being deleted. Wait until the deletion finishes, then create it again.',
-  'apps.too-many-apps': 'Group "{group}" has reached its limit of {max} apps. Use another group.',
-  'apps.version-not-found': 'App "{group}/{app}" has no version {version}.',
-  'apps.version-not-found-latest': 'App "{group}/{app}" has no version {version}. Its latest version is {latest}.',
-  'apps.no-versions': 'App "{group}/{app}" has no versions yet. Create one, or deploy with a spec.',
+    'App "{stack}/{app}" is being deleted. Wait until the deletion finishes, then create it again.',
+  'apps.too-many-apps': 'Stack "{stack}" has reached its limit of {max} apps. Use another stack.',
+  'apps.version-not-found': 'App "{stack}/{app}" has no version {version}.',
+  'apps.version-not-found-latest': 'App "{stack}/{app}" has no version {version}. Its latest version is {latest}.',
+  'apps.no-versions': 'App "{stack}/{app}" has no versions yet. Create one, or deploy with a spec.',
   'apps.version-without-number': 'The steward returned a version without a number.',
   'apps.invalid-spec': 'The spec is invalid. {errors*; }.',
   'apps.resolve-timed-out':
     'Resolving image "{image}" timed out, so nothing was changed. Check the registry and try again.',
   'apps.app-files-too-large':
     'The files of all versions of the app would exceed the limit of {max} bytes or {count} distinct files. Create a new app.',
-  'apps.file-not-found': 'App "{group}/{app}" has no file with the digest {sha256}.',
+  'apps.file-not-found': 'App "{stack}/{app}" has no file with the digest {sha256}.',
   'apps.file-not-on-member': 'This member does not have the content of the file.',
   'apps.file-unavailable': 'no reachable member has its content',
   'apps.file-copy-left':
@@ -34,25 +34,25 @@ export const apps = {
 
   // Deploying
   'apps.mode-fixed':
-    'App {group}/{app} has mode {mode}, which cannot be changed to {wanted}. Use another name, or remove the app first: shoal app rm {group}/{app}',
+    'App {stack}/{app} has mode {mode}, which cannot be changed to {wanted}. Use another name, or remove the app first: shoal app rm {stack}/{app}',
   'apps.cron-job-has-no-replicas':
-    '{group}/{app} is a cron job, so it has no replicas or rollouts. Start a run with: shoal job cron run {group}/{app}. Remove it with: shoal app rm {group}/{app}',
+    '{stack}/{app} is a cron job, so it has no replicas or rollouts. Start a run with: shoal job cron run {stack}/{app}. Remove it with: shoal app rm {stack}/{app}',
   'apps.job-has-no-replicas':
-    '{group}/{app} is a job, so it has no replicas or rollouts. Start a run with: shoal run {group}/{app}. Remove it with: shoal app rm {group}/{app}',
+    '{stack}/{app} is a job, so it has no replicas or rollouts. Start a run with: shoal run {stack}/{app}. Remove it with: shoal app rm {stack}/{app}',
   'apps.not-a-job-settings':
-    '{group}/{app} is not a job, so it cannot have retries, a timeout or the restart policy "never". Remove them, or create a new app with shoal deploy --mode job.',
+    '{stack}/{app} is not a job, so it cannot have retries, a timeout or the restart policy "never". Remove them, or create a new app with shoal deploy --mode job.',
   'apps.too-many-runs':
-    '{group}/{app} already has {max} active runs. Wait for one to finish, or stop them: shoal job stop {group}/{app}',
+    '{stack}/{app} already has {max} active runs. Wait for one to finish, or stop them: shoal job stop {stack}/{app}',
   'apps.global-has-no-count':
-    'App {group}/{app} is global and runs one replica on every eligible host, so its replica count cannot be set. To run it on fewer hosts, add a constraint or undeploy it.',
+    'App {stack}/{app} is global and runs one replica on every eligible host, so its replica count cannot be set. To run it on fewer hosts, add a constraint or undeploy it.',
   'apps.global-no-host': 'No host can run this global app.',
   'apps.event-hosts-skipped': '{app} skips {count} {count|host|hosts} for now and will retry: {reasons*; }',
   'apps.move-global': 'a global app, which stops after all other containers have left',
   'apps.one-source': 'Specify only one of version, spec and image.',
   'apps.cluster-not-found':
     'Cluster "{cluster}" does not exist. Create it, or use "default", which contains all hosts.',
-  'apps.cluster-in-use': 'App "{group}/{app}" is deployed in cluster "{cluster}". Undeploy it there first.',
-  'apps.not-deployed': 'App "{group}/{app}" is not deployed in cluster "{cluster}". Deploy it there first.',
+  'apps.cluster-in-use': 'App "{stack}/{app}" is deployed in cluster "{cluster}". Undeploy it there first.',
+  'apps.not-deployed': 'App "{stack}/{app}" is not deployed in cluster "{cluster}". Deploy it there first.',
   'apps.too-many-deployments': 'The app is deployed in {max} clusters, which is the limit. Undeploy it from one first.',
   'apps.version-unreadable':
     'Cannot place replicas: the record of version {version} is missing or unreadable. Deploy the app again.',
@@ -65,11 +65,11 @@ export const apps = {
   'apps.no-live-hosts': 'No host is alive in this cluster.',
   'apps.failed-without-reason': 'failed for an unknown reason',
   'apps.dry-run-timed-out': 'The dry run timed out. Try again.',
-  'apps.capacity-app-not-found': 'App "{group}/{app}" does not exist or has no versions.',
+  'apps.capacity-app-not-found': 'App "{stack}/{app}" does not exist or has no versions.',
   'apps.capacity-size-required': 'Specify the size of a replica: either memoryBytes or an app.',
 
   // Operations
-  'apps.operation-not-found': 'App "{group}/{app}" has no operation {id}.',
+  'apps.operation-not-found': 'App "{stack}/{app}" has no operation {id}.',
   'apps.operation-in-progress':
     'Operation {id} ({kind}) is in progress for this app. Wait for it, abort it, or supersede it.',
   'apps.operation-timed-out': 'The operation did not finish within {minutes} minutes. The previous state was restored.',
@@ -94,10 +94,10 @@ export const apps = {
     'Traffic can be set only for a rollout that waits to be continued. Start the rollout with canaries, or as blue-green with hold.',
   'apps.too-many-canaries': 'Cannot run {canaries} canaries with only {replicas} {replicas|replica|replicas}.',
   'apps.canary-not-found':
-    'App "{group}/{app}" has no {unknown|replica|replicas} {unknown} in cluster "{cluster}". Choose from: {known}.',
+    'App "{stack}/{app}" has no {unknown|replica|replicas} {unknown} in cluster "{cluster}". Choose from: {known}.',
   'apps.no-earlier-version':
-    'App "{group}/{app}" has run no earlier version in cluster "{cluster}". Specify the version to roll back to.',
-  'apps.no-rollout': 'App "{group}/{app}" has no rollout in progress in cluster "{cluster}".',
+    'App "{stack}/{app}" has run no earlier version in cluster "{cluster}". Specify the version to roll back to.',
+  'apps.no-rollout': 'App "{stack}/{app}" has no rollout in progress in cluster "{cluster}".',
   'apps.rollout-superseded': 'That rollout was superseded by a rollout to v{version} (operation {id}).',
   'apps.previous-version-missing':
     'Cannot abort: the previous version, v{version}, no longer exists. Deploy or roll back to another version.',
@@ -161,9 +161,9 @@ export const apps = {
   'apps.containers-moved': '{count} of {total} {total|container|containers} moved',
 
   // Events
-  'apps.event-group-defaults-set': 'Changed the mesh-wide defaults for groups',
-  'apps.event-group-set': 'group {group} was saved',
-  'apps.event-group-deleted': 'group {group} was deleted',
+  'apps.event-stack-defaults-set': 'Changed the mesh-wide defaults for stacks',
+  'apps.event-stack-set': 'stack {stack} was saved',
+  'apps.event-stack-deleted': 'stack {stack} was deleted',
   'apps.event-cluster-deleted': 'cluster {cluster} was deleted',
   'apps.event-app-set': 'app {app} was saved',
   'apps.event-app-deleting': 'deleting {app}',
@@ -225,8 +225,8 @@ export const apps = {
 
   // Field errors. Clients show them after the name of the field.
   'apps.field-not-found': 'not found',
-  'apps.field-no-group': 'group "{group}" does not exist',
-  'apps.field-no-app': 'app "{group}/{app}" does not exist',
+  'apps.field-no-stack': 'stack "{stack}" does not exist',
+  'apps.field-no-app': 'app "{stack}/{app}" does not exist',
   'apps.field-no-cluster': 'cluster "{cluster}" does not exist',
   'apps.field-no-version': 'no such version',
   'apps.field-secret-env-or-file':
@@ -252,8 +252,8 @@ export const apps = {
   'apps.field-unresolved': 'could not be resolved',
   'apps.field-reservation-above-cpu-limit': 'must not exceed the CPU limit of {limit}',
   'apps.field-reservation-above-limit': 'must not exceed the memory limit of {limit}',
-  'apps.field-reservation-above-group-limit':
-    "must not exceed the group's default memory limit of {limit}, unless you also set a higher limit",
+  'apps.field-reservation-above-stack-limit':
+    "must not exceed the stack's default memory limit of {limit}, unless you also set a higher limit",
   'apps.field-reserved-container-name': '"{name}" is reserved; choose another name',
   'apps.field-scratch-count': 'a replica can have at most {max} scratch volumes',
   'apps.field-replica-files': "a replica's containers together can have at most {count} files and {max} bytes",

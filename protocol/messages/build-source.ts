@@ -40,7 +40,7 @@ export const buildSource = {
   'build-source.ignore-too-long':
     'The patterns in .dockerignore have more than {max} characters. Combine them with wildcards.',
   'build-source.ignore-invalid': 'The pattern "{pattern}" in .dockerignore is not valid. Check its brackets.',
-  'build-source.too-many-uploads': 'Group "{group}" has too many uploads in progress. Try again when one has finished.',
+  'build-source.too-many-uploads': 'Stack "{stack}" has too many uploads in progress. Try again when one has finished.',
   'build-source.upload-gone': 'The uploaded build context is no longer available. Upload it again.',
   'build-source.upload-invalid': 'The uploaded build context is not a complete .tar.gz file. Upload it again.',
   'build-source.project-too-large':

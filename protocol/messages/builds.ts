@@ -1,14 +1,14 @@
 export const builds = {
   'builds.definition-not-found':
-    'Build definition {group}/{definition} does not exist. List definitions with: shoal build ls',
-  'builds.not-found': 'Group {group} has no build {id}. Only recent builds are kept.',
-  'builds.too-many-definitions': 'A group can have at most {max} build definitions. Delete one first.',
-  'builds.secret-missing': 'Secret {group}/{name} does not exist. Create it with: shoal secret set {group}/{name}',
-  'builds.secret-in-use': 'Build definition {group}/{name} uses this secret. Change or delete the definition first.',
-  'builds.group-not-empty': 'Group {group} still has a build definition. Delete it with: shoal build rm {group}/{name}',
-  'builds.owner-changed': 'Group {group} has a new owner. Review the build definition and save it again.',
+    'Build definition {stack}/{definition} does not exist. List definitions with: shoal build ls',
+  'builds.not-found': 'Stack {stack} has no build {id}. Only recent builds are kept.',
+  'builds.too-many-definitions': 'A stack can have at most {max} build definitions. Delete one first.',
+  'builds.secret-missing': 'Secret {stack}/{name} does not exist. Create it with: shoal secret set {stack}/{name}',
+  'builds.secret-in-use': 'Build definition {stack}/{name} uses this secret. Change or delete the definition first.',
+  'builds.stack-not-empty': 'Stack {stack} still has a build definition. Delete it with: shoal build rm {stack}/{name}',
+  'builds.owner-changed': 'Stack {stack} has a new owner. Review the build definition and save it again.',
   'builds.repository-denied':
-    "Builds of group {group} cannot push to {repository}. Choose a repository in a namespace of the group's team.",
+    "Builds of stack {stack} cannot push to {repository}. Choose a repository in a namespace of the stack's team.",
   'builds.recipe-too-large':
     'The scripts and build arguments exceed {max} characters. Move them into the source repository.',
   'builds.ref-not-found':
@@ -31,14 +31,14 @@ export const builds = {
   'builds.interrupted-too-often': 'The build was interrupted on {hosts}. Check these hosts, then rerun it.',
   'builds.timed-out': 'The build did not finish within {seconds} s. Check its log, or raise its timeout.',
   'builds.log-unavailable': 'The log of this build is not available. It has expired, or host {host} was lost.',
-  'builds.event-saved': 'Build definition {group}/{name} saved',
-  'builds.event-deleted': 'Build definition {group}/{name} deleted',
-  'builds.event-start': 'Build of {group}/{definition} at commit {commit} requested',
+  'builds.event-saved': 'Build definition {stack}/{name} saved',
+  'builds.event-deleted': 'Build definition {stack}/{name} deleted',
+  'builds.event-start': 'Build of {stack}/{definition} at commit {commit} requested',
   'builds.event-upload': 'Build of an uploaded directory for {repository} requested',
   'builds.event-cancel': 'Cancellation of build {id} requested',
   'builds.event-rerun': 'Rerun of build {id} requested',
   'builds.event-succeeded': 'Build #{number} of {name} pushed {image}',
   'builds.event-failed': 'Build #{number} of {name} failed: {reason}',
-  'builds.not-a-preview': 'Group {group} cannot use the git login of {parent}. Only a preview with the same owner can.',
+  'builds.not-a-preview': 'Stack {stack} cannot use the git login of {parent}. Only a preview with the same owner can.',
   'builds.event-commit': 'Build of commit {commit} for {repository} requested',
 } as const;

@@ -1,11 +1,11 @@
 /** English templates for the schedules of cron jobs. */
 export const cron = {
   'cron.not-cron':
-    '{group}/{app} is not a cron job, so it has no schedule. To create one: shoal deploy GROUP/NAME --image IMAGE --schedule "0 3 * * *"',
+    '{stack}/{app} is not a cron job, so it has no schedule. To create one: shoal deploy STACK/NAME --image IMAGE --schedule "0 3 * * *"',
   'cron.schedule-required':
     'A cron job needs a schedule. For example, shoal deploy --schedule "0 3 * * *" runs it at 03:00 every day.',
   'cron.history-needs-job':
-    '{group}/{app} is not a job or a cron job, so it has no history of runs. Remove the history limit.',
+    '{stack}/{app} is not a job or a cron job, so it has no history of runs. Remove the history limit.',
   'cron.field-only-for-cron': 'applies only to a cron job',
   'cron.field-required': 'is required for a cron job',
   'cron.missed-late': 'The run could not start within {minutes} minutes of its tick.',

@@ -17,7 +17,7 @@ export const detect = {
   'detect.too-long':
     'The generated Dockerfile would have more than {max} characters. Move long commands to a script, or add a Dockerfile.',
   'detect.not-needed': 'This build has its own Dockerfile or base image, so Shoal generates no Dockerfile for it.',
-  'detect.no-group': 'Group "{group}" does not exist yet. Save the settings first.',
+  'detect.no-stack': 'Stack "{stack}" does not exist yet. Save the settings first.',
   'detect.no-build': 'The service has no build.',
   'detect.invalid-patterns': 'Write up to {max} variable names, or prefixes such as VITE_*.',
 } as const;

@@ -66,7 +66,7 @@ export const images = {
     'Repository "{repository}" is used by {dependent}. Delete that first, or force the deletion.',
   'images.image-in-use':
     'Image "{repository}@{digest}" is used by {dependent}. Delete that first, or force the deletion.',
-  'images.dependent-version': 'app "{group}/{app}", version {number}',
+  'images.dependent-version': 'app "{stack}/{app}", version {number}',
   'images.dependent-index': 'the index tagged "{tag}"',
   'images.quota-full':
     'Namespace "{namespace}" is full: it uses {used} of its {quota} quota. Delete images, or raise the quota.',

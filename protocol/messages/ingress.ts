@@ -6,7 +6,7 @@ export const ingress = {
   'ingress.setting-size': '"{text}" is not a size. Use a value such as 100m, or none for no limit.',
   'ingress.setting-duration': '"{text}" is not a duration. Use a value such as 30s, 5m or 1h30m.',
   'ingress.setting-integer': '"{text}" is not an integer from {min} to {max}.',
-  'ingress.setting-fallback': '"{text}" is not a fallback. Write APP:PORT for an app in the same group, or none.',
+  'ingress.setting-fallback': '"{text}" is not a fallback. Write APP:PORT for an app in the same stack, or none.',
   'ingress.setting-two-fallbacks': 'A fallback is either an app or a fixed response. Remove one of them.',
   'ingress.setting-boolean': 'Use true or false.',
   'ingress.setting-unknown': 'Unknown setting. The settings are {fields*, }.',
@@ -49,7 +49,7 @@ export const ingress = {
   'ingress.app-without-network':
     '{app} has the network mode none, so no route can reach it. Deploy it with a network first.',
   'ingress.fallback-not-found':
-    'The fallback app {group}/{app} does not exist. Deploy it first. It must be in the same group as the route.',
+    'The fallback app {stack}/{app} does not exist. Deploy it first. It must be in the same stack as the route.',
   'ingress.address-taken':
     '{what} already belongs to the route {route} of {app}. Choose another address, or remove that route: shoal route rm {id}',
   'ingress.default-taken':

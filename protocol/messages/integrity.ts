@@ -3,7 +3,7 @@ export const integrity = {
   'integrity.version-in-use':
     'Version {version} of {app} is in use. Deploy another version, and wait until this one has no containers or runs and is no longer the target of an automatic rollback.',
   'integrity.stack-busy':
-    'An operation on the stack {group} is running and may return to this version. Wait until it ends.',
+    'An operation on the stack {stack} is running and may return to this version. Wait until it ends.',
   'integrity.event-version-deleted': 'version {version} of {app} was deleted',
   'integrity.event-restored': 'Restored what {app} still uses after a concurrent deletion: {names}',
   'integrity.event-app-restored':

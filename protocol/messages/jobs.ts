@@ -1,9 +1,9 @@
 export const jobs = {
   // Requests
-  'jobs.job-not-found': 'Job {group}/{app} does not exist. Create it with: shoal run {group}/{app} --image IMAGE',
-  'jobs.run-not-found': 'Job {group}/{app} has no run "{id}". List its runs with: shoal job ls {group}/{app}',
+  'jobs.job-not-found': 'Job {stack}/{app} does not exist. Create it with: shoal run {stack}/{app} --image IMAGE',
+  'jobs.run-not-found': 'Job {stack}/{app} has no run "{id}". List its runs with: shoal job ls {stack}/{app}',
   'jobs.from-not-found':
-    'App {group}/{app} does not exist or has no version. A job can borrow only from an app of its own group.',
+    'App {stack}/{app} does not exist or has no version. A job can borrow only from an app of its own stack.',
   'jobs.image-required': 'A run needs an image. Set one, or borrow it from an app.',
   'jobs.field-image-required': 'required unless the run borrows from an app',
   'jobs.logs-expired': 'the container was removed, and its output is no longer kept',

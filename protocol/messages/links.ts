@@ -4,13 +4,13 @@ export const links = {
   'links.event-failed': 'Database {database} was not linked to {target}: {reason}',
   'links.event-unlinked': 'Database {database} unlinked from {target} ({env})',
   'links.other-team':
-    'The database {database} and the group "{group}" belong to different teams. Create a database in that group, or transfer one of the groups with: shoal team transfer',
+    'The database {database} and the stack "{stack}" belong to different teams. Create a database in that stack, or transfer one of the stacks with: shoal team transfer',
   'links.outside-preview':
-    'A preview shares no database with other groups. Link the database to its parent stack, and each preview gets an empty one.',
+    'A preview shares no database with other stacks. Link the database to its parent stack, and each preview gets an empty one.',
   'links.database-removed':
     'The database {database} was removed, and only its data is kept. Start it again with: shoal db create {database} --engine ENGINE',
   'links.target-is-database': '{target} is a database. Link it to an app or a stack.',
-  'links.too-many': 'A group can have at most {max} links. Remove one with: shoal db unlink',
+  'links.too-many': 'A stack can have at most {max} links. Remove one with: shoal db unlink',
   'links.variable-taken':
     '{target} already gets {env} from the database {database}. Choose another variable with shoal db link --env NAME, or remove that link with: shoal db unlink {database} {target}',
   'links.has-own-value':
@@ -19,8 +19,8 @@ export const links = {
     'The database {database} has no such link to {target}. List its links with: shoal db show {database}',
   'links.database-linked':
     'The database {database} is linked to {targets}. Remove each link first, as in: shoal db unlink {database} {target}',
-  'links.group-linked':
-    'The group "{group}" is linked to a database. Remove the link first with: shoal db unlink {database} {target}',
+  'links.stack-linked':
+    'The stack "{stack}" is linked to a database. Remove the link first with: shoal db unlink {database} {target}',
   'links.blocks-transfer':
     'The database {database} is linked to {target}, and a link cannot cross teams. Remove it first with: shoal db unlink {database} {target}',
   'links.set-by-link':
@@ -41,9 +41,9 @@ export const links = {
   'links.only-in-environment':
     "{env} comes from a linked database, so it can be used only in a service's environment. In a command, let a shell read it: sh -c 'COMMAND \"$$NAME\"'",
   'links.not-linked':
-    '"{name}" uses {env}, but no database is linked to it under that name. Link one with: shoal db link GROUP/DATABASE {stack}/{name} --env {env}',
+    '"{name}" uses {env}, but no database is linked to it under that name. Link one with: shoal db link STACK/DATABASE {stack}/{name} --env {env}',
   'links.not-promoted':
-    '"{from}" gets {names} from a linked database, and a promotion copies no link. Link a database with: shoal db link GROUP/DATABASE {stack}',
+    '"{from}" gets {names} from a linked database, and a promotion copies no link. Link a database with: shoal db link STACK/DATABASE {stack}',
   'links.name-of-database':
     '"{name}" belongs to the database {database}, which a stack never changes. Rename it in the Compose file. To use the database, run: shoal db link {database} {stack}',
   'links.preview-database-failed':

@@ -12,7 +12,7 @@ export const logs = {
   'logs.invalid-stream': 'Cannot read the log because the host sent invalid data.',
   'logs.last-output-expired': 'The last output of the container is no longer available.',
   'logs.no-last-output':
-    'No logs of removed containers were found. For those that were removed over an hour ago, use `shoal logs GROUP/APP --since`.',
+    'No logs of removed containers were found. For those that were removed over an hour ago, use `shoal logs STACK/APP --since`.',
   'logs.last-output-unreachable':
     'No logs of removed containers were found, but {hosts} did not respond. Try again later.',
   'logs.history-missing': 'The log history of {host} was not searched: {reason}',
@@ -37,7 +37,7 @@ export const logs = {
   'logs.too-many-forwards': 'The mesh already has {max} log forwards, which is the limit. Delete one first.',
   'logs.url-required': 'A new log forward requires the URL of its collector.',
   'logs.url-invalid': '"{url}" is not a valid URL.',
-  'logs.scope-needs-group': 'To forward the logs of one app, specify its group too.',
+  'logs.scope-needs-stack': 'To forward the logs of one app, specify its stack too.',
   'logs.header-incomplete': 'A header requires a name and a value. Set both or remove both.',
   'logs.header-with-syslog': 'Syslog does not support headers. Remove the header or use an HTTP URL.',
   'logs.field-required': 'is required',

@@ -46,6 +46,6 @@ export const machinePools = {
   'machine-pools.kept-volume': 'a copy of the volume {volume}',
   'machine-pools.kept-directory': 'the directory {path} of the stack {stack}',
   'machine-pools.kept-job': 'a run of the job {app}',
-  'machine-pools.kept-build': 'a build of {group}',
+  'machine-pools.kept-build': 'a build of {stack}',
   'machine-pools.price-set': 'Price of {host} changed',
 } as const;

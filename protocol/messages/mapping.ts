@@ -47,7 +47,7 @@ export const mapping = {
   'mapping.default-access':
     'Every user in the container can read this, whatever the mode and owner of the file. To restrict it, set mode and uid in the service.',
   'mapping.no-content': 'There is no content. Set file, environment or external.',
-  'mapping.external-config': 'This config is read from the secret "{name}" in the stack\'s group.',
+  'mapping.external-config': 'This config is read from the secret "{name}" in the stack\'s stack.',
   'mapping.volume-name':
     'Volume "{volume}" belongs to this stack. Another stack that uses the name gets its own volume.',
   'mapping.shipped-file':

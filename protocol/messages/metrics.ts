@@ -4,7 +4,7 @@ export const metrics = {
   'metrics.file-damaged':
     'The history file metrics/{file} on {host} is damaged. Its charts have gaps there, and new points are still recorded. Check the disk.',
   'metrics.no-endpoint':
-    '{name} has no metrics endpoint. It must be running on the container network, and its app must declare one: shoal app set {group}/{app} --metrics PORT',
+    '{name} has no metrics endpoint. It must be running on the container network, and its app must declare one: shoal app set {stack}/{app} --metrics PORT',
   'metrics.range-empty': 'The time range is empty. Its start must be in the past, and before its end.',
   'metrics.range-not-kept': 'Metrics of that time are no longer kept. Choose a range that ends after {since}.',
   'metrics.scrape-failed': 'Could not read the metrics of {name} on port {port}, path {path}: {reason}',

@@ -25,7 +25,7 @@ export const policies = {
   'policies.team-needs-name':
     'Team sign-in needs a route with a host name, because its cookie is valid for one name. Use a route such as shop.example.com:8080.',
   'policies.auth-app-not-found':
-    'The authentication app {group}/{app} does not exist in the team of this route. Deploy it first.',
+    'The authentication app {stack}/{app} does not exist in the team of this route. Deploy it first.',
   'policies.bypassed':
     'The access policy of the route {route} can be bypassed: {way} reaches port {port} of {app} without it. Remove that way in, or protect it too.',
   'policies.way-route': 'the route {route}',

@@ -8,8 +8,8 @@ export const previews = {
     'A preview cannot publish a port, because route policies would not protect it. Use an HTTP route.',
   'previews.outside': 'A preview cannot use "{name}", which is outside its own stack. Remove the setting.',
   'previews.own-names': 'A preview can serve only the names {host} and NAME-{host}. Use one of them.',
-  'previews.managed-group':
-    'This group holds a preview, which its parent stack manages. To remove it, close the pull request or run: shoal stack rm NAME',
+  'previews.managed-stack':
+    'This stack holds a preview, which its parent stack manages. To remove it, close the pull request or run: shoal stack rm NAME',
   'previews.own-copy': 'A preview shares nothing with other stacks, so it gets a new, empty "{name}".',
   'previews.route-left-out':
     'The route {route} is left out, because a preview has only HTTP routes to its own services.',

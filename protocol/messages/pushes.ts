@@ -16,7 +16,7 @@ export const pushes = {
     'The signature is wrong, or stack "{stack}" has no webhook. Check the URL and the secret in the forge.',
   'pushes.secret-in-use':
     'Stack "{stack}" reads its git repository with this secret. Change its login, or disconnect it first.',
-  'pushes.group-in-use': 'Stack "{stack}" follows a git repository. Remove it first with: shoal stack rm {stack}',
+  'pushes.stack-in-use': 'Stack "{stack}" follows a git repository. Remove it first with: shoal stack rm {stack}',
   'pushes.event-saved': 'Stack {stack} follows {url}',
   'pushes.event-disconnected': 'Disconnected stack {stack} from its repository',
   'pushes.event-queued': 'Queued commit {commit} for stack {stack}',

@@ -14,7 +14,7 @@ export const releaseCommands = {
   'release-commands.logs': 'output: shoal job logs {job}',
   'release-commands.failed': 'The release command of "{name}" failed: {reason}',
   'release-commands.unhealthy':
-    'It was not started, because {names} did not become healthy. Check with: shoal stack show {group}',
+    'It was not started, because {names} did not become healthy. Check with: shoal stack show {stack}',
   'release-commands.unknown':
     'It may have finished, or may still be running, so it was not started again. Check its effect before you deploy again.',
   'release-commands.timed-out': 'If it needs more time, set releaseTimeout in x-shoal.',
@@ -34,5 +34,5 @@ export const releaseCommands = {
   'release-commands.restore':
     'To restore the data from before the release command of "{name}", run: shoal stack restore {stack} {id}',
   'release-commands.would-skip':
-    'A new image of {group}/{name} needs the release command of "{service}", which runs only when the stack is deployed. Deploy the new image with shoal stack deploy {group}, or let the stack follow its git repository. To change the image without the command, use shoal upgrade --skip-release.',
+    'A new image of {stack}/{name} needs the release command of "{service}", which runs only when the stack is deployed. Deploy the new image with shoal stack deploy {stack}, or let the stack follow its git repository. To change the image without the command, use shoal upgrade --skip-release.',
 } as const;

@@ -5,12 +5,12 @@ export const secrets = {
   'secrets.one-value': 'Give exactly one of value, valueBase64 and fromVersion.',
   'secrets.empty': 'The value is empty. Check the command or file that provides it.',
   'secrets.too-large': 'A secret can have at most {max} bytes. Use a configuration file or a volume for larger data.',
-  'secrets.too-many': 'A group can have at most {max} secrets. Delete those that are no longer used.',
+  'secrets.too-many': 'A stack can have at most {max} secrets. Delete those that are no longer used.',
   'secrets.version-not-found': 'Secret "{secret}" has no version {version}. Choose one of: {versions}.',
   'secrets.in-use':
     'Secret "{secret}" is used by {count} {count|app|apps}: {apps}. Deploy {count|it|them} without the secret, or delete {count|it|them} first.',
-  'secrets.group-not-empty':
-    'Group "{group}" still has {count} {count|secret|secrets}: {secrets}. Delete {count|it|them} first.',
+  'secrets.stack-not-empty':
+    'Stack "{stack}" still has {count} {count|secret|secrets}: {secrets}. Delete {count|it|them} first.',
   'secrets.unavailable':
     'Secret "{secret}" does not exist, or has not reached this host. Create it with: shoal secret set {secret}',
   'secrets.used-as-variable':

@@ -1,6 +1,6 @@
 /** Messages of the snapshots module. */
 export const snapshots = {
-  'snapshots.not-found': 'Snapshot {id} does not exist in group "{group}".',
+  'snapshots.not-found': 'Snapshot {id} does not exist in stack "{stack}".',
   'snapshots.seed-conflict':
     'nothing was copied to volume {volume}, because the app has changed: {names}. To replace them with your files, name the directory in shoal stack deploy --overwrite',
   'snapshots.too-many-files':
@@ -14,9 +14,9 @@ export const snapshots = {
   'snapshots.no-data': 'Volume "{volume}" has no data on any host, so there is nothing to snapshot.',
   'snapshots.no-schedule': 'Volume "{volume}" has no snapshot schedule of its own.',
   'snapshots.host-down': 'The volume is on {host}, which is unreachable. Try again when the host is back.',
-  'snapshots.too-many': 'A group can have at most {max} snapshots. Delete some first.',
-  'snapshots.too-many-schedules': 'A group can have at most {max} snapshot schedules. Delete some first.',
-  'snapshots.too-many-volumes': 'A group can have at most {max} volumes. Restore into an existing volume.',
+  'snapshots.too-many': 'A stack can have at most {max} snapshots. Delete some first.',
+  'snapshots.too-many-schedules': 'A stack can have at most {max} snapshot schedules. Delete some first.',
+  'snapshots.too-many-volumes': 'A stack can have at most {max} volumes. Restore into an existing volume.',
   'snapshots.too-large': 'A snapshot can hold at most {max}.',
   'snapshots.being-restored': 'Snapshot {id} is being restored. Wait for the restore or cancel it.',
   'snapshots.no-space':
@@ -31,8 +31,8 @@ export const snapshots = {
     'No running container mounts the volume, so the command cannot run. Start the app, or take the snapshot without a command.',
   'snapshots.exec-timeout': 'The command did not finish within {minutes} minutes, so no snapshot was taken.',
   'snapshots.exec-failed': 'The command exited with code {exitCode} in {container}, so no snapshot was taken. {output}',
-  'snapshots.group-not-empty':
-    'Group "{group}" still has {count} {count|snapshot|snapshots}. Delete its snapshots first.',
+  'snapshots.stack-not-empty':
+    'Stack "{stack}" still has {count} {count|snapshot|snapshots}. Delete its snapshots first.',
   'snapshots.event-requested': 'Snapshot of volume {volume} requested',
   'snapshots.event-added': 'Snapshot {id} of volume {volume} stored',
   'snapshots.event-restore': 'Restore of volume {volume} on {host} requested',

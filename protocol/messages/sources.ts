@@ -24,7 +24,7 @@ export const sources = {
     'The variables that wait for the next deploy exceed 90 KB. Deploy them first, or put large values in secrets.',
   'sources.no-env-file':
     'The file .env is missing, so the service gets the variables of shoal stack env set instead. None is set.',
-  'sources.secret-of-group': '{path} is missing, so the existing secret {secret} is used.',
+  'sources.secret-of-stack': '{path} is missing, so the existing secret {secret} is used.',
   'sources.secret-missing': 'Cannot read {path}. Add the file, or create the secret with: shoal secret set {secret}',
   'sources.secret-sealed':
     'The stored value of {names} belongs to a secret, and the files now use it elsewhere, where it could be read. To allow that, give the value again in this deploy.',

@@ -12,7 +12,7 @@ export const ssh = {
   'ssh.listen-failed': 'Cannot start the SSH server: {reason}. Set SHOAL_SSH_LISTEN to another address, or to "off".',
   'ssh.access-changed': 'Your access was revoked or changed. Connect again.',
   'ssh.target-not-found':
-    'No running container matches "{target}". Use GROUP/APP/REPLICA, GROUP.APP.REPLICA or a name from shoal ps.',
+    'No running container matches "{target}". Use STACK/APP/REPLICA, STACK.APP.REPLICA or a name from shoal ps.',
   'ssh.request-invalid':
     'The sidecar name is not valid, or the command is too long. Send long scripts on standard input.',
   'ssh.recorded': 'This shell is recorded.',

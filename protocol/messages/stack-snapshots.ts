@@ -7,7 +7,7 @@ export const stackSnapshots = {
     'Volume "{volume}" is on {host}, which is unreachable. A stack snapshot needs all volumes. Try again when the host is back.',
   'stack-snapshots.too-many': 'A stack can have at most {max} snapshots. Delete some with shoal stack rm-snapshot.',
   'stack-snapshots.too-many-volumes':
-    'A stack snapshot can have at most {max} volumes, and {perHost} of one group on one host. Snapshot the volumes one by one with shoal volume snapshot.',
+    'A stack snapshot can have at most {max} volumes, and {perHost} of one stack on one host. Snapshot the volumes one by one with shoal volume snapshot.',
   'stack-snapshots.too-many-running':
     'Too many stacks of this team are being snapshotted or restored. Wait for one of these operations: {ids}.',
   'stack-snapshots.left-out-nfs': 'The snapshot leaves out NFS volumes: {names}.',
@@ -17,7 +17,7 @@ export const stackSnapshots = {
   'stack-snapshots.not-taken': 'No snapshot was taken.',
   'stack-snapshots.unchanged': 'No volume was changed.',
   'stack-snapshots.volume-taken': 'Another operation has started on volume "{volume}". Try again when it has ended.',
-  'stack-snapshots.transferred': 'Group "{group}" now belongs to another team than the stack.',
+  'stack-snapshots.transferred': 'Stack "{stack}" now belongs to another team than the stack.',
   'stack-snapshots.host-returned':
     'Volume "{volume}" is available on {host}, but the restore had chosen another host. Start the restore again.',
   'stack-snapshots.repeated': 'The restore names volume "{volume}" more than once.',
@@ -28,10 +28,10 @@ export const stackSnapshots = {
     'Snapshot {id} is a part of snapshot {set} of stack "{stack}". To delete them together, run shoal stack rm-snapshot {stack} {set}.',
   'stack-snapshots.member-missing':
     'The snapshot of volume "{volume}" was deleted, or belongs to another team. Use another stack snapshot, or restore single volumes with shoal volume restore.',
-  'stack-snapshots.group-not-empty':
-    'Group "{group}" still has {count} stack {count|snapshot|snapshots}. List them with shoal stack snapshots {group}, and delete them first.',
+  'stack-snapshots.stack-not-empty':
+    'Stack "{stack}" still has {count} stack {count|snapshot|snapshots}. List them with shoal stack snapshots {stack}, and delete them first.',
   'stack-snapshots.nothing-left': 'Without the skipped databases, there is nothing to restore.',
-  'stack-snapshots.database-unknown': 'The snapshot has no database "{database}". Name a database as GROUP/NAME.',
+  'stack-snapshots.database-unknown': 'The snapshot has no database "{database}". Name a database as STACK/NAME.',
   'stack-snapshots.database-twice': 'Database "{database}" cannot be both included and skipped.',
   'stack-snapshots.database-shared':
     'Database "{database}" is also used by {names}, whose data would be rolled back too. To do that, run shoal stack restore --include-database {database}. To leave it as it is, run shoal stack restore --skip-database {database}.',

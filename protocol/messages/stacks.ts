@@ -64,9 +64,9 @@ export const stacks = {
   'stacks.started-again': 'This service has used up its restarts, so the deploy starts it again.',
   'stacks.still-failing':
     'This service is unchanged, and a replica is failing: {reason}\nRead its output with: shoal logs {app}',
-  'stacks.job-not-repeated': 'This job has not changed, so it does not run again. To run it: shoal run {group}/{name}',
+  'stacks.job-not-repeated': 'This job has not changed, so it does not run again. To run it: shoal run {stack}/{name}',
   'stacks.finished-not-repeated':
-    'This service has finished and has not changed, so it does not run again. To run it: shoal restart {group}/{name}',
+    'This service has finished and has not changed, so it does not run again. To run it: shoal restart {stack}/{name}',
   'stacks.no-fit': 'No host can take {names}{names|| together}. {reasons*; }',
   'stacks.no-memory': '{app} needs {needed} of memory, and {left} would be left',
   'stacks.cpu-needs-upgrade':
@@ -103,7 +103,7 @@ export const stacks = {
   'stacks.left-needed': 'Not undone, because a starting service may need {names|it|them}: {names}.',
   'stacks.left-running': 'left running',
   'stacks.volumes-kept':
-    'This deploy created and kept the {volumes|volume|volumes} {volumes}. The next deploy uses that data, even if it is incomplete. To start empty, remove an unused volume with: shoal volume rm GROUP/VOLUME',
+    'This deploy created and kept the {volumes|volume|volumes} {volumes}. The next deploy uses that data, even if it is incomplete. To start empty, remove an unused volume with: shoal volume rm STACK/VOLUME',
   'stacks.awaiting-health': 'waiting for its health check to pass',
   'stacks.awaiting-job': 'waiting for the job to complete',
   'stacks.interrupts-first-start':

@@ -29,7 +29,7 @@ export const teams = {
   'teams.field-swap':
     'needs the grant kernel-tuning. Without it, set a memory limit, and at most twice that for memory plus swap',
   'teams.field-sysctl': '{value} is not among the allowed sysctls, and needs the grant kernel-tuning',
-  'teams.field-foreign-group': 'team {team} has no group {group}',
+  'teams.field-foreign-stack': 'team {team} has no stack {stack}',
   'teams.default-route':
     "The default route is reserved for mesh admins, because it receives requests for every team's names.",
   'teams.address-taken': '{address} is in use outside your team. Choose another name or port.',
@@ -37,7 +37,7 @@ export const teams = {
     'Team {team} does not own {name}. Ask a mesh admin to run: shoal team transfer domain {name} {team}',
   'teams.recording-setting': 'Only a team admin can change whether shells are recorded.',
   'teams.cluster-public': 'Cluster {cluster} is public, so its selector chooses its hosts.',
-  'teams.cluster-private': 'Cluster {cluster} is private to team {team}, which does not own group {group}.',
+  'teams.cluster-private': 'Cluster {cluster} is private to team {team}, which does not own stack {stack}.',
   'teams.cluster-has-hosts':
     'Cluster {cluster} still has hosts. Remove them first: shoal host cluster rm-host {cluster} {host}',
   'teams.private-selector':

@@ -39,15 +39,15 @@ export const volumes = {
   'volumes.event-plugin-disallowed': 'the volume plugin {driver} was disallowed',
   'volumes.event-plugin-ready': 'the volume plugin {driver} now works on {host}',
   'volumes.exists': 'Volume "{volume}" already exists.',
-  'volumes.no-group': 'Group "{group}" does not exist.',
+  'volumes.no-stack': 'Stack "{stack}" does not exist.',
   'volumes.no-host': 'Host "{host}" does not exist. List the hosts with: shoal host ls',
-  'volumes.too-many': 'A group can have at most {max} volumes. Delete those that are no longer used.',
+  'volumes.too-many': 'A stack can have at most {max} volumes. Delete those that are no longer used.',
   'volumes.too-many-linked': 'At most {max} volumes can move together. Scale down the apps that mount them.',
   'volumes.too-many-in-image': 'The image declares more than {max} volumes, or one with an overlong path.',
   'volumes.in-use':
     'Volume "{volume}" is used by {apps}. Deploy {apps|that app|those apps} without it, or delete {apps|the app|the apps} first.',
-  'volumes.group-not-empty':
-    'Group "{group}" still has {count} {count|volume|volumes}: {volumes}. Delete {count|it|them} first.',
+  'volumes.stack-not-empty':
+    'Stack "{stack}" still has {count} {count|volume|volumes}: {volumes}. Delete {count|it|them} first.',
   'volumes.unplaced': 'Volume "{volume}" is not on a host yet, because no app has used it.',
   'volumes.already-there': 'Volume "{volume}" is already on {host}.',
   'volumes.in-first-start':

@@ -50,10 +50,10 @@ import { floatingCommands } from './traffic/floating.ts';
 import { networkCommands } from './traffic/network.ts';
 import { routeCommands } from './traffic/route.ts';
 import { appCommands } from './workloads/app.ts';
-import { groupCommands } from './workloads/group.ts';
 import { moveCommands } from './workloads/move.ts';
 import { runCommands } from './workloads/run-request.ts';
 import { secretCommands } from './workloads/secret.ts';
+import { stackRecordCommands } from './workloads/stack.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
 export const Command = Type.Union([
@@ -107,10 +107,10 @@ export const Command = Type.Union([
   ...networkCommands,
   ...routeCommands,
   ...appCommands,
-  ...groupCommands,
   ...moveCommands,
   ...runCommands,
   ...secretCommands,
+  ...stackRecordCommands,
 ]);
 export type Command = Type.Static<typeof Command>;
 export type CommandKind = Command['kind'];

@@ -12,9 +12,9 @@ import { pastTeams } from './lib/past-records.ts';
 import { isQuick, median, round, spread, table, waitForIdle, writeResults } from './lib/results.ts';
 
 /**
- * Measures the cost of access control in a mesh where every team has a group and an app.
+ * Measures the cost of access control in a mesh where every team has a stack and an app.
  *
- * - Overhead: a developer's read of one group, minus a request to a public route. That is an upper limit, because it includes the read.
+ * - Overhead: a developer's read of one stack, minus a request to a public route. That is an upper limit, because it includes the read.
  * - Listing: the developer's `GET /v1/apps`, which the agent must filter.
  * - Flood: failing sign-ins on one host, while the other one reports whether it looks alive.
  */
@@ -29,13 +29,13 @@ async function call<T>(method: string, path: string, options: ApiOptions = { bod
   return body;
 }
 
-/** Returns the session token of a developer in the first team. A team owns the group of its own name. */
+/** Returns the session token of a developer in the first team. A team owns the stack of its own name. */
 async function createTeams(): Promise<string> {
   await restartWith(cluster, pastTeams(Date.now(), TEAMS - 1));
   await waitUntilAllAlive(cluster.hosts);
-  for (const path of ['teams/other0', 'groups/other0/apps/web']) await call('GET', `/v1/${path}`, {});
-  for (const path of ['teams/t0', 'groups/t0']) await call('PUT', `/v1/${path}`);
-  for (let app = 0; app < OWN_APPS; app++) await call('PUT', `/v1/groups/t0/apps/web${app}`);
+  for (const path of ['teams/other0', 'stacks/other0/apps/web']) await call('GET', `/v1/${path}`, {});
+  for (const path of ['teams/t0', 'stacks/t0']) await call('PUT', `/v1/${path}`);
+  for (let app = 0; app < OWN_APPS; app++) await call('PUT', `/v1/stacks/t0/apps/web${app}`);
   const { secret } = await call<{ secret: string }>('POST', '/v1/invitations', { body: { team: 't0' } });
   const body = { secret, user: 'ann', password: randomUUID() };
   const { token } = await call<{ token: string }>('POST', '/v1/sessions/invitation', { body, token: '' });
@@ -54,7 +54,7 @@ async function measureReads(token: string) {
   const [open, signedIn, listing]: [number[], number[], number[]] = [[], [], []];
   for (let request = 0; request < REQUESTS; request++) {
     open.push(await timeMs('/livez', ''));
-    signedIn.push(await timeMs('/v1/groups/t0', token));
+    signedIn.push(await timeMs('/v1/stack-records/t0', token));
   }
   for (let request = 0; request < REQUESTS; request++) listing.push(await timeMs('/v1/apps', token));
   return {
@@ -74,7 +74,7 @@ async function measureFlood(token: string) {
   while ((await Promise.race([flood, delay(200)])) === undefined) {
     const hosts = await itemsOf<{ status: string }>(observer, '/v1/hosts');
     if (hosts.some(({ status }) => status !== 'alive')) seenNotAlive += 1;
-    reads.push(await timeMs('/v1/groups/t0', token));
+    reads.push(await timeMs('/v1/stack-records/t0', token));
   }
   return {
     ...(JSON.parse(await flood) as Record<string, number>),

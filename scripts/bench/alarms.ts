@@ -25,12 +25,12 @@ try {
   const [one] = cluster.hosts;
   if (one === undefined) throw new Error('there is no host');
   await waitUntilAllAlive(cluster.hosts);
-  await one.api('PUT', '/v1/groups/bench', { body: {} });
+  await one.api('PUT', '/v1/stack-records/bench', { body: {} });
   const command = ['sh', '-c', 'while :; do :; done'];
   const cpuMilli = Math.round((LOAD * cpus().length * 1_000) / HOSTS);
   await deployed(one, 'bench/busy', { replicas: HOSTS, spec: { command, cpuMilli } });
   for (const host of cluster.hosts) await lagOf(host);
-  const changesOfBusy = () => itemsOf<Event>(one, '/v1/events?kind=container.*&app=busy&group=bench');
+  const changesOfBusy = () => itemsOf<Event>(one, '/v1/events?kind=container.*&app=busy&stack=bench');
   const before = await waitFor('the start events', async () => {
     const { length } = await changesOfBusy();
     return length >= HOSTS && length;
@@ -41,7 +41,7 @@ try {
   while (performance.now() < endMs) {
     const via = cluster.hosts[waves % HOSTS] ?? one;
     succeeded(await ended(via, accepted(await requestDeploy(via, 'bench/wave', { replicas: WAVE_REPLICAS })), 300_000));
-    const removed = await via.api<AppOperation>('DELETE', '/v1/groups/bench/apps/wave');
+    const removed = await via.api<AppOperation>('DELETE', '/v1/stacks/bench/apps/wave');
     await ended(via, removed.body, 300_000);
     waves += 1;
     lags.push(...(await Promise.all(cluster.hosts.map(async (host) => (await lagOf(host)).p99))));

@@ -64,7 +64,7 @@ export function run(): AuctionSimResults {
     const host = hosts.get(plan?.id ?? '');
     if (plan === undefined || host === undefined) return;
     const requirement = {
-      group: 'bench',
+      stack: 'bench',
       app: `app-${index}`,
       appUid: `a${index}`,
       cluster: 'default',

@@ -16,7 +16,7 @@ const MEMORY_BYTES = 16 * 1024 * 1024;
 
 async function deploy(host: RealHost, app: string): Promise<string> {
   const spec = { image: IMAGE, command: COMMAND, memoryBytes: MEMORY_BYTES };
-  const path = `/v1/groups/bench/apps/${app}/deployments`;
+  const path = `/v1/stacks/bench/apps/${app}/deployments`;
   const response = await host.api<AppOperation>('POST', path, { body: { spec, replicas: 1 } });
   if (response.status !== 202) throw new Error(`${path} returned ${response.status} ${JSON.stringify(response.body)}`);
   return response.body.id;
@@ -60,8 +60,8 @@ async function together(cluster: RealCluster): Promise<AppOperation[]> {
 async function measureReal() {
   const cluster = await RealCluster.up({ purpose: 'q', hosts: HOSTS, memory: '8g', cpu: '8' });
   try {
-    const made = await cluster.host(1).api('PUT', '/v1/groups/bench', { body: {} });
-    if (made.status !== 201) throw new Error(`the group returned ${made.status}`);
+    const made = await cluster.host(1).api('PUT', '/v1/stack-records/bench', { body: {} });
+    if (made.status !== 201) throw new Error(`the stack returned ${made.status}`);
     await waitForIdle();
     const single = await oneByOne(cluster);
     const burst = await together(cluster);

@@ -56,7 +56,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 
 async function measure(app: string, scenario: Scenario) {
   const host = cluster.host(1);
-  const path = `/v1/groups/bench/apps/${app}/deployments/default/autoscaler`;
+  const path = `/v1/stacks/bench/apps/${app}/deployments/default/autoscaler`;
   await scenario.prepare(app);
   await host.api('PUT', path, { body: { max: 4, ...scenario.target } });
   const isActive = async () => (await host.api<Autoscaler>('GET', path)).body.status?.state === 'active';
@@ -69,7 +69,7 @@ async function measure(app: string, scenario: Scenario) {
   const hasGrown = async () => (await containersOf(host, `bench/${app}`)).filter(({ ready }) => ready).length > 1;
   await waitFor(`a second replica of ${app}`, hasGrown, DEADLINE_MS).finally(stop);
   const readyMs = Date.now() - startMs;
-  const events = `/v1/events?group=bench&app=${app}&kind=autoscale.scaled`;
+  const events = `/v1/events?stack=bench&app=${app}&kind=autoscale.scaled`;
   const { at } = await waitFor('the decision', async () => (await itemsOf<Event>(host, events))[0]);
   await apps.remove(app);
   return { decisionMs: Date.parse(at) - startMs, readyMs };

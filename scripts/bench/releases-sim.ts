@@ -39,7 +39,7 @@ async function measured(what: string, act: () => Promise<void>, condition: () =>
   return { tookMs, containersMade: created() - before.created, messages: sent() - before.sent };
 }
 
-await mesh.run(1, { kind: 'group.put', group: 'team' });
+await mesh.run(1, { kind: 'stack.put', stack: 'team' });
 await mesh.until('all have caught up', () => mesh.hosts.every(({ platform }) => platform.readiness().ready));
 const all = apps * replicas;
 const numbers = mesh.hosts.map(({ number }) => number);
@@ -50,7 +50,7 @@ const deploy = await measured(
       const spec = { image: 'test:1', memoryBytes: 64 * MiB };
       return mesh.begin((index % hosts) + 1, {
         kind: 'app.deploy',
-        group: 'team',
+        stack: 'team',
         app: `app${index}`,
         cluster: 'default',
         replicas,
@@ -87,7 +87,7 @@ const drain = await measured(
     const drains = drained.map((number) => {
       const hostId = mesh.host(number).id;
       const moves = observer.platform.containers({ host: hostId }).map((c) => {
-        return { containerId: c.id, group: c.group, app: c.app, cluster: c.cluster, replica: c.replica, hostId };
+        return { containerId: c.id, stack: c.stack, app: c.app, cluster: c.cluster, replica: c.replica, hostId };
       });
       return mesh.begin(1, { kind: 'host.drain', hostId, moves });
     });

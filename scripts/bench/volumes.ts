@@ -50,7 +50,7 @@ async function move(from: RealHost, to: RealHost) {
     peakBytes = Math.max(peakBytes, ...pids.map(rssBytesOf));
   }, 50);
   const beganMs = millisecondsOf(await from.exec('cat', '/proc/uptime'));
-  const response = await from.api<AppOperation>('POST', '/v1/groups/bench/volumes/data/move', {
+  const response = await from.api<AppOperation>('POST', '/v1/stacks/bench/volumes/data/move', {
     body: { to: to.name },
   });
   succeeded(await ended(from, accepted(response), MOVE_DEADLINE_MS));

@@ -154,7 +154,7 @@ async function push(demo: Demo, subject: string, files: Record<string, string>):
   const id = commit(demo, subject, files);
   await demo.mesh.run(1, {
     kind: 'git-stack.push',
-    group: 'shop',
+    stack: 'shop',
     trigger: 'poll',
     ref: 'refs/heads/main',
     commit: id,
@@ -175,7 +175,7 @@ async function failPush(demo: Demo): Promise<void> {
 
 async function addShop(demo: Demo): Promise<void> {
   const { mesh, call } = demo;
-  const params = { group: 'shop' };
+  const params = { stack: 'shop' };
   mesh.buildSteps = async ({ onLog }) => {
     for (const line of buildLog.split('\n')) {
       onLog(`${line}\n`);
@@ -184,8 +184,8 @@ async function addShop(demo: Demo): Promise<void> {
   };
   const checkout = mesh.git.checkout.bind(mesh.git);
   mesh.git.checkout = async (...request) => ({ ...(await checkout(...request)), author: 'Priya Nair' });
-  await call('putGroup', { params, body: {} });
-  await call('setOwner', { params: { kind: 'group', name: 'shop' }, body: { team: 'storefront' } });
+  await call('putStack', { params, body: {} });
+  await call('setOwner', { params: { kind: 'stack', name: 'shop' }, body: { team: 'storefront' } });
   await call('setOwner', { params: { kind: 'domain', name: 'shop.example.com' }, body: { team: 'storefront' } });
   await call('setSecret', { params: { ...params, secret: 'forge-token' }, body: { value: 'demo' } });
   await call('createDatabase', {
@@ -200,7 +200,7 @@ async function addShop(demo: Demo): Promise<void> {
     },
   });
   await isIdle(demo);
-  await call('linkDatabase', { params: { ...params, database: 'db' }, body: { group: 'shop', app: 'api' } });
+  await call('linkDatabase', { params: { ...params, database: 'db' }, body: { stack: 'shop', app: 'api' } });
   const first = commit(demo, 'Add a Compose file for production', {
     'compose.yaml': compose('256m'),
     'web/Dockerfile': Dockerfile,
@@ -221,26 +221,26 @@ async function addShop(demo: Demo): Promise<void> {
 async function addOtherApps(demo: Demo): Promise<void> {
   const { call } = demo;
   const template = { id: 'shoal/wordpress', text: builtInTemplates.wordpress ?? '' };
-  await call('deployStack', { params: { group: 'blog' }, body: { template } });
+  await call('deployStack', { params: { stack: 'blog' }, body: { template } });
   await call('deploy', {
-    params: { group: 'docs', app: 'site' },
+    params: { stack: 'docs', app: 'site' },
     body: { replicas: 2, spec: { image: DOCS, memoryBytes: 128 * MiB } },
   });
   await call('deploy', {
-    params: { group: 'ops', app: 'mailer' },
+    params: { stack: 'ops', app: 'mailer' },
     body: { spec: { image: MAILER, memoryBytes: 256 * MiB } },
   });
   const command = ['sh', '-c', 'echo Exported 1,284 orders; sleep 3'];
   await call('deploy', {
-    params: { group: 'ops', app: 'sales-report' },
+    params: { stack: 'ops', app: 'sales-report' },
     body: { mode: 'cron', schedule: '0 6 1 */3 *', spec: { image: REPORT, command, memoryBytes: 256 * MiB } },
   });
   await isIdle(demo);
   await call('addRoute', {
-    params: { group: 'docs', app: 'site' },
+    params: { stack: 'docs', app: 'site' },
     body: { host: 'docs.example.com', targetPort: 80 },
   });
-  await call('startRun', { params: { group: 'ops', app: 'sales-report' }, body: {} });
+  await call('startRun', { params: { stack: 'ops', app: 'sales-report' }, body: {} });
 }
 
 async function addPreview(demo: Demo): Promise<void> {
@@ -257,7 +257,7 @@ async function addPreview(demo: Demo): Promise<void> {
     branch: 'main',
     author: 'priya',
   });
-  await call('setPreviews', { params: { group: 'shop' }, body: { isEnabled: true } });
+  await call('setPreviews', { params: { stack: 'shop' }, body: { isEnabled: true } });
   await mesh.until(
     'the preview',
     () => mesh.forges.statuses.some((status) => status.commit === id && status.state === 'succeeded'),
@@ -268,7 +268,7 @@ async function addPreview(demo: Demo): Promise<void> {
 /** Starts a rollout of the documentation site that waits for approval. */
 export async function startCanary({ mesh, call }: Demo): Promise<void> {
   const body = { image: NEXT_DOCS, canary: { count: 1 }, traffic: { weight: 10 } };
-  await call('deploy', { params: { group: 'docs', app: 'site' }, body });
+  await call('deploy', { params: { stack: 'docs', app: 'site' }, body });
   await mesh.advance(20_000);
 }
 
@@ -285,13 +285,13 @@ export async function setUpCompany(demo: Demo, hasIncidents: boolean): Promise<v
   await skipTo(26);
   await push(demo, 'Give the image worker more memory', { 'compose.yaml': compose('512m'), 'api/resize': '1' });
   await skipTo(5);
-  await call('createStackSnapshot', { params: { group: 'shop' }, body: {} });
+  await call('createStackSnapshot', { params: { stack: 'shop' }, body: {} });
   await isIdle(demo);
   await call('startBackupOperation', { body: { kind: 'backup-run' } });
   await isIdle(demo);
   await addPreview(demo);
-  for (const { group, name: volume } of (await call('listVolumes', {})).items)
-    await call('updateVolume', { params: { group, volume }, body: { standbyIntervalMs: 300_000, autoFailover: true } });
+  for (const { stack, name: volume } of (await call('listVolumes', {})).items)
+    await call('updateVolume', { params: { stack, volume }, body: { standbyIntervalMs: 300_000, autoFailover: true } });
   await skipTo(1);
   await failPush(demo);
   await skipTo(0.6);

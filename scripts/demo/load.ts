@@ -190,8 +190,8 @@ export async function writeHistory(mesh: MemoryMesh): Promise<void> {
     };
     await write('host', usageFormat, (atMs) => usageValueOf([hostUsageOf(host, atMs)]));
     await write('host', measuredFormat, () => [STEP_MS]);
-    const uidOf = ({ group, app }: { group: string; app: string }) =>
-      services.catalog.get(appRecords.key(group, app))?.value.uid ?? '';
+    const uidOf = ({ stack, app }: { stack: string; app: string }) =>
+      services.catalog.get(appRecords.key(stack, app))?.value.uid ?? '';
     const own = platform.containers().filter(({ hostId }) => hostId === host.id);
     for (const [uid, containers] of Map.groupBy(own, uidOf)) {
       const running = runningOn(host).filter(({ name }) => containers.some((each) => each.name === name));

@@ -137,7 +137,7 @@ export class Project {
   async containers(prefix = ''): Promise<Container[]> {
     const lists = this.site.hosts.map(async (host) =>
       (await host.docker.listContainers()).flatMap(({ Id: id, Labels: labels }) => {
-        const project = labels[labelKeys.group] ?? labels['com.docker.compose.project'];
+        const project = labels[labelKeys.stack] ?? labels['com.docker.compose.project'];
         const service = labels[labelKeys.app] ?? labels['com.docker.compose.service'] ?? '';
         const tag = labels['org.opencontainers.image.version'] ?? '';
         return project === this.application.name && service.startsWith(prefix) ? [{ id, service, host, tag }] : [];

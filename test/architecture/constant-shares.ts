@@ -57,9 +57,9 @@ export const notShared = {
     logs/log-sources:VOLUME_POSITIONS_MAX
     docker/brief-pauses:RECENT_EXECS_MAX
     runtime/bidder:UNAWARDED_MAX runtime/supervisor:GONE_MAX users/attempt-limit:KEYS_MAX backups/volume-backups:CACHED_VOLUMES_MAX`,
-  'applies to one group, team or user': `
+  'applies to one stack, team or user': `
     teams/own-hosts:HOSTS_EVER_MAX teams/own-hosts:HOSTS_MAX hosts/tokens:TEAM_TOKENS_MAX
-    builds/definitions:DEFINITIONS_PER_GROUP_MAX builds/queue:queueLimits builds/trigger-controller:RUNNING_PER_GROUP_MAX
+    builds/definitions:DEFINITIONS_PER_STACK_MAX builds/queue:queueLimits builds/trigger-controller:RUNNING_PER_STACK_MAX
     files/mesh-files:SESSIONS_PER_ACTOR_MAX quotas/quota-guard:MAX_WAITING_PER_TEAM ssh/keys:KEYS_PER_OWNER_MAX ssh/listen-ssh:PER_ACTOR_MAX
     ssh/port-forwards:PER_ACTOR_MAX previews/http-forges:PAGES_MAX previews/http-forges:PAGE_ITEMS_MAX previews/send-statuses:REFUSALS_MAX`,
   'only mesh admins and hosts use it': `

@@ -1,7 +1,7 @@
 import type { PoolName } from '../../protocol/schemas/tenancy/pool.ts';
 
 // Says for every limit in protocol/ why one team or user cannot use it up for the others. Names are separated by white space.
-// `routeLimits.routes` is written as `route.routes`, and `limits.groups` as `groups`.
+// `routeLimits.routes` is written as `route.routes`, and `limits.stacks` as `stacks`.
 
 /** Limits of the whole mesh, by the pool that divides them. */
 export const catalogPools: Readonly<Record<PoolName, string>> = {
@@ -13,7 +13,7 @@ export const catalogPools: Readonly<Record<PoolName, string>> = {
   deletions: 'tombstones',
   'deleted-values': 'deletedValueBytes',
   events: 'events surplusEvents',
-  groups: 'groups',
+  stacks: 'stacks',
   clusters: 'clusters',
   networks: 'network.networks',
   routes: 'route.routes route.firstPort route.lastPort',
@@ -70,12 +70,12 @@ export const notShared = {
     certificate.pemLength certificate.issuerLength certificate.detailLength certificate.warningLength network.networksPerContainer network.aliases
     alert.detailLength health.detailLength health.listeningPorts policy.policiesPerRoute policy.ranges policy.users policy.headers
     policy.sizeBytes route.routesPerApp template.sizeBytes template.skippedListed dns.nameServers dns.problems`,
-  'applies to one group, team, user or address': `apiFailedLogins appsPerGroup sessionsPerUser accessTokensPerOwner
+  'applies to one stack, team, user or address': `apiFailedLogins appsPerStack sessionsPerUser accessTokensPerOwner
     preview.previews preview.pullRequests preview.unapproved preview.variables preview.variablesLength
-    invitationsPerTeam signInsPerAddress signInFailuresPerAddress signInFailuresPerUser secretsPerGroup linksPerGroup snapshotsPerGroup
+    invitationsPerTeam signInsPerAddress signInFailuresPerAddress signInFailuresPerUser secretsPerStack linksPerStack volumeSnapshotsPerStack
     silence.perTeam
     snapshotsPerStack stackDataOperationsPerTeam drill.history drill.notices drill.noticeLength drill.detailLength
-    upstreams volumesPerGroup team.membersPerTeam team.teamsPerUser team.claims team.namesPerTeam
+    upstreams volumesPerStack team.membersPerTeam team.teamsPerUser team.claims team.namesPerTeam
     channel.channelsPerTeam channel.teamMailsPerHour`,
   'only mesh admins and hosts use it': `recovery.detailLength recovery.meshIds recovery.notes
     workerConnections workerCalls workerStreams workerCallBytes

@@ -25,7 +25,7 @@ export type Ask = Awaited<ReturnType<typeof openApi>>['ask'];
 export const deploy = (ask: Ask, replicas = 2, headers: Record<string, string> = {}) =>
   ask({
     method: 'POST',
-    url: '/v1/groups/web/apps/shop/deployments',
+    url: '/v1/stacks/web/apps/shop/deployments',
     headers,
     payload: { replicas, spec: { image: 'nginx:1' } },
   });

@@ -19,8 +19,8 @@ export interface DeployOptions {
 
 /** Returns the API path of an app named like `team/web`. */
 export function pathOf(name: string): string {
-  const [group, app] = name.split('/');
-  return `/v1/groups/${group}/apps/${app}`;
+  const [stack, app] = name.split('/');
+  return `/v1/stacks/${stack}/apps/${app}`;
 }
 
 /** Sends a deploy request and returns the response without checking it. */
@@ -70,8 +70,8 @@ export function ended(host: RealHost, { id }: Pick<AppOperation, 'id'>, deadline
 
 /** Lists the app's containers, as this host sees them. */
 export async function containersOf(host: RealHost, name: string): Promise<readonly Container[]> {
-  const [group, app] = name.split('/');
-  return itemsOf(host, `/v1/containers?group=${group}&app=${app}`);
+  const [stack, app] = name.split('/');
+  return itemsOf(host, `/v1/containers?stack=${stack}&app=${app}`);
 }
 
 /** Deletes the app and waits until it is gone. */
@@ -113,11 +113,11 @@ export async function tracesOf(cluster: RealCluster): Promise<readonly Traces[]>
     cluster.hosts.map(async (host) => {
       const { capacity } = (await host.api<HostBody>('GET', `/v1/hosts/${host.name}`)).body;
       const { promisedBytes, heldBytes, promisedCpuMilli } = capacity;
-      const apps = await itemsOf<{ group: string; name: string }>(host, '/v1/apps');
+      const apps = await itemsOf<{ stack: string; name: string }>(host, '/v1/apps');
       return {
         engines: (await host.containers()).map(({ name }) => name).sort(),
         containers: (await itemsOf<Container>(host, '/v1/containers')).map(({ name }) => name).sort(),
-        apps: apps.map(({ group, name }) => `${group}/${name}`).sort(),
+        apps: apps.map(({ stack, name }) => `${stack}/${name}`).sort(),
         operations: (await itemsOf(host, '/v1/operations')).length,
         promisedBytes,
         heldBytes,

@@ -6,15 +6,15 @@ import '../../agent/stacks/deploys/source/load-request.ts';
 
 export const databaseImages = ['postgres:17', 'postgres:18', 'redis:8'];
 
-/** Makes the fake engines run databases, and reports what containers get and reach. Apps are named `group/app`. */
+/** Makes the fake engines run databases, and reports what containers get and reach. Apps are named `stack/app`. */
 export function watchContainers(mesh: MemoryMesh) {
   const created: { app: string; env: Readonly<Record<string, string>>; areDatabasesReady: boolean }[] = [];
-  const nameOf = (labels: Readonly<Record<string, string>>) => `${labels[labelKeys.group]}/${labels[labelKeys.app]}`;
+  const nameOf = (labels: Readonly<Record<string, string>>) => `${labels[labelKeys.stack]}/${labels[labelKeys.app]}`;
   const settings = { isDatabaseBroken: false };
   for (const { engine } of mesh.hosts) {
     const create = engine.create.bind(engine);
     engine.create = (request, signal) => {
-      const databases = mesh.running[0]?.platform.databases.list(request.labels[labelKeys.group]) ?? [];
+      const databases = mesh.running[0]?.platform.databases.list(request.labels[labelKeys.stack]) ?? [];
       created.push({
         app: nameOf(request.labels),
         env: request.env,
@@ -38,14 +38,14 @@ export function watchContainers(mesh: MemoryMesh) {
     canReach(from: string, to: string): boolean {
       const verdicts = mesh.running.flatMap(({ dataplane: { state }, id }) => {
         const [client, server] = [from, to].map((name) =>
-          state?.containers.find(({ group, app, phase }) => !phase && `${group}/${app}` === name),
+          state?.containers.find(({ stack, app, phase }) => !phase && `${stack}/${app}` === name),
         );
         if (!state || !client || !server) throw new Error(`${from} or ${to} is not running`);
         const isAllowed = client.networks.some((network) => server.networks.includes(network));
         if (client.hostId !== id) return isAllowed;
         return [
           isAllowed,
-          new NameResolver(state).resolve(client.address, `${server.app}.${server.group}.internal`).kind === 'found',
+          new NameResolver(state).resolve(client.address, `${server.app}.${server.stack}.internal`).kind === 'found',
         ];
       });
       if (new Set(verdicts).size !== 1)

@@ -13,7 +13,7 @@ import type { Container, ContainerState } from '../../protocol/schemas/foundatio
 import { callsOver } from './calls-over.ts';
 
 const hostId = '12D3KooWBhV9dp6FDvi3vSQ7Y2JH7nVd9yLuVdNtGv4CkKXy3h7m' as HostId;
-const container = { id: 'ct_1', name: 'team-web-0-abcd', group: 'team', engineId: 'e1', phase: 'running' };
+const container = { id: 'ct_1', name: 'team-web-0-abcd', stack: 'team', engineId: 'e1', phase: 'running' };
 const seen = { ...container, app: 'web', replica: 0, hostId, hostName: 'h1', hostStatus: 'alive' } as Container;
 
 /** Creates the shell service of one host, with a fake engine and a virtual clock. The host has one container, `ct_1`. */

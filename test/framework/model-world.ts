@@ -90,7 +90,7 @@ export class World implements CatalogView {
 }
 
 /**
- * Creates a world with three members and the group `web`, whose apps default to 64 MiB.
+ * Creates a world with three members and the stack `web`, whose apps default to 64 MiB.
  *
  * @param clock returns milliseconds since the epoch
  */
@@ -106,7 +106,7 @@ export function newWorld(clock?: () => number): World {
     };
     world.apply([{ key: `members/${hostId}`, value: member }]);
   }
-  world.do({ kind: 'group.put', group: 'web', defaultMemoryBytes: 64 * 1024 * 1024 });
+  world.do({ kind: 'stack.put', stack: 'web', defaultMemoryBytes: 64 * 1024 * 1024 });
   return world;
 }
 

@@ -38,7 +38,7 @@ const serviceState = fc
         id: `${app}${replica}` as ContainerId,
         hostId: `host${each.address.split('.')[2]}` as HostId,
         isHostMode: each.address.endsWith('.1'),
-        group: 'shop',
+        stack: 'shop',
         app,
         cluster: 'default',
         replica,
@@ -50,7 +50,7 @@ const serviceState = fc
       [],
       containers.filter(({ isReady }) => isReady),
     );
-    const own = { group: 'shop', app, isDnsrr, endpoints, networks: names.map((name) => ({ name, aliases: ['any'] })) };
+    const own = { stack: 'shop', app, isDnsrr, endpoints, networks: names.map((name) => ({ name, aliases: ['any'] })) };
     return [`shop/${app}`, { containers, service: address === 'none' ? own : { ...own, address } }];
   });
 

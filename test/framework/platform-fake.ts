@@ -20,9 +20,9 @@ import { listTeams } from '../../agent/tenancy/teams/core/list-teams.ts';
 import { pendingInvitations } from '../../agent/tenancy/teams/core/team-invitations.ts';
 import type { NetworkService } from '../../agent/traffic/network/core/network-state.ts';
 import { createNetworkApi } from '../../agent/traffic/network/create-api.ts';
-import { readGroupDefaults } from '../../agent/workloads/apps/core/groups.ts';
 import { composeMoves } from '../../agent/workloads/apps/core/moves/compose-moves.ts';
 import { composeOperation } from '../../agent/workloads/apps/core/operation-view.ts';
+import { readStackDefaults } from '../../agent/workloads/apps/core/stacks.ts';
 import { diffVersions } from '../../agent/workloads/apps/core/version-diff.ts';
 import { fileRecords, runRecords } from '../../agent/workloads/apps/records.ts';
 import { listSecrets } from '../../agent/workloads/secrets/core/secrets.ts';
@@ -60,9 +60,9 @@ import type { NetworkCheck } from '../../protocol/schemas/traffic/network.ts';
 import type { App, Deployment } from '../../protocol/schemas/workloads/app.ts';
 import type { CapacityResponse } from '../../protocol/schemas/workloads/capacity.ts';
 import type { FileRecord } from '../../protocol/schemas/workloads/file.ts';
-import type { Group } from '../../protocol/schemas/workloads/group.ts';
 import type { DeploymentPlan } from '../../protocol/schemas/workloads/plan.ts';
 import type { Run } from '../../protocol/schemas/workloads/run.ts';
+import type { StackRecord } from '../../protocol/schemas/workloads/stack.ts';
 import type { Version } from '../../protocol/schemas/workloads/version.ts';
 import { fakeAudit } from './audit-fake.ts';
 import { FakeImages, fakeImageBucket, fakeReplications } from './images-fake.ts';
@@ -72,9 +72,9 @@ import { fakeTemplates } from './templates-fake.ts';
 export const ADMIN_TOKEN = 'shoal_secret-of-the-admin';
 export const GUEST_TOKEN = 'shoal_secret-of-a-guest';
 
-const emptyStackDeploy = (group: string, isRollback: boolean): CommandOf<'stack.deploy'> => ({
+const emptyStackDeploy = (stack: string, isRollback: boolean): CommandOf<'stack.deploy'> => ({
   kind: 'stack.deploy',
-  group,
+  stack,
   content: 'encrypted',
   digest: '',
   services: [],
@@ -183,7 +183,7 @@ export class FakePlatform implements Platform {
     uncheckedNames: [],
     losses: host ? [{ subject: host, hosts: [host], isSurvivable: true, findings: [], omitted: 0 }] : [],
   });
-  drills: Platform['drills'] = { stacks: () => [], of: (group) => ({ group, drills: [], problems: [] }) };
+  drills: Platform['drills'] = { stacks: () => [], of: (stack) => ({ stack, drills: [], problems: [] }) };
   restoreStatus: Platform['restoreStatus'] = () => ({ state: 'none', missingHosts: [], adopted: 0, unmatched: [] });
   meshKeyStatus: Platform['meshKeyStatus'] = async () => ({
     id: '3f9a1c0e7b2d4a65',
@@ -193,7 +193,7 @@ export class FakePlatform implements Platform {
   });
   gitStacks: Platform['gitStacks'] = {
     get: (name) => ({ name, settings: { url: 'https://git.test/shop.git' }, pushes: [], allowed: [] }),
-    connectCommands: async (group) => [{ kind: 'git-stack.put', group, settings: this.gitStacks.get(group).settings }],
+    connectCommands: async (stack) => [{ kind: 'git-stack.put', stack, settings: this.gitStacks.get(stack).settings }],
     plan: async () => ({
       ref: 'refs/heads/main',
       commit: 'a'.repeat(40),
@@ -201,7 +201,7 @@ export class FakePlatform implements Platform {
       builds: [],
       missingVariables: [],
     }),
-    planPush: (group, _id, context) => this.gitStacks.plan(group, {}, context),
+    planPush: (stack, _id, context) => this.gitStacks.plan(stack, {}, context),
   };
   forks: Platform['forks'] = {
     plan: async () => ({ services: [], seeds: [], notices: [] }),
@@ -217,12 +217,12 @@ export class FakePlatform implements Platform {
   };
   previews: Platform['previews'] = {
     get: () => ({ isEnabled: false, maxPreviews: 5, ttlMs: 0, variables: [], items: [] }),
-    setCommand: (group) => ({ kind: 'previews.set', group, encrypted: {} }),
+    setCommand: (stack) => ({ kind: 'previews.set', stack, encrypted: {} }),
     forge: () => ({}),
-    addWebhook: async (group, origin) => `${origin}/v1/webhooks/${group}`,
+    addWebhook: async (stack, origin) => `${origin}/v1/webhooks/${stack}`,
   };
   stackWebhooks: Platform['stackWebhooks'] = {
-    get: (group) => ({ path: `/v1/webhooks/${group}`, isEnabled: false, deliveries: [] }),
+    get: (stack) => ({ path: `/v1/webhooks/${stack}`, isEnabled: false, deliveries: [] }),
     generate: () => ({ secret: 'secret', encrypted: '' }),
     receive: async () => ({ status: 'accepted' }),
   };
@@ -238,15 +238,15 @@ export class FakePlatform implements Platform {
     log: async () => ({ text: '', next: '0-0', isComplete: true }),
   };
   webhooks: Platform['webhooks'] = {
-    get: (group, name) => ({ path: `/v1/webhooks/${group}/${name}`, isEnabled: false, deliveries: [] }),
-    generate: (group, name) => ({
+    get: (stack, name) => ({ path: `/v1/webhooks/${stack}/${name}`, isEnabled: false, deliveries: [] }),
+    generate: (stack, name) => ({
       secret: 'secret',
-      command: { kind: 'build-webhook.set', group, name, encrypted: '' },
+      command: { kind: 'build-webhook.set', stack, name, encrypted: '' },
     }),
     receive: async () => ({ status: 'ignored' }),
   };
   certificates = {} as Platform['certificates'];
-  secrets: Platform['secrets'] = { list: (group) => listSecrets(this.world, group), encrypt: () => 'encrypted' };
+  secrets: Platform['secrets'] = { list: (stack) => listSecrets(this.world, stack), encrypt: () => 'encrypted' };
   releases: Platform['releases'] = {
     uploaded: () => [],
     pinnedKey: () => undefined,
@@ -264,24 +264,24 @@ export class FakePlatform implements Platform {
     steps: [],
   });
   snapshots: Platform['snapshots'] = {
-    list: (group, volume) =>
+    list: (stack, volume) =>
       this.allSnapshots.filter(
-        (each) => (group ?? each.group) === each.group && (volume ?? each.volume) === each.volume,
+        (each) => (stack ?? each.stack) === each.stack && (volume ?? each.volume) === each.volume,
       ),
     schedules: () => [],
-    export: (group, id) => Promise.reject(new ShoalError('not-found', msg('snapshots.not-found', { group, id }))),
+    export: (stack, id) => Promise.reject(new ShoalError('not-found', msg('snapshots.not-found', { stack, id }))),
     import: () => Promise.reject(new ShoalError('invalid-request', msg('snapshots.invalid-file'))),
   };
   stackSnapshots: Platform['stackSnapshots'] = {
     list: () => [],
     planRestore: () => ({ volumes: [], notices: [], errors: [] }),
-    restoreCommand: async (group, snapshot) => ({ kind: 'stack-snapshot.restore', group, snapshot, targets: [] }),
+    restoreCommand: async (stack, snapshot) => ({ kind: 'stack-snapshot.restore', stack, snapshot, targets: [] }),
   };
   templates: Platform['templates'] = fakeTemplates();
   stacks: Platform['stacks'] = {
     list: () => this.allStacks,
     plan: async () => ({ services: [], seeds: [], notices: [] }),
-    deployCommand: async (group) => emptyStackDeploy(group, false),
+    deployCommand: async (stack) => emptyStackDeploy(stack, false),
     source: async () => ({
       files: [],
       composeFiles: [],
@@ -291,18 +291,18 @@ export class FakePlatform implements Platform {
       variables: [],
       images: [],
     }),
-    settingsCommand: async (group) => ({ kind: 'stack.save', group, id: '', encrypted: '' }),
+    settingsCommand: async (stack) => ({ kind: 'stack.save', stack, id: '', encrypted: '' }),
     overrides: (name) => this.allStacks.find((stack) => stack.name === name)?.overrides ?? [],
     compare: () => [],
     diffRevision: (_name, to) => ({ to, changes: [], files: [] }),
     planRollback: async () => ({ services: [], seeds: [], notices: [] }),
-    rollbackCommand: async (group) => emptyStackDeploy(group, true),
+    rollbackCommand: async (stack) => emptyStackDeploy(stack, true),
   };
   standbys: Platform['standbys'] = { problems: () => [] };
   volumes: Platform['volumes'] = {
-    list: (group) => this.allVolumes.filter((volume) => (group ?? volume.group) === volume.group),
-    chooseHost: async (_group, _name, wanted) => this.host(wanted ?? '')?.id ?? this.hostId,
-    encryptPlugin: (group, name, { driver }) => ({ driver, dockerName: `${group}.${name}` }),
+    list: (stack) => this.allVolumes.filter((volume) => (stack ?? volume.stack) === volume.stack),
+    chooseHost: async (_stack, _name, wanted) => this.host(wanted ?? '')?.id ?? this.hostId,
+    encryptPlugin: (stack, name, { driver }) => ({ driver, dockerName: `${stack}.${name}` }),
     plugins: () => [],
     checkedPlugin: async (driver) => ({ driver, hosts: [] }),
   };
@@ -334,7 +334,7 @@ export class FakePlatform implements Platform {
   };
   floatingAddresses: Platform['floatingAddresses'] = async () => ({ items: [] });
   forwards = {} as Platform['forwards'];
-  groupDefaults = () => readGroupDefaults(this.world);
+  stackDefaults = () => readStackDefaults(this.world);
   shellSettings: Platform['shellSettings'] = () => ({ recordShells: 'off' });
   accessLog: Platform['accessLog'] = async function* () {};
   searchLogs: Platform['searchLogs'] = (...args) => this.logs(...args);
@@ -349,12 +349,12 @@ export class FakePlatform implements Platform {
     yield this.logEntries;
   }
 
-  runs: Platform['runs'] = ({ group, app }) =>
+  runs: Platform['runs'] = ({ stack, app }) =>
     this.world
       .list<Run>(runRecords.prefix())
       .map(({ value }) => value)
-      .filter((run) => (group ?? run.group) === run.group && (app ?? run.app) === run.app);
-  runLogs: Platform['runLogs'] = ({ group, app }, ...rest) => this.logs({ group, app }, ...rest);
+      .filter((run) => (stack ?? run.stack) === run.stack && (app ?? run.app) === run.app);
+  runLogs: Platform['runLogs'] = ({ stack, app }, ...rest) => this.logs({ stack, app }, ...rest);
 
   change(...topics: Topic[]): void {
     for (const watcher of this.#watchers) watcher(new Set(topics));
@@ -451,17 +451,17 @@ export class FakePlatform implements Platform {
         : [],
   };
   withAutoscaleStatus: Platform['withAutoscaleStatus'] = async (autoscalers) => autoscalers;
-  groups = () => this.#list<Group>('groups/');
-  group = (name: string) => this.groups().find(({ item }) => item.name === name);
-  apps = (group?: string) => this.#list<App>(group === undefined ? 'apps/' : `apps/${group}/`);
-  app = (group: string, name: string) => this.apps(group).find(({ item }) => item.name === name);
-  versions = (group: string, app: string) => this.#list<Version>(`versions/${group}/${app}/`).map(({ item }) => item);
-  diffVersions = (group: string, app: string, from: number, to: number) => {
-    const [before, after] = [from, to].map((number) => this.versions(group, app).find((v) => v.number === number));
+  stackRecords = () => this.#list<StackRecord>('stacks/');
+  stack = (name: string) => this.stackRecords().find(({ item }) => item.name === name);
+  apps = (stack?: string) => this.#list<App>(stack === undefined ? 'apps/' : `apps/${stack}/`);
+  app = (stack: string, name: string) => this.apps(stack).find(({ item }) => item.name === name);
+  versions = (stack: string, app: string) => this.#list<Version>(`versions/${stack}/${app}/`).map(({ item }) => item);
+  diffVersions = (stack: string, app: string, from: number, to: number) => {
+    const [before, after] = [from, to].map((number) => this.versions(stack, app).find((v) => v.number === number));
     return before === undefined || after === undefined ? undefined : diffVersions(before, after);
   };
-  file = (group: string, app: string, sha256: string) => {
-    const record = this.world.get<FileRecord>(fileRecords.key(group, app, sha256));
+  file = (stack: string, app: string, sha256: string) => {
+    const record = this.world.get<FileRecord>(fileRecords.key(stack, app, sha256));
     return record === undefined ? undefined : Buffer.from(record.contentBase64, 'base64');
   };
   clusters = () => this.#list<Cluster>('clusters/');
@@ -496,7 +496,7 @@ export class FakePlatform implements Platform {
           nameOf: (hostId) => hostId,
         });
       });
-  /** The services with their endpoints, by `group/app`. */
+  /** The services with their endpoints, by `stack/app`. */
   readonly liveServices = new Map<string, NetworkService>();
   readonly networkChecks: NetworkCheck[] = [];
   readonly #network = createNetworkApi(
@@ -559,8 +559,8 @@ export class FakePlatform implements Platform {
     };
   }
 
-  #deploymentOf({ id, group, app }: AppOperationRecord): Deployment | undefined {
-    return this.app(group, app)?.item.deployments.find(({ operationId }) => operationId === id);
+  #deploymentOf({ id, stack, app }: AppOperationRecord): Deployment | undefined {
+    return this.app(stack, app)?.item.deployments.find(({ operationId }) => operationId === id);
   }
 
   /** Returns a host without its record, because the API's `Host` has no image tasks. */

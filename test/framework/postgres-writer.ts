@@ -6,7 +6,7 @@ import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
 import type { RealHost } from './real-host.ts';
 import { waitFor } from './wait.ts';
 
-/** An app, as `GROUP/APP`, that runs `test/postgres:1` or `postgres:15` on one of these hosts. */
+/** An app, as `STACK/APP`, that runs `test/postgres:1` or `postgres:15` on one of these hosts. */
 export interface PostgresApp {
   readonly hosts: readonly RealHost[];
   readonly app: string;
@@ -112,8 +112,8 @@ async function run(target: PostgresApp, command: readonly string[]): Promise<str
 }
 
 async function start({ hosts, app: path }: PostgresApp, command: readonly string[]) {
-  const [group, app] = path.split('/');
-  const filters = { label: [`${labelKeys.group}=${group}`, `${labelKeys.app}=${app}`], status: ['running'] };
+  const [stack, app] = path.split('/');
+  const filters = { label: [`${labelKeys.stack}=${stack}`, `${labelKeys.app}=${app}`], status: ['running'] };
   for (const { docker } of hosts) {
     const running = await docker.listContainers({ filters }).catch(() => []);
     const main = running.find(({ Labels }) => !Labels[labelKeys.extra]);

@@ -14,7 +14,7 @@ export async function defineBuild(
   name: string,
   spec: BuildDefinitionSpec,
 ): Promise<BuildWebhook> {
-  const path = `/v1/groups/${name.replace('/', '/build-definitions/')}`;
+  const path = `/v1/stack-records/${name.replace('/', '/build-definitions/')}`;
   const saved = await cluster.host(1).api('PUT', path, { body: spec });
   if (saved.status >= 400) throw new Error(`not saved: ${JSON.stringify(saved.body)}`);
   const { body } = await cluster.host(1).api<BuildWebhook>('PUT', `${path}/webhook`);
@@ -38,8 +38,8 @@ export const buildOf = async (host: RealHost, commit: string): Promise<Build | u
   (await itemsOf<Build>(host, '/v1/builds')).find(({ source }) => source.type === 'git' && source.commit === commit);
 
 /** Returns the first part of a build's log. */
-export const logOf = async (host: RealHost, { group, id }: Build): Promise<string> =>
-  (await host.api<BuildLog>('GET', `/v1/groups/${group}/builds/${id}/log`)).body.text;
+export const logOf = async (host: RealHost, { stack, id }: Build): Promise<string> =>
+  (await host.api<BuildLog>('GET', `/v1/stacks/${stack}/builds/${id}/log`)).body.text;
 
 /** Waits until the build of a commit and its deploy have ended, whether they succeed or fail. */
 export function buildEnded(host: RealHost, commit: string): Promise<Build> {

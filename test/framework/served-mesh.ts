@@ -34,13 +34,13 @@ export async function serveMesh({
     url,
     tokens,
     /** Returns the spec that an app runs. */
-    specOf(group: string, app: string) {
-      const number = platform.app(group, app)?.item.deployments[0]?.version;
-      return platform.versions(group, app).find((version) => version.number === number)?.spec;
+    specOf(stack: string, app: string) {
+      const number = platform.app(stack, app)?.item.deployments[0]?.version;
+      return platform.versions(stack, app).find((version) => version.number === number)?.spec;
     },
     /** Does what a poll does when it finds this commit. */
-    announce: (group: string, commit: string) =>
-      mesh.begin(1, { kind: 'git-stack.push', group, trigger: 'poll', ref: 'refs/heads/main', commit }),
+    announce: (stack: string, commit: string) =>
+      mesh.begin(1, { kind: 'git-stack.push', stack, trigger: 'poll', ref: 'refs/heads/main', commit }),
     [Symbol.asyncDispose]: () => started.disposeAsync(),
   };
 }

@@ -77,9 +77,9 @@ export async function startStackCli(hosts = 1, { hasPublicAddresses = false } = 
     expect(exitCode === 0, `${line}\n${output}`).toBe(isSuccess);
     return output;
   };
-  const deployment = (group: string, app = 'web') => platform.app(group, app)?.item.deployments[0];
-  const version = (group: string, app = 'web') =>
-    platform.versions(group, app).find(({ number }) => number === deployment(group, app)?.version) ??
+  const deployment = (stack: string, app = 'web') => platform.app(stack, app)?.item.deployments[0];
+  const version = (stack: string, app = 'web') =>
+    platform.versions(stack, app).find(({ number }) => number === deployment(stack, app)?.version) ??
     expect.unreachable();
   return {
     mesh,
@@ -91,22 +91,22 @@ export async function startStackCli(hosts = 1, { hasPublicAddresses = false } = 
     cli: outputOf(true),
     fails: outputOf(false),
     json: async (line: string, machine?: Machine) => JSON.parse((await attempt(`${line} --json`, machine)).stdout),
-    envOf: (group: string) => version(group).spec.env ?? {},
-    hostsOf: (group: string) =>
+    envOf: (stack: string) => version(stack).spec.env ?? {},
+    hostsOf: (stack: string) =>
       platform.ingress
-        .routes({ group })
+        .routes({ stack })
         .map(({ host }) => host)
         .sort(),
-    secretsOf: (group: string) =>
+    secretsOf: (stack: string) =>
       platform
-        .containers({ group })
+        .containers({ stack })
         .flatMap(({ id, ready }) =>
           [...secretFiles.files].flatMap(([path, text]) => (ready && path.includes(id) ? text : [])),
         ),
-    volumeOf: (group: string, path: string) =>
-      engine.volumes.get(`${group}.${hashedName(path)}`)?.files ?? expect.unreachable(),
+    volumeOf: (stack: string, path: string) =>
+      engine.volumes.get(`${stack}.${hashedName(path)}`)?.files ?? expect.unreachable(),
     /** Plans a request as an API client would, and returns its command. */
-    commandOf: (group: string, request: StackRequest) => finish(platform.stacks.deployCommand(group, request, asAdmin)),
+    commandOf: (stack: string, request: StackRequest) => finish(platform.stacks.deployCommand(stack, request, asAdmin)),
     async pushImage(repository: string, content: string): Promise<string> {
       const image = testImage(content, 10);
       await push(mesh, 1, image, repository, 'latest');

@@ -40,7 +40,7 @@ function forwardsOf(mesh: SyntheticMesh): readonly LogForward[] {
     {
       name: 'shop',
       url: 'https://logs.example.com/ingest',
-      scope: { group: 'shop' },
+      scope: { stack: 'shop' },
       ...changed,
       headerName: 'Authorization',
       hasSecret: true,
@@ -98,7 +98,7 @@ export function addSampleData(mesh: SyntheticMesh): void {
       { label: 'cores', op: '>=', values: ['8'] },
     ],
   });
-  mesh.world.do({ kind: 'group.put', group: 'pay', recordShells: 'on' });
+  mesh.world.do({ kind: 'stack.put', stack: 'pay', recordShells: 'on' });
   mesh.forwards = { list: async () => forwardsOf(mesh), names: () => ['shop', 'siem'], encrypt: () => 'sealed' };
   mesh.world.do({ kind: 'namespace.put', namespace: 'shop', quotaBytes: 20 * GiB });
   mesh.world.do({ kind: 'upstream.put', host: 'registry.example.com', username: 'ci', sealedPassword: 'c2VhbGVk' });
@@ -128,10 +128,10 @@ export function addSampleData(mesh: SyntheticMesh): void {
       originBytes: 0,
     });
   }
-  for (const { id: containerId, group, app, cluster, replica, hostId } of mesh.allContainers.slice(0, 4)) {
+  for (const { id: containerId, stack, app, cluster, replica, hostId } of mesh.allContainers.slice(0, 4)) {
     mesh.moves.push({
       containerId,
-      group,
+      stack,
       app,
       cluster,
       replica,
@@ -142,24 +142,24 @@ export function addSampleData(mesh: SyntheticMesh): void {
 }
 
 /** Starts a rollout that is holding after its canaries: two replicas run the new version. */
-export function rollOut(mesh: SyntheticMesh, group: string, app: string): void {
+export function rollOut(mesh: SyntheticMesh, stack: string, app: string): void {
   const spec = {
-    image: `127.0.0.1:5000/${group}/${app}:2`,
+    image: `127.0.0.1:5000/${stack}/${app}:2`,
     memoryBytes: 256 * MiB,
     env: { MODE: 'live', CACHE: 'on' },
   };
   const rollout = { minHealthyMs: 10_000 };
-  mesh.world.do({ kind: 'app.deploy', group, app, cluster: 'default', spec, canary: { count: 2 }, rollout });
-  const found = mesh.app(group, app)?.item;
+  mesh.world.do({ kind: 'app.deploy', stack, app, cluster: 'default', spec, canary: { count: 2 }, rollout });
+  const found = mesh.app(stack, app)?.item;
   const [deployment] = found?.deployments ?? [];
   if (found === undefined || deployment?.rollout === undefined) return;
   const { operationId, version } = deployment;
-  mesh.world.change(`apps/${group}/${app}`, {
+  mesh.world.change(`apps/${stack}/${app}`, {
     deployments: [{ ...deployment, rollout: { ...deployment.rollout, open: 2, proven: 2 } }],
   });
   for (const [at, container] of mesh.allContainers.entries()) {
-    if (container.group !== group || container.app !== app) continue;
-    const image = `127.0.0.1:5000/${group}/${app}:${version}`;
+    if (container.stack !== stack || container.app !== app) continue;
+    const image = `127.0.0.1:5000/${stack}/${app}:${version}`;
     const isNew = container.replica < 2;
     mesh.allContainers[at] = { ...container, appUid: found.uid, ...(isNew ? { version, image, operationId } : {}) };
   }
@@ -167,8 +167,8 @@ export function rollOut(mesh: SyntheticMesh, group: string, app: string): void {
 
 /** Returns the place of a named route's screen. */
 export function aRoute(mesh: SyntheticMesh): string {
-  const [route] = mesh.ingress.routes({ group: 'shop' }).filter(({ host }) => host !== undefined);
-  return `network/${route?.group}/${route?.app}/${route?.id}`;
+  const [route] = mesh.ingress.routes({ stack: 'shop' }).filter(({ host }) => host !== undefined);
+  return `network/${route?.stack}/${route?.app}/${route?.id}`;
 }
 
 /** Returns the id of any operation, for the operation screen. */

@@ -22,7 +22,7 @@ import { syntheticCertificates, syntheticIngress } from './synthetic-network.ts'
 
 const MiB = 1024 ** 2;
 const GiB = 1024 * MiB;
-const groups = ['shop', 'pay', 'media', 'data'];
+const stacks = ['shop', 'pay', 'media', 'data'];
 const names = ['web', 'api', 'worker', 'search', 'cart', 'mail', 'cache', 'feed', 'auth', 'report'];
 const CPU_MILLI = 16_000;
 
@@ -91,12 +91,12 @@ export class SyntheticMesh extends FakePlatform {
     super();
     const startMs = Date.now() - 6 * 3_600_000;
     const all = Array.from({ length: apps }, (_, index) => ({
-      group: groups[index % groups.length] ?? '',
-      app: `${names[Math.floor(index / groups.length) % names.length]}${index >= 40 ? `-${Math.floor(index / 40)}` : ''}`,
+      stack: stacks[index % stacks.length] ?? '',
+      app: `${names[Math.floor(index / stacks.length) % names.length]}${index >= 40 ? `-${Math.floor(index / 40)}` : ''}`,
     }));
-    for (const name of groups.slice(0, apps)) this.world.do({ kind: 'group.put', group: name });
+    for (const name of stacks.slice(0, apps)) this.world.do({ kind: 'stack.put', stack: name });
     for (const app of all) {
-      const spec = { image: `127.0.0.1:5000/${app.group}/${app.app}:1`, memoryBytes: 256 * MiB, env: { MODE: 'live' } };
+      const spec = { image: `127.0.0.1:5000/${app.stack}/${app.app}:1`, memoryBytes: 256 * MiB, env: { MODE: 'live' } };
       this.world.do({ kind: 'app.deploy', ...app, cluster: 'default', replicas: 1, spec });
     }
     const replicas = new Map<string, number>();
@@ -105,7 +105,7 @@ export class SyntheticMesh extends FakePlatform {
       for (let slot = 0; slot < containersPerHost; slot++) {
         const app = all[(index * containersPerHost + slot) % all.length];
         if (app === undefined) continue;
-        const key = `${app.group}/${app.app}`;
+        const key = `${app.stack}/${app.app}`;
         const replica = replicas.get(key) ?? 0;
         replicas.set(key, replica + 1);
         const address = `10.${208 + Math.floor(index / 256)}.${index % 256}.${slot + 2}`;
@@ -140,10 +140,10 @@ export class SyntheticMesh extends FakePlatform {
       joinedWith: 'init',
     }));
 
-  override containers = ({ group, app, host }: { group?: string; app?: string; host?: string } = {}) =>
+  override containers = ({ stack, app, host }: { stack?: string; app?: string; host?: string } = {}) =>
     this.allContainers.filter(
       (one) =>
-        (group === undefined || one.group === group) &&
+        (stack === undefined || one.stack === stack) &&
         (app === undefined || one.app === app) &&
         (host === undefined || one.hostId === host || one.hostName === host),
     );
@@ -185,7 +185,7 @@ export class SyntheticMesh extends FakePlatform {
     const containers = this.allContainers.filter((one) =>
       'container' in of
         ? one.id === of.container
-        : one.group === of.group &&
+        : one.stack === of.stack &&
           ('apps' in of
             ? of.apps.includes(one.app)
             : one.app === of.app && (of.replica ?? one.replica) === one.replica),
@@ -219,11 +219,11 @@ export class SyntheticMesh extends FakePlatform {
     hosts: this.allHosts
       .filter(({ status }) => status === 'alive')
       .map(({ id, name }) => ({ ...this.#usagePoint(8_000, 9 * GiB), hostId: id, hostName: name })),
-    containers: this.allContainers.map(({ id, name, group, app, hostId, hostName, memoryBytes, cpuMilli }) => ({
+    containers: this.allContainers.map(({ id, name, stack, app, hostId, hostName, memoryBytes, cpuMilli }) => ({
       ...this.#usagePoint(cpuMilli, memoryBytes * 0.7),
       containerId: id,
       container: name,
-      group,
+      stack,
       app,
       hostId,
       hostName,
@@ -272,7 +272,7 @@ export class SyntheticMesh extends FakePlatform {
 
   override recentTraffic: Platform['recentTraffic'] = async (apps) => {
     const requests = Array.from({ length: 24 }, (_, hour) => 10 * hour);
-    const items = apps.map(({ group, name }) => ({ group, app: name, requests, errors: requests.map(() => 0) }));
+    const items = apps.map(({ stack, name }) => ({ stack, app: name, requests, errors: requests.map(() => 0) }));
     return { sinceMs: Date.now() - 24 * 3_600_000, items, missing: [] };
   };
 
@@ -304,11 +304,11 @@ export class SyntheticMesh extends FakePlatform {
   override recordings: Platform['recordings'] = {
     list: async () => ({
       missing: [],
-      items: this.allContainers.slice(0, 1).map(({ id, name, group, app, hostId, hostName }) => ({
+      items: this.allContainers.slice(0, 1).map(({ id, name, stack, app, hostId, hostName }) => ({
         id: `sh_${'0'.repeat(26)}`,
         containerId: id,
         container: name,
-        group,
+        stack,
         app,
         hostId,
         hostName,
@@ -340,16 +340,16 @@ export class SyntheticMesh extends FakePlatform {
 
   /** Builds the apps. Replica counts match the containers, and every deployment but one is complete. */
   #settle(
-    all: readonly { group: string; app: string }[],
+    all: readonly { stack: string; app: string }[],
     replicas: ReadonlyMap<string, number>,
     startMs: number,
   ): void {
-    for (const [index, { group, app }] of all.entries()) {
-      const found = this.app(group, app)?.item;
+    for (const [index, { stack, app }] of all.entries()) {
+      const found = this.app(stack, app)?.item;
       const [deployment] = found?.deployments ?? [];
       if (found === undefined || deployment === undefined) continue;
-      const wanted = replicas.get(`${group}/${app}`) ?? 0;
-      this.world.change(`apps/${group}/${app}`, { deployments: [{ ...deployment, replicas: wanted }] });
+      const wanted = replicas.get(`${stack}/${app}`) ?? 0;
+      this.world.change(`apps/${stack}/${app}`, { deployments: [{ ...deployment, replicas: wanted }] });
       const isOver = index > 0;
       this.world.change<AppOperationRecord>(`operations/${deployment.operationId}`, {
         createdAt: new Date(startMs + index * 60_000).toISOString(),
@@ -360,10 +360,10 @@ export class SyntheticMesh extends FakePlatform {
         id: `ev_${ulid(startMs + index * 60_000, () => this.#random())}`,
         at: new Date(startMs + index * 60_000).toISOString(),
         kind: 'app.deployed',
-        message: `deploying ${group}/${app} to cluster default: ${wanted} replicas of v1`,
+        message: `deploying ${stack}/${app} to cluster default: ${wanted} replicas of v1`,
         source: this.hostId,
         actor: 'admin',
-        group,
+        stack,
         app,
         operation: deployment.operationId,
       });
@@ -400,12 +400,12 @@ export class SyntheticMesh extends FakePlatform {
     };
   }
 
-  #container(host: Host, app: { group: string; app: string }, replica: number, startMs: number): Container {
+  #container(host: Host, app: { stack: string; app: string }, replica: number, startMs: number): Container {
     const id = `ct_${ulid(startMs + replica, () => this.#random())}` as ContainerId;
     const isDown = this.#random() < 0.02;
     return {
       id,
-      name: `${app.group}-${app.app}-${replica}-${id.slice(-4).toLowerCase()}`,
+      name: `${app.stack}-${app.app}-${replica}-${id.slice(-4).toLowerCase()}`,
       ...app,
       appUid: `ap_${app.app}`,
       cluster: 'default',
@@ -413,7 +413,7 @@ export class SyntheticMesh extends FakePlatform {
       replica,
       specHash: 'f'.repeat(16),
       operationId: `op_${'0'.repeat(26)}` as OperationId,
-      image: `127.0.0.1:5000/${app.group}/${app.app}:1`,
+      image: `127.0.0.1:5000/${app.stack}/${app.app}:1`,
       memoryBytes: 256 * MiB * 2 ** Math.floor(this.#random() * 3),
       cpuMilli: 250 * (1 + Math.floor(this.#random() * 4)),
       ports: [{ container: 80, host: 20_000 + Math.floor(this.#random() * 9_000), protocol: 'tcp' }],

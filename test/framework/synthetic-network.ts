@@ -43,9 +43,9 @@ export function syntheticIngress(mesh: SyntheticMesh): IngressReader {
       latencySumMs: 300,
       latencyBuckets: [0, ...LATENCY_BUCKETS_MS].map((_, bucket) => [10, 8, 4, 2, 1][bucket] ?? 0),
     })),
-    breakers: table().served.flatMap(({ id: routeId, group, app }) => {
+    breakers: table().served.flatMap(({ id: routeId, stack, app }) => {
       const address = mesh.liveServices.get('shop/web')?.endpoints[0]?.address;
-      return `${group}/${app}` === 'shop/web' && address ? { routeId, address, state: 'open' as const } : [];
+      return `${stack}/${app}` === 'shop/web' && address ? { routeId, address, state: 'open' as const } : [];
     }),
   });
   const failed = { state: 'failed', detail: 'Port 80 is in use by another program.' } as const;
@@ -113,17 +113,17 @@ export const syntheticCertificates = ({ world }: SyntheticMesh): CertificatesApi
 /** Gives every app a service address, and its ready containers as endpoints. */
 function addServices(mesh: SyntheticMesh): void {
   for (const [index, { item }] of mesh.apps().entries()) {
-    const { group, name: app, uid: appUid, createdAt: claimedAt } = item;
+    const { stack, name: app, uid: appUid, createdAt: claimedAt } = item;
     const address = `10.216.${Math.floor(index / 250)}.${(index % 250) + 1}`;
     mesh.world.apply([
-      { key: serviceAddressRecords.key(group, app), value: { group, app, appUid, address, claimedAt } },
+      { key: serviceAddressRecords.key(stack, app), value: { stack, app, appUid, address, claimedAt } },
     ]);
     const endpoints = mesh
-      .containers({ group, app })
+      .containers({ stack, app })
       .flatMap(({ id: containerId, hostId, address, replica, version, ready }) =>
         ready && address ? { containerId, hostId, address, replica, version, weight: 1, isCanary: false } : [],
       );
-    mesh.liveServices.set(`${group}/${app}`, { group, app, address, networks: [{ name: 'default' }], endpoints });
+    mesh.liveServices.set(`${stack}/${app}`, { stack, app, address, networks: [{ name: 'default' }], endpoints });
   }
 }
 
@@ -139,16 +139,16 @@ export function addSampleNetwork(mesh: SyntheticMesh): void {
   const policies = [{ compress: true, responseHeaders: { 'Strict-Transport-Security': 'max-age=31536000' } }];
   world.do({
     ...put,
-    group: 'shop',
+    stack: 'shop',
     host: 'shop.example.com',
     default: true,
     options: { redirectHttps: true, policies },
   });
-  world.do({ ...put, group: 'shop' });
-  world.do({ ...put, group: 'pay', host: 'pay.example.com', path: '/api' });
-  world.do({ ...put, group: 'pay', internal: true, options: { fallback: { status: 503, body: 'Try again later' } } });
-  world.do({ ...put, group: 'media', host: '*.media.example.com' });
-  world.do({ ...put, group: 'data', protocol: 'tcp', port: 5432, targetPort: 5432 });
+  world.do({ ...put, stack: 'shop' });
+  world.do({ ...put, stack: 'pay', host: 'pay.example.com', path: '/api' });
+  world.do({ ...put, stack: 'pay', internal: true, options: { fallback: { status: 503, body: 'Try again later' } } });
+  world.do({ ...put, stack: 'media', host: '*.media.example.com' });
+  world.do({ ...put, stack: 'data', protocol: 'tcp', port: 5432, targetPort: 5432 });
 
   const stored = (issuer: string, days: number) => ({
     certPem: SYNTHETIC_CA_PEM,

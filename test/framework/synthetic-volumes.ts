@@ -8,7 +8,7 @@ export function addSampleVolumes(mesh: SyntheticMesh): void {
   const [first, second] = mesh.allHosts.map(({ id, name }) => ({ hostId: id, hostName: name }));
   if (first === undefined || second === undefined) return;
   const inHours = (hours: number) => new Date(Date.now() + hours * 3_600_000).toISOString();
-  const base: Omit<Volume, 'group' | 'name'> = {
+  const base: Omit<Volume, 'stack' | 'name'> = {
     sharing: 'shared',
     status: 'ready',
     createdAt: inHours(-6),
@@ -17,7 +17,7 @@ export function addSampleVolumes(mesh: SyntheticMesh): void {
   };
   mesh.allSnapshots.push({
     id: `sn_${'1'.repeat(26)}`,
-    group: 'shop',
+    stack: 'shop',
     volume: 'uploads',
     origin: 'manual',
     createdAt: inHours(-2),
@@ -29,7 +29,7 @@ export function addSampleVolumes(mesh: SyntheticMesh): void {
     {
       ...base,
       ...first,
-      group: 'shop',
+      stack: 'shop',
       name: 'uploads',
       dockerName: 'shoal_shop_uploads_2',
       sizeBytes: 4 * GiB,
@@ -39,11 +39,11 @@ export function addSampleVolumes(mesh: SyntheticMesh): void {
       ],
       lastSnapshotAt: inHours(-2),
     },
-    { ...base, group: 'media', name: 'archive', nfs: { server: 'nas.example.com', path: '/archive' } },
+    { ...base, stack: 'media', name: 'archive', nfs: { server: 'nas.example.com', path: '/archive' } },
     {
       ...base,
       ...second,
-      group: 'data',
+      stack: 'data',
       name: 'web_var-lib-db',
       sharing: 'per-replica',
       status: 'missing',

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { hostIntentRecords } from '../../agent/foundation/hosts/records.ts';
 import { type Log, silentLog } from '../../agent/foundation/lib/log.ts';
-import { stackRecords } from '../../agent/stacks/deploys/records.ts';
+import { deployStateRecords } from '../../agent/stacks/deploys/records.ts';
 import { stewardKeyOf } from '../../agent/storage/volumes/records.ts';
 import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
 import type { MemoryMesh } from '../framework/memory-mesh.ts';
@@ -240,7 +240,7 @@ describe.each([RELEASED.version, 'this build'])('a simulated mesh of both builds
 
     it(
       'deploys, updates and removes a stack',
-      scenario(stackRecords.key('shop'), async (mesh, roles) => {
+      scenario(deployStateRecords.key('shop'), async (mesh, roles) => {
         const up = async (via: number, image: string) => {
           const db = { image: 'test:1', volumes: ['data:/data'] };
           const web = { image, depends_on: ['db'], secrets: ['key'], ports: ['80:80'], deploy: { replicas: 4 } };
@@ -259,7 +259,7 @@ describe.each([RELEASED.version, 'this build'])('a simulated mesh of both builds
         await mesh.until('the first new replica', () => versionsOf(mesh, 'web').includes('v2'));
         await finish(mesh, roles, id);
         expect([versionsOf(mesh, 'db'), versionsOf(mesh, 'web')]).toEqual([['v1'], Array(4).fill('v2')]);
-        await succeeded(mesh, await begin(mesh, roles.other, { kind: 'stack.delete', group: 'shop' }));
+        await succeeded(mesh, await begin(mesh, roles.other, { kind: 'stack.delete', stack: 'shop' }));
         expect([...onEngines(mesh, 'db'), ...onEngines(mesh, 'web')]).toEqual([]);
       }),
     );

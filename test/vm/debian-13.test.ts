@@ -40,7 +40,7 @@ const statusOf = async (guest: Guest) => (await hosts()).find(({ name }) => name
 
 async function containersOf(name: string): Promise<Container[]> {
   const all: Container[] = JSON.parse(await shoal('ps --json'));
-  return all.filter(({ group, app }) => `${group}/${app}` === name);
+  return all.filter(({ stack, app }) => `${stack}/${app}` === name);
 }
 
 const readyOn = async (name: string) =>
@@ -126,7 +126,7 @@ it('carries traffic between hosts, and resolves outside names through systemd-re
 
 it('passes shoal doctor on each host', expectCleanDoctor);
 
-it('isolates groups', expectIsolation);
+it('isolates stacks', expectIsolation);
 
 it('enforces memory and CPU limits', async () => {
   await shoal('deploy shop/small --image web:1 --memory 32m --cpu 0.5');

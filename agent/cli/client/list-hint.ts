@@ -17,7 +17,7 @@ export function listHint(problem: Problem, path: string, listings: readonly List
   if (advice === undefined) return undefined;
   // The pointer '/cluster' refers to the collection 'clusters'.
   const inFields = (problem.errors ?? []).map(({ pointer }) => (pointer.split('/')[1] ?? '').replace(/s?$/, 's'));
-  // In '/v1/groups/shop/apps/web', every second segment is a collection.
+  // In '/v1/stacks/shop/apps/web', every second segment is a collection.
   const inPath = path.split(/[/?]/).filter((_, index) => index % 2 === 0);
   // The field '/host' of an upstream or a route is a DNS name, not a host of the mesh.
   const isHostAName = inPath.includes('upstreams') || inPath.includes('routes');

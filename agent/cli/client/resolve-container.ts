@@ -6,21 +6,21 @@ import { type AppName, parseApp } from '../parse/values.ts';
 import type { Api } from './api.ts';
 
 /** The help text for an `<app-or-container>` argument. */
-export const APP_OR_CONTAINER = 'GROUP/APP, GROUP/APP/REPLICA, or a container name, ID or unique ID prefix';
+export const APP_OR_CONTAINER = 'STACK/APP, STACK/APP/REPLICA, or a container name, ID or unique ID prefix';
 
 /**
- * Resolves `GROUP/APP/REPLICA` to a container id. Any other name is returned as is, for the API to resolve.
+ * Resolves `STACK/APP/REPLICA` to a container id. Any other name is returned as is, for the API to resolve.
  *
  * @throws CliError if the replica has no container, or has two because a rollout is replacing it
  */
 export async function resolveContainerId(api: Api, name: string): Promise<string> {
-  const [group = '', app = '', replica, ...more] = name.split('/');
+  const [stack = '', app = '', replica, ...more] = name.split('/');
   if (replica === undefined || more.length > 0) return name;
-  const found = (await api.list('listContainers', { query: { group, app } })).filter(
+  const found = (await api.list('listContainers', { query: { stack, app } })).filter(
     (container) => String(container.replica) === replica && container.phase !== 'failed',
   );
   const [first, ...others] = found;
-  const next = `shoal ps --app ${group}/${app}`;
+  const next = `shoal ps --app ${stack}/${app}`;
   if (first === undefined) throw new CliError(exitCodes.notFound, `container ${name} not found`, { next });
   if (others.length === 0) return first.id;
   const names = found.map((container) => container.name).join(', ');
@@ -41,19 +41,19 @@ export async function isAppAsleep(api: Api, params: AppName): Promise<boolean> {
 export async function runningContainers(api: Api, target: string): Promise<readonly [string, ...string[]]> {
   const parts = target.split('/');
   if (parts.length === 1) return [target];
-  const { group, app } = parseApp(parts.slice(0, 2).join('/'));
+  const { stack, app } = parseApp(parts.slice(0, 2).join('/'));
   const replica = parts.length > 2 ? parts.slice(2).join('/') : undefined;
-  const found = (await api.list('listContainers', { query: { group, app } }))
+  const found = (await api.list('listContainers', { query: { stack, app } }))
     .filter((container) => replica === undefined || String(container.replica) === replica)
     .filter((container) => container.phase === 'running' && staleReason(container) === undefined)
     .sort((a, b) => a.replica - b.replica);
   const [first, ...others] = found.map(({ id }) => id);
   if (first !== undefined) return [first, ...others];
-  if (await isAppAsleep(api, { group, app }))
-    throw new CliError(exitCodes.notFound, `${group}/${app} is sleeping, so it has no container. A request wakes it`, {
-      next: `shoal app set ${group}/${app} --sleep-after off   (keeps it awake)`,
+  if (await isAppAsleep(api, { stack, app }))
+    throw new CliError(exitCodes.notFound, `${stack}/${app} is sleeping, so it has no container. A request wakes it`, {
+      next: `shoal app set ${stack}/${app} --sleep-after off   (keeps it awake)`,
     });
   throw new CliError(exitCodes.notFound, `${target} has no running container`, {
-    next: `shoal ps --app ${group}/${app}`,
+    next: `shoal ps --app ${stack}/${app}`,
   });
 }

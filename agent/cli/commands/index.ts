@@ -50,9 +50,9 @@ import { capacityCommands } from './workloads/capacity.ts';
 import { containerCommands } from './workloads/container.ts';
 import { cronCommands } from './workloads/cron.ts';
 import { deployCommands } from './workloads/deploy.ts';
-import { groupCommands } from './workloads/group.ts';
 import { rolloutCommands } from './workloads/rollout.ts';
 import { secretCommands } from './workloads/secret.ts';
+import { stackRecordCommands } from './workloads/stack.ts';
 import { releaseCommands, versionCommands } from './workloads/version.ts';
 
 /** All commands. Subcommands appear in help in this order. */
@@ -82,7 +82,7 @@ export const commandModules: readonly CommandModule[] = [
   statusCommands,
   appCommands,
   versionCommands,
-  groupCommands,
+  stackRecordCommands,
   secretCommands,
   volumeCommands,
   dbCommands,

@@ -22,7 +22,7 @@ export const withScriptFlags = (command: Command): Command =>
     .option('--build-script <text>', 'Shell commands that run during the build, instead of the detected ones')
     .option('--start-script <text>', 'Shell commands that start a container, instead of the detected ones')
     .addOption(repeatable('--build-arg <name=value>', 'Build argument'))
-    .addOption(repeatable('--secret <name>', 'Secret of the group that the build may read'));
+    .addOption(repeatable('--secret <name>', 'Secret of the stack that the build may read'));
 
 /** Adds the flags that say how and where to build. */
 export const withRecipeFlags = (command: Command): Command =>
@@ -51,11 +51,11 @@ export function withDefinitionFlags(command: Command): Command {
     .option('--git-tag <pattern>', "Git tags to build, such as 'v*'");
   withGitLoginFlags(command)
     .option('--context-dir <path>', "Directory to build (default: the repository's root)")
-    .option('--repository <name>', 'Image repository to push to (default: GROUP/NAME)')
+    .option('--repository <name>', 'Image repository to push to (default: STACK/NAME)')
     .addOption(
       repeatable(
         '--deploy <app>',
-        'App or stack service of the group that gets each new image; a missing app is created',
+        'App or stack service of the stack that gets each new image; a missing app is created',
       ),
     )
     .option('--deploy-cluster <name>', 'Cluster to deploy to, if the app runs in several')
@@ -67,7 +67,7 @@ export function withDefinitionFlags(command: Command): Command {
   return withRecipeFlags(command);
 }
 
-/** Applies flags to a definition, or to an empty one. `name` is `GROUP/NAME`. @throws CliError */
+/** Applies flags to a definition, or to an empty one. `name` is `STACK/NAME`. @throws CliError */
 export function applyFlags(name: string, flags: DefinitionFlags, before?: BuildDefinitionSpec): BuildDefinitionSpec {
   const current = settingsOf(before);
   const settings: BuildSettings = {
@@ -104,7 +104,7 @@ function recipeSettings(
   if (dockerfileInline !== '' && (recipe !== 'dockerfile' || dockerfile))
     throw usageError(
       "this change would discard the definition's edited Dockerfile",
-      "to discard it first: shoal build update GROUP/NAME --dockerfile-inline ''",
+      "to discard it first: shoal build update STACK/NAME --dockerfile-inline ''",
     );
   return { recipe, dockerfileInline };
 }

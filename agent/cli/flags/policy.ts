@@ -35,7 +35,7 @@ export function withPolicyFlags(command: Command): Command {
   command
     .option('--password-stdin', 'Read the passwords from stdin, one line for each --basic-auth')
     .option('--htpasswd <file>', "Add the users of an htpasswd file, or of stdin for '-'")
-    .option('--forward-auth <app:port/path>', 'Let this app of the same team admit each request; APP or GROUP/APP')
+    .option('--forward-auth <app:port/path>', 'Let this app of the same team admit each request; APP or STACK/APP')
     .option('--no-forward-auth', 'Remove forward authentication');
   addListFlag(
     command,

@@ -61,7 +61,7 @@ export async function followDeploy(
   plan: RoutePlan,
 ): Promise<void> {
   const api = await session.api();
-  const app = `${name.group}/${name.app}`;
+  const app = `${name.stack}/${name.app}`;
   const changes = new DeployRoutes(session, name);
   await changes.begin(routes, plan.routes, response, flags.detach !== true);
   const listed = await api.list('listRoutes', { query: name }).catch(() => []);

@@ -14,7 +14,7 @@ import { option, repeatable } from './option.ts';
 
 export interface SelectorFlags {
   readonly selector?: readonly string[];
-  readonly group?: string;
+  readonly stack?: string;
   readonly parallel?: number;
   readonly dryRun?: boolean;
   readonly cluster?: string;
@@ -33,7 +33,7 @@ export function withSelectorFlags(command: Command, ...more: Option[]): Command 
       `${short}--selector <rules>`,
       "Act on all apps with these labels: tier=web, tier!=db, 'env in (a,b)', '!legacy'",
     ).conflicts(ONE_APP_FLAGS),
-    new Option('--group <name>', 'Select only in this group'),
+    new Option('--stack <name>', 'Select only in this stack'),
     ...more,
     option(
       '--parallel <number>',
@@ -49,14 +49,14 @@ export function withSelectorFlags(command: Command, ...more: Option[]): Command 
 /** Checks that a command names either one app or a selector, and returns true for a selector. */
 export function hasSelector(flags: SelectorFlags, args: readonly string[]): boolean {
   if ((flags.selector === undefined) === (args.length === 0))
-    throw usageError('give either GROUP/APP or --selector', 'for many apps, use for example --selector tier=web');
+    throw usageError('give either STACK/APP or --selector', 'for many apps, use for example --selector tier=web');
   if (flags.selector !== undefined) return true;
-  const stray = (['dryRun', 'group', 'parallel', 'tag'] as const).find((name) => flags[name] !== undefined);
+  const stray = (['dryRun', 'stack', 'parallel', 'tag'] as const).find((name) => flags[name] !== undefined);
   if (stray !== undefined) throw usageError(`${flagName(stray)} needs --selector`);
   return false;
 }
 
-const nameOf = ({ group, app }: AppResult): string => `${group}/${app}`;
+const nameOf = ({ stack, app }: AppResult): string => `${stack}/${app}`;
 
 function planColumns(action: BulkAction): Column<AppResult>[] {
   const changeOf = ({ reason, toVersion, toImage }: AppResult) =>
@@ -85,13 +85,13 @@ export async function actOnSelection(
   action: BulkAction,
   start: (app: AppResult) => Promise<Operation>,
 ): Promise<void> {
-  const { group, cluster, image, tag, parallel = DEFAULT_PARALLEL } = flags;
+  const { stack, cluster, image, tag, parallel = DEFAULT_PARALLEL } = flags;
   const selector = flags.selector?.join(',') ?? '';
   const api = await session.api();
-  const apps = await api.list('selectApps', { query: { selector, action, group, cluster, image, tag } });
+  const apps = await api.list('selectApps', { query: { selector, action, stack, cluster, image, tag } });
   if (apps.length === 0)
     throw new CliError(exitCodes.notFound, `no app matches ${selector}`, {
-      next: 'to label an app: shoal upgrade GROUP/APP --label KEY=VALUE',
+      next: 'to label an app: shoal upgrade STACK/APP --label KEY=VALUE',
     });
   const isIdle = apps.every(({ skipped }) => skipped);
   if (flags.dryRun || isIdle || !session.options.json)
@@ -130,5 +130,5 @@ function report(session: Session, results: readonly AppResult[]): void {
   if (lines.length > 0)
     throw new CliError(results.some(isDone) ? exitCodes.partial : exitCodes.failed, summary, { lines });
   session.info(summary);
-  if (results.some(({ state }) => state === 'holding')) session.suggest('shoal rollout continue GROUP/APP');
+  if (results.some(({ state }) => state === 'holding')) session.suggest('shoal rollout continue STACK/APP');
 }

@@ -55,14 +55,14 @@ export function withSpecFlags(
     .addOption(
       option(
         '-m, --memory <size>',
-        "Memory limit, such as 256m or 1.5g, or 'none' (default: the group's default, or no limit)",
+        "Memory limit, such as 256m or 1.5g, or 'none' (default: the stack's default, or no limit)",
         parseMemoryOrNone,
       ),
     )
     .addOption(
       option(
         '--memory-reservation <size>',
-        "Memory to reserve on the host, or 'none' (default: --memory, or the default of the group or mesh)",
+        "Memory to reserve on the host, or 'none' (default: --memory, or the default of the stack or mesh)",
         parseMemoryOrNone,
       ),
     )
@@ -82,7 +82,7 @@ export function withSpecFlags(
     .addOption(
       repeatable(
         '--network <name>',
-        "Join a network instead of the group's 'default', or use the mode 'host' or 'none'",
+        "Join a network instead of the stack's 'default', or use the mode 'host' or 'none'",
       ),
     )
     .addOption(repeatable('--network-alias <name>', 'Add a DNS name for the app on all its networks'))
@@ -140,7 +140,7 @@ export function withSpecFlags(
     .addOption(
       repeatable(
         '--affinity <rule>',
-        'Prefer hosts with or without an app (with=APP, apart=GROUP/APP; add ! to require it), or its zone (near=APP)',
+        'Prefer hosts with or without an app (with=APP, apart=STACK/APP; add ! to require it), or its zone (near=APP)',
         parseAffinity,
       ),
     )
@@ -244,7 +244,7 @@ export async function readVersionSource(
   if (spec.image === undefined) {
     throw usageError(
       '--image is required',
-      `add --image, or start from an existing version: shoal deploy ${app.group}/${app.app} --from latest ...`,
+      `add --image, or start from an existing version: shoal deploy ${app.stack}/${app.app} --from latest ...`,
     );
   }
   const kept = earlier !== undefined && source.image === undefined ? { keepImageOf: String(earlier.number) } : {};
@@ -280,11 +280,11 @@ const readSmallFile =
     readFileOrDirectory(resolve(directory, path));
 
 /** Fetches a version of an app by its number, or the latest version if `number` is empty. */
-export async function findVersion(api: Api, { group, app }: AppName, number: string): Promise<Version> {
-  if (number !== '') return api.call('getVersion', { params: { group, app, number: parseVersion(number) } });
-  const [latest] = (await api.list('listVersions', { params: { group, app } })).sort((a, b) => b.number - a.number);
+export async function findVersion(api: Api, { stack, app }: AppName, number: string): Promise<Version> {
+  if (number !== '') return api.call('getVersion', { params: { stack, app, number: parseVersion(number) } });
+  const [latest] = (await api.list('listVersions', { params: { stack, app } })).sort((a, b) => b.number - a.number);
   if (latest === undefined)
-    throw usageError(`${group}/${app} has no versions yet`, `shoal deploy ${group}/${app} --image IMAGE`);
+    throw usageError(`${stack}/${app} has no versions yet`, `shoal deploy ${stack}/${app} --image IMAGE`);
   return latest;
 }
 

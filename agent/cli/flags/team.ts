@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 
-/** The commands that can create a group, cluster or network. */
+/** The commands that can create a stack, cluster or network. */
 const acquiringCommands = new Set([
   'deploy',
   'up',
   'build dir',
   'run',
   'stack deploy',
-  'app group create',
+  'app stack create',
   'host cluster create',
   'network create',
   'volume create',
@@ -18,7 +18,7 @@ export function addTeamFlags(parent: Command, prefix = ''): void {
   for (const command of parent.commands) {
     const path = `${prefix}${command.name()}`;
     if (acquiringCommands.has(path))
-      command.option('--team <name>', 'Team that owns a new group, cluster or network (default: your only team)');
+      command.option('--team <name>', 'Team that owns a new stack, cluster or network (default: your only team)');
     addTeamFlags(command, `${path} `);
   }
 }

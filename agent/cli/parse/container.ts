@@ -88,7 +88,7 @@ export function parseAffinity(text: string): Affinity {
   const affinity = readAffinity(text);
   if (affinity !== undefined) return affinity;
   throw usageError(
-    `invalid affinity '${text}': expected with=APP or apart=GROUP/APP, optionally followed by !, or near=APP`,
+    `invalid affinity '${text}': expected with=APP or apart=STACK/APP, optionally followed by !, or near=APP`,
   );
 }
 

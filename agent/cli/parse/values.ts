@@ -125,25 +125,25 @@ export function parseAppName(text: string, what: string): string {
 }
 
 export interface AppName {
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
 }
 
-/** An argument is not of the form `GROUP/APP`. */
+/** An argument is not of the form `STACK/APP`. */
 export class InvalidAppError extends CliError {}
 
-/** Parses `GROUP/APP`. */
+/** Parses `STACK/APP`. */
 export function parseApp(text: string): AppName {
-  const [group, app, ...rest] = text.split('/');
-  if (group === undefined || app === undefined || rest.length > 0) {
-    throw new InvalidAppError(exitCodes.usage, `invalid app '${text}': expected GROUP/APP, such as shop/web`);
+  const [stack, app, ...rest] = text.split('/');
+  if (stack === undefined || app === undefined || rest.length > 0) {
+    throw new InvalidAppError(exitCodes.usage, `invalid app '${text}': expected STACK/APP, such as shop/web`);
   }
-  return { group: parseName(group, 'group'), app: parseAppName(app, 'app') };
+  return { stack: parseName(stack, 'stack'), app: parseAppName(app, 'app') };
 }
 
-export function parseDatabase(text: string): { readonly group: string; readonly database: string } {
-  const [group = '', database, ...rest] = text.split('/');
+export function parseDatabase(text: string): { readonly stack: string; readonly database: string } {
+  const [stack = '', database, ...rest] = text.split('/');
   if (database === undefined || rest.length > 0)
-    throw usageError(`invalid database '${text}': expected GROUP/NAME, such as shop/db`);
-  return { group: parseName(group, 'group'), database: parseName(database, 'database') };
+    throw usageError(`invalid database '${text}': expected STACK/NAME, such as shop/db`);
+  return { stack: parseName(stack, 'stack'), database: parseName(database, 'database') };
 }

@@ -4,12 +4,12 @@ import { parseNfsShare } from '../../../protocol/volume-mounts.ts';
 import { usageError } from '../cli-error.ts';
 import { parseName } from './values.ts';
 
-/** Parses `GROUP/VOLUME`. */
-export function parseVolumeName(text: string): { readonly group: string; readonly volume: string } {
-  const [group = '', volume = '', ...rest] = text.split('/');
+/** Parses `STACK/VOLUME`. */
+export function parseVolumeName(text: string): { readonly stack: string; readonly volume: string } {
+  const [stack = '', volume = '', ...rest] = text.split('/');
   if (!isVolumeName(volume) || rest.length > 0)
-    throw usageError(`invalid volume '${text}': expected GROUP/VOLUME, such as shop/data`);
-  return { group: parseName(group, 'group'), volume };
+    throw usageError(`invalid volume '${text}': expected STACK/VOLUME, such as shop/data`);
+  return { stack: parseName(stack, 'stack'), volume };
 }
 
 /** Parses `SERVER:/PATH`. */

@@ -27,11 +27,11 @@ export const optionsOf = (flags: ApplyFlags) => ({
 export const requestPlan = async (
   session: Session,
   flags: ApplyFlags,
-  group: string,
+  stack: string,
   content: Content,
 ): Promise<StackPlan> =>
   (await session.api()).call('planStack', {
-    params: { group },
+    params: { stack },
     body: { ...optionsOf(flags), ...content },
     isSafeToRetry: true,
   });
@@ -40,11 +40,11 @@ export const requestPlan = async (
 export async function applyRequest(
   session: Session,
   flags: ApplyFlags,
-  group: string,
+  stack: string,
   content: Content,
 ): Promise<void> {
-  const plan = await requestPlan(session, flags, group, content);
-  await applyPlan(session, flags, group, plan, (send) =>
+  const plan = await requestPlan(session, flags, stack, content);
+  await applyPlan(session, flags, stack, plan, (send) =>
     send({ ...content, ...(plan.promotion && { promote: plan.promotion }) }),
   );
 }
@@ -57,7 +57,7 @@ export async function applyRequest(
 export async function applyPlan(
   session: Session,
   flags: ApplyFlags,
-  group: string,
+  stack: string,
   plan: StackPlan,
   deploy: (send: (content: Content) => Promise<ApiResult>) => Promise<ApiResult>,
 ): Promise<void> {
@@ -71,31 +71,31 @@ export async function applyPlan(
   // With --detach, stdout has only the operation.
   if (flags.detach) printPlanAside(session, plan);
   else printPlan(session, plan);
-  const acceptedRisks = await confirmPlan(session, flags, group, plan);
+  const acceptedRisks = await confirmPlan(session, flags, stack, plan);
   const api = await session.api();
   const response = await deploy((content) =>
-    api.send('deployStack', { params: { group }, body: { ...optionsOf(flags), ...content, acceptedRisks } }),
+    api.send('deployStack', { params: { stack }, body: { ...optionsOf(flags), ...content, acceptedRisks } }),
   );
-  await followOperation(session, flags, response, `stack ${group} deployed`, {
+  await followOperation(session, flags, response, `stack ${stack} deployed`, {
     extra: flags.detach ? { plan } : undefined,
   });
-  if (!flags.detach && !session.options.quiet) await printUrls(session, flags, group);
+  if (!flags.detach && !session.options.quiet) await printUrls(session, flags, stack);
 }
 
-export async function printUrls(session: Session, flags: VerboseFlag, group: string): Promise<void> {
-  const [api, params] = [await session.api(), { group }];
-  const stack = await api.call('getStack', { params });
-  if (session.options.json) return session.jsonLine(stack);
+export async function printUrls(session: Session, flags: VerboseFlag, stack: string): Promise<void> {
+  const [api, params] = [await session.api(), { stack }];
+  const found = await api.call('getStack', { params });
+  if (session.options.json) return session.jsonLine(found);
   const routes = await listWithPorts(api, params);
   await waitForIngress(session, routes);
   const routesOf = ({ name }: { readonly name: string }) => routes.filter(({ app }) => app === name);
-  warnOfClosedPorts(session, stack.services.flatMap(routesOf));
-  noteCertificates(session, stack.services.flatMap(routesOf));
-  const services = stack.services
+  warnOfClosedPorts(session, found.services.flatMap(routesOf));
+  noteCertificates(session, found.services.flatMap(routesOf));
+  const services = found.services
     .toSorted((a, b) => Number(routesOf(b).some(({ host }) => host)) - Number(routesOf(a).some(({ host }) => host)))
     .map((service) =>
       routesOf(service).length === 0 ? service : { ...service, urls: deployUrls(routesOf(service), flags) },
     );
-  session.lines(stackUrlLines({ ...stack, services }, session.paint));
-  if (stack.expiresAt !== undefined) session.info(`the stack will be removed at ${stack.expiresAt}`);
+  session.lines(stackUrlLines({ ...found, services }, session.paint));
+  if (found.expiresAt !== undefined) session.info(`the stack will be removed at ${found.expiresAt}`);
 }

@@ -83,11 +83,11 @@ function localOnlySetting(build: Build): string | undefined {
   return Object.entries(settings).find(([, value]) => value)?.[0];
 }
 
-async function buildOnMesh(session: Session, group: string, build: Build, { buildMemory }: StackDeployFlags) {
+async function buildOnMesh(session: Session, stack: string, build: Build, { buildMemory }: StackDeployFlags) {
   const { context, dockerfile, dockerfileInline, target, args } = build;
   session.info(`building ${build.service}`);
   const queued = await uploadBuild(session, {
-    group,
+    stack,
     directory: context,
     dockerfileInline,
     recipe: { type: 'dockerfile', args, ...(dockerfile && { dockerfile }), ...(target && { target }) },
@@ -101,9 +101,9 @@ async function buildOnMesh(session: Session, group: string, build: Build, { buil
 
 /** Finds a deployed build with the same inputs. Even a cached build can get a new digest, which would restart the service. */
 async function findDeployedEquivalent(session: Session, built: MeshBuild): Promise<MeshBuild | undefined> {
-  const { group, repository } = built;
+  const { stack, repository } = built;
   const api = await session.api();
-  const services = (await api.find('getStack', { params: { group } })).item?.services ?? [];
+  const services = (await api.find('getStack', { params: { stack } })).item?.services ?? [];
   const deployed = services.map(({ image }) => image).filter((image) => image.startsWith(`${repository}@`));
   if (deployed.length === 0) return undefined;
   const inputsOf = ({ source, recipe, result }: MeshBuild) => [
@@ -111,7 +111,7 @@ async function findDeployedEquivalent(session: Session, built: MeshBuild): Promi
     recipe,
     result?.baseImages,
   ];
-  return (await api.list('listBuilds', { query: { group, repository } })).find(
+  return (await api.list('listBuilds', { query: { stack, repository } })).find(
     (each) =>
       deployed.includes(`${repository}@${each.result?.digest}`) && isDeepStrictEqual(inputsOf(each), inputsOf(built)),
   );

@@ -37,7 +37,7 @@ export async function deployGit(
   const isDeployed = await deployHead(session, flags, name, body, before);
   if (!isDeployed || (flags.git === undefined && before?.pushes.length)) return;
   const api = await session.api();
-  const params = { group: name };
+  const params = { stack: name };
   const [{ settings }, webhook] = await Promise.all([
     api.call('getGitStack', { params }),
     api.call('getStackWebhook', { params }),
@@ -55,7 +55,7 @@ export async function deployHead(
   before?: GitStack,
 ): Promise<boolean> {
   const api = await session.api();
-  const request = { params: { group: name }, body, isSafeToRetry: true, isTransfer: true };
+  const request = { params: { stack: name }, body, isSafeToRetry: true, isTransfer: true };
   const planned = await api.call('planGitStack', request).catch((error: unknown) => {
     if (!(error instanceof ApiError) || error.problem.codedDetail?.code !== 'build-source.denied') throw error;
     throw new ApiError(
@@ -143,7 +143,7 @@ async function generateKey(
       'run the command without --dry-run to get the key',
     );
   const saved = await (await session.api()).call('connectStack', {
-    params: { group: name },
+    params: { stack: name },
     body: { ...body, deploy: false },
   });
   session.info('add this read-only deploy key to the git repository:');

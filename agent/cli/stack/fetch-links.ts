@@ -2,10 +2,10 @@ import type { DatabaseLink } from '../../../protocol/schemas/data/database-link.
 import { ApiError } from '../cli-error.ts';
 import type { Session } from '../session.ts';
 
-/** Returns the links of a stack and its services. It has none if its group is new, or if the agent is too old to know the route. */
-export async function fetchLinks(session: Session, group: string): Promise<readonly DatabaseLink[]> {
+/** Returns the links of a stack and its services. It has none if its stack is new, or if the agent is too old to know the route. */
+export async function fetchLinks(session: Session, stack: string): Promise<readonly DatabaseLink[]> {
   try {
-    return await (await session.api()).list('listDatabaseLinks', { query: { group } });
+    return await (await session.api()).list('listDatabaseLinks', { query: { stack } });
   } catch (error) {
     if (error instanceof ApiError && error.problem.status === 404) return [];
     throw error;

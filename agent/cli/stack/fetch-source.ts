@@ -7,18 +7,18 @@ import type { Session } from '../session.ts';
 
 export const fetchSource = async (
   session: Session,
-  group: string,
+  stack: string,
   { withValues }: ValuesFlag = {},
 ): Promise<StackExport> =>
-  (await session.api()).call(withValues ? 'getStackValues' : 'getStackSource', { params: { group } });
+  (await session.api()).call(withValues ? 'getStackValues' : 'getStackSource', { params: { stack } });
 
 /** Returns a stack's source, if it has one. An agent of 0.2.0 does not know the route, and takes only documents. */
 export async function findSource(
   session: Session,
-  group: string,
+  stack: string,
 ): Promise<{ stored?: StackExport; isSupported: boolean }> {
   try {
-    return { stored: await fetchSource(session, group), isSupported: true };
+    return { stored: await fetchSource(session, stack), isSupported: true };
   } catch (error) {
     if (!(error instanceof ApiError) || error.problem.status !== 404) throw error;
     return { isSupported: ['stacks.not-found', 'access.not-found'].includes(error.problem.codedDetail?.code ?? '') };

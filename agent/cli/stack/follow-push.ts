@@ -82,10 +82,10 @@ async function watchPush(
 }
 
 /** Ends if the member does not know the push, which happens for a moment after a failover. */
-async function* pollPush(session: Session, group: string, id: string): AsyncGenerator<Push> {
+async function* pollPush(session: Session, stack: string, id: string): AsyncGenerator<Push> {
   const api = await session.api();
   for (;;) {
-    const push = (await api.call('getGitStack', { params: { group } })).pushes.find((each) => each.id === id);
+    const push = (await api.call('getGitStack', { params: { stack } })).pushes.find((each) => each.id === id);
     if (push === undefined) return;
     yield push;
     await sleep(POLL_MS, undefined, { signal: session.signal });
@@ -102,7 +102,7 @@ function printUpdate(session: Session, push: Push, last: Push | undefined): void
 /** Prints a build's log under the name of its service. Only the push decides the exit code, so a lost log is a warning. */
 async function printLog(
   session: Session,
-  group: string,
+  stack: string,
   { buildId: id, services: [service = ''] }: Push['builds'][number],
 ): Promise<void> {
   if (session.options.json || session.options.quiet) return;
@@ -110,14 +110,14 @@ async function printLog(
   const prefix = session.paint('dim', `${printableLine(service)} |`);
   try {
     // The push can reach this member before its build.
-    while ((await api.find('getBuild', { params: { group, build: id } })).item === undefined)
+    while ((await api.find('getBuild', { params: { stack, build: id } })).item === undefined)
       await sleep(POLL_MS, undefined, { signal: session.signal });
-    for await (const line of buildLogLines(session, { group, id }, true))
+    for await (const line of buildLogLines(session, { stack, id }, true))
       session.info(`${prefix} ${printableLog(line, false)}`);
   } catch {
     if (!session.signal.aborted)
       session.info(
-        printableLine(`warning: lost the build log of ${service}; to read it: shoal build logs ${group} ${id}`),
+        printableLine(`warning: lost the build log of ${service}; to read it: shoal build logs ${stack} ${id}`),
       );
   }
 }
@@ -131,7 +131,7 @@ export async function confirmPush(
   shown: GitStackPlan,
 ): Promise<Push> {
   const api = await session.api();
-  const request = { params: { group: name, push: push.id }, isTransfer: true };
+  const request = { params: { stack: name, push: push.id }, isTransfer: true };
   const { plan, planDigest = '' } =
     shown.planDigest === push.planDigest ? shown : await api.call('getPushPlan', request);
   if (planDigest !== shown.planDigest) printPlanAside(session, plan);

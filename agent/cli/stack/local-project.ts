@@ -144,7 +144,7 @@ export async function loadLocalProject(
   const place = locate(flags, stack, paths);
   const { root } = place;
   const stored = needsValues(session, stack)
-    ? await (await session.api()).call('getStackValues', { params: { group: name } })
+    ? await (await session.api()).call('getStackValues', { params: { stack: name } })
     : stack.stored;
   const envFiles = place.envFiles ? [] : (stored?.envFiles ?? []);
   if (envFiles.length > 0)

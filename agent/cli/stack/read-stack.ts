@@ -25,7 +25,7 @@ export function findProject(given: string | undefined, flags: ComposeFlags, env:
 }
 
 /** Loads and maps Compose files. `document` is absent if a notice is an error. */
-export function readStack(given: string | undefined, flags: ComposeFlags, env: Io['env']) {
+export function readSavedStack(given: string | undefined, flags: ComposeFlags, env: Io['env']) {
   const { name, project, notices } = findProject(given, flags, env);
   if (project === undefined || name === undefined) return { notices };
   const mapped = mapProject(project, { stack: name, files: diskFiles, routes: [...(flags.route ?? [])] });

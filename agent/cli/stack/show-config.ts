@@ -10,7 +10,7 @@ import { printable } from '../view/format.ts';
 import { stringify } from '../yaml.ts';
 import { chooseTemplate } from './fetch-template.ts';
 import { printNotices } from './print-notices.ts';
-import { readStack } from './read-stack.ts';
+import { readSavedStack } from './read-stack.ts';
 
 /** This is not valid base64, so the API refuses a document that contains it. */
 const MASK = '(hidden; use --show-secrets)';
@@ -25,7 +25,7 @@ async function readTemplate(session: Session, flags: ConfigFlags, template: stri
 export async function showConfig(session: Session, flags: ConfigFlags, given: string | undefined): Promise<void> {
   const local = flags.template
     ? await readTemplate(session, flags, flags.template, given)
-    : readStack(given, flags, session.io.env);
+    : readSavedStack(given, flags, session.io.env);
   const { name, notices } = local;
   const { model, document } = flags.showSecrets ? local : withoutPasswords(local);
   if (document === undefined) session.exitCode = exitCodes.usage;

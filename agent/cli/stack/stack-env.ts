@@ -95,7 +95,7 @@ export async function changeVariables(
   settings: StackSettings,
 ): Promise<void> {
   if (flags.deploy) return deployVariables(session, flags, stack, settings);
-  await (await session.api()).call('saveStackSettings', { params: { group: stack }, body: settings });
+  await (await session.api()).call('saveStackSettings', { params: { stack }, body: settings });
   if (session.options.json) session.json(await fetchSource(session, stack));
   session.info(`saved; the next deploy of stack ${stack} applies the change`);
 }
@@ -104,14 +104,14 @@ export async function changeVariables(
 async function deployVariables(
   session: Session,
   flags: EnvFlags,
-  group: string,
+  stack: string,
   compose: StackSettings,
 ): Promise<void> {
-  const { item: stack } = await (await session.api()).find('getStack', { params: { group } });
+  const { item: found } = await (await session.api()).find('getStack', { params: { stack } });
   const push = async (keepCommit: boolean) =>
-    void (await deployHead(session, flags, group, { ...withoutUndefined(optionsOf(flags)), ...compose, keepCommit }));
-  if (stack && headAwaitsVariables(stack, compose)) return push(false);
-  const plan = await requestPlan(session, flags, group, { compose });
-  if (stack?.git && plan.builds?.length) return push(true);
-  await applyPlan(session, flags, group, plan, (send) => send({ compose }));
+    void (await deployHead(session, flags, stack, { ...withoutUndefined(optionsOf(flags)), ...compose, keepCommit }));
+  if (found && headAwaitsVariables(found, compose)) return push(false);
+  const plan = await requestPlan(session, flags, stack, { compose });
+  if (found?.git && plan.builds?.length) return push(true);
+  await applyPlan(session, flags, stack, plan, (send) => send({ compose }));
 }

@@ -65,7 +65,7 @@ export async function withSeeds<T>(
   deploy: (document: StackDocument) => Promise<T>,
 ): Promise<T> {
   const document = structuredClone(stack.document);
-  const group = stack.name;
+  const stackName = stack.name;
   const imported: string[] = [];
   let isSent = false;
   try {
@@ -73,7 +73,7 @@ export async function withSeeds<T>(
       const { name, source, seed = source && { directory: source.path } } = volume;
       if (seed === undefined || !seeds.includes(name)) continue;
       const snapshot = await importDirectory(session, resolve(stack.directory, seed.directory), {
-        group,
+        stack: stackName,
         volume: name,
       });
       volume.seed = { ...seed, snapshot };
@@ -85,7 +85,9 @@ export async function withSeeds<T>(
     // A deploy whose outcome is unknown may be running, and then needs its snapshots.
     if (isSent && !(error instanceof ApiError && error.problem.status < 500)) throw error;
     const api = await session.api();
-    await Promise.allSettled(imported.map((snapshot) => api.call('deleteSnapshot', { params: { group, snapshot } })));
+    await Promise.allSettled(
+      imported.map((snapshot) => api.call('deleteSnapshot', { params: { stack: stackName, snapshot } })),
+    );
     throw error;
   }
 }
@@ -93,7 +95,7 @@ export async function withSeeds<T>(
 async function importDirectory(
   session: Session,
   directory: string,
-  params: { readonly group: string; readonly volume: string },
+  params: { readonly stack: string; readonly volume: string },
 ): Promise<string> {
   session.info(printableLine(`copying ${directory} to volume ${params.volume}`));
   // An upload may be retried, and must not begin if a file cannot be read.

@@ -25,10 +25,10 @@ export function backupStepText({ kind, phase, done, total, active }: BackupOpera
 }
 
 /** Names data that backups leave out, and why. */
-export const leftOutText = ({ reason, group, name }: LeftOut): string =>
+export const leftOutText = ({ reason, stack, name }: LeftOut): string =>
   ({
-    'opted-out': `volume ${group}/${name} (opted out)`,
-    nfs: `volume ${group}/${name} (NFS)`,
-    plugin: `volume ${group}/${name} (plugin)`,
-    'host-path': `host path ${name} of ${group} (to include it: shoal backup schedule --host-path ${name.startsWith('/') ? 'HOST:' : ''}${name})`,
+    'opted-out': `volume ${stack}/${name} (opted out)`,
+    nfs: `volume ${stack}/${name} (NFS)`,
+    plugin: `volume ${stack}/${name} (plugin)`,
+    'host-path': `host path ${name} of ${stack} (to include it: shoal backup schedule --host-path ${name.startsWith('/') ? 'HOST:' : ''}${name})`,
   })[reason];

@@ -62,7 +62,7 @@ export function buildLines(build: Build, nowMs: number, paint: Paint): string[] 
 
 /** Formats a definition, with the settings that differ from the defaults. */
 export function definitionLines(definition: BuildDefinition, paint: Paint): string[] {
-  const { group, name, revision, spec, updatedAt, updatedBy } = definition;
+  const { stack, name, revision, spec, updatedAt, updatedBy } = definition;
   const settings = Object.entries(settingsOf(spec)).flatMap(([setting, value]) => {
     const lines = typeof value === 'boolean' ? [value ? 'yes' : ''] : [value].flat().join('\n').trim().split('\n');
     return lines.map(
@@ -71,7 +71,7 @@ export function definitionLines(definition: BuildDefinition, paint: Paint): stri
   });
   return fieldLines(
     [
-      ['definition', `${group}/${name}`],
+      ['definition', `${stack}/${name}`],
       ['revision', revision],
       ...settings,
       ['deploy key', deployKeyOf(definition)],

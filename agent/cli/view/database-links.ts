@@ -1,7 +1,7 @@
 import type { DatabaseLink } from '../../../protocol/schemas/data/database-link.ts';
 
-const databaseOf = ({ database }: DatabaseLink): string => `${database.group}/${database.name}`;
-const targetOf = ({ group, app }: DatabaseLink): string => (app ? `${group}/${app}` : group);
+const databaseOf = ({ database }: DatabaseLink): string => `${database.stack}/${database.name}`;
+const targetOf = ({ stack, app }: DatabaseLink): string => (app ? `${stack}/${app}` : stack);
 
 /** Lists the databases of a stack's links in one line. */
 export const linkedDatabasesOf = (links: readonly DatabaseLink[]): string =>

@@ -4,8 +4,8 @@ import { formatBytes } from './format.ts';
 /** Without a terminal, a load prints a line for each step of this size. */
 const PROGRESS_STEP_BYTES = 64 * 2 ** 20;
 
-export function databaseOperationTitle({ kind, group, database, to }: DatabaseOperation): string {
-  const name = `${group}/${database}`;
+export function databaseOperationTitle({ kind, stack, database, to }: DatabaseOperation): string {
+  const name = `${stack}/${database}`;
   if (kind === 'database-upgrade') return `upgrade database ${name} to ${to?.image}`;
   return kind === 'database-import' ? `import into database ${name}` : `remove database ${name}`;
 }

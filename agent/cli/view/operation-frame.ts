@@ -82,7 +82,7 @@ export function operationTitle(operation: Operation): string {
   if (isImageOperation(operation)) return imageOperationTitle(operation);
   if (isMoveOperation(operation)) return moveOperationTitle(operation);
   if (isVolumeOperation(operation)) return volumeOperationTitle(operation);
-  if (isStackDataOperation(operation)) return `${operation.kind.replace('-', ' ')} ${operation.group}`;
+  if (isStackDataOperation(operation)) return `${operation.kind.replace('-', ' ')} ${operation.stack}`;
   if (isBackupOperation(operation)) return backupOperationTitle(operation);
   if (isDatabaseOperation(operation)) return databaseOperationTitle(operation);
   if (isStackOperation(operation)) return stackOperationTitle(operation);
@@ -94,7 +94,7 @@ export function operationTitle(operation: Operation): string {
   // Only operations on global apps have `skipped`.
   const replicas = operation.skipped === undefined ? counted : ', one replica per host';
   const cluster = operation.cluster === undefined ? '' : ` in ${operation.cluster}`;
-  return `${operation.kind} ${operation.group}/${operation.app}${version}${replicas}${cluster}`;
+  return `${operation.kind} ${operation.stack}/${operation.app}${version}${replicas}${cluster}`;
 }
 
 /** Renders one frame of an operation's live view: a title, one line per replica or host, and a summary. */
@@ -198,10 +198,10 @@ function noteLines(operation: OperationWithSteps, paint: Paint): string[] {
 }
 
 /** Describes a rollout's progress and what it is waiting for. */
-export function rolloutLines({ rollout, replicas, group, app }: AppOperation): string[] {
+export function rolloutLines({ rollout, replicas, stack, app }: AppOperation): string[] {
   if (rollout === undefined) return [];
   const { phase, open, proven, from, to, paused, stopFirst, reverting } = rollout;
-  const name = `${group}/${app}`;
+  const name = `${stack}/${app}`;
   return [
     `${phase}: v${from.version} -> v${to}, ${open} of ${replicas ?? open} replicas updated or updating, ${proven} healthy`,
     ...(stopFirst === undefined ? [] : [`old containers stop first: ${printableLine(stopFirst)}`]),

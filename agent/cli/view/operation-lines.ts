@@ -61,14 +61,14 @@ function linesOf(operation: Operation): { readonly of: string; readonly state: s
     }));
   if (isStackOperation(operation)) {
     const active = operation.services.filter(({ state, detail }) => state !== 'waiting' || detail !== undefined);
-    const { id, group, activity: { detail, codedDetail } = {} } = operation;
+    const { id, stack, activity: { detail, codedDetail } = {} } = operation;
     const steps = active.map((service) => {
-      const text = `${group}/${service.name} ${serviceProgress(service)}`;
+      const text = `${stack}/${service.name} ${serviceProgress(service)}`;
       return { of: service.name, state: text, text };
     });
     // The size in an activity changes every few seconds.
     return detail
-      ? [{ of: id, state: codedDetail?.code ?? detail, text: `${group} ${printableLine(detail)}` }, ...steps]
+      ? [{ of: id, state: codedDetail?.code ?? detail, text: `${stack} ${printableLine(detail)}` }, ...steps]
       : steps;
   }
   if (isImageOperation(operation)) {
@@ -107,5 +107,5 @@ function stepText(operation: AppOperation, step: OperationStep): string {
   const pulled = step.step === 'pulling' && step.pull !== undefined ? ` ${amount(step.pull)}${sources(step.pull)}` : '';
   // The operation's error reports why a replica failed.
   const detail = step.detail === undefined || step.step === 'failed' ? '' : `: ${printableLine(step.detail)}`;
-  return `${operation.group}/${operation.app}/${step.replica}${place} ${step.step}${pulled}${detail}`;
+  return `${operation.stack}/${operation.app}/${step.replica}${place} ${step.step}${pulled}${detail}`;
 }

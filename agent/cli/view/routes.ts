@@ -26,7 +26,7 @@ function endpointsText({ endpoints }: Route): string {
 
 export const routeColumns: readonly Column<Route>[] = [
   { title: 'ID', cell: ({ id }) => id },
-  { title: 'APP', cell: ({ group, app }) => `${group}/${app}` },
+  { title: 'APP', cell: ({ stack, app }) => `${stack}/${app}` },
   { title: 'ROUTE', cell: routeText },
   { title: 'URL', cell: ({ urls }) => urls[0] },
   { title: 'STATE', cell: ({ state, problem }) => (problem ? 'degraded' : state), isState: true },
@@ -119,7 +119,7 @@ export function routeLines(route: Route, paint: Paint): string[] {
   const times = stats?.latencyMs;
   const fields = [
     ['id', route.id],
-    ['app', `${route.group}/${route.app}`],
+    ['app', `${route.stack}/${route.app}`],
     ['route', routeText(route)],
     ['state', route.state],
     ['conflict', route.detail],

@@ -25,8 +25,8 @@ const VERBS: Readonly<Record<Service['change'], readonly [running: string, done:
 };
 
 /** Returns a title such as `deploy stack shop`. */
-export const stackOperationTitle = ({ kind, group }: StackOperation): string =>
-  kind === 'stack-fork' ? `create fork ${group}` : `${kind.replace('stack-', '')} stack ${group}`;
+export const stackOperationTitle = ({ kind, stack }: StackOperation): string =>
+  kind === 'stack-fork' ? `create fork ${stack}` : `${kind.replace('stack-', '')} stack ${stack}`;
 
 /** Returns a service's progress, such as `updating 1/3`. */
 export function serviceProgress(

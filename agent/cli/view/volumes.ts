@@ -5,8 +5,8 @@ import { formatAge, printableLine } from './format.ts';
 import { type Paint, toneOf } from './paint.ts';
 import { amount, bar, quarter } from './progress.ts';
 
-/** Returns `GROUP/NAME`. */
-export const volumeName = ({ group, name }: Volume): string => `${group}/${name}`;
+/** Returns `STACK/NAME`. */
+export const volumeName = ({ stack, name }: Volume): string => `${stack}/${name}`;
 
 export const volumeNames = (volumes: readonly Volume[]): string => volumes.map(volumeName).join(', ');
 
@@ -29,8 +29,8 @@ export const volumeProblems = (volumes: readonly Volume[]): string[] => [
   ),
 ];
 
-const subjectOf = ({ group, volumes, hostName, toHostName = hostName }: VolumeOperation): string =>
-  `${volumes.map((name) => `${group}/${name}`).join(', ')} ${toHostName === hostName ? `on ${hostName}` : `from ${hostName} to ${toHostName}`}`;
+const subjectOf = ({ stack, volumes, hostName, toHostName = hostName }: VolumeOperation): string =>
+  `${volumes.map((name) => `${stack}/${name}`).join(', ')} ${toHostName === hostName ? `on ${hostName}` : `from ${hostName} to ${toHostName}`}`;
 
 /** Returns a title such as `move volume shop/data from h1 to h2`. */
 export const volumeOperationTitle = (operation: VolumeOperation): string =>

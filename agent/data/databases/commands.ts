@@ -3,31 +3,31 @@ import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
-import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { cancelOperation, createDatabase, deleteDatabase, replaceData } from './core/databases.ts';
 
 interface OnDatabase {
-  readonly group: string;
+  readonly stack: string;
   readonly database: string;
 }
 
 const onDatabase = {
-  resource: ({ group }: OnDatabase): Resource => ({ type: 'group', group }),
-  stewardKey: ({ group }: OnDatabase) => stewardKeyOf(group),
-  references: ({ group, database }: OnDatabase) => [
-    groupRecords.key(group),
-    databaseRecords.key(group, database),
-    appRecords.key(group, database),
+  resource: ({ stack }: OnDatabase): Resource => ({ type: 'stack', stack }),
+  stewardKey: ({ stack }: OnDatabase) => stewardKeyOf(stack),
+  references: ({ stack, database }: OnDatabase) => [
+    stackRecords.key(stack),
+    databaseRecords.key(stack, database),
+    appRecords.key(stack, database),
   ],
 };
 
 const eventOf =
   (kind: string, code: `databases.event-${'create' | 'delete' | 'import' | 'upgrade' | 'cancel'}`) =>
-  ({ group, database }: OnDatabase) => ({
+  ({ stack, database }: OnDatabase) => ({
     kind,
-    message: msg(code, { database: `${group}/${database}` }),
-    group,
+    message: msg(code, { database: `${stack}/${database}` }),
+    stack,
     app: database,
   });
 

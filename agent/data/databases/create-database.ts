@@ -35,7 +35,7 @@ export function requestedImage(engine: DatabaseEngine, { version, image }: Datab
 /** Stores a database and its password, and deploys its app. */
 export async function createDatabase(
   deps: DatabasesDeps,
-  group: string,
+  stack: string,
   request: DatabaseRequest,
   context: CommandContext,
 ): Promise<CommandResult> {
@@ -50,44 +50,44 @@ export async function createDatabase(
   const password = Buffer.from(randomBytes(PASSWORD_BYTES).toString('hex'));
   const command: CommandOf<'database.create'> = {
     kind: 'database.create',
-    group,
+    stack,
     database: name,
     engine,
-    image: requestedImage(engine, request) ?? defaultImage(deps, group, request),
+    image: requestedImage(engine, request) ?? defaultImage(deps, stack, request),
     ...(volume && { volume }),
-    encryptedPassword: secretValues.encrypt(group, passwordSecretOf(name), password),
+    encryptedPassword: secretValues.encrypt(stack, passwordSecretOf(name), password),
   };
   runner.authorize(command, actor);
-  const refused = refuseStandby(records, { group, name: volume ?? '', ...standby }, standby);
+  const refused = refuseStandby(records, { stack, name: volume ?? '', ...standby }, standby);
   if (refused !== undefined)
     throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors: refused.fieldErrors });
   const template = { ...(await specOfTemplate(engine, passwordSecretOf(name))), ...settings };
   const deployOf = (record: DatabaseRecord): CommandOf<'app.deploy'> => {
     const spec = withData(template, record, record);
-    return { kind: 'app.deploy', group, app: name, cluster, replicas: 1, spec };
+    return { kind: 'app.deploy', stack, app: name, cluster, replicas: 1, spec };
   };
   // A dry run keeps a refused request from leaving a record. If the app exists, this may be a retry, which its steward recognizes.
-  if (readApp(records, group, name) === undefined)
+  if (readApp(records, stack, name) === undefined)
     decideLocally(deps, deployOf(decideLocally(deps, command, actor).verdict.body as DatabaseRecord), actor);
-  const pin = await resolveSpec(deps.platform, command, { actor, group, signal });
+  const pin = await resolveSpec(deps.platform, command, { actor, stack, signal });
   const send = (step: Command) => {
     deps.ownCommands.add(step);
     const retry = idempotencyKey && {
       idempotencyKey: `${idempotencyKey} ${step.kind}`,
-      originalRequest: { group, request },
+      originalRequest: { stack, request },
     };
     return runner.run(step, { ...context, ...retry });
   };
   const record = (await send(command)).body as DatabaseRecord;
   if (Object.keys(standby).length > 0) {
-    const kind = readVolume(records, group, record.volume) ? 'volume.update' : 'volume.create';
-    await send({ kind, group, volume: record.volume, ...standby });
+    const kind = readVolume(records, stack, record.volume) ? 'volume.update' : 'volume.create';
+    await send({ kind, stack, volume: record.volume, ...standby });
   }
   return send({ ...deployOf(record), ...pin });
 }
 
-function defaultImage({ records }: DatabasesDeps, group: string, { name, engine, volume }: DatabaseRequest): string {
-  const before = readDatabase(records, group, name);
+function defaultImage({ records }: DatabasesDeps, stack: string, { name, engine, volume }: DatabaseRequest): string {
+  const before = readDatabase(records, stack, name);
   const kept = before && volumesOf(records, before).find((each) => each.volume === (volume ?? before.volume));
   const { repository, defaultVersion } = databaseEngines[engine];
   return kept !== undefined && before?.engine === engine ? kept.image : `${repository}:${defaultVersion}`;
@@ -105,7 +105,7 @@ async function specOfTemplate(engine: DatabaseEngine, secret: string): Promise<V
   const { project } = loadProject({ files, workingDirectory: DEFAULT_ROOT, composeFiles: [], variables });
   const mapped = project && mapProject(project, { stack: 'database', files }).document?.services[0]?.spec;
   if (mapped === undefined) throw new Error(`the template of ${engine} is not valid`);
-  // Without the networks of a stack, the app is on that of its group.
+  // Without the networks of a stack, the app is on that of its stack.
   const { networks: _networks, ...spec } = mapped;
   const { secrets = [], plain = [] } = Object.groupBy(Object.entries(spec.env ?? {}), ([, value]) =>
     value === DATABASE_PASSWORD_VARIABLE ? 'secrets' : 'plain',

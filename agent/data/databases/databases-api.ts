@@ -23,31 +23,31 @@ const GZIP_START_BYTES = 11;
 
 export function createDatabasesApi(deps: DatabasesDeps, uploads: Uploads): DatabasesApi {
   const { records, secretValues } = deps;
-  const find = (group: string, name: string): DatabaseRecord => {
-    const record = readDatabase(records, group, name);
+  const find = (stack: string, name: string): DatabaseRecord => {
+    const record = readDatabase(records, stack, name);
     if (record === undefined)
-      throw new ShoalError('not-found', msg('databases.not-found', { database: `${group}/${name}` }));
+      throw new ShoalError('not-found', msg('databases.not-found', { database: `${stack}/${name}` }));
     return record;
   };
   const databases: DatabasesApi['databases'] = {
-    list: (group) =>
+    list: (stack) =>
       records
-        .list(group === undefined ? databaseRecords.prefix() : databaseRecords.prefix(group))
+        .list(stack === undefined ? databaseRecords.prefix() : databaseRecords.prefix(stack))
         .map(({ value }) => present(deps, value)),
-    get(group, name) {
-      const record = readDatabase(records, group, name);
+    get(stack, name) {
+      const record = readDatabase(records, stack, name);
       return record && present(deps, record);
     },
     create: (...args) => createDatabase(deps, ...args),
-    async connection(group, name, signal) {
-      const record = find(group, name);
-      const [version] = (await secretValues.current(group, [record.passwordSecret], signal)).values();
+    async connection(stack, name, signal) {
+      const record = find(stack, name);
+      const [version] = (await secretValues.current(stack, [record.passwordSecret], signal)).values();
       if (version === undefined) throw new Error('a secret has no current version');
       const password = secretValues.decrypt(version).toString();
       return { url: connectionStringOf(record, password), password };
     },
-    async upgradeCommand(group, name, request, { actor, signal }) {
-      const record = find(group, name);
+    async upgradeCommand(stack, name, request, { actor, signal }) {
+      const record = find(stack, name);
       const image = requestedImage(record.engine, request);
       if (image === undefined) throw new ShoalError('invalid-request', msg('databases.version-or-image'));
       const current = present(deps, record).image;
@@ -55,15 +55,15 @@ export function createDatabasesApi(deps: DatabasesDeps, uploads: Uploads): Datab
       // The official image lacks the extensions of a variant, and Alpine's sorts text differently.
       if (request.version !== undefined && !new RegExp(`^${official}:[0-9.]+$`).test(current))
         throw new ShoalError('invalid-request', msg('databases.variant-needs-image', { image: current }));
-      const command = { kind: 'database.upgrade', group, database: name, image } as const;
+      const command = { kind: 'database.upgrade', stack, database: name, image } as const;
       // During an operation this may be a retry, which the steward recognizes.
       if (databaseOperationOf(records, record) === undefined) decideLocally(deps, command, actor);
-      return { ...command, ...(await resolveSpec(deps.platform, command, { actor, group, signal })) };
+      return { ...command, ...(await resolveSpec(deps.platform, command, { actor, stack, signal })) };
     },
-    async dump(group, name, { actor, signal }) {
-      const server = serverOf(deps, find(group, name), actor);
+    async dump(stack, name, { actor, signal }) {
+      const server = serverOf(deps, find(stack, name), actor);
       if (server === undefined)
-        throw new ShoalError('conflict', msg('databases.not-running', { database: `${group}/${name}` }));
+        throw new ShoalError('conflict', msg('databases.not-running', { database: `${stack}/${name}` }));
       // Once the response has started, it cannot carry the reason for a failure.
       const { all } = await peek(deps.tasks.dump(server, signal), GZIP_START_BYTES);
       return (async function* () {
@@ -71,16 +71,16 @@ export function createDatabasesApi(deps: DatabasesDeps, uploads: Uploads): Datab
           yield* all;
         } catch (error) {
           const message = msg('databases.event-dump-failed', {
-            database: `${group}/${name}`,
+            database: `${stack}/${name}`,
             reason: messageOfError(error),
           });
-          if (!signal.aborted) deps.events.record({ kind: 'database.dump-failed', message, group, app: name });
+          if (!signal.aborted) deps.events.record({ kind: 'database.dump-failed', message, stack, app: name });
           throw error;
         }
       })();
     },
-    async upload(group, name, id, file, signal) {
-      const operation = databaseOperationOf(records, find(group, name));
+    async upload(stack, name, id, file, signal) {
+      const operation = databaseOperationOf(records, find(stack, name));
       if (operation?.id !== id) throw new ShoalError('conflict', msg('databases.not-waiting', { id }));
       await uploads.send(operation, file, signal);
     },
@@ -91,13 +91,13 @@ export function createDatabasesApi(deps: DatabasesDeps, uploads: Uploads): Datab
 function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
   const { records } = deps;
   const { operationId: _latest, ...stored } = record;
-  const { group, name, engine } = record;
+  const { stack, name, engine } = record;
   const operationId = databaseOperationOf(records, record)?.id;
   const deployed = deployedVersionOf(records, record);
   const containerId = readyContainerOf(deps, record)?.id;
   const statusOf = (): Database['status'] => {
     if (operationId !== undefined) return 'busy';
-    if (readApp(records, group, name)?.state !== 'active') return 'removed';
+    if (readApp(records, stack, name)?.state !== 'active') return 'removed';
     if (!deployed?.deployment.replicas) return 'stopped';
     if (containerId !== undefined) return 'ready';
     return runningOperation(records, deployed.deployment) === undefined ? 'unavailable' : 'starting';
@@ -107,7 +107,7 @@ function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
     image: deployed?.version.spec.image ?? record.image,
     keptVolumes: keptVolumesOf(records, record),
     status: statusOf(),
-    host: serviceNamesOf({ group, app: name }).internal,
+    host: serviceNamesOf({ stack, app: name }).internal,
     port: databaseEngines[engine].port,
     shellCommand: shellCommandOf(engine),
     ...(operationId && { operationId }),

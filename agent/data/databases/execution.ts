@@ -46,24 +46,24 @@ export class Execution {
   /** The current record. @throws Interrupted if the operation has ended or is in another phase */
   get operation(): DatabaseOperationRecord {
     const { records } = this.deps;
-    const running = databaseOperationOf(records, readDatabase(records, this.database.group, this.database.name));
+    const running = databaseOperationOf(records, readDatabase(records, this.database.stack, this.database.name));
     if (this.signal.aborted || running?.id !== this.#started.id || running.phase !== this.#started.phase)
       throw new Interrupted();
     return running;
   }
 
-  /** A developer of the group's team, unless a mesh admin started the operation. A user who leaves must not strand a stopped database. */
+  /** A developer of the stack's team, unless a mesh admin started the operation. A user who leaves must not strand a stopped database. */
   get actor(): Actor {
-    const { actor: id, actorRole, group } = this.#started;
+    const { actor: id, actorRole, stack } = this.#started;
     if (actorRole === 'admin') return { id, role: 'admin' };
-    const team = ownerOf(this.deps.records, 'group', group);
+    const team = ownerOf(this.deps.records, 'stack', stack);
     return { id, role: 'member', teams: team === undefined ? [] : [{ team, role: 'developer' }] };
   }
 
   /** Stores the writes that `change` returns for the current record. */
   async write(change: (operation: DatabaseOperationRecord) => readonly Write[]): Promise<void> {
     try {
-      await changeOperation(this.deps, stewardKeyOf(this.database.group), () => change(this.operation));
+      await changeOperation(this.deps, stewardKeyOf(this.database.stack), () => change(this.operation));
     } catch (cause) {
       throw cause instanceof ShoalError ? new Interrupted(cause.message, { cause }) : cause;
     }

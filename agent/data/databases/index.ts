@@ -46,12 +46,12 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
 
 export type DatabasesServices = ReturnType<typeof createDatabasesModule>['services'];
 
-/** Performs operations. The key is `group/name`. A minority must not revert to the old volume while the majority switches. */
+/** Performs operations. The key is `stack/name`. A minority must not revert to the old volume while the majority switches. */
 function defineController(deps: DatabasesDeps, uploads: Uploads, work: 'removals' | 'replacements'): void {
   const { controllers, runningOperations, records } = deps;
   const isOwn = ({ kind }: DatabaseOperationRecord) => (kind === 'database-remove') === (work === 'removals');
   const keysOf = (operation: DatabaseOperationRecord) =>
-    isOwn(operation) ? [`${operation.group}/${operation.database}`] : [];
+    isOwn(operation) ? [`${operation.stack}/${operation.database}`] : [];
   controllers.define({
     name: `database-${work}`,
     watches: [runningOperations.watch(isDatabaseOperation, keysOf)],
@@ -59,10 +59,10 @@ function defineController(deps: DatabasesDeps, uploads: Uploads, work: 'removals
     stewardKey: (key) => stewardKeyOf(key.split('/')[0] ?? ''),
     requires: ['synced', work === 'removals' ? 'connected' : 'majority'],
     // A phase may take hours, which must not hold up other databases.
-    concurrency: limits.groups,
+    concurrency: limits.stacks,
     async reconcile(key, signal) {
-      const [group = '', name = ''] = key.split('/');
-      const database = readDatabase(records, group, name);
+      const [stack = '', name = ''] = key.split('/');
+      const database = readDatabase(records, stack, name);
       const operation = databaseOperationOf(records, database);
       if (database === undefined || operation === undefined || !isOwn(operation)) return;
       try {

@@ -76,13 +76,13 @@ async function enter(
 function planOf({ deps, database, operation }: Execution) {
   const { id, from, to } = operation;
   if (from === undefined || to === undefined) throw new Error(`the operation ${id} replaces no data`);
-  const app = readApp(deps.records, database.group, database.name);
+  const app = readApp(deps.records, database.stack, database.name);
   const old = app && readVersion(deps.records, app, from.appVersion);
   if (old === undefined) {
-    const names = { group: database.group, app: database.name, version: from.appVersion };
+    const names = { stack: database.stack, app: database.name, version: from.appVersion };
     throw new ShoalError('not-found', msg('apps.version-not-found', names));
   }
-  const onApp = { group: database.group, app: database.name, cluster: from.cluster };
+  const onApp = { stack: database.stack, app: database.name, cluster: from.cluster };
   return { ...helpersOf(operation), old, to, onApp, spec: withData(old.spec, database, to) };
 }
 
@@ -93,7 +93,7 @@ const pinOf = ({ resolvedImage, platforms }: Pick<Version, 'resolvedImage' | 'pl
 
 function deploy(execution: Execution, fields: Omit<CommandOf<'app.deploy'>, 'kind'>): Promise<void> {
   // A recovery, or the load of a large append-only file, may take as long as the app's own policy allows.
-  const { healthyDeadlineMs } = readApp(execution.deps.records, fields.group, execution.database.name)?.rollout ?? {};
+  const { healthyDeadlineMs } = readApp(execution.deps.records, fields.stack, execution.database.name)?.rollout ?? {};
   const rollout = healthyDeadlineMs === undefined ? {} : { rollout: { healthyDeadlineMs } };
   return execution.perform(`deploy ${fields.app}`, { kind: 'app.deploy', replicas: 1, ...rollout, ...fields });
 }
@@ -101,12 +101,12 @@ function deploy(execution: Execution, fields: Omit<CommandOf<'app.deploy'>, 'kin
 /** Starts an empty server on a new volume, while the database still serves. */
 async function prepare(execution: Execution, uploads: Uploads): Promise<void> {
   const { deps, database, operation } = execution;
-  const { group } = database;
+  const { stack } = database;
   const { target, to, onApp, spec } = planOf(execution);
-  const plannedHostId = currentCopy(deps.records, group, database.volume)?.hostId;
+  const plannedHostId = currentCopy(deps.records, stack, database.volume)?.hostId;
   await execution.perform('volume', {
     kind: 'volume.create',
-    group,
+    stack,
     volume: to.volume,
     ...(plannedHostId && { plannedHostId }),
   });
@@ -195,39 +195,39 @@ async function load(
 }
 
 async function removeHelpers(execution: Execution): Promise<void> {
-  const { group } = execution.database;
+  const { stack } = execution.database;
   for (const app of Object.values(helpersOf(execution.operation)))
-    await execution.perform(`delete ${app}`, { kind: 'app.delete', group, app });
+    await execution.perform(`delete ${app}`, { kind: 'app.delete', stack, app });
 }
 
 /** Starts the database on the new volume. An undeploy first leaves no rollout that could return to the old one by itself. */
 async function switchOver(execution: Execution): Promise<void> {
   const { deps, database } = execution;
-  const { group, volume } = database;
+  const { stack, volume } = database;
   const { old, to, onApp, spec } = planOf(execution);
   const { extraImages, extraPlatforms } = old;
   await removeHelpers(execution);
   await execution.perform('stop', { kind: 'app.undeploy', ...onApp });
-  const schedule = deps.records.get(scheduleRecords.key(group, volume));
+  const schedule = deps.records.get(scheduleRecords.key(stack, volume));
   if (schedule !== undefined) {
     const { updatedAt: _updatedAt, ...policy } = schedule;
     await execution.perform('schedule', { kind: 'snapshot.schedule', ...policy, volume: to.volume });
   }
-  const { standbyIntervalMs = 0, autoFailover = false } = readVolume(deps.records, group, volume) ?? {};
+  const { standbyIntervalMs = 0, autoFailover = false } = readVolume(deps.records, stack, volume) ?? {};
   if (standbyIntervalMs > 0) {
     const settings = { standbyIntervalMs, autoFailover: autoFailover && canFailOverAutomatically(deps.records) };
-    await execution.perform('standby', { kind: 'volume.update', group, volume: to.volume, ...settings });
+    await execution.perform('standby', { kind: 'volume.update', stack, volume: to.volume, ...settings });
   }
   const extras = { ...(extraImages && { extraImages }), ...(extraPlatforms && { extraPlatforms }) };
   await deploy(execution, { ...onApp, spec, ...pinOf(to), ...extras });
   // From here on, clients have written to the new volume, so nothing may revert.
   if (schedule !== undefined)
     await execution
-      .perform('unschedule', { kind: 'snapshot.unschedule', group, volume })
+      .perform('unschedule', { kind: 'snapshot.unschedule', stack, volume })
       .catch((error: unknown) => (error instanceof ShoalError ? undefined : Promise.reject(error)));
   if (standbyIntervalMs > 0)
     await execution
-      .perform('no-standby', { kind: 'volume.update', group, volume, standbyIntervalMs: 0 })
+      .perform('no-standby', { kind: 'volume.update', stack, volume, standbyIntervalMs: 0 })
       .catch((error: unknown) => (error instanceof ShoalError ? undefined : Promise.reject(error)));
   await end(execution, undefined, () => {
     const keptVolumes = [...keptVolumesOf(deps.records, database), { ...dataOf(database), image: old.spec.image }];
@@ -241,8 +241,8 @@ async function revert(execution: Execution): Promise<void> {
   const { id, from, to, hasSwitched, attempt = 0, problem: cause } = operation;
   if (from === undefined || to === undefined || cause === undefined)
     throw new Error(`the operation ${id} cannot revert`);
-  const { group, name } = database;
-  const onApp = { group, app: name, cluster: from.cluster };
+  const { stack, name } = database;
+  const onApp = { stack, app: name, cluster: from.cluster };
   let outcome = msg('databases.reverted');
   try {
     const resumeMs = deps.clock.monotonicMs() + Math.min(REVERT_PAUSE_MAX_MS, 5_000 * attempt);
@@ -259,7 +259,7 @@ async function revert(execution: Execution): Promise<void> {
   // Clients may have written to the new volume before its server failed.
   const isKept =
     hasSwitched === true ||
-    (await execution.perform('volume', { kind: 'volume.delete', group, volume: to.volume }).then(
+    (await execution.perform('volume', { kind: 'volume.delete', stack, volume: to.volume }).then(
       () => false,
       (error: unknown) => (error instanceof ShoalError ? true : Promise.reject(error)),
     ));
@@ -280,17 +280,17 @@ async function revert(execution: Execution): Promise<void> {
 /** Removes the app. The password and the record go last, and only with the data. */
 async function remove(execution: Execution): Promise<void> {
   const { deps, database, operation, actor } = execution;
-  const { group, name, passwordSecret: secret } = database;
+  const { stack, name, passwordSecret: secret } = database;
   const image = deployedVersionOf(deps.records, database)?.version.spec.image ?? database.image;
   if (image !== database.image) await execution.write(() => [databaseWrite({ ...database, image })]);
-  await execution.perform('app', { kind: 'app.delete', group, app: name });
-  await execution.until(() => readApp(deps.records, group, name)?.state !== 'deleting');
+  await execution.perform('app', { kind: 'app.delete', stack, app: name });
+  await execution.until(() => readApp(deps.records, stack, name)?.state !== 'deleting');
   if (operation.deletedVolumes === undefined) return end(execution, undefined);
   for (const volume of operation.deletedVolumes)
-    await execution.perform(volume, { kind: 'volume.delete', group, volume });
+    await execution.perform(volume, { kind: 'volume.delete', stack, volume });
   await end(execution, undefined, () => {
     // A password that another app uses stays as an ordinary secret.
-    const deletion = deleteSecret({ kind: 'secret.delete', group, secret }, deps.records, localContext(deps, actor));
-    return [{ key: databaseRecords.key(group, name), value: undefined }, ...(deletion.ok ? deletion.writes : [])];
+    const deletion = deleteSecret({ kind: 'secret.delete', stack, secret }, deps.records, localContext(deps, actor));
+    return [{ key: databaseRecords.key(stack, name), value: undefined }, ...(deletion.ok ? deletion.writes : [])];
   });
 }

@@ -13,7 +13,7 @@ import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { actorOf, idempotencyKeyOf } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
 import type { Routes } from '../../foundation/http/route-context.ts';
 import { flag, pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
 import { UPLOAD_TYPE, untilClosed, uploadOf } from '../../foundation/http/upload.ts';
@@ -21,41 +21,41 @@ import { runOperation } from '../../foundation/operations/run-operation.ts';
 import type { DatabasesPlatform } from './api.ts';
 
 const tags = ['databases'];
-const path = '/v1/groups/:group/databases/:database';
-const params = Type.Object({ group: Name, database: DatabaseName });
+const path = '/v1/stacks/:stack/databases/:database';
+const params = Type.Object({ stack: Name, database: DatabaseName });
 const started = responses({ 202: ref(Operation) });
 
 export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, streams }) => {
   app.get(
     '/v1/databases',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listDatabases',
         tags,
-        querystring: query({ ...pageQuery, group: Type.Optional(Name) }),
+        querystring: query({ ...pageQuery, stack: Type.Optional(Name) }),
         response: responses({ 200: pageOf(Database) }),
       },
     },
     (request) =>
       pageOfItems(
-        inReadableGroups(request, platform.databases.list(request.query.group)),
-        ({ group, name }) => `${group}/${name}`,
+        inReadableStacks(request, platform.databases.list(request.query.stack)),
+        ({ stack, name }) => `${stack}/${name}`,
         request.query,
       ),
   );
 
   app.post(
-    '/v1/groups/:group/databases',
+    '/v1/stacks/:stack/databases',
     {
-      config: requires('database.create', 'group'),
+      config: requires('database.create', 'stack'),
       schema: {
         operationId: 'createDatabase',
         description:
           'Creates an app with a volume, a health check and a generated password, and returns its deploy. ' +
           'A removed database starts again with its data and its password.',
         tags,
-        params: Type.Object({ group: Name }),
+        params: Type.Object({ stack: Name }),
         body: ref(DatabaseRequest),
         response: started,
       },
@@ -67,7 +67,7 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
         signal: untilClosed(reply),
         ...(idempotencyKey && { idempotencyKey }),
       };
-      const { operationId = '', body } = await platform.databases.create(request.params.group, request.body, context);
+      const { operationId = '', body } = await platform.databases.create(request.params.stack, request.body, context);
       return reply
         .code(202)
         .header('location', `/v1/operations/${operationId}`)
@@ -78,20 +78,20 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
   app.get(
     path,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: { operationId: 'getDatabase', tags, params, response: responses({ 200: ref(Database) }) },
     },
-    ({ params: { group, database } }) => {
-      const found = platform.databases.get(group, database);
+    ({ params: { stack, database } }) => {
+      const found = platform.databases.get(stack, database);
       if (found !== undefined) return found;
-      throw new ShoalError('not-found', msg('databases.not-found', { database: `${group}/${database}` }));
+      throw new ShoalError('not-found', msg('databases.not-found', { database: `${stack}/${database}` }));
     },
   );
 
   app.delete(
     path,
     {
-      config: requires('database.delete', 'group'),
+      config: requires('database.delete', 'stack'),
       schema: {
         operationId: 'deleteDatabase',
         description: 'Removes the app of a database. Its volumes and its password stay, unless `volumes` is set.',
@@ -112,7 +112,7 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
   app.get(
     `${path}/connection`,
     {
-      config: requires('shell.open', 'group'),
+      config: requires('shell.open', 'stack'),
       schema: {
         operationId: 'getDatabaseConnection',
         summary: "Get a database's password and connection string",
@@ -121,16 +121,16 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
         response: responses({ 200: ref(DatabaseConnection) }),
       },
     },
-    ({ params: { group, database }, signal }, reply) => {
+    ({ params: { stack, database }, signal }, reply) => {
       reply.header('cache-control', 'no-store');
-      return platform.databases.connection(group, database, signal);
+      return platform.databases.connection(stack, database, signal);
     },
   );
 
   app.get(
     `${path}/dump`,
     {
-      config: requires('shell.open', 'group'),
+      config: requires('shell.open', 'stack'),
       schema: {
         operationId: 'dumpDatabase',
         summary: 'Dump a database',
@@ -145,8 +145,8 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
       },
     },
     async (request, reply) => {
-      const { group, database } = request.params;
-      const dump = await platform.databases.dump(group, database, {
+      const { stack, database } = request.params;
+      const dump = await platform.databases.dump(stack, database, {
         actor: actorOf(request),
         signal: untilClosed(reply),
       });
@@ -157,7 +157,7 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
   app.post(
     `${path}/imports`,
     {
-      config: requires('database.import', 'group'),
+      config: requires('database.import', 'stack'),
       schema: {
         operationId: 'importDatabase',
         summary: 'Start an import',
@@ -176,7 +176,7 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
   app.post(
     `${path}/imports/:operation`,
     {
-      config: { ...requires('database.import', 'group'), isNoCommand: true, isUpload: true },
+      config: { ...requires('database.import', 'stack'), isNoCommand: true, isUpload: true },
       schema: {
         operationId: 'uploadDatabaseDump',
         summary: 'Send the dump of an import',
@@ -188,8 +188,8 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
       },
     },
     async (request, reply) => {
-      const { group, database, operation: id } = request.params;
-      await platform.databases.upload(group, database, id, uploadOf(request, reply), untilClosed(reply));
+      const { stack, database, operation: id } = request.params;
+      await platform.databases.upload(stack, database, id, uploadOf(request, reply), untilClosed(reply));
       const operation = platform.operation(id);
       if (operation === undefined) throw new ShoalError('not-found', msg('operations.not-found', { id }));
       return reply.code(202).header('location', `/v1/operations/${id}`).send(operation);
@@ -199,7 +199,7 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
   app.post(
     `${path}/upgrade`,
     {
-      config: requires('database.upgrade', 'group'),
+      config: requires('database.upgrade', 'stack'),
       schema: {
         operationId: 'upgradeDatabase',
         summary: 'Move a database to a new major version',
@@ -213,13 +213,13 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
       },
     },
     async (request, reply) => {
-      const { group, database } = request.params;
+      const { stack, database } = request.params;
       const context = { actor: actorOf(request), signal: request.signal };
       return runOperation(
         platform,
         request,
         reply,
-        await platform.databases.upgradeCommand(group, database, request.body, context),
+        await platform.databases.upgradeCommand(stack, database, request.body, context),
       );
     },
   );

@@ -3,7 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import type { DatabaseOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import { tenantOfGroup } from '../../foundation/access/core/tenants.ts';
+import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
 import { SharedPool } from '../../foundation/lib/shared-pool.ts';
 import { type Bytes, exchangeBytes, ignore, receiveBytes, sendBytes } from '../../foundation/mesh/byte-streams.ts';
 import { defineStream } from '../../foundation/mesh/define-call.ts';
@@ -66,7 +66,7 @@ export class Uploads {
   }
 
   /** Resolves when the steward has read the whole file. @throws ShoalError conflict, or why the import has failed */
-  async send({ id, group }: DatabaseOperationRecord, body: Bytes, signal: AbortSignal): Promise<void> {
+  async send({ id, stack }: DatabaseOperationRecord, body: Bytes, signal: AbortSignal): Promise<void> {
     const file = (async function* () {
       try {
         yield* body;
@@ -75,8 +75,8 @@ export class Uploads {
       }
     })();
     const { records, calls, view } = this.#deps;
-    const steward = view.stewardOf(stewardKeyOf(group)) ?? calls.hostId;
-    const { release } = this.#pool.take(tenantOfGroup(records, group));
+    const steward = view.stewardOf(stewardKeyOf(stack)) ?? calls.hostId;
+    const { release } = this.#pool.take(tenantOfStack(records, stack));
     try {
       if (steward === calls.hostId) await this.#deliver(id, file);
       else

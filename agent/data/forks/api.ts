@@ -13,7 +13,7 @@ export interface StoredStack {
   /** Bring back what the stack needs and the mesh no longer has, such as images. They run first. */
   readonly objects?: readonly Command[];
   /** Returns where the data of a volume is. Without data, the fork is refused unless the request allows empty volumes. */
-  dataOf(volume: { readonly group: string; readonly volume: string }): StoredData | undefined;
+  dataOf(volume: { readonly stack: string; readonly volume: string }): StoredData | undefined;
 }
 
 /** A request, with what only the agent itself can give. */

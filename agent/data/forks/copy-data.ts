@@ -17,8 +17,8 @@ import { stackSnapshotIdOf } from '../../storage/snapshots/core/members.ts';
 import { stackSnapshotRecords } from '../../storage/snapshots/records.ts';
 import { currentCopy } from '../../storage/volumes/core/copies.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
-import { forkOf } from '../../workloads/apps/core/groups.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
+import { forkOf } from '../../workloads/apps/core/stacks.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import { forkActorOf } from './core/forks.ts';
 import { snapshotDeletions } from './core/leftovers.ts';
 import type { ForksDeps } from './deps.ts';
@@ -35,7 +35,7 @@ async function sendWhenFree({ clock, records }: ForksDeps, run: Execution, comma
   const deadlineMs = clock.monotonicMs() + BUSY_MS;
   for (let waitMs = RETRY_MS.first; ; waitMs = Math.min(2 * waitMs, RETRY_MS.max)) {
     try {
-      return await run.send(command.kind, command, forkOf(records, run.group) && forkActorOf(records, run.group));
+      return await run.send(command.kind, command, forkOf(records, run.stack) && forkActorOf(records, run.stack));
     } catch (error) {
       if (!(error instanceof ShoalError) || error.code !== 'in-progress' || clock.monotonicMs() >= deadlineMs)
         throw error;
@@ -64,7 +64,7 @@ async function perform(
     const dueMs = clock.monotonicMs() + REPORT_MS;
     const cancelled = await failureOf(run.until(() => read()?.state !== 'running' || clock.monotonicMs() >= dueMs));
     if (cancelled === undefined) continue;
-    await failureOf(run.send('cancel', { kind: 'stack-snapshot.cancel', group: child.group, operationId: child.id }));
+    await failureOf(run.send('cancel', { kind: 'stack-snapshot.cancel', stack: child.stack, operationId: child.id }));
     throw cancelled;
   }
   await run.succeeded(id);
@@ -88,16 +88,16 @@ async function awaitRecords<T>(
 /** Takes one snapshot of the source and its databases, and returns where the data of each volume is. */
 async function snapshotTargets(deps: ForksDeps, run: Execution, source: string, volumes: readonly ForkVolume[]) {
   const { records } = deps;
-  const id = await perform(deps, run, { kind: 'stack-snapshot.create', group: source }, (size) =>
+  const id = await perform(deps, run, { kind: 'stack-snapshot.create', stack: source }, (size) =>
     msg('forks.taking-snapshot', { source, size }),
   );
   return awaitRecords(deps, run, source, () => {
     const set = id && records.get(stackSnapshotRecords.key(source, stackSnapshotIdOf(id)));
     // A deploy since the plan may have migrated the data, which then no longer fits the fork's images.
-    if (set?.revision?.number !== forkOf(records, run.group)?.revision) return false;
-    const targets = volumes.flatMap(({ from, group, volume, hostId }) => {
+    if (set?.revision?.number !== forkOf(records, run.stack)?.revision) return false;
+    const targets = volumes.flatMap(({ from, stack, volume, hostId }) => {
       const member = set?.members.find((each) => fullNameOf(each) === from);
-      const target = set && member && targetOfMember(records, set, member, { group, volume });
+      const target = set && member && targetOfMember(records, set, member, { stack, volume });
       return target ? { ...target, hostId } : [];
     });
     return targets.length === volumes.length && targets;
@@ -109,7 +109,7 @@ async function startDatabases(run: Execution, commands: readonly Command[], heal
   for (const [index, command] of commands.entries()) {
     const id = await run.send(`databases ${index}`, command);
     if (command.kind !== 'app.deploy') continue;
-    const [name, scope] = [command.app, { deps: run.deps, group: command.group, signal: run.signal }];
+    const [name, scope] = [command.app, { deps: run.deps, stack: command.stack, signal: run.signal }];
     const check = healthyDeadlineMs ? firstStartDeadline(scope, { name, rollout: { healthyDeadlineMs } }) : undefined;
     const failure = await failureOf(run.succeeded(id, check));
     if (failure === undefined) continue;
@@ -122,30 +122,30 @@ async function startDatabases(run: Execution, commands: readonly Command[], heal
 /** Gives a new fork, or a removed stack that is restored, its secrets, data and running databases. Its services are deployed after this. */
 export async function copyData(deps: ForksDeps, run: Execution, { fork }: ChangeSet): Promise<void> {
   const { records } = deps;
-  const { group } = run;
+  const { stack } = run;
   const isFork = run.operation.kind === 'stack-fork';
-  const source = isFork ? (await awaitRecords(deps, run, group, () => forkOf(records, group))).source : group;
+  const source = isFork ? (await awaitRecords(deps, run, stack, () => forkOf(records, stack))).source : stack;
   const { objects = [], volumes = [], databases = [] } = fork ?? {};
   // Each host applies the limits from its own catalog.
-  await sendToAllHosts(deps, groupRecords.key(group), run);
+  await sendToAllHosts(deps, stackRecords.key(stack), run);
   await run.perform('objects', objects);
-  const isFilled = () => volumes.every((each) => currentCopy(records, each.group, each.volume));
+  const isFilled = () => volumes.every((each) => currentCopy(records, each.stack, each.volume));
   // A removed stack may have kept its volumes, with other data.
   if (!isFilled() || (!isFork && volumes.length > 0)) {
     const stored = volumes.flatMap(({ data, from: _, ...volume }): RestoreTarget[] =>
       data ? [{ ...volume, ...data }] : [],
     );
     const targets = stored.length > 0 ? stored : await snapshotTargets(deps, run, source, volumes);
-    await perform(deps, run, { kind: 'stack-snapshot.restore', group, targets }, (size) =>
+    await perform(deps, run, { kind: 'stack-snapshot.restore', stack, targets }, (size) =>
       msg('forks.filling', { size }),
     );
     await awaitRecords(deps, run, source, isFilled);
   }
   // A snapshot that cannot be deleted now is deleted with the fork.
-  for (const command of snapshotDeletions(records, group, source))
-    await failureOf(run.send(`delete ${command.snapshot}`, command, forkActorOf(records, group)));
+  for (const command of snapshotDeletions(records, stack, source))
+    await failureOf(run.send(`delete ${command.snapshot}`, command, forkActorOf(records, stack)));
   if (databases.length > 0) await run.setActivity(msg('forks.starting-databases'));
   await startDatabases(run, databases, fork?.healthyDeadlineMs);
-  for (const { key } of records.list(linkRecords.prefix(group))) await sendToAllHosts(deps, key, run);
+  for (const { key } of records.list(linkRecords.prefix(stack))) await sendToAllHosts(deps, key, run);
   await run.setActivity();
 }

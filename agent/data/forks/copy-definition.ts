@@ -12,15 +12,15 @@ import { applyTemplate } from '../../stacks/deploys/source/apply-template.ts';
 import { StackLoader } from '../../stacks/deploys/source/stack-loader.ts';
 import { ingressSettingsRecord } from '../../traffic/ingress/records.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
-import { previewParentOf } from '../../workloads/apps/core/groups.ts';
+import { previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import { credentialsOf } from './core/database-credentials.ts';
 import { decode, type Filter, filterBase64, filterService, filterSource, withOwnSites } from './core/filter-source.ts';
 import { looksSecret, type NamedValue, SecretFilter } from './core/secret-filter.ts';
 
 /** Returns the current value of a secret, in base64. */
-export function readSecret({ records, secretValues }: StacksDeps, group: string, name: string): string | undefined {
-  const encrypted = currentSecret(records, group, name);
-  return encrypted && secretValues.decrypt({ group, name, encrypted }).toString('base64');
+export function readSecret({ records, secretValues }: StacksDeps, stack: string, name: string): string | undefined {
+  const encrypted = currentSecret(records, stack, name);
+  return encrypted && secretValues.decrypt({ stack, name, encrypted }).toString('base64');
 }
 
 const variablesOf = ({ spec }: StackService): NamedValue[] =>
@@ -34,7 +34,7 @@ const variablesOf = ({ spec }: StackService): NamedValue[] =>
  */
 export function copySecrets(
   origin: StacksDeps,
-  group: string,
+  stack: string,
   running: RunningStack,
   { listed, passwords }: { readonly listed: readonly string[] | undefined; readonly passwords: readonly string[] },
 ) {
@@ -44,7 +44,7 @@ export function copySecrets(
     .flatMap(({ spec }) => fromAllContainers(spec, ({ secrets }) => secrets))
     .map(({ name }) => name);
   const current = new Map(
-    used.flatMap((name) => [readSecret(origin, group, name) ?? []].flat().map((value) => [name, value])),
+    used.flatMap((name) => [readSecret(origin, stack, name) ?? []].flat().map((value) => [name, value])),
   );
   const inFiles = (document.secrets ?? []).filter(({ valueBase64 }) => valueBase64 !== undefined);
   // A value that a user has set by hand replaces that of the file.
@@ -82,7 +82,7 @@ export function copySecrets(
     external: new Map([...secrets].filter(([name]) => inFiles.every((each) => each.name !== name))),
     /** The services as the source runs them, with its secrets. */
     services,
-    notices: noticeOf('error', unknown, (names) => msg('forks.unknown-secret', { names, source: group })),
+    notices: noticeOf('error', unknown, (names) => msg('forks.unknown-secret', { names, source: stack })),
   };
 }
 
@@ -91,13 +91,13 @@ type CopiedSecrets = ReturnType<typeof copySecrets>;
 /** Loads the filtered files under the fork's name. A stack without stored files has only its document. */
 async function load(
   deps: StacksDeps,
-  group: string,
+  stack: string,
   running: RunningStack,
   copied: CopiedSecrets,
   context: PlanContext,
 ) {
   const { filter, secrets: values } = copied;
-  const source = withOwnSites(copied.source, group, deps.records.get(ingressSettingsRecord.key())?.domain);
+  const source = withOwnSites(copied.source, stack, deps.records.get(ingressSettingsRecord.key())?.domain);
   if (!hasFiles(source)) {
     const services = running.document.services.map(({ images: _, ...service }) =>
       filterService(service, undefined, (named) => filter.valueOf(named)),
@@ -108,7 +108,7 @@ async function load(
     }));
     return { source, document: { ...running.document, services, secrets }, notices: [] };
   }
-  const loader = new StackLoader(deps, group);
+  const loader = new StackLoader(deps, stack);
   loader.stored = source;
   const { request, review } = await applyTemplate(loader, { compose: {} }, context);
   const loaded = review(loader.load(request));
@@ -130,20 +130,20 @@ function reportWritten(services: readonly StackService[], { services: before, fi
 /**
  * Returns the source and the document of a fork, and its services with the overrides of its source.
  *
- * @param deps its catalog has the fork's group, external secrets and links
+ * @param deps its catalog has the fork's stack, external secrets and links
  */
 export async function copyDefinition(
   deps: StacksDeps,
-  group: string,
+  stack: string,
   running: RunningStack,
   copied: CopiedSecrets,
   context: PlanContext,
 ) {
-  const { source, document: loaded, notices } = await load(deps, group, running, copied, context);
+  const { source, document: loaded, notices } = await load(deps, stack, running, copied, context);
   if (loaded === undefined) return { notices };
   const declared = loaded.services.map(({ canary: _, traffic: __, ...service }) => running.withMounts(service));
   // A preview takes the routes and policies of its parent at each moment.
-  const isPreview = previewParentOf(deps.records, group) !== undefined;
+  const isPreview = previewParentOf(deps.records, stack) !== undefined;
   const overridden = declared.map((service) => {
     const merged = { ...running.withOverrides(service), ...(isPreview && { routes: service.routes ?? [] }) };
     return filterService(merged, service, (named) => copied.filter.valueOf(named));
@@ -162,7 +162,7 @@ export async function copyDefinition(
   const resolve = (services: StackService[]) =>
     resolveDocument(
       deps,
-      group,
+      stack,
       { document: { ...objects, services }, source, notices: [], withImages: running.withImages },
       context,
     );

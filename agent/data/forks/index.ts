@@ -1,6 +1,6 @@
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import type { ForksApi } from './api.ts';
 import { forkCommands } from './commands.ts';
 import { copyData } from './copy-data.ts';
@@ -17,14 +17,14 @@ export function createForksModule(base: ForksModuleDeps) {
   forkSteps.copyData = (run, changes) => copyData(deps, run, changes);
   forkSteps.remove = (run) => removeFork(deps, run);
   runner.handle('stack.fork', async (command, context) => {
-    const { group: name, team } = command;
+    const { stack: name, team } = command;
     const { actor, signal } = context;
-    if (team !== undefined) await runner.submit({ kind: 'owner.claim', type: 'group', name, team }, { actor, signal });
+    if (team !== undefined) await runner.submit({ kind: 'owner.claim', type: 'stack', name, team }, { actor, signal });
     return runner.submit(command, context);
   });
   runner.handle('fork.set-limits', async (command, context) => {
     const result = await runner.submit(command, context);
-    await sendToAllHosts(deps, groupRecords.key(command.group), context);
+    await sendToAllHosts(deps, stackRecords.key(command.stack), context);
     return result;
   });
   // The planner needs the Compose loader, which most agents never load.

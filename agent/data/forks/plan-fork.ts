@@ -17,7 +17,7 @@ import { releaseJobOf } from '../../stacks/deploys/core/release-jobs.ts';
 import { actingFor } from '../../stacks/deploys/core/stack-actor.ts';
 import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
 import { describeService } from '../../stacks/deploys/present.ts';
-import { stackRecords } from '../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../stacks/deploys/records.ts';
 import { keyedHash } from '../../stacks/deploys/resolve-document.ts';
 import { readAppFile, readRunningStack } from '../../stacks/deploys/running-stack.ts';
 import { summaryOf } from '../../stacks/deploys/source/stored-source.ts';
@@ -25,7 +25,7 @@ import { invalid, isError, StackPlanner } from '../../stacks/deploys/stack-plann
 import { encodeChanges } from '../../stacks/deploys/stored-changes.ts';
 import { ownerWrite } from '../../tenancy/teams/core/names.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
-import { forkOf } from '../../workloads/apps/core/groups.ts';
+import { forkOf } from '../../workloads/apps/core/stacks.ts';
 import { localContext, predictVerdict } from '../../workloads/apps/local-decisions.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import { passwordSecretOf } from '../databases/core/databases.ts';
@@ -36,7 +36,7 @@ import { placeVolumes, volumesToCopy } from './core/copy-volumes.ts';
 import { cronSettingsOf } from './core/cron-settings.ts';
 import { readOnlyDirectoriesOf, withoutServices } from './core/data-only.ts';
 import { decode } from './core/filter-source.ts';
-import { groupWrite, refuseName } from './core/forks.ts';
+import { refuseName, stackWrite } from './core/forks.ts';
 import { type CopiedLink, copiedLinksOf } from './core/links.ts';
 import type { ForksDeps } from './deps.ts';
 
@@ -54,16 +54,16 @@ const namesOf = (names: Iterable<string>): string[] =>
 /** Returns the team of the source and of its fork. @throws ShoalError conflict, in-progress */
 function checkRequest({ records }: ForksDeps, source: string, { name, stored }: ForkOptions): string | undefined {
   if (!isFeatureUsable(records, STACK_FORKS)) throw new ShoalError('conflict', msg('forks.needs-upgrade'));
-  const id = stored ? undefined : runningOperationOf(records, records.get(stackRecords.key(source)))?.id;
+  const id = stored ? undefined : runningOperationOf(records, records.get(deployStateRecords.key(source)))?.id;
   if (id !== undefined) throw new ShoalError('in-progress', msg('stacks.in-progress', { stack: source, id }));
-  const team = ownerOf(stored?.records ?? records, 'group', source);
+  const team = ownerOf(stored?.records ?? records, 'stack', source);
   const refused = refuseName(records, name, source, team);
   if (refused !== undefined)
     throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors: refused.fieldErrors });
   return team;
 }
 
-/** Names the apps in the source's group that are neither its services nor its linked databases. */
+/** Names the apps in the source's stack that are neither its services nor its linked databases. */
 function reportOthers(
   view: CatalogView,
   source: string,
@@ -73,7 +73,7 @@ function reportOthers(
   const copied = [
     ...services,
     ...services.map(releaseJobOf),
-    ...links.flatMap(({ source: id }) => (id.group === source ? id.name : [])),
+    ...links.flatMap(({ source: id }) => (id.stack === source ? id.name : [])),
   ];
   const others = view
     .list(appRecords.prefix(source))
@@ -92,22 +92,22 @@ const reportOrigin = (
   ...noticeOf('note', databaseSecrets, (names) => msg('forks.opens-databases', { names })),
 ];
 
-/** Plans a fork on a draft of the catalog, as the first deploy of a stack whose group, secrets and databases exist. It changes nothing. */
+/** Plans a fork on a draft of the catalog, as the first deploy of a stack whose stack, secrets and databases exist. It changes nothing. */
 export async function planFork(
   deps: ForksDeps,
   source: string,
   options: ForkOptions,
   context: PlanContext,
 ): Promise<{ plan: StackPlan; command?: () => ForkCommand }> {
-  const { name: group, stored, lift = [], ttlMs, healthyDeadlineMs, isDataOnly, drill } = options;
+  const { name: stack, stored, lift = [], ttlMs, healthyDeadlineMs, isDataOnly, drill } = options;
   const { secretValues, clock } = deps;
   const old = { ...deps, records: stored?.records ?? deps.records };
   const running = readRunningStack(old, source);
   const team = checkRequest(deps, source, options);
   const names = running.document.services.map(({ name }) => name);
-  const links = copiedLinksOf(old.records, source, group).filter(({ app }) => app === undefined || names.includes(app));
+  const links = copiedLinksOf(old.records, source, stack).filter(({ app }) => app === undefined || names.includes(app));
   const passwordOf = (database: CopiedLink['source']) =>
-    decode(readSecret(old, database.group, passwordSecretOf(database.name)));
+    decode(readSecret(old, database.stack, passwordSecretOf(database.name)));
   const listed = options.keepsAllSecrets ? undefined : (options.secrets ?? []);
   const copied = copySecrets(old, source, running, { listed, passwords: links.map((link) => passwordOf(link.source)) });
 
@@ -121,33 +121,33 @@ export async function planFork(
     ...(drill && { drill }),
   };
   const view = overlay(deps.records, [
-    groupWrite(deps.records, group, { ...facts, withheldSecrets: [], databaseSecrets: [], emptyVolumes: [] }, nowMs),
-    ...(team === undefined ? [] : [ownerWrite({ kind: 'group', name: group, team, createdAt: facts.dataAt })]),
+    stackWrite(deps.records, stack, { ...facts, withheldSecrets: [], databaseSecrets: [], emptyVolumes: [] }, nowMs),
+    ...(team === undefined ? [] : [ownerWrite({ kind: 'stack', name: stack, team, createdAt: facts.dataAt })]),
   ]);
   const { chosenTeam: _, ...sender } = context.actor;
-  const actor = actingFor(view, group, sender);
+  const actor = actingFor(view, stack, sender);
   const base = new Draft(view, (command, drafted) => predictVerdict(deps, command, drafted, localContext(deps, actor)));
   const setSecret = ([secret, value]: readonly [string, string]): Command => ({
     kind: 'secret.set',
-    group,
+    stack,
     secret,
-    encrypted: secretValues.encrypt(group, secret, Buffer.from(value, 'base64')),
+    encrypted: secretValues.encrypt(stack, secret, Buffer.from(value, 'base64')),
   });
   const prerequisites = [...(stored?.objects ?? []), ...[...copied.external].map(setSecret)].filter((command) =>
     base.apply(command),
   );
   const databases = draftDatabases(base, links, {
     records: old.records,
-    passwordFor: (database, secret) => secretValues.encrypt(group, secret, Buffer.from(passwordOf(database))),
-    readFile: (database, sha256) => readAppFile(old, database.group, database.name, sha256),
+    passwordFor: (database, secret) => secretValues.encrypt(stack, secret, Buffer.from(passwordOf(database))),
+    readFile: (database, sha256) => readAppFile(old, database.stack, database.name, sha256),
     filterEnv: (env) =>
       Object.fromEntries(Object.entries(env).map(([name, value]) => [name, copied.filter.valueOf({ name, value })])),
   });
   const own = { ...deps, records: base.view };
-  const definition = await copyDefinition(own, group, running, copied, { ...context, actor });
+  const definition = await copyDefinition(own, stack, running, copied, { ...context, actor });
   const { volumes, uncopied } = volumesToCopy(old.records, {
     source,
-    group,
+    stack,
     services: copied.services,
     databases: new Map(
       [...databases.copies].map(([from, { volume, drafted }]) => [from, { volume, name: drafted.app.name }]),
@@ -179,12 +179,12 @@ export async function planFork(
     ...(healthyDeadlineMs && { healthyDeadlineMs }),
   };
   const { draft, changes, steps, inventory, hosts } = await new StackPlanner(own).draft(
-    { group, options: request, source: definition.source },
+    { stack, options: request, source: definition.source },
     definition.document,
     { ...context, actor },
   );
   const services = [...companions.map(({ app }) => app.name), ...names].flatMap((name) => {
-    const service = describeService(deps, draft.view, group, name);
+    const service = describeService(deps, draft.view, stack, name);
     return service ? { ...service, change: 'create' as const } : [];
   });
   const copy = {
@@ -194,10 +194,10 @@ export async function planFork(
   };
   const contentOf = () => {
     if (!isDataOnly) {
-      const settings = cronSettingsOf(old.records, source, group, names);
+      const settings = cronSettingsOf(old.records, source, stack, names);
       const summary = summaryOf(deps, definition.source, undefined);
       const fork = { ...copy, objects: [...prerequisites, ...databases.objects], settings };
-      const content = encodeChanges(deps, group, { ...changes, source: definition.source, fork });
+      const content = encodeChanges(deps, stack, { ...changes, source: definition.source, fork });
       return { content, services: steps, inventory, ...(summary && { source: summary }) };
     }
     const { forDatabases } = copied.filter;
@@ -212,14 +212,14 @@ export async function planFork(
       objects,
       settings: [],
     };
-    const content = encodeChanges(deps, group, { ...withoutServices(changes, definition.source, forDatabases), fork });
-    return { content, services: [], inventory: { ...inventoryOf(deps.records, group), volumes: inventory.volumes } };
+    const content = encodeChanges(deps, stack, { ...withoutServices(changes, definition.source, forDatabases), fork });
+    return { content, services: [], inventory: { ...inventoryOf(deps.records, stack), volumes: inventory.volumes } };
   };
   return {
     plan: { services, seeds: [], fork, notices: [...notices, ...draft.notices] },
     command: () => ({
       kind: 'stack.fork',
-      group,
+      stack,
       origin: fork,
       digest: digestOf(deps, source, options),
       ...contentOf(),
@@ -237,17 +237,17 @@ export async function forkCommand(
   context: PlanContext,
 ): Promise<ForkCommand> {
   const { records } = deps;
-  const [{ name: group }, digest] = [options, digestOf(deps, source, options)];
-  const origin = forkOf(records, group);
-  if (origin && runningOperationOf(records, records.get(stackRecords.key(group)))?.digest === digest)
+  const [{ name: stack }, digest] = [options, digestOf(deps, source, options)];
+  const origin = forkOf(records, stack);
+  if (origin && runningOperationOf(records, records.get(deployStateRecords.key(stack)))?.digest === digest)
     return {
       kind: 'stack.fork',
-      group,
+      stack,
       origin,
       digest,
       content: '',
       services: [],
-      inventory: inventoryOf(records, group),
+      inventory: inventoryOf(records, stack),
     };
   const { plan, command } = await planFork(deps, source, options, context);
   if (command === undefined || plan.notices.some(isError)) throw invalid(plan.notices);

@@ -7,7 +7,7 @@ import { pause } from '../../foundation/lib/pause.ts';
 import { isPreviewNetwork } from '../../stacks/deploys/core/preview-names.ts';
 import { type Execution, failureOf, Interrupted } from '../../stacks/deploys/execution.ts';
 import { networkRecords } from '../../traffic/network/records.ts';
-import { forkOf, previewParentOf } from '../../workloads/apps/core/groups.ts';
+import { forkOf, previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import { forkActorOf } from './core/forks.ts';
 import { isBusy, objectDeletions, snapshotDeletions, workloadDeletions } from './core/leftovers.ts';
 import type { ForksDeps } from './deps.ts';
@@ -17,42 +17,42 @@ const STALLED_MS = 5 * 60_000;
 const PAUSE_MS = { first: 100, max: 30_000 };
 
 /** Returns the commands that can be sent now, or undefined if nothing is left. An empty list means that it must wait. */
-function nextCommands({ records, runningOperations }: ForksDeps, group: string): Command[] | undefined {
-  const source = forkOf(records, group)?.source;
+function nextCommands({ records, runningOperations }: ForksDeps, stack: string): Command[] | undefined {
+  const source = forkOf(records, stack)?.source;
   if (source === undefined) return undefined;
   const copying = runningOperations
     .list(isStackDataOperation)
-    .filter((each) => each.actor === forkActorOf(records, group).id);
+    .filter((each) => each.actor === forkActorOf(records, stack).id);
   if (copying.length > 0)
-    return copying.flatMap(({ group: of, id, cancelRequested, phase }): Command[] =>
-      cancelRequested || phase === 'starting' ? [] : [{ kind: 'stack-snapshot.cancel', group: of, operationId: id }],
+    return copying.flatMap(({ stack: of, id, cancelRequested, phase }): Command[] =>
+      cancelRequested || phase === 'starting' ? [] : [{ kind: 'stack-snapshot.cancel', stack: of, operationId: id }],
     );
-  const workloads = workloadDeletions(records, group);
-  if (workloads.length > 0 || isBusy(records, group)) return workloads;
+  const workloads = workloadDeletions(records, stack);
+  if (workloads.length > 0 || isBusy(records, stack)) return workloads;
   const networks = records
     .list(networkRecords.prefix())
     .filter(
       ({ value: { name } }) =>
-        isPreviewNetwork(group, name) && ownerOf(records, 'network', name) === ownerOf(records, 'group', group),
+        isPreviewNetwork(stack, name) && ownerOf(records, 'network', name) === ownerOf(records, 'stack', stack),
     )
     .map(({ value: { name: network } }): Command => ({ kind: 'network.delete', network }));
-  const objects = [...snapshotDeletions(records, group, source), ...objectDeletions(records, group), ...networks];
+  const objects = [...snapshotDeletions(records, stack, source), ...objectDeletions(records, stack), ...networks];
   if (objects.length > 0) return objects;
-  // The group of a preview belongs to the previews of its parent.
-  return previewParentOf(records, group) ? undefined : [{ kind: 'group.delete', group }];
+  // The stack of a preview belongs to the previews of its parent.
+  return previewParentOf(records, stack) ? undefined : [{ kind: 'stack.discard', stack }];
 }
 
-/** Deletes everything in the group of a fork, the snapshot that it took of its source, and then the group. @throws ShoalError conflict */
+/** Deletes everything in the stack of a fork, the snapshot that it took of its source, and then the stack. @throws ShoalError conflict */
 export async function removeFork(deps: ForksDeps, run: Execution): Promise<void> {
   const { runner, records, clock } = deps;
-  const { group, signal } = run;
+  const { stack, signal } = run;
   await run.setActivity(msg('forks.removing'));
   let [state, sinceMs, pauseMs] = ['', clock.monotonicMs(), PAUSE_MS.first];
-  for (let commands = nextCommands(deps, group); commands !== undefined; commands = nextCommands(deps, group)) {
+  for (let commands = nextCommands(deps, stack); commands !== undefined; commands = nextCommands(deps, stack)) {
     const refusals: Message[] = [];
     for (const command of commands) {
       const refusal = await failureOf(
-        runner.run(command, { actor: forkActorOf(records, group), isAutomatic: true, signal }),
+        runner.run(command, { actor: forkActorOf(records, stack), isAutomatic: true, signal }),
       );
       if (signal.aborted) throw new Interrupted();
       if (refusal !== undefined && refusal.code !== 'not-found') refusals.push(refusal.codedMessage);
@@ -62,7 +62,7 @@ export async function removeFork(deps: ForksDeps, run: Execution): Promise<void>
     if (clock.monotonicMs() - sinceMs >= STALLED_MS) {
       await run.setActivity();
       const reason = refusals[0] ?? msg('forks.still-stopping');
-      throw new ShoalError('conflict', msg('forks.not-removed', { stack: group, reason }));
+      throw new ShoalError('conflict', msg('forks.not-removed', { stack, reason }));
     }
     await pause(clock, pauseMs, signal);
     // Each refusal is an event, so those are repeated less often.

@@ -14,15 +14,15 @@ import { runOperation } from '../../foundation/operations/run-operation.ts';
 import type { ForksApi } from './api.ts';
 
 const tags = ['stacks'];
-const path = '/v1/stacks/:group';
-const params = Type.Object({ group: Name });
+const path = '/v1/stacks/:stack';
+const params = Type.Object({ stack: Name });
 const contextOf = (request: FastifyRequest) => ({ actor: actorOf(request), signal: request.signal });
 
 export const forkRoutes: Routes<ForksApi & OperationsPlatform> = (app, { platform }) => {
   app.post(
     `${path}/forks`,
     {
-      config: requires('stack.fork', 'group'),
+      config: requires('stack.fork', 'stack'),
       schema: {
         operationId: 'forkStack',
         summary: 'Copy a stack with its data and its linked databases',
@@ -38,14 +38,14 @@ export const forkRoutes: Routes<ForksApi & OperationsPlatform> = (app, { platfor
         platform,
         request,
         reply,
-        await platform.forks.command(request.params.group, request.body, contextOf(request)),
+        await platform.forks.command(request.params.stack, request.body, contextOf(request)),
       ),
   );
 
   app.post(
     `${path}/forks/plan`,
     {
-      config: { ...requires('stack.fork', 'group'), isNoCommand: true },
+      config: { ...requires('stack.fork', 'stack'), isNoCommand: true },
       schema: {
         operationId: 'planStackFork',
         summary: 'Plan the fork of a stack',
@@ -56,13 +56,13 @@ export const forkRoutes: Routes<ForksApi & OperationsPlatform> = (app, { platfor
         response: responses({ 200: ref(StackPlan) }),
       },
     },
-    (request) => platform.forks.plan(request.params.group, request.body, contextOf(request)),
+    (request) => platform.forks.plan(request.params.stack, request.body, contextOf(request)),
   );
 
   app.post(
     `${path}/limits`,
     {
-      config: requires('fork.set-limits', 'group'),
+      config: requires('fork.set-limits', 'stack'),
       schema: {
         operationId: 'setForkLimits',
         summary: 'Lift the limits of a fork, or apply them again',

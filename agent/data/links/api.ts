@@ -12,12 +12,12 @@ type Context = Pick<CommandContext, 'actor' | 'signal'>;
 /** What routes and previews use of the links module. */
 export interface LinksApi {
   readonly links: {
-    /** Lists the links of the apps and the stack of one group, or of all groups. */
-    list(group?: string): readonly DatabaseLink[];
+    /** Lists the links of the apps and the stack of one stack, or of all stacks. */
+    list(stack?: string): readonly DatabaseLink[];
     /** Waits for the end of a database's deploy. @throws ShoalError conflict if it does not run by then, rate-limited */
     untilRunning(database: Database): Promise<void>;
     /** Records why a request that waited made no link, because its sender may no longer be connected. */
-    reportFailure(database: Database, target: Pick<LinkRequest, 'group' | 'app'>, error: unknown): void;
+    reportFailure(database: Database, target: Pick<LinkRequest, 'stack' | 'app'>, error: unknown): void;
     /** Makes a link, and restarts the apps that get it. @throws ShoalError */
     link(database: Database, request: Omit<LinkRequest, 'wait'>, context: Context): Promise<LinkResult>;
     /** Removes links, and restarts the apps that had them. @throws ShoalError */

@@ -5,22 +5,22 @@ import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
-import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { link, namesOf, unlink } from './core/links.ts';
 
 type OnLink = Omit<CommandOf<'database.unlink'>, 'kind'>;
 
-/** Both groups have one team, so a permission in the client's group also holds in the database's. */
+/** Both stacks have one team, so a permission in the client's stack also holds in the database's. */
 const onLink = {
-  resource: ({ group }: OnLink): Resource => ({ type: 'group', group }),
-  stewardKey: ({ group }: OnLink) => groupRecords.key(group),
+  resource: ({ stack }: OnLink): Resource => ({ type: 'stack', stack }),
+  stewardKey: ({ stack }: OnLink) => stackRecords.key(stack),
   references: ({ database, ...target }: OnLink) => [
     linkRecords.key(target),
-    groupRecords.key(target.group),
-    groupRecords.key(database.group),
-    ownerRecords.key('group', database.group),
-    appRecords.key(database.group, database.name),
-    databaseRecords.key(database.group, database.name),
+    stackRecords.key(target.stack),
+    stackRecords.key(database.stack),
+    ownerRecords.key('stack', database.stack),
+    appRecords.key(database.stack, database.name),
+    databaseRecords.key(database.stack, database.name),
   ],
 };
 
@@ -32,7 +32,7 @@ export const linkCommands = [
     event: (command) => ({
       kind: 'database.linked',
       message: msg('links.event-linked', namesOf(command)),
-      group: command.group,
+      stack: command.stack,
     }),
   }),
   defineCommand('database.unlink', {
@@ -42,7 +42,7 @@ export const linkCommands = [
     event: (command) => ({
       kind: 'database.unlinked',
       message: msg('links.event-unlinked', namesOf(command)),
-      group: command.group,
+      stack: command.stack,
     }),
   }),
 ];

@@ -15,8 +15,8 @@ export function createLinksModule(base: LinksModuleDeps) {
   const records = catalogViewOf(base.catalog);
   const deps = { ...base, records };
   const { runner } = deps;
-  runner.check('database.delete', ({ group, database }) => checkNotLinked(records, group, database));
-  runner.check('group.delete', ({ group }) => checkHasNoLinks(records, group));
+  runner.check('database.delete', ({ stack, database }) => checkNotLinked(records, stack, database));
+  runner.check('stack.discard', ({ stack }) => checkHasNoLinks(records, stack));
   for (const kind of ['app.deploy', 'version.create'] as const)
     runner.check(kind, (command) => checkNotSetByLink(records, command));
   const api: LinksApi = { links: createLinks(deps) };

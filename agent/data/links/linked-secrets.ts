@@ -8,16 +8,16 @@ import { namesOf } from './core/links.ts';
 import type { LinksDeps } from './deps.ts';
 
 /** Reads the connection strings of an app, by variable. @throws ShoalError create-failed */
-async function connectionStringsOf(deps: LinksDeps, { group, app }: VariablesOwner, signal: AbortSignal) {
+async function connectionStringsOf(deps: LinksDeps, { stack, app }: VariablesOwner, signal: AbortSignal) {
   const { records } = deps;
   const values = new Map<string, string>();
-  for (const link of storedLinksOf(records, group)) {
-    if (!covers(link, app) || readDatabase(records, group, app)) continue;
-    const database = readDatabase(records, link.database.group, link.database.name);
+  for (const link of storedLinksOf(records, stack)) {
+    if (!covers(link, app) || readDatabase(records, stack, app)) continue;
+    const database = readDatabase(records, link.database.stack, link.database.name);
     // Without the variable, many apps would start on an empty local database.
     if (database === undefined || brokenRuleOf(records, link))
       throw new ShoalError('create-failed', msg('links.unavailable', namesOf(link)));
-    values.set(link.env, (await deps.databases.connection(database.group, database.name, signal)).url);
+    values.set(link.env, (await deps.databases.connection(database.stack, database.name, signal)).url);
   }
   return values;
 }

@@ -14,7 +14,7 @@ import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { covers, databaseKeyOf, storedLinksOf, targetOf } from '../../traffic/network/core/database-links.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
 import { runningOperation } from '../../workloads/apps/core/operations.ts';
-import { submitWithGroup } from '../../workloads/apps/submit-with-group.ts';
+import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
 import { restartApps } from '../../workloads/secrets/restart-apps.ts';
 import { deployedVersionOf, fullNameOf } from '../databases/core/databases.ts';
 import type { LinksApi } from './api.ts';
@@ -35,7 +35,7 @@ async function untilRunning({ records, clock, databases }: LinksDeps, database: 
   const endMs = clock.monotonicMs() + WAIT_MS;
   while (isDeploying() && clock.monotonicMs() < endMs)
     await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
-  if (isDeploying() || databases.get(database.group, database.name)?.status === 'removed')
+  if (isDeploying() || databases.get(database.stack, database.name)?.status === 'removed')
     throw new ShoalError('conflict', msg('databases.not-running', { database: fullNameOf(database) }));
 }
 
@@ -49,13 +49,13 @@ async function restartClients(
   const apps = clientsOf(records, link).flatMap(({ name, deployments }) =>
     deployments.some(({ replicas }) => replicas > 0) ? name : [],
   );
-  if (isWanted) return { restarts: await restartApps(platform, { group: link.group, apps }, actor), notices: [] };
+  if (isWanted) return { restarts: await restartApps(platform, { stack: link.stack, apps }, actor), notices: [] };
   return { restarts: [], notices: noticeOf('note', apps, () => msg('links.not-restarted')) };
 }
 
 /** Says what a restart does not do. */
 function reportNewLink(deps: LinksDeps, link: DatabaseLinkRecord): StackNotice[] {
-  const { group: stack, env } = link;
+  const { stack, env } = link;
   if (clientsOf(deps.records, link).length === 0)
     return [notice('note', msg('links.not-deployed', { target: targetOf(link), env }))];
   const used = readableSource(deps, stack).variables.flatMap(({ name, isUsed }) =>
@@ -71,7 +71,7 @@ function reportNewLink(deps: LinksDeps, link: DatabaseLinkRecord): StackNotice[]
 export function createLinks(deps: LinksDeps): LinksApi['links'] {
   const { records, runner } = deps;
   runner.handle('database.link', async (command, context) => {
-    const result = await submitWithGroup(deps, command, context);
+    const result = await submitWithStack(deps, command, context);
     await sendToAllHosts(deps, linkRecords.key(command), context);
     return result;
   });
@@ -91,28 +91,28 @@ export function createLinks(deps: LinksDeps): LinksApi['links'] {
     notices: [...notices, ...more],
   });
   return {
-    list: (group) =>
-      (group === undefined
+    list: (stack) =>
+      (stack === undefined
         ? records.list(linkRecords.prefix()).map(({ value }) => value)
-        : storedLinksOf(records, group)
+        : storedLinksOf(records, stack)
       ).map(presentLink),
 
-    untilRunning: (database) => waiting.run(() => untilRunning(deps, database), database.group),
+    untilRunning: (database) => waiting.run(() => untilRunning(deps, database), database.stack),
 
     reportFailure(database, target, error) {
       const params = { database: fullNameOf(database), target: targetOf(target), reason: messageOfError(error) };
       const message = msg('links.event-failed', params);
-      deps.events.record({ kind: 'database.link-failed', message, group: database.group, app: database.name });
+      deps.events.record({ kind: 'database.link-failed', message, stack: database.stack, app: database.name });
     },
 
     async link(database, { restart = true, ...request }, { actor, signal }) {
-      const engine = readDatabase(records, database.group, database.name)?.engine;
+      const engine = readDatabase(records, database.stack, database.name)?.engine;
       if (engine === undefined)
         throw new ShoalError('not-found', msg('databases.not-found', { database: fullNameOf(database) }));
       const command = { kind: 'database.link', env: linkVariables[engine], ...request, database } as const;
       const before = records.get(linkRecords.key(command));
-      // A new group goes to the database's team.
-      await runner.run(command, { actor: actingFor(records, database.group, actor), signal });
+      // A new stack goes to the database's team.
+      await runner.run(command, { actor: actingFor(records, database.stack, actor), signal });
       const link = records.get(linkRecords.key(command));
       if (link === undefined) throw new ShoalError('not-ready', msg('catalog.not-synced'));
       // A script that runs with every deploy must not restart anything.
@@ -122,7 +122,7 @@ export function createLinks(deps: LinksDeps): LinksApi['links'] {
     },
 
     async unlink(database, { restart = true, env, ...target }, context) {
-      const links = linksTo(records, database.group, database.name).filter(
+      const links = linksTo(records, database.stack, database.name).filter(
         (link) => targetOf(link) === targetOf(target) && link.env === (env ?? link.env),
       );
       const [first] = links;

@@ -8,7 +8,7 @@ import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { type Authenticator, bearerToken } from '../../foundation/http/auth.ts';
 import { actorOf } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
 import type { Routes } from '../../foundation/http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
 import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
@@ -16,8 +16,8 @@ import { linkRecords } from '../../traffic/network/records.ts';
 import type { LinksApi } from './api.ts';
 
 const tags = ['databases'];
-const path = '/v1/groups/:group/databases/:database';
-const params = Type.Object({ group: Name, database: DatabaseName });
+const path = '/v1/stacks/:stack/databases/:database';
+const params = Type.Object({ stack: Name, database: DatabaseName });
 const response = responses({ 200: ref(LinkResult) });
 
 /** Registers the routes for the links of databases. A change takes no idempotency key, because repeating it does nothing. */
@@ -25,23 +25,23 @@ export const linkRoutes: Routes<LinksApi & Authenticator> = (app, { platform }) 
   app.get(
     '/v1/database-links',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listDatabaseLinks',
-        description: '`group` is that of the linked apps and stacks.',
+        description: '`stack` is that of the linked apps and stacks.',
         tags,
-        querystring: query({ ...pageQuery, group: Type.Optional(Name) }),
+        querystring: query({ ...pageQuery, stack: Type.Optional(Name) }),
         response: responses({ 200: pageOf(DatabaseLink) }),
       },
     },
     (request) =>
-      pageOfItems(inReadableGroups(request, platform.links.list(request.query.group)), linkRecords.key, request.query),
+      pageOfItems(inReadableStacks(request, platform.links.list(request.query.stack)), linkRecords.key, request.query),
   );
 
   app.post(
     `${path}/link`,
     {
-      config: { ...requires('database.link', 'group'), isNoCommand: true },
+      config: { ...requires('database.link', 'stack'), isNoCommand: true },
       schema: {
         operationId: 'linkDatabase',
         description:
@@ -53,7 +53,7 @@ export const linkRoutes: Routes<LinksApi & Authenticator> = (app, { platform }) 
       },
     },
     async (request) => {
-      const database = { group: request.params.group, name: request.params.database };
+      const database = { stack: request.params.stack, name: request.params.database };
       const { wait, ...link } = request.body;
       const linkNow = () =>
         platform.links.link(database, link, { actor: actorOf(request), signal: deadlineAfter(limits.apiCommandMs) });
@@ -74,7 +74,7 @@ export const linkRoutes: Routes<LinksApi & Authenticator> = (app, { platform }) 
   app.post(
     `${path}/unlink`,
     {
-      config: { ...requires('database.unlink', 'group'), isNoCommand: true },
+      config: { ...requires('database.unlink', 'stack'), isNoCommand: true },
       schema: {
         operationId: 'unlinkDatabase',
         description: 'Removes a link. The database keeps its data and its password.',
@@ -87,7 +87,7 @@ export const linkRoutes: Routes<LinksApi & Authenticator> = (app, { platform }) 
     (request) => {
       const context = { actor: actorOf(request), signal: deadlineAfter(limits.apiCommandMs) };
       return platform.links.unlink(
-        { group: request.params.group, name: request.params.database },
+        { stack: request.params.stack, name: request.params.database },
         request.body,
         context,
       );

@@ -5,11 +5,11 @@ import type { CommandContext } from '../../foundation/catalog/api.ts';
 /** What routes use of the previews module. Every method throws a ShoalError unless the stack follows a branch. */
 export interface PreviewsApi {
   readonly previews: {
-    get(group: string): Previews;
+    get(stack: string): Previews;
     /** Returns the command for a change, with its variables encrypted. */
-    setCommand(group: string, change: PreviewsChange): CommandOf<'previews.set'>;
-    forge(group: string): StackForge;
+    setCommand(stack: string, change: PreviewsChange): CommandOf<'previews.set'>;
+    forge(stack: string): StackForge;
     /** Enables the stack's webhook if it has none, and adds it to the repository. Returns its URL. */
-    addWebhook(group: string, origin: string, context: CommandContext): Promise<string>;
+    addWebhook(stack: string, origin: string, context: CommandContext): Promise<string>;
   };
 }

@@ -5,85 +5,85 @@ import type { CatalogView, DecideContext, Verdict } from '../../foundation/catal
 import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
 import { TEAMS_STEWARD_KEY } from '../../tenancy/teams/records.ts';
 import { ingressSettingsRecord } from '../../traffic/ingress/records.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import { secretRecords } from '../../workloads/secrets/records.ts';
-import { createGroup, releaseGroup } from './core/groups.ts';
 import { approve, refreshPreviews, refuseParent, setForge, setPreviews } from './core/settings.ts';
+import { createStack, releaseStack } from './core/stacks.ts';
 import { forgeRecords, previewRecords } from './records.ts';
 
-interface InGroup {
-  readonly group: string;
+interface InStack {
+  readonly stack: string;
 }
 
-const resource = ({ group }: InGroup): Resource => ({ type: 'group', group });
+const resource = ({ stack }: InStack): Resource => ({ type: 'stack', stack });
 
-const onParent = <C extends InGroup>(decide: (command: C, view: CatalogView, context: DecideContext) => Verdict) => ({
+const onParent = <C extends InStack>(decide: (command: C, view: CatalogView, context: DecideContext) => Verdict) => ({
   resource,
-  stewardKey: ({ group }: C) => previewRecords.key(group),
-  references: ({ group }: C) => [previewRecords.key(group), gitStackRecords.key(group), ingressSettingsRecord.key()],
+  stewardKey: ({ stack }: C) => previewRecords.key(stack),
+  references: ({ stack }: C) => [previewRecords.key(stack), gitStackRecords.key(stack), ingressSettingsRecord.key()],
   decide: (command: C, view: CatalogView, context: DecideContext) =>
-    refuseParent(view, command.group) ?? decide(command, view, context),
+    refuseParent(view, command.stack) ?? decide(command, view, context),
 });
 
 /** Only the controller sends these. They go to the steward that decides who owns a name. */
 const onNames = {
   resource,
   stewardKey: () => TEAMS_STEWARD_KEY,
-  references: ({ group }: InGroup) => [groupRecords.key(group)],
+  references: ({ stack }: InStack) => [stackRecords.key(stack)],
 };
 
 export const previewCommands = [
   defineCommand('stack-forge.set', {
     ...onParent(setForge),
     action: 'stack-forge.set',
-    references: ({ group, tokenSecret }) => [
-      forgeRecords.key(group),
-      gitStackRecords.key(group),
-      ...(tokenSecret ? [secretRecords.key(group, tokenSecret)] : []),
+    references: ({ stack, tokenSecret }) => [
+      forgeRecords.key(stack),
+      gitStackRecords.key(stack),
+      ...(tokenSecret ? [secretRecords.key(stack, tokenSecret)] : []),
     ],
-    event: ({ group }) => ({ kind: 'stack-forge.set', message: msg('forges.event-set', { stack: group }), group }),
+    event: ({ stack }) => ({ kind: 'stack-forge.set', message: msg('forges.event-set', { stack }), stack }),
   }),
   defineCommand('previews.set', {
     ...onParent(setPreviews),
     action: 'previews.set',
-    event: ({ group }) => ({ kind: 'previews.set', message: msg('previews.event-set', { stack: group }), group }),
+    event: ({ stack }) => ({ kind: 'previews.set', message: msg('previews.event-set', { stack }), stack }),
   }),
   defineCommand('previews.refresh', {
     ...onParent(refreshPreviews),
     action: 'previews.refresh',
-    event: ({ group }) => ({
+    event: ({ stack }) => ({
       kind: 'previews.refresh',
-      message: msg('previews.event-refresh', { stack: group }),
-      group,
+      message: msg('previews.event-refresh', { stack }),
+      stack,
     }),
   }),
   defineCommand('preview.approve', {
     ...onParent(approve),
     action: 'preview.approve',
-    event: ({ group, number, commit }) => ({
+    event: ({ stack, number, commit }) => ({
       kind: 'preview.approved',
       message: msg('previews.event-approved', { number: String(number), commit }),
-      group,
+      stack,
     }),
   }),
   defineCommand('preview.create', {
     ...onNames,
     action: 'preview.create',
-    decide: createGroup,
-    event: ({ group, number }) => ({
+    decide: createStack,
+    event: ({ stack, number }) => ({
       kind: 'preview.created',
-      message: msg('previews.event-created', { stack: group, number: String(number) }),
-      group,
+      message: msg('previews.event-created', { stack, number: String(number) }),
+      stack,
     }),
   }),
   defineCommand('preview.release', {
     ...onNames,
     action: 'preview.release',
-    decide: releaseGroup,
-    event: ({ group }) => ({
+    decide: releaseStack,
+    event: ({ stack }) => ({
       kind: 'preview.removed',
-      message: msg('previews.event-removed', { stack: group }),
-      group,
+      message: msg('previews.event-removed', { stack }),
+      stack,
     }),
   }),
 ];

@@ -10,7 +10,7 @@ import { previewVariablesOf } from '../../stacks/deploys/core/preview-names.ts';
 import type { GitStackRecord } from '../../stacks/deploys/git-records.ts';
 import { settingsCommand } from '../../stacks/deploys/source/load-stack.ts';
 import { currentSource, savedSettings } from '../../stacks/deploys/source/stored-source.ts';
-import { forkOf } from '../../workloads/apps/core/groups.ts';
+import { forkOf } from '../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../workloads/secrets/core/usage.ts';
 import { copiedLinksOf } from '../forks/core/links.ts';
 import { pullRefOf } from './core/pull-request.ts';
@@ -20,7 +20,7 @@ import { copyParentData } from './preview-data.ts';
 import { linkDatabases } from './preview-databases.ts';
 import { CONTROLLER, changePullRequests } from './steward.ts';
 
-export const variablePurposeOf = (group: string): string => `preview variable ${group}`;
+export const variablePurposeOf = (stack: string): string => `preview variable ${stack}`;
 
 interface Deploy {
   readonly parent: GitStackRecord;
@@ -31,36 +31,36 @@ interface Deploy {
 }
 
 /** Lists the preview variables that stand in for a secret of the parent. */
-const secretNamesOf = ({ records }: PreviewsDeps, { group, variables }: PreviewsRecord): string[] =>
-  Object.keys(variables).filter((name) => liveSecret(records, group, name));
+const secretNamesOf = ({ records }: PreviewsDeps, { stack, variables }: PreviewsRecord): string[] =>
+  Object.keys(variables).filter((name) => liveSecret(records, stack, name));
 
 /** Identifies everything that a preview is deployed from, apart from its commit. */
-export function inputsOf(deps: PreviewsDeps, { group, settings }: GitStackRecord, record: PreviewsRecord): string {
-  const { profiles, routes } = currentSource(deps, group);
+export function inputsOf(deps: PreviewsDeps, { stack, settings }: GitStackRecord, record: PreviewsRecord): string {
+  const { profiles, routes } = currentSource(deps, stack);
   const domain = readDomain(deps.records);
-  const links = copiedLinksOf(deps.records, group, group);
+  const links = copiedLinksOf(deps.records, stack, stack);
   return hashHex(
     canonicalJson([settings, profiles, routes, domain, record.variablesVersion, secretNamesOf(deps, record), ...links]),
   );
 }
 
 /** Returns the commands that give a preview its variables, secrets and profiles. No value comes from the parent. */
-async function setupOf(deps: PreviewsDeps, { record, entry }: Deploy, group: string): Promise<Command[]> {
+async function setupOf(deps: PreviewsDeps, { record, entry }: Deploy, stack: string): Promise<Command[]> {
   const { records, cipher, secretValues } = deps;
-  const decrypt = (name: string) => cipher.decrypt(record.variables[name] ?? '', variablePurposeOf(record.group));
-  const [own, saved] = [currentSource(deps, group), savedSettings(deps, group).settings];
-  const { profiles } = currentSource(deps, record.group);
+  const decrypt = (name: string) => cipher.decrypt(record.variables[name] ?? '', variablePurposeOf(record.stack));
+  const [own, saved] = [currentSource(deps, stack), savedSettings(deps, stack).settings];
+  const { profiles } = currentSource(deps, record.stack);
   // Copied data accepts only the passwords that came with it.
-  const isFree = (name: string) => !forkOf(records, group)?.databaseSecrets.includes(name);
+  const isFree = (name: string) => !forkOf(records, stack)?.databaseSecrets.includes(name);
   const names = Object.keys(record.variables).filter(isFree);
   const present = [
     ...own.variables.flatMap(({ name, origin }) => (origin === 'set' ? name : [])),
     ...Object.keys(saved.set ?? {}),
   ];
-  const settings = await settingsCommand(deps, group, {
+  const settings = await settingsCommand(deps, stack, {
     set: {
       ...Object.fromEntries(names.map((name) => [name, decrypt(name)])),
-      ...previewVariablesOf(group, entry.number, readDomain(records) ?? ''),
+      ...previewVariablesOf(stack, entry.number, readDomain(records) ?? ''),
     },
     unset: record.removedVariables.filter((name) => present.includes(name) && isFree(name)),
     profiles: [...profiles],
@@ -69,14 +69,14 @@ async function setupOf(deps: PreviewsDeps, { record, entry }: Deploy, group: str
   const secrets = secretNamesOf(deps, record)
     .filter(isFree)
     .map((secret): Command => {
-      const encrypted = secretValues.encrypt(group, secret, Buffer.from(decrypt(secret)));
-      return { kind: 'secret.set', group, secret, encrypted };
+      const encrypted = secretValues.encrypt(stack, secret, Buffer.from(decrypt(secret)));
+      return { kind: 'secret.set', stack, secret, encrypted };
     });
   return [...secrets, settings];
 }
 
 /**
- * Makes the stack of a pull request deploy a commit, after creating its group and databases if needed. A refusal is stored for users to see.
+ * Makes the stack of a pull request deploy a commit, after creating its stack and databases if needed. A refusal is stored for users to see.
  *
  * @returns whether it is waiting for a database or for its data
  */
@@ -85,7 +85,7 @@ export async function deployPreview(deps: PreviewsDeps, deploy: Deploy, signal: 
   const { parent, record, entry, commit, inputs } = deploy;
   const { number, sent } = entry;
   const update = (fields: Partial<TrackedPullRequest>) =>
-    changePullRequests(deps, parent.group, (current) => ({
+    changePullRequests(deps, parent.stack, (current) => ({
       ...current,
       pullRequests: current.pullRequests.map((each) => {
         const { problem: _, removedCommit: __, ...kept } = each;
@@ -95,7 +95,7 @@ export async function deployPreview(deps: PreviewsDeps, deploy: Deploy, signal: 
   const create = async () => {
     // It records no event, because a refusal would add one with each retry.
     const { body } = await runner.submit(
-      { kind: 'preview.create', group: parent.group, number },
+      { kind: 'preview.create', stack: parent.stack, number },
       { actor: CONTROLLER, signal },
     );
     const { name: stack } = body as { name: string };
@@ -103,23 +103,23 @@ export async function deployPreview(deps: PreviewsDeps, deploy: Deploy, signal: 
     return stack;
   };
   try {
-    const group = entry.stack ?? (await create());
+    const stack = entry.stack ?? (await create());
     const context = { actor: pushActor(records, parent), signal };
     const onStart = (copy: NonNullable<TrackedPullRequest['copy']>) => update({ copy });
-    if (!(await copyParentData(deps, { record, entry, group, commit, onStart }, context))) return true;
-    if (sent?.inputs !== inputs && !(await linkDatabases(deps, { parent: parent.group, group, commit }, context))) {
+    if (!(await copyParentData(deps, { record, entry, stack, commit, onStart }, context))) return true;
+    if (sent?.inputs !== inputs && !(await linkDatabases(deps, { parent: parent.stack, stack, commit }, context))) {
       if (entry.problem) await update({});
       return true;
     }
     const head = { ref: pullRefOf(record.repository?.type ?? 'github', number), commit };
     const isSameCommit = sent?.commit === commit;
     const commands: Command[] = [
-      ...(sent?.inputs === inputs ? [] : await setupOf(deps, deploy, group)),
+      ...(sent?.inputs === inputs ? [] : await setupOf(deps, deploy, stack)),
       {
         kind: 'git-stack.put',
-        group,
+        stack,
         settings: parent.settings,
-        pin: { parent: parent.group, ...head },
+        pin: { parent: parent.stack, ...head },
         ...(isSameCommit && { head }),
       },
     ];

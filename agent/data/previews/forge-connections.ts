@@ -33,7 +33,7 @@ export class ForgeConnections {
   /** Returns a text that changes with a stack's repository, forge settings or token. */
   settingsOf(stack: GitStackRecord): string {
     const { records } = this.#deps;
-    const versions = records.list(secretVersionRecords.prefix(stack.group, tokenSecretOf(records, stack) ?? ''));
+    const versions = records.list(secretVersionRecords.prefix(stack.stack, tokenSecretOf(records, stack) ?? ''));
     return canonicalJson([stack.settings.url, readForge(records, stack), versions.at(-1)?.key ?? '']);
   }
 
@@ -51,7 +51,7 @@ export class ForgeConnections {
     const connection = this.#connectionOf(stack);
     const [{ type, url }, secret] = [readForge(records, stack), tokenSecretOf(records, stack)];
     const git = { url: stack.settings.url, ...(secret && { auth: { type: 'token', secret } as const }) };
-    const { team, allowList, login } = await remoteOf(this.#deps, stack.group, git, signal);
+    const { team, allowList, login } = await remoteOf(this.#deps, stack.stack, git, signal);
     const access = { gitUrl: git.url, url, team, allowList, token: login?.type === 'token' ? login.token : undefined };
     try {
       connection.type ??= type ?? (await forges.detect(access, signal));
@@ -63,14 +63,14 @@ export class ForgeConnections {
     }
   }
 
-  forget(group: string): void {
-    this.#connections.delete(group);
+  forget(stack: string): void {
+    this.#connections.delete(stack);
   }
 
   #connectionOf(stack: GitStackRecord): Connection {
-    const [known, settings] = [this.#connections.get(stack.group), this.settingsOf(stack)];
+    const [known, settings] = [this.#connections.get(stack.stack), this.settingsOf(stack)];
     const connection = known?.settings === settings ? known : { settings, pausedUntilMs: 0 };
-    this.#connections.set(stack.group, connection);
+    this.#connections.set(stack.stack, connection);
     return connection;
   }
 }

@@ -32,18 +32,17 @@ export function createPreviewsModule(base: PreviewsModuleDeps) {
   runPreviews(deps);
   sendStatuses(deps, connections);
   deps.gitStackHooks.onDelivery = async (stack, { headers }, signal) => {
-    if (!isPullRequestEvent(headers) || !readPreviews(records, stack.group).isEnabled) return false;
-    await runner.submit({ kind: 'previews.refresh', group: stack.group }, { actor: pushActor(records, stack), signal });
+    if (!isPullRequestEvent(headers) || !readPreviews(records, stack.stack).isEnabled) return false;
+    await runner.submit({ kind: 'previews.refresh', stack: stack.stack }, { actor: pushActor(records, stack), signal });
     return true;
   };
-  const forgeSecretOf = (group: string) => {
-    const stack = readParent(records, group);
-    return stack && readForge(records, stack).tokenSecret;
+  const forgeSecretOf = (stack: string) => {
+    const gitStack = readParent(records, stack);
+    return gitStack && readForge(records, gitStack).tokenSecret;
   };
   deps.gitStackHooks.forgeSecretOf = forgeSecretOf;
-  runner.check('secret.delete', ({ group, secret }) => {
-    if (forgeSecretOf(group) === secret)
-      throw new ShoalError('conflict', msg('forges.secret-in-use', { stack: group }));
+  runner.check('secret.delete', ({ stack, secret }) => {
+    if (forgeSecretOf(stack) === secret) throw new ShoalError('conflict', msg('forges.secret-in-use', { stack }));
   });
   const api: PreviewsApi = { previews: createPreviews(deps) };
   return { api };

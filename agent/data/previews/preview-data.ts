@@ -4,15 +4,15 @@ import type { PreviewsRecord, TrackedPullRequest } from '../../../protocol/schem
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
 import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
 import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
-import { stackRecords } from '../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../stacks/deploys/records.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
-import { forkOf } from '../../workloads/apps/core/groups.ts';
+import { forkOf } from '../../workloads/apps/core/stacks.ts';
 import type { PreviewsDeps } from './deps.ts';
 
 interface NewPreview {
   readonly record: PreviewsRecord;
   readonly entry: TrackedPullRequest;
-  readonly group: string;
+  readonly stack: string;
   readonly commit: string;
   readonly onStart: (copy: NonNullable<TrackedPullRequest['copy']>) => Promise<void>;
 }
@@ -25,26 +25,26 @@ interface NewPreview {
  */
 export async function copyParentData(
   { records, runner, platform }: PreviewsDeps,
-  { record, entry, group, commit, onStart }: NewPreview,
+  { record, entry, stack, commit, onStart }: NewPreview,
   context: PlanContext,
 ): Promise<boolean> {
   // An approval covers what the code does to the mesh. It does not hand production's data to its author.
-  if (entry.isFork && forkOf(records, group)) throw new ShoalError('forbidden', msg('previews.fork-has-no-data'));
-  if (entry.isFork || records.get(gitStackRecords.key(group))) return true;
-  const stack = records.get(stackRecords.key(group));
-  if (runningOperationOf(records, stack)) return false;
-  if (!record.copiesData || stack?.revisions.length) return true;
+  if (entry.isFork && forkOf(records, stack)) throw new ShoalError('forbidden', msg('previews.fork-has-no-data'));
+  if (entry.isFork || records.get(gitStackRecords.key(stack))) return true;
+  const deployState = records.get(deployStateRecords.key(stack));
+  if (runningOperationOf(records, deployState)) return false;
+  if (!record.copiesData || deployState?.revisions.length) return true;
   const { stack: of, commit: tried, operationId: id } = entry.copy ?? {};
-  const last = id && of === group && tried === commit ? readOperation(records, id) : undefined;
+  const last = id && of === stack && tried === commit ? readOperation(records, id) : undefined;
   if (last?.problem) throw new ShoalError('conflict', msg('previews.copy-failed', { id: last.id }));
   // The status of a commit is public, and the errors of a plan name the parent's volumes and hosts.
   const command = await platform.forks
-    .command(record.group, { name: group, emptyVolumes: true, isDataOnly: true }, context)
+    .command(record.stack, { name: stack, emptyVolumes: true, isDataOnly: true }, context)
     .catch((error: unknown) => {
       if (!(error instanceof ShoalError && error.code === 'invalid-request')) throw error;
-      throw new ShoalError('conflict', msg('previews.copy-refused', { stack: record.group }));
+      throw new ShoalError('conflict', msg('previews.copy-refused', { stack: record.stack }));
     });
   const { operationId } = await runner.run(command, context);
-  if (operationId !== undefined) await onStart({ stack: group, commit, operationId });
+  if (operationId !== undefined) await onStart({ stack, commit, operationId });
   return false;
 }

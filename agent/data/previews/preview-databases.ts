@@ -7,7 +7,7 @@ import { hashHex } from '../../foundation/lib/core/hash.ts';
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
 import { storedLinksOf } from '../../traffic/network/core/database-links.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
-import { readGroup } from '../../workloads/apps/core/groups.ts';
+import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { deployedVersionOf, fullNameOf } from '../databases/core/databases.ts';
 import { type CopiedLink, copiedLinksOf } from '../forks/core/links.ts';
 import type { PreviewsDeps } from './deps.ts';
@@ -21,8 +21,8 @@ async function prepare(
   commit: string,
   context: Context,
 ) {
-  const { group, name } = database;
-  const [own, model] = [databases.get(group, name), databases.get(source.group, source.name)];
+  const { stack, name } = database;
+  const [own, model] = [databases.get(stack, name), databases.get(source.stack, source.name)];
   if (model === undefined)
     throw new ShoalError('not-found', msg('databases.not-found', { database: fullNameOf(source) }));
   if (own?.engine === model.engine && own.status !== 'removed') {
@@ -40,31 +40,31 @@ async function prepare(
     ...withoutUndefined({ cluster: deployment?.cluster, memoryBytes: version?.spec.memoryBytes }),
   };
   // A database that fails to start is removed again. This key makes one attempt for each commit.
-  const idempotencyKey = `${group} ${commit} ${hashHex(canonicalJson([request, readGroup(records, group)?.createdAt]))}`;
-  const { operationId: id = '' } = await databases.create(group, request, { ...context, idempotencyKey });
+  const idempotencyKey = `${stack} ${commit} ${hashHex(canonicalJson([request, readStack(records, stack)?.createdAt]))}`;
+  const { operationId: id = '' } = await databases.create(stack, request, { ...context, idempotencyKey });
   if ((readOperation(records, id)?.state ?? 'running') === 'running') return false;
   throw new ShoalError('conflict', msg('links.preview-database-failed', { database: fullNameOf(database), id }));
 }
 
 /**
- * Gives a preview the links of its parent, each to an empty database in its own group.
+ * Gives a preview the links of its parent, each to an empty database in its own stack.
  *
  * @returns false while a database is starting. Call it again then.
  * @throws ShoalError
  */
 export async function linkDatabases(
   deps: PreviewsDeps,
-  { parent, group, commit }: { readonly parent: string; readonly group: string; readonly commit: string },
+  { parent, stack, commit }: { readonly parent: string; readonly stack: string; readonly commit: string },
   context: Context,
 ): Promise<boolean> {
   const { records, platform } = deps;
-  const wanted = copiedLinksOf(records, parent, group);
+  const wanted = copiedLinksOf(records, parent, stack);
   let isReady = true;
   for (const link of new Map(wanted.map((each) => [each.database.name, each])).values())
     if (!(await prepare(deps, link, commit, context))) isReady = false;
   if (!isReady) return false;
-  for (const { database, env, app } of storedLinksOf(records, group)) {
-    const target = { group, env, ...(app && { app }) };
+  for (const { database, env, app } of storedLinksOf(records, stack)) {
+    const target = { stack, env, ...(app && { app }) };
     if (wanted.every((each) => linkRecords.key(each) !== linkRecords.key(target)))
       await platform.links.unlink(database, target, context);
   }

@@ -14,43 +14,43 @@ import { statusRecords } from './records.ts';
 /** Serves the API of previews and forges, on any member. */
 export function createPreviews(deps: PreviewsDeps): PreviewsApi['previews'] {
   const { records, cipher, runner, platform, forges } = deps;
-  const parentOf = (group: string) => {
-    const refused = refuseParent(records, group);
+  const parentOf = (stack: string) => {
+    const refused = refuseParent(records, stack);
     if (refused !== undefined) throw new ShoalError(refused.code, refused.codedDetail);
-    return connectedStack(records, group);
+    return connectedStack(records, stack);
   };
   return {
-    get: (group) => presentPreviews(records, parentOf(group).group),
+    get: (stack) => presentPreviews(records, parentOf(stack).stack),
 
-    setCommand(group, { variables = {}, ...settings }) {
-      const purpose = variablePurposeOf(parentOf(group).group);
+    setCommand(stack, { variables = {}, ...settings }) {
+      const purpose = variablePurposeOf(parentOf(stack).stack);
       const entries = Object.entries(variables).map(([name, value]) => [
         name,
         value === null ? null : cipher.encrypt(value, purpose),
       ]);
-      return { kind: 'previews.set', group, ...settings, encrypted: Object.fromEntries(entries) };
+      return { kind: 'previews.set', stack, ...settings, encrypted: Object.fromEntries(entries) };
     },
 
-    forge(group) {
-      const stack = parentOf(group);
-      const { group: _, server: __, ...settings } = readForge(records, stack);
-      const problem = tokenSecretOf(records, stack)
-        ? records.get(statusRecords.key(group))?.problem
-        : toDetail(msg('forges.no-token', { stack: group }), 512);
+    forge(stack) {
+      const gitStack = parentOf(stack);
+      const { stack: _, server: __, ...settings } = readForge(records, gitStack);
+      const problem = tokenSecretOf(records, gitStack)
+        ? records.get(statusRecords.key(stack))?.problem
+        : toDetail(msg('forges.no-token', { stack }), 512);
       return { ...settings, ...(settings.statuses !== false && problem && { problem }) };
     },
 
-    async addWebhook(group, origin, context) {
-      const stack = parentOf(group);
-      if (!tokenSecretOf(records, stack)) throw new ShoalError('conflict', msg('forges.no-token', { stack: group }));
+    async addWebhook(stack, origin, context) {
+      const gitStack = parentOf(stack);
+      if (!tokenSecretOf(records, gitStack)) throw new ShoalError('conflict', msg('forges.no-token', { stack }));
       checkResumed(records);
-      const encrypted = stack.webhookSecret ?? platform.stackWebhooks.generate(group).encrypted;
+      const encrypted = gitStack.webhookSecret ?? platform.stackWebhooks.generate(stack).encrypted;
       // GitHub sends a ping at once.
-      await runner.run({ kind: 'git-stack.set-webhook', group, encrypted }, context);
-      const url = `${origin.replace(/\/$/, '')}${platform.stackWebhooks.get(group).path}`;
-      const secret = cipher.decrypt(encrypted, webhookPurposeOf(group));
+      await runner.run({ kind: 'git-stack.set-webhook', stack, encrypted }, context);
+      const url = `${origin.replace(/\/$/, '')}${platform.stackWebhooks.get(stack).path}`;
+      const secret = cipher.decrypt(encrypted, webhookPurposeOf(stack));
       const { signal } = context;
-      await new ForgeConnections(deps).use(stack, signal, (repository) =>
+      await new ForgeConnections(deps).use(gitStack, signal, (repository) =>
         forges.addWebhook(repository, { url, secret }, signal),
       );
       return url;

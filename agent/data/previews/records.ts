@@ -6,8 +6,8 @@ import { GitCommit } from '../../../protocol/schemas/stacks/build.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
 const perStack = {
-  path: (group: string) => group,
-  idOf: ({ group }: { readonly group: string }) => [group] as const,
+  path: (stack: string) => stack,
+  idOf: ({ stack }: { readonly stack: string }) => [stack] as const,
   topics: ['apps'],
 } as const;
 
@@ -33,5 +33,5 @@ export type SentStatus = Type.Static<typeof SentStatus>;
 export const statusRecords = defineRecordKind({
   ...perStack,
   name: 'forgestatuses',
-  schema: Type.Object({ group: Name, sent: Type.Array(SentStatus), problem: Type.Optional(detailOf(512)) }),
+  schema: Type.Object({ stack: Name, sent: Type.Array(SentStatus), problem: Type.Optional(detailOf(512)) }),
 });

@@ -4,7 +4,7 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
 import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
-import { stackRecords } from '../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../stacks/deploys/records.ts';
 import { imageDeletions, isBusy, objectDeletions, workloadDeletions } from '../forks/core/leftovers.ts';
 import type { PreviewsDeps } from './deps.ts';
 import { CONTROLLER } from './steward.ts';
@@ -12,10 +12,10 @@ import { CONTROLLER } from './steward.ts';
 /** How long a failed removal of a stack is reported before it is tried again. */
 const REMOVE_AGAIN_MS = 60_000;
 
-/** Takes the next steps that remove a preview and all that is in its group. Call it until the group is gone. @throws ShoalError */
+/** Takes the next steps that remove a preview and all that is in its stack. Call it until the stack is gone. @throws ShoalError */
 export async function removePreview(
   { records, runner, clock }: PreviewsDeps,
-  group: string,
+  stack: string,
   signal: AbortSignal,
 ): Promise<void> {
   const send = async (commands: readonly Command[], tolerated = ['not-found']) => {
@@ -24,21 +24,21 @@ export async function removePreview(
         if (!(error instanceof ShoalError && tolerated.includes(error.code))) throw error;
       });
   };
-  await send(workloadDeletions(records, group, records.get(stackRecords.key(group))?.inventory.services));
-  const stack = records.get(stackRecords.key(group));
-  const last = stack && readOperation(records, stack.operationId);
+  await send(workloadDeletions(records, stack, records.get(deployStateRecords.key(stack))?.inventory.services));
+  const deployState = records.get(deployStateRecords.key(stack));
+  const last = deployState && readOperation(records, deployState.operationId);
   if (last?.kind === 'stack-remove') {
     if (last.state === 'running') return;
     if (last.problem && nowSinceMs(clock, last.createdAt) - Date.parse(last.createdAt) < REMOVE_AGAIN_MS)
       throw new ShoalError('conflict', fromDetail(last.problem));
   }
   // This also deletes the variables that were saved for a stack which was never deployed.
-  const exists = stack !== undefined || records.get(gitStackRecords.key(group)) !== undefined;
-  if (exists || !isBusy(records, group)) await send([{ kind: 'stack.delete', group, volumes: true }]);
-  if (records.get(stackRecords.key(group)) !== undefined || isBusy(records, group)) return;
-  await send(objectDeletions(records, group));
+  const exists = deployState !== undefined || records.get(gitStackRecords.key(stack)) !== undefined;
+  if (exists || !isBusy(records, stack)) await send([{ kind: 'stack.delete', stack, volumes: true }]);
+  if (records.get(deployStateRecords.key(stack)) !== undefined || isBusy(records, stack)) return;
+  await send(objectDeletions(records, stack));
   // An image that was promoted to another stack is in use, and stays.
-  await send(imageDeletions(records, group), ['not-found', 'conflict']);
-  runner.validate({ kind: 'group.delete', group });
-  await send([{ kind: 'preview.release', group }]);
+  await send(imageDeletions(records, stack), ['not-found', 'conflict']);
+  runner.validate({ kind: 'stack.discard', stack });
+  await send([{ kind: 'preview.release', stack }]);
 }

@@ -17,14 +17,14 @@ import { ref, responses } from '../../foundation/http/schemas.ts';
 import type { PreviewsApi } from './api.ts';
 
 const tags = ['stacks'];
-const path = '/v1/stacks/:group';
-const params = Type.Object({ group: Name });
+const path = '/v1/stacks/:stack';
+const params = Type.Object({ stack: Name });
 
 export const previewRoutes: Routes<PreviewsApi & CatalogApi> = (app, { platform }) => {
   app.get(
     `${path}/previews`,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'getPreviews',
         summary: "Get a stack's preview settings and pull requests",
@@ -33,13 +33,13 @@ export const previewRoutes: Routes<PreviewsApi & CatalogApi> = (app, { platform 
         response: responses({ 200: ref(Previews) }),
       },
     },
-    (request) => platform.previews.get(request.params.group),
+    (request) => platform.previews.get(request.params.stack),
   );
 
   app.put(
     `${path}/previews`,
     {
-      config: requires('previews.set', 'group'),
+      config: requires('previews.set', 'stack'),
       schema: {
         operationId: 'setPreviews',
         summary: 'Turn previews on or off, or change their settings',
@@ -50,15 +50,15 @@ export const previewRoutes: Routes<PreviewsApi & CatalogApi> = (app, { platform 
       },
     },
     async (request, reply) => {
-      await run(platform, request, reply, platform.previews.setCommand(request.params.group, request.body));
-      return platform.previews.get(request.params.group);
+      await run(platform, request, reply, platform.previews.setCommand(request.params.stack, request.body));
+      return platform.previews.get(request.params.stack);
     },
   );
 
   app.post(
     `${path}/previews/refresh`,
     {
-      config: requires('previews.refresh', 'group'),
+      config: requires('previews.refresh', 'stack'),
       schema: {
         operationId: 'refreshPreviews',
         summary: 'Read the pull requests again',
@@ -71,20 +71,20 @@ export const previewRoutes: Routes<PreviewsApi & CatalogApi> = (app, { platform 
     },
     async (request, reply) => {
       await run(platform, request, reply, { kind: 'previews.refresh', ...request.params });
-      return platform.previews.get(request.params.group);
+      return platform.previews.get(request.params.stack);
     },
   );
 
   app.post(
     `${path}/previews/:number/approve`,
     {
-      config: requires('preview.approve', 'group'),
+      config: requires('preview.approve', 'stack'),
       schema: {
         operationId: 'approvePreview',
         summary: 'Let one commit of a fork be built and deployed',
         description: 'Fails with 409 unless it is the latest commit of the pull request.',
         tags,
-        params: Type.Object({ group: Name, number: Type.String({ pattern: '^[1-9][0-9]{0,8}$' }) }),
+        params: Type.Object({ stack: Name, number: Type.String({ pattern: '^[1-9][0-9]{0,8}$' }) }),
         body: ref(PreviewApproval),
         response: responses({ 200: ref(Previews) }),
       },
@@ -92,11 +92,11 @@ export const previewRoutes: Routes<PreviewsApi & CatalogApi> = (app, { platform 
     async (request, reply) => {
       await run(platform, request, reply, {
         kind: 'preview.approve',
-        group: request.params.group,
+        stack: request.params.stack,
         number: Number(request.params.number),
         ...request.body,
       });
-      return platform.previews.get(request.params.group);
+      return platform.previews.get(request.params.stack);
     },
   );
 };
@@ -105,7 +105,7 @@ export const forgeRoutes: Routes<PreviewsApi & CatalogApi> = (app, { platform })
   app.get(
     `${path}/forge`,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'getStackForge',
         summary: 'Get how a stack calls the API of its forge',
@@ -114,13 +114,13 @@ export const forgeRoutes: Routes<PreviewsApi & CatalogApi> = (app, { platform })
         response: responses({ 200: ref(StackForge) }),
       },
     },
-    (request) => platform.previews.forge(request.params.group),
+    (request) => platform.previews.forge(request.params.stack),
   );
 
   app.put(
     `${path}/forge`,
     {
-      config: requires('stack-forge.set', 'group'),
+      config: requires('stack-forge.set', 'stack'),
       schema: {
         operationId: 'setStackForge',
         summary: 'Change how a stack calls the API of its forge',
@@ -132,14 +132,14 @@ export const forgeRoutes: Routes<PreviewsApi & CatalogApi> = (app, { platform })
     },
     async (request, reply) => {
       await run(platform, request, reply, { kind: 'stack-forge.set', ...request.params, ...request.body });
-      return platform.previews.forge(request.params.group);
+      return platform.previews.forge(request.params.stack);
     },
   );
 
   app.put(
     `${path}/forge/webhook`,
     {
-      config: requires('git-stack.set-webhook', 'group'),
+      config: requires('git-stack.set-webhook', 'stack'),
       schema: {
         operationId: 'addForgeWebhook',
         summary: "Add a stack's webhook to its repository",
@@ -152,7 +152,7 @@ export const forgeRoutes: Routes<PreviewsApi & CatalogApi> = (app, { platform })
     },
     async (request) => {
       const context = { actor: actorOf(request), signal: request.signal };
-      return { url: await platform.previews.addWebhook(request.params.group, request.body.origin, context) };
+      return { url: await platform.previews.addWebhook(request.params.stack, request.body.origin, context) };
     },
   );
 };

@@ -49,9 +49,9 @@ export function sendStatuses(deps: PreviewsDeps, connections: ForgeConnections):
   const retries = new Map<string, { readonly inputs: string; readonly failures: number; readonly atMs: number }>();
   const own = [gitStackRecords, forgeRecords, statusRecords];
   const stackIn = (key: string) => [parentIn(records, key)];
-  const forget = (group: string) => {
-    retries.delete(group);
-    connections.forget(group);
+  const forget = (stack: string) => {
+    retries.delete(stack);
+    connections.forget(stack);
   };
   controllers.define({
     ...onParentSteward,
@@ -60,35 +60,39 @@ export function sendStatuses(deps: PreviewsDeps, connections: ForgeConnections):
     watches: [
       watchRecords(catalog, [gitStackRecords, forgeRecords, pushRecords, previewRecords, pullRequestRecords], stackIn),
       watchRecords(catalog, [secretRecords, routeRecords], (key) =>
-        stackIn(key).filter((group) => readParent(records, group)),
+        stackIn(key).filter((stack) => readParent(records, stack)),
       ),
     ],
     keys: () => own.flatMap((kind) => catalog.keys(kind.prefix())).flatMap(stackIn),
     forget,
-    async reconcile(group, signal) {
+    async reconcile(stack, signal) {
       if (!deps.mayAct()) return { requeueAfterMs: WAIT_MS };
-      const [stack, key] = [readParent(records, group), statusRecords.key(group)];
+      const [gitStack, key] = [readParent(records, stack), statusRecords.key(stack)];
       const before = records.get(key);
-      if (stack === undefined || readForge(records, stack).statuses === false || !tokenSecretOf(records, stack)) {
-        if (stack === undefined) forget(group);
-        const settings = !stack && records.get(forgeRecords.key(group)) ? [forgeRecords.key(group)] : [];
+      if (
+        gitStack === undefined ||
+        readForge(records, gitStack).statuses === false ||
+        !tokenSecretOf(records, gitStack)
+      ) {
+        if (gitStack === undefined) forget(stack);
+        const settings = !gitStack && records.get(forgeRecords.key(stack)) ? [forgeRecords.key(stack)] : [];
         const unused = [...settings, ...(before ? [key] : [])];
-        return steward.change(previewRecords.key(group), () => unused.map((key) => ({ key, value: undefined })));
+        return steward.change(previewRecords.key(stack), () => unused.map((key) => ({ key, value: undefined })));
       }
-      const plan = planStatuses(records, group, before?.sent ?? []);
-      const inputs = canonicalJson([connections.settingsOf(stack), plan.due]);
-      const retry = retries.get(group)?.inputs === inputs ? retries.get(group) : undefined;
-      const leftMs = Math.max(retry?.atMs ?? 0, connections.pausedUntilMs(stack)) - clock.monotonicMs();
+      const plan = planStatuses(records, stack, before?.sent ?? []);
+      const inputs = canonicalJson([connections.settingsOf(gitStack), plan.due]);
+      const retry = retries.get(stack)?.inputs === inputs ? retries.get(stack) : undefined;
+      const leftMs = Math.max(retry?.atMs ?? 0, connections.pausedUntilMs(gitStack)) - clock.monotonicMs();
       if (leftMs > 0) return Number.isFinite(leftMs) ? { requeueAfterMs: leftMs } : undefined;
-      const { sent, failure } = await send(deps, connections, { stack, ...plan }, signal);
-      const value = { group, sent, ...(failure && { problem: toDetail(failure.codedMessage, 512) }) };
-      if (canonicalJson(value) !== canonicalJson(before ?? { group, sent: [] }))
-        await steward.change(previewRecords.key(group), () => [{ key, value }]);
-      if (failure === undefined) return void retries.delete(group);
+      const { sent, failure } = await send(deps, connections, { stack: gitStack, ...plan }, signal);
+      const value = { stack, sent, ...(failure && { problem: toDetail(failure.codedMessage, 512) }) };
+      if (canonicalJson(value) !== canonicalJson(before ?? { stack, sent: [] }))
+        await steward.change(previewRecords.key(stack), () => [{ key, value }]);
+      if (failure === undefined) return void retries.delete(stack);
       const failures = (retry?.failures ?? 0) + 1;
       const pauseMs = backoffMs(failures, RETRY_MS.first, RETRY_MS.max);
       const isHopeless = !errors[failure.code].retryable && failures >= REFUSALS_MAX;
-      retries.set(group, { inputs, failures, atMs: isHopeless ? Infinity : clock.monotonicMs() + pauseMs });
+      retries.set(stack, { inputs, failures, atMs: isHopeless ? Infinity : clock.monotonicMs() + pauseMs });
       return { requeueAfterMs: pauseMs };
     },
   });

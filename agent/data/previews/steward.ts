@@ -5,20 +5,20 @@ import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import type { StacksDeps } from '../../stacks/deploys/deps.ts';
 import { hasHalf } from '../../stacks/deploys/stack-controllers.ts';
-import { previewParentOf } from '../../workloads/apps/core/groups.ts';
 import { isRestoreWaiting } from '../../workloads/apps/core/restore-pause.ts';
+import { previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import { readParent, readPullRequests } from './core/settings.ts';
 import type { PreviewsDeps } from './deps.ts';
 import { previewRecords, pullRequestRecords } from './records.ts';
 
-/** Creates and empties the groups of previews. Nothing from a repository is deployed with its rights. */
+/** Creates and empties the stacks of previews. Nothing from a repository is deployed with its rights. */
 export const CONTROLLER: Actor = { id: 'shoal', role: 'admin' };
 
 /** A slow forge must not hold up other stacks. The forge port limits how many requests run, and lets teams take turns. */
 export const onParentSteward = {
   stewardKey: previewRecords.key,
   requires: ['synced', 'connected', 'resumed'],
-  concurrency: limits.groups,
+  concurrency: limits.stacks,
 } as const;
 
 /** How long work waits for something that no watch reports. */
@@ -40,26 +40,26 @@ export function guardOf(deps: StacksDeps): () => boolean {
   return () => hasHalf(deps) && clock.monotonicMs() >= settledAtMs && !isRestoreWaiting(records);
 }
 
-/** Returns the group in the key of a record, or its parent if it is a preview. */
+/** Returns the stack in the key of a record, or its parent if it is a preview. */
 export function parentIn(view: CatalogView, key: string): string {
-  const [, group = ''] = key.split('/');
-  return previewParentOf(view, group) ?? group;
+  const [, stack = ''] = key.split('/');
+  return previewParentOf(view, stack) ?? stack;
 }
 
 /** Changes the tracked pull requests of a stack. If its previews are off, it deletes them, and with the stack also the settings. */
 export const changePullRequests = (
   { steward, records }: PreviewsDeps,
-  group: string,
+  stack: string,
   change: (record: PullRequestsRecord) => PullRequestsRecord,
 ): Promise<void> =>
-  steward.change(previewRecords.key(group), () => {
-    const [key, settingsKey] = [pullRequestRecords.key(group), previewRecords.key(group)];
-    const [parent, settings] = [readParent(records, group), records.get(settingsKey)];
+  steward.change(previewRecords.key(stack), () => {
+    const [key, settingsKey] = [pullRequestRecords.key(stack), previewRecords.key(stack)];
+    const [parent, settings] = [readParent(records, stack), records.get(settingsKey)];
     if (parent === undefined || !settings?.isEnabled) {
       const unused = [...(records.get(key) ? [key] : []), ...(settings && !parent ? [settingsKey] : [])];
       return unused.map((each) => ({ key: each, value: undefined }));
     }
-    const before = readPullRequests(records, group);
+    const before = readPullRequests(records, stack);
     const value = change(before);
     return canonicalJson(value) === canonicalJson(before) ? [] : [{ key, value }];
   });

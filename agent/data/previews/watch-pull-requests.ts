@@ -32,12 +32,12 @@ interface Schedule {
 
 async function observe(
   { forges, records }: PreviewsDeps,
-  { group, branch, repository }: { group: string; branch: string; repository: ForgeRepository },
+  { stack, branch, repository }: { stack: string; branch: string; repository: ForgeRepository },
   signal: AbortSignal,
 ): Promise<Observation> {
   const { items: open, isPartial } = await forges.listPullRequests(repository, branch, signal);
   const gone: number[] = [];
-  for (const { number } of readPreviews(records, group).pullRequests.filter(needsConfirmation)) {
+  for (const { number } of readPreviews(records, stack).pullRequests.filter(needsConfirmation)) {
     if (open.some((each) => each.number === number)) continue;
     const found = await forges.getPullRequest(repository, number, signal);
     if (found?.isOpen && found.branch === branch) open.push(found);
@@ -51,27 +51,32 @@ async function observe(
 export function watchPullRequests(deps: PreviewsDeps, connections: ForgeConnections): void {
   const { controllers, catalog, records, clock } = deps;
   const schedules = new Map<string, Schedule>();
-  const ifEnabled = (key: string) => [parentIn(records, key)].filter((group) => readPreviews(records, group).isEnabled);
+  const ifEnabled = (key: string) => [parentIn(records, key)].filter((stack) => readPreviews(records, stack).isEnabled);
 
-  async function read(stack: GitStackRecord, branch: string, inputs: string, signal: AbortSignal): Promise<Schedule> {
-    const { group, settings } = stack;
-    const last = schedules.get(group);
+  async function read(
+    gitStack: GitStackRecord,
+    branch: string,
+    inputs: string,
+    signal: AbortSignal,
+  ): Promise<Schedule> {
+    const { stack, settings } = gitStack;
+    const last = schedules.get(stack);
     const after = (gapMs: number, pauseMs: number, failures = 0): Schedule => {
       const nowMs = clock.monotonicMs();
       return { inputs, failures, earliestMs: nowMs + gapMs, nextMs: nowMs + Math.max(gapMs, pauseMs) };
     };
     try {
-      const seen = await connections.use(stack, signal, (repository) =>
-        observe(deps, { group, branch, repository }, signal),
+      const seen = await connections.use(gitStack, signal, (repository) =>
+        observe(deps, { stack, branch, repository }, signal),
       );
       signal.throwIfAborted();
-      await changePullRequests(deps, group, (record) => withObservation(record, seen));
+      await changePullRequests(deps, stack, (record) => withObservation(record, seen));
       const pollMs = (settings.pollIntervalMs ?? POLL_MS.usual) || POLL_MS.fallback;
       const gapMs = Math.max(GAP_MS.least, seen.open.length * GAP_MS.perPullRequest);
       return after(gapMs, last?.inputs === inputs ? pollMs : RECHECK_MS);
     } catch (error) {
       if (!(error instanceof ShoalError) || signal.aborted) throw error;
-      await changePullRequests(deps, group, (record) => ({ ...record, problem: toDetail(error.codedMessage, 512) }));
+      await changePullRequests(deps, stack, (record) => ({ ...record, problem: toDetail(error.codedMessage, 512) }));
       const failures = (last?.failures ?? 0) + 1;
       return after(GAP_MS.least, backoffMs(failures, RETRY_MS.first, RETRY_MS.max), failures);
     }
@@ -84,19 +89,19 @@ export function watchPullRequests(deps: PreviewsDeps, connections: ForgeConnecti
       watchRecords(catalog, [previewRecords, forgeRecords, gitStackRecords, pushRecords, secretRecords], ifEnabled),
     ],
     keys: () => catalog.keys(previewRecords.prefix()).flatMap(ifEnabled),
-    forget: (group) => schedules.delete(group),
-    async reconcile(group, signal) {
-      const [stack, { isEnabled, refreshes }] = [readParent(records, group), readPreviews(records, group)];
+    forget: (stack) => schedules.delete(stack),
+    async reconcile(stack, signal) {
+      const [gitStack, { isEnabled, refreshes }] = [readParent(records, stack), readPreviews(records, stack)];
       const branch =
-        stack && (stack.settings.branch ?? readPushState(records, stack).head?.ref.replace('refs/heads/', ''));
-      if (stack === undefined || branch === undefined || !isEnabled) return void schedules.delete(group);
+        gitStack && (gitStack.settings.branch ?? readPushState(records, gitStack).head?.ref.replace('refs/heads/', ''));
+      if (gitStack === undefined || branch === undefined || !isEnabled) return void schedules.delete(stack);
       if (!deps.mayAct()) return { requeueAfterMs: WAIT_MS };
-      const inputs = [refreshes, branch, stack.updatedAt, connections.settingsOf(stack)].join();
-      const last = schedules.get(group);
+      const inputs = [refreshes, branch, gitStack.updatedAt, connections.settingsOf(gitStack)].join();
+      const last = schedules.get(stack);
       const dueMs = last === undefined ? 0 : last.inputs === inputs ? last.nextMs : last.earliestMs;
-      const leftMs = Math.max(dueMs, connections.pausedUntilMs(stack)) - clock.monotonicMs();
+      const leftMs = Math.max(dueMs, connections.pausedUntilMs(gitStack)) - clock.monotonicMs();
       if (leftMs > 0) return { requeueAfterMs: leftMs };
-      schedules.set(group, await read(stack, branch, inputs, signal));
+      schedules.set(stack, await read(gitStack, branch, inputs, signal));
       return { requeueAfterMs: 0 };
     },
   });

@@ -75,9 +75,9 @@ export class MachineActions {
         const { hostId } = step;
         const moves = movableOn(this.#deps, hostId)
           .slice(0, limits.moves)
-          .map(({ id: containerId, group, app, cluster, replica }) => ({
+          .map(({ id: containerId, stack, app, cluster, replica }) => ({
             containerId,
-            group,
+            stack,
             app,
             cluster,
             replica,

@@ -10,7 +10,7 @@ import { isDown } from '../../foundation/hosts/core/placed-container.ts';
 import { hostItem } from '../../foundation/hosts/host-item.ts';
 import { clusterRecords, memberRecords } from '../../foundation/hosts/records.ts';
 import { buildRecords } from '../../stacks/builds/records.ts';
-import { stackRecords } from '../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../stacks/deploys/records.ts';
 import { copyRecords } from '../../storage/volumes/records.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { appRecords, runRecords } from '../../workloads/apps/records.ts';
@@ -27,22 +27,22 @@ export function keptHosts({ records }: PoolDeps): ReadonlyMap<string, Message> {
   const kept = new Map<string, Message>();
   // Pins name their hosts. Unlike the member list, a machine's record still has that name after its host was removed.
   const byName = new Map(records.list(machineRecords.prefix()).map(({ value }) => [value.name, value.hostId]));
-  for (const { value: stack } of records.list(stackRecords.prefix()))
+  for (const { value: stack } of records.list(deployStateRecords.prefix()))
     for (const [path, hostName] of Object.entries(stack.inventory.pins))
       kept.set(byName.get(hostName) ?? '', msg('machine-pools.kept-directory', { path, stack: stack.name }));
   for (const {
-    value: { state, attempts, group },
+    value: { state, attempts, stack },
   } of records.list(buildRecords.prefix()))
-    if (state === 'running') kept.set(attempts.at(-1)?.hostId ?? '', msg('machine-pools.kept-build', { group }));
+    if (state === 'running') kept.set(attempts.at(-1)?.hostId ?? '', msg('machine-pools.kept-build', { stack }));
   for (const {
-    value: { attempts, group, app },
+    value: { attempts, stack, app },
   } of records.list(runRecords.prefix()))
     for (const { hostId, outcome } of attempts)
-      if (outcome === undefined) kept.set(hostId, msg('machine-pools.kept-job', { app: `${group}/${app}` }));
+      if (outcome === undefined) kept.set(hostId, msg('machine-pools.kept-job', { app: `${stack}/${app}` }));
   for (const {
-    value: { hostId, group, volume },
+    value: { hostId, stack, volume },
   } of records.list(copyRecords.prefix()))
-    kept.set(hostId, msg('machine-pools.kept-volume', { volume: `${group}/${volume}` }));
+    kept.set(hostId, msg('machine-pools.kept-volume', { volume: `${stack}/${volume}` }));
   kept.delete('');
   return kept;
 }
@@ -79,7 +79,7 @@ export function hostOf(
   };
 }
 
-const appOf = ({ records }: PoolDeps, { group, app }: ContainerState) => records.get(appRecords.key(group, app));
+const appOf = ({ records }: PoolDeps, { stack, app }: ContainerState) => records.get(appRecords.key(stack, app));
 
 /** Returns the containers that a drain of the host would have to move. */
 export const movableOn = (deps: PoolDeps, hostId: HostId): ContainerState[] =>

@@ -135,10 +135,10 @@ export function holdHosts(deps: RebootsDeps): void {
   ];
   const movesOn = (hostId: HostId): Move[] =>
     (view.recordOf(hostId)?.containers ?? [])
-      .filter(({ phase, group, app }) => phase !== 'failed' && readApp(records, group, app)?.mode !== 'global')
-      .map(({ id: containerId, group, app, cluster, replica }) => ({
+      .filter(({ phase, stack, app }) => phase !== 'failed' && readApp(records, stack, app)?.mode !== 'global')
+      .map(({ id: containerId, stack, app, cluster, replica }) => ({
         containerId,
-        group,
+        stack,
         app,
         cluster,
         replica,

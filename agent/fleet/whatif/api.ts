@@ -3,7 +3,7 @@ import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 
 export interface WhatIfCaller {
   readonly tenant: Tenant;
-  readonly mayRead: (group: string) => boolean;
+  readonly mayRead: (stack: string) => boolean;
   readonly signal: AbortSignal;
 }
 

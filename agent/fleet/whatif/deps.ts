@@ -29,7 +29,7 @@ export interface WhatIfModuleDeps
   readonly view: MeshView;
   readonly meshBlobs: { readonly replication: Pick<Replication, 'locate'> };
   /** Lists the services that a stack's service names in `depends_on`. */
-  readonly dependenciesOfApp: (group: string, app: string) => readonly string[];
+  readonly dependenciesOfApp: (stack: string, app: string) => readonly string[];
 }
 
 export type WhatIfDeps = WhatIfModuleDeps & { readonly records: CatalogView };

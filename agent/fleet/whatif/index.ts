@@ -101,16 +101,16 @@ function present(
   { computedAt, hostCount, downHosts, unchecked, losses }: Prediction,
   { mayRead }: WhatIfCaller,
 ): WhatIf {
-  const groups = new Set([...unchecked, ...losses.flatMap(({ findings }) => findings)].map(({ group }) => group));
-  const readable = new Set([...groups].filter(mayRead));
-  const names = unchecked.flatMap(({ name, group }) => (readable.has(group) ? name : []));
+  const stacks = new Set([...unchecked, ...losses.flatMap(({ findings }) => findings)].map(({ stack }) => stack));
+  const readable = new Set([...stacks].filter(mayRead));
+  const names = unchecked.flatMap(({ name, stack }) => (readable.has(stack) ? name : []));
   return {
     computedAt,
     hostCount,
     downHosts,
     uncheckedNames: [...new Set(names)].sort().slice(0, SHOWN_NAMES),
     losses: losses.map(({ subject, hosts, findings }) => {
-      const visible = findings.filter(({ group }) => readable.has(group));
+      const visible = findings.filter(({ stack }) => readable.has(stack));
       const shown = visible.slice(0, Math.ceil(SHOWN_FINDINGS / losses.length));
       const isSurvivable = hosts.length < hostCount && visible[0]?.severity !== 'critical';
       return { subject, hosts, isSurvivable, findings: shown.map(render), omitted: visible.length - shown.length };

@@ -29,9 +29,9 @@ export const addressesOf = ({ record }: HostView): string[] => [
 ];
 
 function claimOf(container: ContainerState): Claim {
-  const { id: containerId, group, app, appUid, memoryBytes: memoryReservationBytes, cpuMilli, ports } = container;
+  const { id: containerId, stack, app, appUid, memoryBytes: memoryReservationBytes, cpuMilli, ports } = container;
   const entryBytes = entryBytesOf(container, { image: container.image, ports });
-  return { containerId, app: `${group}/${app}`, appUid, memoryReservationBytes, cpuMilli, ports, entryBytes };
+  return { containerId, app: `${stack}/${app}`, appUid, memoryReservationBytes, cpuMilli, ports, entryBytes };
 }
 
 /** Rebuilds the ledger and the facts of each host that is up from its record. Ports are not gossiped, so hosts are asked for them. */
@@ -41,7 +41,7 @@ export async function readHosts(deps: WhatIfDeps, needsPorts: boolean, pace: Pac
   const routePorts = new Set(deps.routePorts());
   const ingress = records.get(ingressSettingsRecord.key()) ?? { selector: [] };
   const teamCount = teamCountOf(records);
-  const teamOf = (group: string) => ownerOf(records, 'group', group);
+  const teamOf = (stack: string) => ownerOf(records, 'stack', stack);
   const hosts: LiveHost[] = [];
   for (const host of view.hosts().filter((each) => isUp(view, each))) {
     await pace();

@@ -52,23 +52,23 @@ export async function readNames({ records, view, clock, resolveName, dnsClient, 
     lookups.set(name, lookup);
     return lookup;
   };
-  const unchecked: Pick<PublicName, 'name' | 'group'>[] = [];
+  const unchecked: Pick<PublicName, 'name' | 'stack'>[] = [];
   const names = routes.map(async (route): Promise<PublicName> => {
-    const { group, protocol, path = '', options: { fallback, policies = [] } = {} } = route;
+    const { stack, protocol, path = '', options: { fallback, policies = [] } = {} } = route;
     const name = nameOf(route, settings.domain);
     const { addresses = [], zone } = name === undefined ? {} : await lookUp(name);
     const targets = addresses.map((address) => candidatesAt.get(address) ?? [hostAt.get(address) ?? []].flat());
-    if (name !== undefined && zone === undefined && targets.flat().length === 0) unchecked.push({ name, group });
+    if (name !== undefined && zone === undefined && targets.flat().length === 0) unchecked.push({ name, stack });
     // A team learns nothing about the app of another team, even if an admin has put it in front of a route.
-    const isOwn = (other = group) => ownerOf(records, 'group', other) === ownerOf(records, 'group', group);
+    const isOwn = (other = stack) => ownerOf(records, 'stack', other) === ownerOf(records, 'stack', stack);
     const guards = policies.flatMap(({ forwardAuth: auth }) =>
-      auth && isOwn(auth.group) ? `${auth.group ?? group}/${auth.app}` : [],
+      auth && isOwn(auth.stack) ? `${auth.stack ?? stack}/${auth.app}` : [],
     );
     return {
       name: name === undefined ? (hostPortOf(route) ?? route.id) : name + path,
-      group,
+      stack,
       apps: [serviceOf(route), ...guards],
-      fallbackApp: fallback && 'app' in fallback ? `${group}/${fallback.app}` : undefined,
+      fallbackApp: fallback && 'app' in fallback ? `${stack}/${fallback.app}` : undefined,
       needsIngress: protocol === 'http' || protocol === 'tls',
       targets,
       zone,

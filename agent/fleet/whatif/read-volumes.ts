@@ -13,22 +13,22 @@ import type { Pace, WhatIfDeps } from './deps.ts';
 /** How many of a volume's snapshots are located. The newest may not have all its replicas yet. */
 const LOCATED_SNAPSHOTS = 2;
 
-/** Returns the latest snapshots and off-site backup of each volume, by `group/name`. */
+/** Returns the latest snapshots and off-site backup of each volume, by `stack/name`. */
 async function readArchives({ records, meshBlobs, meshId }: WhatIfDeps, pace: Pace): Promise<Map<string, Copy[]>> {
   const copies = new Map<string, Copy[]>();
   for (const backup of backupRecordsOf(records).filter((each) => each.meshId === meshId)) {
-    for (const { group, name, takenAt } of withPages(records, backup).volumes)
-      if (!copies.has(`${group}/${name}`)) copies.set(`${group}/${name}`, [{ kind: 'backup', takenAt }]);
+    for (const { stack, name, takenAt } of withPages(records, backup).volumes)
+      if (!copies.has(`${stack}/${name}`)) copies.set(`${stack}/${name}`, [{ kind: 'backup', takenAt }]);
     await pace();
   }
   const all = records.list(snapshotRecords.prefix()).flatMap(({ value }) => (value.seeded ? [] : value));
-  const latest = [...Map.groupBy(all, ({ group, volume }) => `${group}/${volume}`).values()].flatMap((snapshots) =>
+  const latest = [...Map.groupBy(all, ({ stack, volume }) => `${stack}/${volume}`).values()].flatMap((snapshots) =>
     snapshots.slice(-LOCATED_SNAPSHOTS),
   );
   const located = await meshBlobs.replication.locate(latest.map(({ digest }) => digest));
-  for (const { group, volume, createdAt: takenAt, digest } of latest) {
+  for (const { stack, volume, createdAt: takenAt, digest } of latest) {
     const hostIds = located.get(digest)?.holders.map(({ hostId }) => hostId) ?? [];
-    const key = `${group}/${volume}`;
+    const key = `${stack}/${volume}`;
     copies.set(key, [...(copies.get(key) ?? []), { kind: 'snapshot', takenAt, hostIds }]);
   }
   return copies;
@@ -39,17 +39,17 @@ export async function readVolumes(deps: WhatIfDeps, pace: Pace): Promise<Map<str
   const { records, clock } = deps;
   const archives = await readArchives(deps, pace);
   const volumes = new Map<string, LocalVolume>();
-  for (const [group, own] of Map.groupBy(records.list(volumeRecords.prefix()), ({ value }) => value.group)) {
-    const sets = standbySetsOf(records, group);
-    const globals = workloadsOf(records, group).filter(({ app }) => app.mode === 'global');
+  for (const [stack, own] of Map.groupBy(records.list(volumeRecords.prefix()), ({ value }) => value.stack)) {
+    const sets = standbySetsOf(records, stack);
+    const globals = workloadsOf(records, stack).filter(({ app }) => app.mode === 'global');
     for (const { name } of own.map(({ value }) => value)) {
       await pace();
-      const current = currentCopy(records, group, name);
+      const current = currentCopy(records, stack, name);
       if (current === undefined) continue;
-      const key = `${group}/${name}`;
+      const key = `${stack}/${name}`;
       const set = sets.get(name);
       const standby = set && standbyOf(records, set, name);
-      const standbys = finishedStandbys(records, group, name).map(
+      const standbys = finishedStandbys(records, stack, name).map(
         ({ hostId, standby: { finished } }): Copy => ({
           kind: 'standby',
           takenAt: finished.takenAt,
@@ -57,10 +57,10 @@ export async function readVolumes(deps: WhatIfDeps, pace: Pace): Promise<Map<str
         }),
       );
       // What is older belongs to the data before a reset, or to a deleted volume of this name.
-      const since = dataSinceOf(records, group, name) ?? '';
+      const since = dataSinceOf(records, stack, name) ?? '';
       volumes.set(key, {
         key,
-        group,
+        stack,
         hostId: current.hostId,
         hasData: !current.isDisposable && !current.isMissing && current.awaited === undefined,
         isOfGlobalApp: usesOf(globals, name).length > 0,

@@ -11,7 +11,7 @@ import { readVolume } from '../../storage/volumes/core/copies.ts';
 import { isExclusive, isSoleWriter, replicaMounts, volumeNameOf } from '../../storage/volumes/core/mounts.ts';
 import { appsOf, brokenRuleOf, databaseKeyOf } from '../../traffic/network/core/database-links.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
-import { previewParentOf } from '../../workloads/apps/core/groups.ts';
+import { previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import { requirementOf } from '../../workloads/placement/core/requirement.ts';
@@ -22,7 +22,7 @@ const withTag = (image: string): string => (/:[^/]+$/.test(image) ? image : `${i
 
 function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLeave }: MeshConditions): Workload[] {
   const { records, view } = deps;
-  const { group } = app;
+  const { stack } = app;
   const { cluster } = deployment;
   const version = readVersion(records, app, deployment.version);
   if (version === undefined) return [];
@@ -31,11 +31,11 @@ function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLe
   const located = placement.ofVersion(app, cluster, version);
   const mounts = replicaMounts(records, app, version.spec);
   const { remote = [], local = [] } = Object.groupBy(mounts, ({ name }) =>
-    isRemote(readVolume(records, group, name)) ? 'remote' : 'local',
+    isRemote(readVolume(records, stack, name)) ? 'remote' : 'local',
   );
   const isGlobal = app.mode === 'global';
   const running = view
-    .containersOf(group, app.name)
+    .containersOf(stack, app.name)
     .filter(
       (c) => c.appUid === app.uid && c.cluster === cluster && isReachable(c) && !isGone(c) && c.phase !== 'completed',
     );
@@ -45,7 +45,7 @@ function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLe
     ...state,
     volumeHost: located.of(number).volumeHost,
     volumes: (isGlobal ? [] : local).map((mount) => ({
-      key: `${group}/${volumeNameOf(mount, cluster, number)}`,
+      key: `${stack}/${volumeNameOf(mount, cluster, number)}`,
       isWritten: mount.readOnly !== true,
     })),
   });
@@ -61,23 +61,23 @@ function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLe
     taken.add(number);
   }
   const fencing = remote.filter(
-    (mount) => isExclusive(records, group, mount) && readVolume(records, group, mount.name)?.failover !== true,
+    (mount) => isExclusive(records, stack, mount) && readVolume(records, stack, mount.name)?.failover !== true,
   );
   return [
     {
-      key: `${group}/${app.name}`,
+      key: `${stack}/${app.name}`,
       app,
-      team: ownerOf(records, 'group', group),
+      team: ownerOf(records, 'stack', stack),
       deployment,
       isIdle,
-      isPreview: previewParentOf(records, group) !== undefined,
+      isPreview: previewParentOf(records, stack) !== undefined,
       selector,
       requirement: requirementOf(app, deployment, version, selector, placement.pluginsOf(app, version)),
       replicas,
       localImages: imagesOf(version).flatMap(({ image, resolvedImage }) => (resolvedImage ? [] : withTag(image))),
-      fencingVolumes: fencing.map(({ name }) => `${group}/${name}`),
+      fencingVolumes: fencing.map(({ name }) => `${stack}/${name}`),
       isSingleWriter:
-        replicas.some(({ volumeHost }) => volumeHost) || remote.some((mount) => isSoleWriter(records, group, mount)),
+        replicas.some(({ volumeHost }) => volumeHost) || remote.some((mount) => isSoleWriter(records, stack, mount)),
     },
   ];
 }
@@ -104,11 +104,11 @@ export async function readDependents(deps: WhatIfDeps, workloads: readonly Workl
   };
   for (const { value: link } of records.list(linkRecords.prefix())) {
     if (brokenRuleOf(records, link) !== undefined) continue;
-    for (const { group, name } of appsOf(records, link)) add(`${group}/${name}`, databaseKeyOf(link));
+    for (const { stack, name } of appsOf(records, link)) add(`${stack}/${name}`, databaseKeyOf(link));
     await pace();
   }
   for (const { key, app } of workloads) {
-    for (const needed of deps.dependenciesOfApp(app.group, app.name)) add(key, `${app.group}/${needed}`);
+    for (const needed of deps.dependenciesOfApp(app.stack, app.name)) add(key, `${app.stack}/${needed}`);
     await pace();
   }
   return dependents;

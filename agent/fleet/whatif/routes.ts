@@ -13,7 +13,7 @@ export const whatIfRoutes: Routes<WhatIfApi> = (app, { platform }) => {
         operationId: 'getWhatIf',
         summary: 'Predict what the loss of a host or zone would do',
         description:
-          "Without `host` and `zone`, it predicts the loss of every single host. It changes nothing. A team's members get only the findings about their groups.",
+          "Without `host` and `zone`, it predicts the loss of every single host. It changes nothing. A team's members get only the findings about their stacks.",
         tags: ['hosts'],
         querystring: WhatIfQuery,
         response: responses({ 200: ref(WhatIf) }),
@@ -22,7 +22,7 @@ export const whatIfRoutes: Routes<WhatIfApi> = (app, { platform }) => {
     (request) =>
       platform.whatIf(request.query, {
         tenant: request.tenant(),
-        mayRead: (group) => request.may('read', { type: 'group', group }),
+        mayRead: (stack) => request.may('read', { type: 'stack', stack }),
         signal: request.signal,
       }),
   );

@@ -5,7 +5,7 @@ import type { OwnedKind, RoleInTeam } from '../../../protocol/schemas/tenancy/te
 import type { Actor, Resource } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import { may, ownerOf } from './core/access.ts';
-import { tenantOf, tenantOfGroup } from './core/tenants.ts';
+import { tenantOf, tenantOfStack } from './core/tenants.ts';
 import { teamsOf } from './core/users.ts';
 import { ownerRecords } from './records.ts';
 
@@ -41,12 +41,12 @@ export class AccessControl {
   }
 
   /** Returns whose shares of a host's pools a request uses. */
-  tenantOf(actor: Actor, group?: string): Tenant {
-    return tenantOf(this.#records, actor, group);
+  tenantOf(actor: Actor, stack?: string): Tenant {
+    return tenantOf(this.#records, actor, stack);
   }
 
-  tenantOfGroup(group: string): Tenant {
-    return tenantOfGroup(this.#records, group);
+  tenantOfStack(stack: string): Tenant {
+    return tenantOfStack(this.#records, stack);
   }
 
   /** Returns the sorted names of a team's things of one kind. */

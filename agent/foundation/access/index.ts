@@ -25,7 +25,7 @@ export function createAccessModule({ catalog, runner, clock }: CatalogServices &
     isRevoked: (actor) => credentials.isOutdated(actor),
     credentials: () => credentials.list(),
   };
-  const teamOf = (group: string) => access.ownerOf('group', group);
+  const teamOf = (stack: string) => access.ownerOf('stack', stack);
   return { services: { access, credentials, teamOf }, api };
 }
 

@@ -111,7 +111,7 @@ function teamsOf(
   const names: Readonly<Record<string, unknown>> = {
     [resource?.type ?? '']: fields.name,
     [params.kind ?? '']: params.name,
-    ...(parent && 'group' in parent && { group: parent.group }),
+    ...(parent && 'stack' in parent && { stack: parent.stack }),
     ...(params.repository && { namespace: namespaceOf(params.repository) }),
     ...params,
   };

@@ -9,7 +9,7 @@ export interface EventFilter {
   readonly kind?: string | undefined;
   /** Matches this severity and higher ones. */
   readonly severity?: EventSeverity | undefined;
-  readonly group?: string | undefined;
+  readonly stack?: string | undefined;
   readonly app?: string | undefined;
   /** Matches events that are about this host or were recorded by it. */
   readonly host?: string | undefined;
@@ -26,7 +26,7 @@ export interface EventFilter {
 
 /** Returns a predicate that tests events against a filter. */
 export function matchesEvent(filter: EventFilter): (event: Event) => boolean {
-  const { after, kind, group, app, host, container, operation, actor, since, until } = filter;
+  const { after, kind, stack, app, host, container, operation, actor, since, until } = filter;
   const [sinceMs, untilMs] = [since, until].map((time) => (time === undefined ? undefined : Date.parse(time)));
   const text = filter.text?.toLowerCase();
   const prefix = kind?.endsWith('*') === true ? kind.slice(0, -1) : undefined;
@@ -35,7 +35,7 @@ export function matchesEvent(filter: EventFilter): (event: Event) => boolean {
     (after === undefined || event.id > after) &&
     (kind === undefined || (prefix === undefined ? event.kind === kind : event.kind.startsWith(prefix))) &&
     (minRank === 0 || eventSeverities.indexOf(eventSeverity(event)) >= minRank) &&
-    (group === undefined || event.group === group) &&
+    (stack === undefined || event.stack === stack) &&
     (app === undefined || event.app === app) &&
     (host === undefined || event.host === host || event.source === host) &&
     (container === undefined || event.container === container) &&

@@ -28,7 +28,7 @@ export type NewEvent = Omit<Event, 'id' | 'at' | 'source' | 'severity' | 'messag
 export interface EventShares {
   teamCount(): number;
   /** Returns whose share an event uses, if anyone's. */
-  holderOfEvent(event: Pick<Event, 'group' | 'actor'>): string | undefined;
+  holderOfEvent(event: Pick<Event, 'stack' | 'actor'>): string | undefined;
   /** Checks whether a holder has used up its share. */
   hasSurplusEvents(holder: string): boolean;
 }
@@ -74,8 +74,8 @@ export class EventRecorder {
    * @param hasRoom decides whether an event that uses no team's share may displace those of others
    */
   adopt(sent: Event, hasRoom: () => boolean): Write {
-    const { kind, message, codedMessage, source, actor, host, group, app, container, operation } = sent;
-    const fields = { kind, message, codedMessage, source, actor, host, group, app, container, operation };
+    const { kind, message, codedMessage, source, actor, host, stack, app, container, operation } = sent;
+    const fields = { kind, message, codedMessage, source, actor, host, stack, app, container, operation };
     const value = { ...fields, ...this.#stamp() };
     const holder = this.#shares?.holderOfEvent(sent);
     const isSurplus = holder === undefined ? !hasRoom() : this.#shares?.hasSurplusEvents(holder);
@@ -151,7 +151,7 @@ export class EventRecorder {
   }
 
   #isWithinRate(event: NewEvent): boolean {
-    const { group = '', app = '', actor } = event;
+    const { stack = '', app = '', actor } = event;
     const kind = actor === undefined ? 'system' : 'user';
     const index = Math.floor(this.#deps.clock.monotonicMs() / 60_000);
     if (index !== this.#minutes[kind].index) {
@@ -160,7 +160,7 @@ export class EventRecorder {
       if (dropped > 0) this.#add({ kind: 'events.dropped', message: msg('events.dropped', { count: dropped }) });
     }
     const minute = this.#minutes[kind];
-    const key = `${group}/${app}`;
+    const key = `${stack}/${app}`;
     const ofApp = (minute.byApp.get(key) ?? 0) + 1;
     const holder = this.#shares?.holderOfEvent(event);
     const ofHolder = minute.byHolder.get(holder) ?? 0;

@@ -30,7 +30,7 @@ const filters = {
     Type.String({ pattern: '^[a-z][a-z.-]{0,62}\\*?$', description: 'An event kind, or a prefix such as `host.*`.' }),
   ),
   severity: Type.Optional(Type.Enum(eventSeverities, { description: 'Only events of this severity or a higher one.' })),
-  group: Type.Optional(Name),
+  stack: Type.Optional(Name),
   app: Type.Optional(AppName),
   host: Type.Optional(Type.String({ pattern: '^[a-zA-Z0-9-]+$', maxLength: 80, description: 'A host id.' })),
   container: Type.Optional(ContainerIdSchema),
@@ -108,7 +108,7 @@ const withSeverity = (event: Event): Event => ({ ...event, severity: eventSeveri
 
 const filterOf = (request: FastifyRequest, { since, until, ...filter }: NonNullable<Filter>): Filter => ({
   ...filter,
-  isVisible: ({ group }) => request.may('read', group === undefined ? { type: 'mesh' } : { type: 'group', group }),
+  isVisible: ({ stack }) => request.may('read', stack === undefined ? { type: 'mesh' } : { type: 'stack', stack }),
   ...(since === undefined ? {} : { since: resolveTime(since, Date.now()) }),
   ...(until === undefined ? {} : { until: resolveTime(until, Date.now()) }),
 });

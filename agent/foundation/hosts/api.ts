@@ -7,7 +7,7 @@ import type { CatalogApi, Revisioned } from '../catalog/api.ts';
 import type { ServingMember } from '../http/route-context.ts';
 
 interface ContainerFilter {
-  readonly group?: string;
+  readonly stack?: string;
   readonly app?: string;
   /** Host id or name. */
   readonly host?: string;

@@ -75,12 +75,12 @@ export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['c
     members: () => catalog.list(memberRecords.prefix()).map(({ value }) => memberItem(view, value)),
     clusters: () => catalog.list(clusterRecords.prefix()).map(revisioned),
     tokens: () => catalog.list(tokenRecords.prefix()).map(({ value }) => tokenView(value)),
-    containers: ({ group, app, host } = {}) =>
+    containers: ({ stack, app, host } = {}) =>
       view
         .containers()
         .filter(
           (container) =>
-            (group === undefined || container.group === group) &&
+            (stack === undefined || container.stack === stack) &&
             (app === undefined || container.app === app) &&
             (host === undefined || container.hostId === host || container.hostName === host),
         ),

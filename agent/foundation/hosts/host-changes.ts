@@ -16,7 +16,7 @@ export interface HostChangesDeps extends MeshServices, Pick<CatalogServices, 'ca
 
 /** Applies what the mesh learns about hosts to the `MeshView`, and then notifies the modules above. */
 export class HostChanges {
-  /** A host record arrived, or the host's reachability changed. `apps` has the `group/app` of the containers that changed, or of all if the host's `status` did. */
+  /** A host record arrived, or the host's reachability changed. `apps` has the `stack/app` of the containers that changed, or of all if the host's `status` did. */
   readonly record = new Emitter<[record: HostRecord, apps: ReadonlySet<string>]>();
   /** A member's status or incarnation changed. `previous` is undefined the first time after this agent started. */
   readonly liveness = new Emitter<[hostId: HostId, status: Liveness, previous: Liveness | undefined]>();

@@ -67,7 +67,7 @@ export class MeshView extends AddressView {
   readonly #startedAtMs: number;
   readonly #ownWorkerId: HostId | undefined;
   readonly #records = new Map<HostId, HostRecord>();
-  /** Each host's containers, indexed by `group/app` so that an app's controller does not scan all containers. */
+  /** Each host's containers, indexed by `stack/app` so that an app's controller does not scan all containers. */
   readonly #byApp = new Map<HostId, ReadonlyMap<string, readonly ContainerState[]>>();
   readonly #statuses: EffectiveStatuses;
 
@@ -105,7 +105,7 @@ export class MeshView extends AddressView {
   assumeContainers(hostId: HostId, containers: readonly ContainerState[]): void {
     this.#byApp.set(
       hostId,
-      Map.groupBy(containers, (c) => `${c.group}/${c.app}`),
+      Map.groupBy(containers, (c) => `${c.stack}/${c.app}`),
     );
   }
 
@@ -144,7 +144,7 @@ export class MeshView extends AddressView {
     };
   }
 
-  /** Returns the `group/app` of every app that has a container on the host. */
+  /** Returns the `stack/app` of every app that has a container on the host. */
   appsOn(hostId: HostId): readonly string[] {
     return [...(this.#byApp.get(hostId)?.keys() ?? [])];
   }
@@ -333,10 +333,10 @@ export class MeshView extends AddressView {
   }
 
   /** Returns the containers with this app name. They may belong to a deleted app that had the same name. */
-  containersOf(group: string, app: string): readonly PlacedContainer[] {
+  containersOf(stack: string, app: string): readonly PlacedContainer[] {
     const found: PlacedContainer[] = [];
     for (const [hostId, byApp] of this.#byApp) {
-      const containers = byApp.get(`${group}/${app}`);
+      const containers = byApp.get(`${stack}/${app}`);
       if (containers === undefined || !this.isHost(hostId)) continue;
       const status = this.effectiveStatusOf(hostId);
       const isHandingOver = isUp(status.hostStatus) && this.#isHandingOver(hostId);

@@ -32,7 +32,7 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   putTeamMember: { role: 'developer' },
   stopGrantUses: { privileges: ['low-ports'] },
   setGrant: { privileges: ['low-ports'] },
-  claimName: { kind: 'group', name: 'shop' },
+  claimName: { kind: 'stack', name: 'shop' },
   setOwner: { team: 'retail' },
   putQuota: { memoryBytes: 16 * GiB, containers: 50 },
   putPrices: { currency: 'EUR', memoryGibHour: 0.005, cpuHour: 0.02 },
@@ -54,8 +54,8 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   upgradeMesh: { release: '0.2.1' },
 
   // Apps
-  putGroup: { description: 'The online shop' },
-  changeGroupDefaults: { memoryReservationBytes: 128 * MiB },
+  putStack: { description: 'The online shop' },
+  changeStackDefaults: { memoryReservationBytes: 128 * MiB },
   putApp: { description: 'The storefront', rollout: { batch: 2 } },
   createVersion: { spec },
   deploy: { spec, replicas: 3 },
@@ -79,9 +79,9 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   commitContainer: { image: 'shop/web:debug' },
   openShell: { command: ['sh'], tty: true, cols: 80, rows: 24 },
   changeShellSettings: { recordShells: 'on' },
-  putLogForward: { url: 'https://logs.example.com/ingest', scope: { group: 'shop' } },
+  putLogForward: { url: 'https://logs.example.com/ingest', scope: { stack: 'shop' } },
   putTemplateCatalog: { url: 'https://git.example.com/platform/templates.git' },
-  createSilence: { group: 'shop', app: 'web', durationMs: 7_200_000, reason: 'Migrating the database' },
+  createSilence: { stack: 'shop', app: 'web', durationMs: 7_200_000, reason: 'Migrating the database' },
   putNotificationChannel: { url: 'https://hooks.example.com/shoal', format: 'json' },
   setSmtp: { host: 'smtp.example.com', from: 'shoal@example.com', username: 'shoal', password: 'a password' },
   testSmtp: { to: 'ops@example.com' },
@@ -161,8 +161,8 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   // Databases
   createDatabase: { name: 'db', engine: 'postgres', version: '18' },
   upgradeDatabase: { version: '18' },
-  linkDatabase: { group: 'shop', env: 'DATABASE_URL' },
-  unlinkDatabase: { group: 'shop' },
+  linkDatabase: { stack: 'shop', env: 'DATABASE_URL' },
+  unlinkDatabase: { stack: 'shop' },
 
   // Network
   createNetwork: { name: 'backend', internal: true },

@@ -73,11 +73,11 @@ export function registerPermissions(app: Api, policy: AccessPolicy): void {
   app.addHook('preSerialization', async (request, _reply, body) => request.redact(body));
 }
 
-/** Returns the items that belong to groups that the sender may read. */
-export const inReadableGroups = <T extends { readonly group: string }>(
+/** Returns the items that belong to stacks that the sender may read. */
+export const inReadableStacks = <T extends { readonly stack: string }>(
   request: FastifyRequest,
   items: readonly T[],
-): T[] => items.filter(({ group }) => request.may('read', { type: 'group', group }));
+): T[] => items.filter(({ stack }) => request.may('read', { type: 'stack', stack }));
 
 /** Returns the permission that a request needs, or undefined for a public route or an unknown path. */
 export function permissionOf(
@@ -100,7 +100,7 @@ function resourceOf(type: ResourceType, request: FastifyRequest): Resource {
     case 'self':
       return { type };
     case 'app':
-      return { type, group: ids.group, app: ids.app };
+      return { type, stack: ids.stack, app: ids.app };
     case 'host':
       return { type, host: ids.host ?? ids.member };
     case 'namespace':

@@ -4,7 +4,7 @@ import type { CatalogApi } from '../catalog/api.ts';
 /** What routes use of the operations module. */
 export interface OperationsApi {
   /** Lists operations. Only running ones include their steps. */
-  operations(filter?: { readonly group?: string; readonly app?: string }): readonly Operation[];
+  operations(filter?: { readonly stack?: string; readonly app?: string }): readonly Operation[];
   operation(id: string): Operation | undefined;
 }
 

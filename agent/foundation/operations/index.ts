@@ -27,11 +27,11 @@ export function createOperationsModule({ catalog }: CatalogServices) {
     throw new Error(`no module presents operations of kind ${record.kind}`);
   };
   const api: OperationsApi = {
-    operations: ({ group, app } = {}) =>
+    operations: ({ stack, app } = {}) =>
       catalog
         .list(operationRecords.prefix())
         .map(({ value }) => value)
-        .filter((record) => group === undefined || ('group' in record && record.group === group))
+        .filter((record) => stack === undefined || ('stack' in record && record.stack === stack))
         .filter((record) => app === undefined || ('app' in record && record.app === app))
         .map((record) => present(record, record.state === 'running')),
     operation(id) {

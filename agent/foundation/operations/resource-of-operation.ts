@@ -16,7 +16,7 @@ export function resourceOfOperation(operation: Operation): Resource {
     operation.kind === 'reboot'
   )
     return { type: 'mesh' };
-  if (!isImageOperation(operation)) return { type: 'group', group: operation.group };
+  if (!isImageOperation(operation)) return { type: 'stack', stack: operation.stack };
   const namespace = operation.image && namespaceOf(operation.image.repository);
   return namespace === undefined ? { type: 'mesh' } : { type: 'namespace', namespace };
 }

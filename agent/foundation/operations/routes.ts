@@ -48,11 +48,11 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
       config: requires('read', 'app'),
       schema: {
         operationId: 'listOperations',
-        description: 'Lists operations, newest first. Filtering by group or app excludes image operations.',
+        description: 'Lists operations, newest first. Filtering by stack or app excludes image operations.',
         tags,
         querystring: query({
           ...pageQuery,
-          group: Type.Optional(Name),
+          stack: Type.Optional(Name),
           app: Type.Optional(AppName),
           state: Type.Optional(OperationState),
           kind: Type.Optional(
@@ -158,18 +158,18 @@ function cancellationOf(operation: Operation): Command {
   if (operation.kind === 'reboot') return { kind: 'reboot.cancel', operationId };
   if (isBackupOperation(operation)) return { kind: 'backup-operation.cancel', operationId };
   if (isImageOperation(operation)) return { kind: 'image-operation.cancel', operationId };
-  if (isStackOperation(operation)) return { kind: 'stack-operation.cancel', group: operation.group, operationId };
-  if (isStackDataOperation(operation)) return { kind: 'stack-snapshot.cancel', group: operation.group, operationId };
-  if (isVolumeOperation(operation)) return { kind: 'volume-operation.cancel', group: operation.group, operationId };
+  if (isStackOperation(operation)) return { kind: 'stack-operation.cancel', stack: operation.stack, operationId };
+  if (isStackDataOperation(operation)) return { kind: 'stack-snapshot.cancel', stack: operation.stack, operationId };
+  if (isVolumeOperation(operation)) return { kind: 'volume-operation.cancel', stack: operation.stack, operationId };
   if (isDatabaseOperation(operation))
-    return { kind: 'database-operation.cancel', group: operation.group, database: operation.database, operationId };
+    return { kind: 'database-operation.cancel', stack: operation.stack, database: operation.database, operationId };
   if (isMoveOperation(operation)) {
     const { hostId } = operation;
     return hostId === undefined
       ? { kind: 'rebalance.cancel', operationId }
       : { kind: 'drain.cancel', hostId, operationId };
   }
-  return { kind: 'operation.cancel', group: operation.group, app: operation.app, operationId };
+  return { kind: 'operation.cancel', stack: operation.stack, app: operation.app, operationId };
 }
 
 function find({ platform }: RouteContext<OperationsPlatform>, id: string): Operation {

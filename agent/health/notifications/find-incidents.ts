@@ -22,7 +22,7 @@ import type { CertificatesApi } from '../../traffic/certificates/api.ts';
 import type { DnsApi } from '../../traffic/dns/api.ts';
 import type { IngressApi } from '../../traffic/ingress/api.ts';
 import { floatingFailureRecords } from '../../traffic/ingress/floating/records.ts';
-import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { isPlannedDowntime, isPlannedOutage, isRebooting } from './alerts/core/maintenance.ts';
 import { isTurnedOff } from './alerts/core/thresholds.ts';
 import { findRaised, findStuckMaintenance, textOf } from './alerts/find-raised.ts';
@@ -53,9 +53,9 @@ export interface IncidentSources extends Pick<OperationsServices, 'runningOperat
   readonly platform: CertificatesApi & DnsApi & IngressApi & StandbysApi;
 }
 
-export type GroupIncident = Incident & { readonly group?: string | undefined };
+export type StackIncident = Incident & { readonly stack?: string | undefined };
 
-export type FoundIncident = GroupIncident & {
+export type FoundIncident = StackIncident & {
   readonly codedMessage?: Message;
   /** True while planned maintenance explains the incident. */
   readonly isPlanned?: boolean;
@@ -73,7 +73,7 @@ export function findIncidents(sources: IncidentSources, subject: string): FoundI
   if (subject === 'dns') return failingZones(sources);
   if (subject === 'floating')
     return catalog.list(floatingFailureRecords.prefix()).map(({ value: { address, state, problem, ...owner } }) => ({
-      id: `floating.${state}/${address}/${owner.group ?? ''}/${owner.app ?? ''}`,
+      id: `floating.${state}/${address}/${owner.stack ?? ''}/${owner.app ?? ''}`,
       ...owner,
       kind: `floating.${state}`,
       ...textOf(fromDetail(problem)),
@@ -94,34 +94,34 @@ export function findIncidents(sources: IncidentSources, subject: string): FoundI
       ...textOf(message),
     }));
   if (subject === 'drills')
-    return drilledStacks(catalogViewOf(catalog)).flatMap((group) =>
-      drillProblems(catalogViewOf(catalog), group, nowMs).map(({ kind, message }) => ({
-        id: `${kind}/${group}`,
-        group,
+    return drilledStacks(catalogViewOf(catalog)).flatMap((stack) =>
+      drillProblems(catalogViewOf(catalog), stack, nowMs).map(({ kind, message }) => ({
+        id: `${kind}/${stack}`,
+        stack,
         kind,
         // The output of a service follows the first line, and may hold secrets.
         message: formatMessage(message).replace(/\n.*/s, ''),
       })),
     );
   if (subject !== 'snapshots') return downApp(sources, subject);
-  return overdueVolumes(catalogViewOf(catalog), nowMs - SNAPSHOT_OVERDUE_MS).map(({ group, name }) => ({
-    id: `snapshot/${group}/${name}`,
-    group,
+  return overdueVolumes(catalogViewOf(catalog), nowMs - SNAPSHOT_OVERDUE_MS).map(({ stack, name }) => ({
+    id: `snapshot/${stack}/${name}`,
+    stack,
     kind: 'snapshot.overdue',
-    ...textOf(msg('alerts.snapshot-overdue', { volume: `${group}/${name}` })),
-    ...causeAmong(view, [currentCopy(catalogViewOf(catalog), group, name)?.hostId]),
+    ...textOf(msg('alerts.snapshot-overdue', { volume: `${stack}/${name}` })),
+    ...causeAmong(view, [currentCopy(catalogViewOf(catalog), stack, name)?.hostId]),
   }));
 }
 
 /** Leaves out the incidents of previews, and marks those that another incident includes. */
-export function markRepeats<T extends GroupIncident>(catalog: Catalog, all: readonly T[]): T[] {
-  /** A broken pull request or fork concerns only its author. A preview's events outlast its group. */
+export function markRepeats<T extends StackIncident>(catalog: Catalog, all: readonly T[]): T[] {
+  /** A broken pull request or fork concerns only its author. A preview's events outlast its stack. */
   function isOfPreview(name = ''): boolean {
-    const group = catalog.get(groupRecords.key(name))?.value;
-    return group === undefined ? isPreviewName(name) || isCopyName(name) : (group.preview ?? group.fork) !== undefined;
+    const stack = catalog.get(stackRecords.key(name))?.value;
+    return stack === undefined ? isPreviewName(name) || isCopyName(name) : (stack.preview ?? stack.fork) !== undefined;
   }
   const ids = new Set(all.map(({ id }) => id));
-  function isIncluded({ id, kind }: GroupIncident): boolean {
+  function isIncluded({ id, kind }: StackIncident): boolean {
     const [, uid] = id.split('/');
     if (kind === 'disk.filling') return ids.has(id.replace(kind, 'disk.full'));
     if (kind === 'app.memory') return ids.has(`app.out-of-memory/${uid}`);
@@ -129,7 +129,7 @@ export function markRepeats<T extends GroupIncident>(catalog: Catalog, all: read
     return (kind === 'route.errors' || kind === 'app.degraded') && ids.has(uid ?? '');
   }
   return all
-    .filter((each) => each.kind.startsWith('drill.') || !isOfPreview(each.group))
+    .filter((each) => each.kind.startsWith('drill.') || !isOfPreview(each.stack))
     .map((each) => (isIncluded(each) ? { ...each, isIncluded: true } : each));
 }
 
@@ -146,9 +146,9 @@ function causeAmong(
 }
 
 const failingStandbys = ({ platform, view }: IncidentSources): FoundIncident[] =>
-  platform.standbys.problems().map(({ group, volume, hostIds, isCurrent, detail: message }) => ({
-    id: `${isCurrent ? 'degraded-standby' : 'standby'}/${group}/${volume}`,
-    group,
+  platform.standbys.problems().map(({ stack, volume, hostIds, isCurrent, detail: message }) => ({
+    id: `${isCurrent ? 'degraded-standby' : 'standby'}/${stack}/${volume}`,
+    stack,
     kind: isCurrent ? 'standby.degraded' : 'standby.stale',
     message,
     ...causeAmong(view, hostIds),
@@ -186,12 +186,12 @@ function* unhealthyHosts(view: MeshView): Generator<FoundIncident> {
 function downApp({ catalog, view, clock, runningOperations }: IncidentSources, key: string): FoundIncident[] {
   const app = appRecords.owns(key) ? catalog.get(key)?.value : undefined;
   if (app === undefined || app.sleep !== undefined) return [];
-  const { group, name } = app;
+  const { stack, name } = app;
   const shouldRun = app.deployments.some(
     (each) => each.replicas > endedOf(each).finished.length && (each.reached ?? []).length > 0,
   );
   if (!shouldRun || app.state === 'deleting' || app.mode === 'job' || app.mode === 'cron') return [];
-  const containers = view.containersOf(group, name);
+  const containers = view.containersOf(stack, name);
   if (isTurnedOff(app, 'app.down') || containers.some((each) => isReachable(each) && isSettled(each))) return [];
   const operations = runningOperations
     .list((each): each is AppOperationRecord => APP_OPERATIONS.includes(each.kind))
@@ -199,10 +199,10 @@ function downApp({ catalog, view, clock, runningOperations }: IncidentSources, k
   return [
     {
       id: app.uid,
-      group,
+      stack,
       app: name,
       kind: 'app.down',
-      message: `App ${group}/${name} has no ready replicas`,
+      message: `App ${stack}/${name} has no ready replicas`,
       ...causeAmong(
         view,
         containers.map(({ hostId }) => hostId),
@@ -213,19 +213,19 @@ function downApp({ catalog, view, clock, runningOperations }: IncidentSources, k
 }
 
 /** An app is one incident, however many of its routes fail. */
-function degradedApps({ catalog, platform }: IncidentSources): GroupIncident[] {
-  const byApp = new Map<string, GroupIncident>();
-  for (const { group, app, problem } of platform.ingress.routes({ isFailing: true })) {
-    const record = catalog.get(appRecords.key(group, app))?.value;
+function degradedApps({ catalog, platform }: IncidentSources): StackIncident[] {
+  const byApp = new Map<string, StackIncident>();
+  for (const { stack, app, problem } of platform.ingress.routes({ isFailing: true })) {
+    const record = catalog.get(appRecords.key(stack, app))?.value;
     if (record === undefined || isTurnedOff(record, 'app.degraded')) continue;
     const { uid } = record;
-    const message = `App ${group}/${app} is degraded. ${problem?.detail}`;
-    byApp.set(uid, { id: `degraded/${uid}`, group, app, kind: 'app.degraded', message });
+    const message = `App ${stack}/${app} is degraded. ${problem?.detail}`;
+    byApp.set(uid, { id: `degraded/${uid}`, stack, app, kind: 'app.degraded', message });
   }
   return [...byApp.values()];
 }
 
-function* failuresIn(kind: typeof eventRecords, { catalog, clock }: IncidentSources): Generator<GroupIncident> {
+function* failuresIn(kind: typeof eventRecords, { catalog, clock }: IncidentSources): Generator<StackIncident> {
   for (const key of catalog.keys(kind.prefix()).toReversed()) {
     const event = kind.owns(key) ? catalog.get(key)?.value : undefined;
     if (event === undefined) continue;
@@ -234,8 +234,8 @@ function* failuresIn(kind: typeof eventRecords, { catalog, clock }: IncidentSour
       event.kind === 'operation.failed' ? catalog.get(operationRecords.key(event.operation as OperationId)) : undefined;
     const failure = failureOf(event, operation?.value);
     if (failure !== undefined) {
-      const { group, app, host } = event;
-      yield { ...failure, group, ...(app && { app }), ...(host && { hostId: host }) };
+      const { stack, app, host } = event;
+      yield { ...failure, stack, ...(app && { app }), ...(host && { hostId: host }) };
     }
   }
 }

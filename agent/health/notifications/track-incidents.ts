@@ -20,10 +20,10 @@ import { type Incident, warnAtMs } from './core/incidents.ts';
 import {
   type FoundIncident,
   findIncidents,
-  type GroupIncident,
   type IncidentSources,
   LASTING_SUBJECTS,
   markRepeats,
+  type StackIncident,
 } from './find-incidents.ts';
 import { channelRecords, STEWARD_KEY } from './records.ts';
 
@@ -108,7 +108,7 @@ export function trackIncidents(deps: TrackerDeps): () => Incident[] {
       ({ isPlanned, sinceMs: _since, codedMessage: _coded, ...incident }) => (isPlanned ? [] : incident),
     );
     // Teams take turns, so that none can hide the others' incidents.
-    const teamOf = ({ group }: GroupIncident) => group && ownerOf(catalogViewOf(catalog), 'group', group);
+    const teamOf = ({ stack }: StackIncident) => stack && ownerOf(catalogViewOf(catalog), 'stack', stack);
     return fairShare(shown, teamOf, notificationLimits.incidents);
   };
 }

@@ -72,7 +72,7 @@ export class ImageResolver {
     const { images, upstreams, records } = this.#deps;
     const { signal } = user;
     const name = this.#withoutOwnHost(parsed.name);
-    const actor = actingIn(isBeyondPreview(user.group, name, records) ? anonymous : user.actor, user.group, records);
+    const actor = actingIn(isBeyondPreview(user.stack, name, records) ? anonymous : user.actor, user.stack, records);
     const reference = parsed.digest ?? parsed.tag ?? DEFAULT_TAG;
     const lookup = { image, parsed, name, reference, actor, signal };
     if (upstreamOf(name) !== undefined) return this.#outsideMesh(lookup);

@@ -90,7 +90,7 @@ export class MeshFiles implements FilesPlatform {
     const container = this.#deps.hostsApi.container(name);
     if (container === undefined)
       throw new ShoalError('not-found', msg('runtime.container-not-found', { container: name }));
-    this.#deps.access.authorize(actor, 'shell.open', { type: 'app', group: container.group, app: container.app });
+    this.#deps.access.authorize(actor, 'shell.open', { type: 'app', stack: container.stack, app: container.app });
     checkHostAvailable(container);
     return container;
   }
@@ -101,24 +101,24 @@ export class MeshFiles implements FilesPlatform {
   }
 
   /** Opens a stream that lasts until the context's signal aborts or its actor loses the permission. */
-  async #open({ id, hostId, group }: Container, request: Omit<StreamRequest, 'containerId'>, context: FileContext) {
+  async #open({ id, hostId, stack }: Container, request: Omit<StreamRequest, 'containerId'>, context: FileContext) {
     const { clock, credentials, access } = this.#deps;
     const { actor, signal } = context;
     signal.throwIfAborted();
-    const tenant = access.tenantOf(actor, group);
+    const tenant = access.tenantOf(actor, stack);
     signal.addEventListener('abort', this.#sessions.take(tenant).release);
     const stream = await this.#streams.open(hostId, { ...request, containerId: id, tenant }, signal);
-    const isAllowed = (current: Actor) => access.may(current, 'shell.open', { type: 'group', group });
+    const isAllowed = (current: Actor) => access.may(current, 'shell.open', { type: 'stack', stack });
     const stopChecking = clock.every(REVOCATION_CHECK_MS, () => {
       if (credentials.isRevoked(actor, isAllowed)) stream.destroy(new ShoalError('forbidden', msg('files.revoked')));
     });
     return addAbortSignal(signal, stream.once('close', stopChecking));
   }
 
-  #auditOf({ id, group }: Container, { actor, address }: FileContext): AuditAccess {
+  #auditOf({ id, stack }: Container, { actor, address }: FileContext): AuditAccess {
     const { audit, access } = this.#deps;
     return (action, paths, running) => {
-      const teams = [access.ownerOf('group', group) ?? []].flat();
+      const teams = [access.ownerOf('stack', stack) ?? []].flat();
       const details = paths.map((path) => `path=${path}`);
       const attempt = { actor: actor.id, source: address, action, target: `/v1/containers/${id}`, teams, details };
       running.then(

@@ -5,8 +5,8 @@ import type { LogOptions } from '../logs/log-reader.ts';
 
 /** What routes use of the jobs module. */
 export interface JobsApi {
-  /** Lists the kept runs of all jobs, of a group's jobs or of one job. */
-  runs(filter: { readonly group?: string; readonly app?: string }): readonly Run[];
+  /** Lists the kept runs of all jobs, of a stack's jobs or of one job. */
+  runs(filter: { readonly stack?: string; readonly app?: string }): readonly Run[];
   /** Streams the output of a run's attempts. With `follow`, the stream ends when the run has finished. */
   runLogs(run: Run, options: LogOptions, signal: AbortSignal): AsyncIterable<readonly LogEntry[]>;
 }

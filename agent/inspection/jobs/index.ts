@@ -33,17 +33,17 @@ export function createJobsModule(
   hostChanges.liveness.on((_hostId, status, previous) => {
     if (status !== previous) ownership.membersChanged();
   });
-  const jobs = new RecordIndex(catalog, appRecords.prefix(), (app) => (isJob(app) ? [`${app.group}/${app.name}`] : []));
+  const jobs = new RecordIndex(catalog, appRecords.prefix(), (app) => (isJob(app) ? [`${app.stack}/${app.name}`] : []));
   definePerApp(deps, {
     name: 'jobs',
     includes: (app) => jobs.get(app).length > 0,
-    create: (group, app, own) => new JobController(group, app, { ...deps, ...shared, ...own }),
+    create: (stack, app, own) => new JobController(stack, app, { ...deps, ...shared, ...own }),
   });
   const logs = new RunLogs(deps);
   const api: JobsApi = {
-    runs: ({ group, app }) =>
+    runs: ({ stack, app }) =>
       catalog
-        .list(runRecords.prefix(...(group === undefined ? [] : app === undefined ? [group] : [group, app])))
+        .list(runRecords.prefix(...(stack === undefined ? [] : app === undefined ? [stack] : [stack, app])))
         .map(({ value }) => value)
         .filter((run) => app === undefined || run.app === app),
     runLogs: (run, options, signal) => logs.read(run, options, signal),

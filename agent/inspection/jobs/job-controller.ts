@@ -35,8 +35,8 @@ export class JobController {
   /** When each container without a run was first seen, on the monotonic clock. */
   #strays = new Map<ContainerId, number>();
 
-  constructor(group: string, app: string, deps: JobControllerDeps) {
-    this.#key = appRecords.key(group, app);
+  constructor(stack: string, app: string, deps: JobControllerDeps) {
+    this.#key = appRecords.key(stack, app);
     this.#deps = deps;
     this.#observer = new AttemptObserver(deps);
     this.#starter = new RunStarter(deps);
@@ -62,15 +62,15 @@ export class JobController {
     return leftMs <= 0;
   }
 
-  #containersOf({ group, name, uid }: App): PlacedContainer[] {
+  #containersOf({ stack, name, uid }: App): PlacedContainer[] {
     const { catalog, view } = this.#deps;
-    return controlledAmong(catalogViewOf(catalog), view.containersOf(group, name)).filter(
+    return controlledAmong(catalogViewOf(catalog), view.containersOf(stack, name)).filter(
       ({ appUid }) => appUid === uid,
     );
   }
 
-  #settingsOf({ group, app, version }: Run): RunSettings | undefined {
-    return this.#deps.catalog.get(versionRecords.key(group, app, version))?.value.spec;
+  #settingsOf({ stack, app, version }: Run): RunSettings | undefined {
+    return this.#deps.catalog.get(versionRecords.key(stack, app, version))?.value.spec;
   }
 
   async #advance(app: App, seen: Run): Promise<void> {

@@ -84,7 +84,7 @@ async function record(deps: PlaceAttemptDeps, run: Run, hostId: HostId, containe
   const { writer, view, log } = deps;
   const change = writer.change(run, (current, { nowMs }) => {
     const isWaiting = nextAttemptAtMs(current) !== undefined && current.attempts.length === run.attempts.length;
-    const isSteward = view.stewardOf(appRecords.key(run.group, run.app)) === deps.hostId;
+    const isSteward = view.stewardOf(appRecords.key(run.stack, run.app)) === deps.hostId;
     if (!isWaiting || !isSteward) return current;
     const awardedAt = new Date(nowMs).toISOString();
     return withAttempt(current, { containerId, hostId, hostName: view.nameOf(hostId), awardedAt });

@@ -11,23 +11,23 @@ import { Run, RunId } from '../../../protocol/schemas/workloads/run.ts';
 import { RunRequest } from '../../../protocol/schemas/workloads/run-request.ts';
 import { actorOf, run as runCommand } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
 import type { Routes } from '../../foundation/http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
 import { logResponse, sendLogs } from '../logs/routes/logs.ts';
 import type { JobsPlatform } from './api.ts';
 import { startCommand } from './start-command.ts';
 
-const ofJob = Type.Object({ group: Name, app: AppName });
+const ofJob = Type.Object({ stack: Name, app: AppName });
 const params = Type.Object({ ...ofJob.properties, run: RunId });
 const tags = ['jobs'];
-const path = '/v1/groups/:group/apps/:app/runs';
+const path = '/v1/stacks/:stack/apps/:app/runs';
 const { previous: _previous, history: _history, ...runLogQuery } = logQuery;
 
 export const runRoutes: Routes<JobsPlatform> = (app, { platform, streams }) => {
-  const find = ({ group, app: name, run: id }: Type.Static<typeof params>): Run => {
-    const found = platform.runs({ group, app: name }).find((run) => run.id === id);
-    if (found === undefined) throw new ShoalError('not-found', msg('jobs.run-not-found', { group, app: name, id }));
+  const find = ({ stack, app: name, run: id }: Type.Static<typeof params>): Run => {
+    const found = platform.runs({ stack, app: name }).find((run) => run.id === id);
+    if (found === undefined) throw new ShoalError('not-found', msg('jobs.run-not-found', { stack, app: name, id }));
     return found;
   };
 
@@ -39,13 +39,13 @@ export const runRoutes: Routes<JobsPlatform> = (app, { platform, streams }) => {
         operationId: 'listRuns',
         description: 'Lists the active and kept runs of jobs and cron jobs, newest first.',
         tags,
-        querystring: query({ ...pageQuery, group: Type.Optional(Name), app: Type.Optional(AppName) }),
+        querystring: query({ ...pageQuery, stack: Type.Optional(Name), app: Type.Optional(AppName) }),
         response: responses({ 200: pageOf(Run) }),
       },
     },
     (request) => {
       const keyOf = (run: Run) => `${runOrder(run)} ${run.appUid}`;
-      return pageOfItems(inReadableGroups(request, platform.runs(request.query)), keyOf, request.query, 'descending');
+      return pageOfItems(inReadableStacks(request, platform.runs(request.query)), keyOf, request.query, 'descending');
     },
   );
 
@@ -71,7 +71,7 @@ export const runRoutes: Routes<JobsPlatform> = (app, { platform, streams }) => {
       const { body } = await runCommand(platform, request, reply, command);
       const run = find({ ...request.params, run: (body as AppOperationRecord).runId ?? '' });
       reply.removeHeader('etag');
-      return reply.code(201).header('location', `/v1/groups/${run.group}/apps/${run.app}/runs/${run.id}`).send(run);
+      return reply.code(201).header('location', `/v1/stacks/${run.stack}/apps/${run.app}/runs/${run.id}`).send(run);
     },
   );
 

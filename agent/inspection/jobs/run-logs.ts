@@ -36,8 +36,8 @@ export class RunLogs {
   }
 
   /** With `follow`, waits for attempts to start, and ends when the run has finished and its last line has been read. */
-  async *read({ group, app, id }: Run, options: LogOptions, signal: AbortSignal): Batches {
-    const current = () => this.#deps.catalog.get(runRecords.key(group, app, id))?.value;
+  async *read({ stack, app, id }: Run, options: LogOptions, signal: AbortSignal): Batches {
+    const current = () => this.#deps.catalog.get(runRecords.key(stack, app, id))?.value;
     const isOver = () => {
       const run = current();
       return !options.follow || run === undefined || !isActive(run);

@@ -50,9 +50,9 @@ export class RunOwnership {
   }
 
   /** @param waitingSinceMs when this steward first saw the run waiting, on the monotonic clock */
-  canStart({ group, app, id }: Run, waitingSinceMs: number): boolean {
+  canStart({ stack, app, id }: Run, waitingSinceMs: number): boolean {
     this.membersChanged();
-    return this.#own.has(runRecords.key(group, app, id)) || this.canTakeOver(waitingSinceMs);
+    return this.#own.has(runRecords.key(stack, app, id)) || this.canTakeOver(waitingSinceMs);
   }
 
   /** Checks that this member has had the majority for long enough to know of other stewards' attempts. */

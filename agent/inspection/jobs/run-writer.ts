@@ -31,12 +31,12 @@ export class RunWriter {
    *
    * @returns the changed run, or undefined if nothing changed or the run is gone
    */
-  async change({ group, app, id }: Run, change: (run: Run, context: Context) => Run): Promise<Run | undefined> {
+  async change({ stack, app, id }: Run, change: (run: Run, context: Context) => Run): Promise<Run | undefined> {
     const { catalog, steward, clock } = this.#deps;
     let written: { readonly before: Run; readonly after: Run } | undefined;
-    await steward.change(appRecords.key(group, app), () => {
+    await steward.change(appRecords.key(stack, app), () => {
       const context = { nowMs: clock.nowMs(), rng: () => clock.random() };
-      const before = catalog.get(runRecords.key(group, app, id))?.value;
+      const before = catalog.get(runRecords.key(stack, app, id))?.value;
       if (before === undefined) return [];
       const after = change(before, context);
       if (canonicalJson(after) === canonicalJson(before)) return [];
@@ -47,20 +47,20 @@ export class RunWriter {
     return written?.after;
   }
 
-  async remove({ group, name }: App, runs: readonly Run[]): Promise<void> {
+  async remove({ stack, name }: App, runs: readonly Run[]): Promise<void> {
     if (runs.length === 0) return;
-    const writes = runs.map(({ id }) => ({ key: runRecords.key(group, name, id), value: undefined }));
-    await this.#deps.steward.change(appRecords.key(group, name), () => writes);
+    const writes = runs.map(({ id }) => ({ key: runRecords.key(stack, name, id), value: undefined }));
+    await this.#deps.steward.change(appRecords.key(stack, name), () => writes);
   }
 
   #report(run: Run): void {
-    const { id, group, app, state } = run;
+    const { id, stack, app, state } = run;
     if (isActive(run)) return;
-    const names = { id, app: `${group}/${app}` };
+    const names = { id, app: `${stack}/${app}` };
     const message =
       state === 'succeeded'
         ? msg('jobs.event-succeeded', names)
         : msg('jobs.event-ended', { ...names, reason: fromDetail({ detail: '', ...run }) });
-    this.#deps.events.record({ kind: `run.${state}`, message, group, app });
+    this.#deps.events.record({ kind: `run.${state}`, message, stack, app });
   }
 }

@@ -15,22 +15,22 @@ import { borrowSpec } from './core/borrow-spec.ts';
  */
 export async function startCommand(
   platform: AppsPlatform,
-  { group, app }: { readonly group: string; readonly app: string },
+  { stack, app }: { readonly stack: string; readonly app: string },
   request: RunRequest,
   actor: Actor,
   signal: AbortSignal,
 ): Promise<CommandOf<'app.deploy'>> {
-  const job = platform.app(group, app)?.item;
+  const job = platform.app(stack, app)?.item;
   if (job === undefined && request.spec === undefined && request.from === undefined)
-    throw new ShoalError('not-found', msg('jobs.job-not-found', { group, app }));
+    throw new ShoalError('not-found', msg('jobs.job-not-found', { stack, app }));
   const cluster = request.cluster ?? job?.deployments[0]?.cluster ?? 'default';
-  const lender = request.from === undefined ? undefined : runningVersion(platform, group, request.from, cluster);
+  const lender = request.from === undefined ? undefined : runningVersion(platform, stack, request.from, cluster);
   const spec = lender === undefined ? completeSpec(request.spec) : borrowSpec(lender.spec, request.spec ?? {});
-  const command = { kind: 'app.deploy', group, app, cluster, startsRun: true } as const;
+  const command = { kind: 'app.deploy', stack, app, cluster, startsRun: true } as const;
   // A cron job can be run early, but only a deploy changes it.
   if (spec === undefined) return job?.mode === 'cron' ? command : { ...command, mode: 'job' };
   const kept = request.spec?.image === undefined ? lender : undefined;
-  return { ...command, mode: 'job', spec, ...(await resolveSpec(platform, { spec }, { actor, group, signal }, kept)) };
+  return { ...command, mode: 'job', spec, ...(await resolveSpec(platform, { spec }, { actor, stack, signal }, kept)) };
 }
 
 function completeSpec(spec: RunRequest['spec']): VersionSpec | undefined {
@@ -41,12 +41,12 @@ function completeSpec(spec: RunRequest['spec']): VersionSpec | undefined {
 }
 
 /** Returns the version of an app that is deployed in the cluster, or else in any cluster, or else its latest version. */
-function runningVersion(platform: AppsPlatform, group: string, app: string, cluster: string): Version {
-  const deployments = platform.app(group, app)?.item.deployments ?? [];
+function runningVersion(platform: AppsPlatform, stack: string, app: string, cluster: string): Version {
+  const deployments = platform.app(stack, app)?.item.deployments ?? [];
   const deployed = deployments.find((deployment) => deployment.cluster === cluster) ?? deployments[0];
-  const versions = platform.versions(group, app);
+  const versions = platform.versions(stack, app);
   const version = versions.find(({ number }) => number === deployed?.version) ?? versions.at(-1);
   if (version !== undefined) return version;
-  const fieldErrors = [{ pointer: '/from', detail: msg('apps.field-no-app', { group, app }) }];
-  throw new ShoalError('not-found', msg('jobs.from-not-found', { group, app }), { fieldErrors });
+  const fieldErrors = [{ pointer: '/from', detail: msg('apps.field-no-app', { stack, app }) }];
+  throw new ShoalError('not-found', msg('jobs.from-not-found', { stack, app }), { fieldErrors });
 }

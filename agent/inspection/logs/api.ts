@@ -9,10 +9,10 @@ import type { LogOptions } from './log-reader.ts';
 /** Selects one container by id or name, or the containers of an app. */
 export type LogTarget =
   | { readonly container: string }
-  | { readonly group: string; readonly app: string; readonly replica?: number; readonly containerName?: string };
+  | { readonly stack: string; readonly app: string; readonly replica?: number; readonly containerName?: string };
 
-/** Selects the containers of several apps of one group. */
-export type GroupLogTarget = { readonly group: string; readonly apps: readonly string[] };
+/** Selects the containers of several apps of one stack. */
+export type StackLogTarget = { readonly stack: string; readonly apps: readonly string[] };
 
 /** The destinations that logs are forwarded to. */
 export interface ForwardPlatform {
@@ -27,7 +27,7 @@ export interface ForwardPlatform {
 export interface LogsApi {
   /** Streams logs, merged by time, no faster than the caller reads. A container that cannot be reached is reported in the stream. */
   logs(
-    target: LogTarget | GroupLogTarget,
+    target: LogTarget | StackLogTarget,
     options: LogOptions,
     signal: AbortSignal,
   ): AsyncIterable<readonly LogEntry[]>;
@@ -36,7 +36,7 @@ export interface LogsApi {
    * reached is reported in the stream.
    */
   searchLogs(
-    target: LogTarget | GroupLogTarget,
+    target: LogTarget | StackLogTarget,
     options: LogOptions,
     signal: AbortSignal,
   ): AsyncIterable<readonly LogEntry[]>;

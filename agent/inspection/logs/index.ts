@@ -11,7 +11,7 @@ import { counter, gauge, type MetricDefinition } from '../../foundation/lib/modu
 import type { IngressAdapters, IngressServices } from '../../traffic/ingress/index.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
 import { createAccessLogs } from './access/access-logs.ts';
-import type { GroupLogTarget, LogsApi, LogTarget } from './api.ts';
+import type { LogsApi, LogTarget, StackLogTarget } from './api.ts';
 import { logCommands } from './commands.ts';
 import type { Collectors } from './forwarding/collector.ts';
 import { LogForwarding } from './forwarding/log-forwarding.ts';
@@ -71,16 +71,16 @@ export function createLogsModule(deps: LogsModuleDeps) {
   const sources = deps.logSources && new LogSources({ ...deps, ...deps.logSources, sink: history.writer });
 
   deps.beforeContainerRemoval(async (identity, engineId, extra) => {
-    const { containerId: id, group, app, appUid, replica, version } = identity;
+    const { containerId: id, stack, app, appUid, replica, version } = identity;
     const name = containerKey(identity.name, extra);
-    const container = { id, name, group, app, appUid, replica, version, ...(extra && { extra }) };
+    const container = { id, name, stack, app, appUid, replica, version, ...(extra && { extra }) };
     if (extra === undefined) await sources?.finish(identity);
     await Promise.all([history.collector.finish(container, engineId), forwarding.finish(container, engineId)]);
   });
 
-  const containersOf = (target: LogTarget | GroupLogTarget): readonly Container[] => {
+  const containersOf = (target: LogTarget | StackLogTarget): readonly Container[] => {
     if ('container' in target) return [view.container(target.container) ?? []].flat();
-    if ('apps' in target) return target.apps.flatMap((app) => hostsApi.containers({ group: target.group, app }));
+    if ('apps' in target) return target.apps.flatMap((app) => hostsApi.containers({ stack: target.stack, app }));
     const { replica, containerName } = target;
     return hostsApi
       .containers(target)
@@ -92,7 +92,7 @@ export function createLogsModule(deps: LogsModuleDeps) {
       if (topics.has('containers')) callback();
     });
   const logs = (
-    target: LogTarget | GroupLogTarget,
+    target: LogTarget | StackLogTarget,
     options: LogOptions,
     signal: AbortSignal,
     positions?: Map<string, LogPositions>,
@@ -108,7 +108,7 @@ export function createLogsModule(deps: LogsModuleDeps) {
     reached: Map<string, LogPositions>,
   ) {
     const one = 'container' in target ? view.container(target.container) : undefined;
-    const of = 'container' in target ? one && { group: one.group, app: one.app, containerName: one.id } : target;
+    const of = 'container' in target ? one && { stack: one.stack, app: one.app, containerName: one.id } : target;
     if (of === undefined) return;
     const { follow, agoMs, untilAgoMs, ...filters } = options;
     const scope = one === undefined ? history.scopeOf(of, options.isGuest === true) : { appUid: one.appUid };
@@ -128,7 +128,7 @@ export function createLogsModule(deps: LogsModuleDeps) {
       if ('apps' in target) {
         const merged = new MergedLogs(signal);
         for (const app of target.apps)
-          merged.add(asHistory(search({ group: target.group, app }, options, signal, positions)), false);
+          merged.add(asHistory(search({ stack: target.stack, app }, options, signal, positions)), false);
         yield* merged.entries(false);
       } else yield* search(target, options, signal, positions);
       // Docker has what the history has not received yet, and the lines of hosts that keep no history.

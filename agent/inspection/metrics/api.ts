@@ -24,7 +24,7 @@ export interface MetricsApi {
   /** Returns the history of the requests to an app's HTTP routes, or to one of them. */
   trafficHistory(request: TrafficRequest): Promise<TrafficHistory>;
   /** Returns the requests to some apps in each of the last 24 hours. */
-  recentTraffic(apps: readonly Pick<App, 'uid' | 'group' | 'name'>[]): Promise<RecentTraffic>;
+  recentTraffic(apps: readonly Pick<App, 'uid' | 'stack' | 'name'>[]): Promise<RecentTraffic>;
   /** Returns where a container serves its own metrics, if it is running and its app declares that. */
   metricsEndpointOf(container: Container): (MetricsEndpoint & { readonly address: string }) | undefined;
   /** Returns a container's own metrics. @throws ShoalError not-found, container-unhealthy, rate-limited */

@@ -28,12 +28,12 @@ export function createAppEndpoints({
   const scrapes = new Limiter(SCRAPES_MAX, WAITING_SCRAPES_MAX);
 
   function metricsEndpointOf(container: Container) {
-    const { id, group, app: name, appUid, phase } = container;
-    const app = records.get(appRecords.key(group, name));
+    const { id, stack, app: name, appUid, phase } = container;
+    const app = records.get(appRecords.key(stack, name));
     if (app?.metrics === undefined || app.uid !== appUid || phase !== 'running' || !isReachable(container))
       return undefined;
     // A container in host mode reports no address.
-    const { endpoints = [], unreadyEndpoints = [] } = network.services().get(`${group}/${name}`) ?? {};
+    const { endpoints = [], unreadyEndpoints = [] } = network.services().get(`${stack}/${name}`) ?? {};
     const address =
       container.address ?? [...endpoints, ...unreadyEndpoints].find(({ containerId }) => containerId === id)?.address;
     return address === undefined ? undefined : { address, ...app.metrics };
@@ -42,16 +42,16 @@ export function createAppEndpoints({
   return {
     metricsEndpointOf,
     async scrape(container, signal) {
-      const { name, group, app } = container;
+      const { name, stack, app } = container;
       const endpoint = metricsEndpointOf(container);
-      if (endpoint === undefined) throw new ShoalError('not-found', msg('metrics.no-endpoint', { name, group, app }));
+      if (endpoint === undefined) throw new ShoalError('not-found', msg('metrics.no-endpoint', { name, stack, app }));
       const get = () =>
         scraper.get(endpoint, signal).catch((error: unknown) => {
           const { port, path } = endpoint;
           const reason = messageOfError(error);
           throw new ShoalError('container-unhealthy', msg('metrics.scrape-failed', { name, port, path, reason }));
         });
-      return scrapes.run(get, ownerOf(records, 'group', group));
+      return scrapes.run(get, ownerOf(records, 'stack', stack));
     },
   };
 }

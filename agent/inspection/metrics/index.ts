@@ -63,7 +63,7 @@ export function createMetricsModule(deps: MetricsModuleDeps) {
   const appsByUid = new RecordIndex(deps.catalog, appRecords.prefix(), ({ uid }) => [uid]);
   const teamOf = (appUid: string) => {
     const [app] = appsByUid.get(appUid);
-    return app && (ownerOf(records, 'group', app.value.group) ?? '');
+    return app && (ownerOf(records, 'stack', app.value.stack) ?? '');
   };
   const store = new HistoryStore({ ...deps, teamOf, folder: deps.openFolder('metrics') });
   deps.controllers.define({
@@ -82,12 +82,12 @@ export function createMetricsModule(deps: MetricsModuleDeps) {
     ...deps,
     store,
     containers: deps.localContainers,
-    onPidsLimit: ({ id, name, group, app }, max) => {
+    onPidsLimit: ({ id, name, stack, app }, max) => {
       const message = msg('runtime.process-limit', { name, max });
       deps.events.record({
         kind: 'container.process-limited',
         message,
-        group,
+        stack,
         app,
         container: id,
         host: deps.transport.hostId,
@@ -136,9 +136,9 @@ function usageMetrics(sampler: UsageSampler, { localContainers }: RuntimeService
   return usageFields.flatMap((field, index) => {
     // Labelled by app, not by container: container ids are never reused, so each would stay a time series forever.
     const byApp = () =>
-      localContainers().flatMap(({ id, group, app }) => {
+      localContainers().flatMap(({ id, stack, app }) => {
         const latest = sampler.containers.get(id);
-        return latest === undefined ? [] : [[{ group, app }, latest.sample[index] ?? 0] as const];
+        return latest === undefined ? [] : [[{ stack, app }, latest.sample[index] ?? 0] as const];
       });
     return [
       gauge(
@@ -147,7 +147,7 @@ function usageMetrics(sampler: UsageSampler, { localContainers }: RuntimeService
         () => sampler.host?.sample[index] ?? 0,
       ),
       gauge(`shoal_app_${snakeCase(field)}`, `${usageHelp[field]} (an app's containers on this host)`, byApp, [
-        'group',
+        'stack',
         'app',
       ]),
     ];

@@ -133,8 +133,8 @@ export class MeshUsage {
           for (const { id, newest } of now.containers) {
             const known = byId.get(id);
             if (known?.hostId !== hostId) continue;
-            const { name: container, memoryLimitBytes = 0, group, app } = known;
-            const names = { containerId: id, container, group, app, hostId, hostName: name };
+            const { name: container, memoryLimitBytes = 0, stack, app } = known;
+            const names = { containerId: id, container, stack, app, hostId, hostName: name };
             usage.containers.push({ ...pointOf(newest), ...names, memoryLimitBytes });
           }
         } catch (error) {

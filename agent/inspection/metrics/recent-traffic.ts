@@ -47,7 +47,7 @@ export function createRecentTraffic({ calls, store, inTurn, view, clock }: MeshT
     return { apps };
   });
 
-  return async (apps: readonly Pick<App, 'uid' | 'group' | 'name'>[]): Promise<RecentTraffic> => {
+  return async (apps: readonly Pick<App, 'uid' | 'stack' | 'name'>[]): Promise<RecentTraffic> => {
     const sinceMs = Math.max(0, Math.floor(clock.nowMs() / HOUR_MS) - RECENT_HOURS + 1) * HOUR_MS;
     if (apps.length === 0) return { sinceMs, items: [], missing: [] };
     const request = { appUids: apps.map(({ uid }) => uid), sinceMs };
@@ -56,10 +56,10 @@ export function createRecentTraffic({ calls, store, inTurn, view, clock }: MeshT
       responses.flatMap(({ response }) => response.apps),
       ({ appUid }) => appUid,
     );
-    const items = apps.map(({ uid, group, name }) => {
+    const items = apps.map(({ uid, stack, name }) => {
       const total = (field: 'requests' | 'errors') =>
         hourly((hour) => sum((byApp.get(uid) ?? []).map((host) => host[field][hour] ?? 0)));
-      return { group, app: name, requests: total('requests'), errors: total('errors') };
+      return { stack, app: name, requests: total('requests'), errors: total('errors') };
     });
     return { sinceMs, items, missing: missing.map(({ hostName }) => hostName).sort() };
   };

@@ -44,7 +44,7 @@ export class ContainerGate {
     const { access, audit, credentials, hostsApi } = this.#deps;
     const { actor, source, targetName } = caller;
     const target = findTarget(targetName, hostsApi.containers());
-    const team = target && access.ownerOf('group', target.container.group);
+    const team = target && access.ownerOf('stack', target.container.stack);
     const path = target === undefined ? targetName : `/v1/containers/${target.container.id}`;
     const attempt = { actor: actor.id, source, action, details, target: path, teams: team === undefined ? [] : [team] };
     let isDenied = target !== undefined;
@@ -67,11 +67,11 @@ export class ContainerGate {
     }
   }
 
-  /** Calls `onRevoked` while the actor's key or token is invalid, or lacks `shell.open` in one of the groups. Returns a function that stops this. */
-  watch(actor: Actor, groups: Iterable<string>, onRevoked: () => void): () => void {
+  /** Calls `onRevoked` while the actor's key or token is invalid, or lacks `shell.open` in one of the stacks. Returns a function that stops this. */
+  watch(actor: Actor, stacks: Iterable<string>, onRevoked: () => void): () => void {
     const { access, credentials, clock } = this.#deps;
     const isEnough = (current: Actor) =>
-      [...groups].every((group) => access.may(current, 'shell.open', { type: 'group', group }));
+      [...stacks].every((stack) => access.may(current, 'shell.open', { type: 'stack', stack }));
     return clock.every(RECHECK_MS, () => {
       if (credentials.isRevoked(actor, isEnough)) onRevoked();
     });

@@ -15,7 +15,7 @@ import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { OpenFolder } from '../../foundation/lib/folder.ts';
 import { gauge } from '../../foundation/lib/module.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
 import type { TerminalApi } from './api.ts';
 import { terminalCommands } from './commands.ts';
@@ -69,10 +69,10 @@ export function createTerminalModule(deps: TerminalModuleDeps) {
     ...local,
     execTracker,
     recordings,
-    isRevoked: revocationChecks(calls, deps.view, (holder, group) =>
-      credentials.isRevoked(holder, (actor) => deps.access.may(actor, 'shell.open', { type: 'group', group })),
+    isRevoked: revocationChecks(calls, deps.view, (holder, stack) =>
+      credentials.isRevoked(holder, (actor) => deps.access.may(actor, 'shell.open', { type: 'stack', stack })),
     ),
-    isRecorded: (group) => isRecorded(catalog.get(groupRecords.key(group))?.value, settings()),
+    isRecorded: (stack) => isRecorded(catalog.get(stackRecords.key(stack))?.value, settings()),
   });
   catalog.onChange((keys) => {
     if (shells.count > 0 && keys.some((key) => permissionKinds.some((kind) => kind.owns(key)))) shells.endRevoked();

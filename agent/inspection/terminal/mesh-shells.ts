@@ -31,7 +31,7 @@ export class MeshShells implements ShellPlatform {
   }
 
   async open(container: string, request: ShellRequest, { actor, signal }: ShellContext): Promise<ShellTicket> {
-    const { id, hostId, group } = this.#get(container, actor);
+    const { id, hostId, stack } = this.#get(container, actor);
     const session = await this.#calls.open(
       hostId,
       {
@@ -39,17 +39,17 @@ export class MeshShells implements ShellPlatform {
         containerId: id,
         actor: actor.id,
         revision: actor.revision,
-        tenant: this.#access.tenantOf(actor, group),
+        tenant: this.#access.tenantOf(actor, stack),
       },
       signal,
     );
-    return withRecordedFlag(await this.#ticket({ id, hostId, group }, session.id, actor), session);
+    return withRecordedFlag(await this.#ticket({ id, hostId, stack }, session.id, actor), session);
   }
 
   async ticket(container: string, sessionId: string, actor: Actor): Promise<ShellTicket> {
-    const { id, hostId, group } = this.#get(container, actor);
+    const { id, hostId, stack } = this.#get(container, actor);
     const [ticket, sessions] = await Promise.all([
-      this.#ticket({ id, hostId, group }, sessionId, actor),
+      this.#ticket({ id, hostId, stack }, sessionId, actor),
       this.#calls.list(hostId, id),
     ]);
     return withRecordedFlag(
@@ -64,25 +64,25 @@ export class MeshShells implements ShellPlatform {
   }
 
   async close(container: string, sessionId: string, actor: Actor): Promise<ShellSession> {
-    const { hostId, group } = this.#get(container, actor);
-    return this.#calls.close(hostId, sessionId, this.#access.ownerOf('group', group));
+    const { hostId, stack } = this.#get(container, actor);
+    return this.#calls.close(hostId, sessionId, this.#access.ownerOf('stack', stack));
   }
 
   async attach(container: string, sessionId: string, attach: ShellAttach): Promise<Duplex> {
-    const { hostId, group } = this.#get(container);
+    const { hostId, stack } = this.#get(container);
     // The ticket is checked first, so that a stranger cannot use a team's share.
     const stream = await this.#calls.attach(hostId, { sessionId, ...attach });
     if (this.#adminTickets.delete(attach.ticket) || stream.destroyed) return stream;
     try {
-      return stream.once('close', this.#connections.take(this.#access.tenantOfGroup(group)).release);
+      return stream.once('close', this.#connections.take(this.#access.tenantOfStack(stack)).release);
     } catch (error) {
       stream.destroy();
       throw error;
     }
   }
 
-  async #ticket({ id, hostId, group }: Pick<Container, 'id' | 'hostId' | 'group'>, sessionId: string, actor: Actor) {
-    const tenant = this.#access.tenantOf(actor, group);
+  async #ticket({ id, hostId, stack }: Pick<Container, 'id' | 'hostId' | 'stack'>, sessionId: string, actor: Actor) {
+    const tenant = this.#access.tenantOf(actor, stack);
     const issued = await this.#calls.ticket(hostId, sessionId, pathOf(id), actor, tenant);
     if (tenant.isAdmin) this.#adminTickets.add(issued.ticket);
     dropOldest(this.#adminTickets, limits.shells);
@@ -93,8 +93,8 @@ export class MeshShells implements ShellPlatform {
     const container = this.#find(idOrName);
     if (container === undefined)
       throw new ShoalError('not-found', msg('runtime.container-not-found', { container: idOrName }));
-    const { group, app } = container;
-    if (actor !== undefined) this.#access.authorize(actor, 'shell.open', { type: 'app', group, app });
+    const { stack, app } = container;
+    if (actor !== undefined) this.#access.authorize(actor, 'shell.open', { type: 'app', stack, app });
     checkHostAvailable(container);
     return container;
   }

@@ -6,11 +6,11 @@ import { dropOldest } from '../../foundation/lib/core/drop-oldest.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineCall, QUERY_MS } from '../../foundation/mesh/define-call.ts';
 
-type IsRevoked = (holder: Holder, group: string) => boolean;
+type IsRevoked = (holder: Holder, stack: string) => boolean;
 
 const text = Type.String({ maxLength: 128 });
 const checkCall = defineCall('shell.check', {
-  request: Type.Object({ id: text, revision: Type.Optional(text), group: Name }),
+  request: Type.Object({ id: text, revision: Type.Optional(text), stack: Name }),
   response: Type.Boolean(),
   timeoutMs: QUERY_MS,
 });
@@ -23,18 +23,18 @@ const REMEMBERED_MAX = 1_024;
  * @param isRevoked the check against a full catalog
  */
 export function revocationChecks(calls: Calls, view: MeshView, isRevoked: IsRevoked): IsRevoked {
-  calls.serve(checkCall, ({ group, ...holder }) => isRevoked(holder, group), {
-    allowWorker: ({ group }, from) => view.hasRun(from, { group }),
+  calls.serve(checkCall, ({ stack, ...holder }) => isRevoked(holder, stack), {
+    allowWorker: ({ stack }, from) => view.hasRun(from, { stack }),
   });
   const revoked = new Set<string>();
   const asking = new Set<string>();
-  return (holder, group) => {
-    if (!view.isWorker(calls.hostId)) return isRevoked(holder, group);
-    const key = JSON.stringify([holder.id, holder.revision, group]);
+  return (holder, stack) => {
+    if (!view.isWorker(calls.hostId)) return isRevoked(holder, stack);
+    const key = JSON.stringify([holder.id, holder.revision, stack]);
     const [uplink] = view.uplinksOf(calls.hostId);
     if (uplink !== undefined && !asking.has(key)) {
       asking.add(key);
-      const request = { id: holder.id, group, ...(holder.revision && { revision: holder.revision }) };
+      const request = { id: holder.id, stack, ...(holder.revision && { revision: holder.revision }) };
       void calls.tryCall(uplink, checkCall, request).then((result) => {
         asking.delete(key);
         if (result === true) revoked.add(key);

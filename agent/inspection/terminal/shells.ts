@@ -39,8 +39,8 @@ export interface ShellsDeps {
   readonly engine: Pick<Engine, 'exec' | 'inspect'>;
   readonly execTracker: Pick<ExecTracker, 'track' | 'untrack'>;
   readonly recordings: Pick<Recordings, 'begin'>;
-  /** Returns whether shells in a group's containers are recorded. */
-  readonly isRecorded: (group: string) => boolean;
+  /** Returns whether shells in a stack's containers are recorded. */
+  readonly isRecorded: (stack: string) => boolean;
   readonly controllers: Controllers;
   readonly clock: Clock;
   readonly log: Log;
@@ -49,7 +49,7 @@ export interface ShellsDeps {
   readonly hostName: string;
   readonly find: (containerId: string) => ContainerState | undefined;
   /** Returns whether a user's API token has been revoked. */
-  readonly isRevoked: (holder: Holder, group: string) => boolean;
+  readonly isRevoked: (holder: Holder, stack: string) => boolean;
 }
 
 export interface OpenShell extends ShellRequest {
@@ -82,7 +82,7 @@ export class Shells {
   readonly #entries = new Map<string, Entry>();
   readonly #tickets: Tickets;
   /** The open connections, and the user of each. */
-  readonly #viewers = new Map<Duplex, { readonly holder: Holder; readonly group: string }>();
+  readonly #viewers = new Map<Duplex, { readonly holder: Holder; readonly stack: string }>();
   readonly #pool = new SharedPool('shells', limits.shells);
   readonly #starting = new Limiter(START_CONCURRENCY);
   readonly #sweeper: Controller;
@@ -130,7 +130,7 @@ export class Shells {
     const { user, tty = true, cols = 80, rows = 24 } = request;
     const id = `sh_${ulid(clock.nowMs(), () => clock.random())}` as const;
     const shell = { id, container, command, tty, cols, rows, openedBy: request.actor };
-    const isRecorded = this.#deps.isRecorded(container.group);
+    const isRecorded = this.#deps.isRecorded(container.stack);
     // Start the recording first, so that a shell that must be recorded never runs without one.
     const recorder = isRecorded ? await recordings.begin(user === undefined ? shell : { ...shell, user }) : undefined;
     const execRequest = {
@@ -191,7 +191,7 @@ export class Shells {
       await Promise.all([recorder?.end(code), execTracker.untrack(exec.id)]);
     });
     // The token may have been revoked while the shell was starting.
-    if (this.#deps.isRevoked(holderOf(request), container.group)) void session.close();
+    if (this.#deps.isRevoked(holderOf(request), container.stack)) void session.close();
     return this.#view(id, entry);
   }
 
@@ -213,7 +213,7 @@ export class Shells {
    */
   redeem(sessionId: string, ticket: string): (stream: Duplex, offset: number, client?: string) => void {
     const holder = this.#tickets.redeem(sessionId, ticket);
-    if (this.#deps.isRevoked(holder, this.#get(sessionId).container.group))
+    if (this.#deps.isRevoked(holder, this.#get(sessionId).container.stack))
       throw new ShoalError('forbidden', msg('terminal.token-revoked'));
     const entry = this.#get(sessionId);
     const { session, container, request } = entry;
@@ -223,7 +223,7 @@ export class Shells {
       this.#recordEvent('shell.joined', entry, message, holder.id);
     }
     return (stream, offset, client) => {
-      this.#viewers.set(stream, { holder, group: container.group });
+      this.#viewers.set(stream, { holder, stack: container.stack });
       stream.once('close', () => this.#viewers.delete(stream));
       session.attach(stream, offset, client);
     };
@@ -246,9 +246,9 @@ export class Shells {
   endRevoked(): void {
     const { isRevoked } = this.#deps;
     for (const { session, request, container, endedAtMs } of this.#entries.values()) {
-      if (endedAtMs === undefined && isRevoked(holderOf(request), container.group)) void session.close();
+      if (endedAtMs === undefined && isRevoked(holderOf(request), container.stack)) void session.close();
     }
-    for (const [stream, { holder, group }] of this.#viewers) if (isRevoked(holder, group)) stream.destroy();
+    for (const [stream, { holder, stack }] of this.#viewers) if (isRevoked(holder, stack)) stream.destroy();
   }
 
   /** Closes all shells. Otherwise their processes would keep running after the agent has stopped. */
@@ -324,9 +324,9 @@ export class Shells {
   }
 
   #recordEvent(kind: string, { container, request }: Entry, message: Message, actor = request.actor): void {
-    const { group, app, id } = container;
+    const { stack, app, id } = container;
     const { hostId, events } = this.#deps;
-    events.record({ kind, message, group, app, container: id, host: hostId, actor });
+    events.record({ kind, message, stack, app, container: id, host: hostId, actor });
   }
 }
 

@@ -19,7 +19,7 @@ export interface AutoscaleControllerDeps extends DeploymentScalerDeps {
   readonly isAppPaused: (app: string) => boolean;
 }
 
-export const autoscalerId = ({ group, app, cluster }: Autoscaler): string => `${group}/${app}/${cluster}`;
+export const autoscalerId = ({ stack, app, cluster }: Autoscaler): string => `${stack}/${app}/${cluster}`;
 
 /** Evaluates the policies of this steward's apps. One controller collects the load for all of them, and wakes the other for each. */
 export class AutoscaleController {
@@ -80,10 +80,10 @@ export class AutoscaleController {
     const own = this.all(ids);
     const usingUsage = own.filter(({ policy }) => targetsOf(policy).some(({ metric }) => settingOf(metric) !== 'rps'));
     const load = await collectLoad(
-      usingUsage.flatMap(({ group, app, cluster }) =>
-        view.containersOf(group, app).filter((c) => c.cluster === cluster),
+      usingUsage.flatMap(({ stack, app, cluster }) =>
+        view.containersOf(stack, app).filter((c) => c.cluster === cluster),
       ),
-      own.flatMap(({ group, app, policy }) => (policy.requestsPerSecond === undefined ? [] : `${group}/${app}`)),
+      own.flatMap(({ stack, app, policy }) => (policy.requestsPerSecond === undefined ? [] : `${stack}/${app}`)),
     );
     for (const id of ids) {
       const entry = this.#own.get(id);

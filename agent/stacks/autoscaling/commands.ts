@@ -8,18 +8,18 @@ export const autoscalingCommands = [
     ...onDeployment,
     action: 'autoscale.set',
     decide: setPolicy,
-    event: ({ group, app, cluster, policy: { min = 1, max } }) => {
-      const message = msg('autoscaling.event-set', { app: `${group}/${app}`, cluster, min, max });
-      return { kind: 'autoscale.set', group, app, message };
+    event: ({ stack, app, cluster, policy: { min = 1, max } }) => {
+      const message = msg('autoscaling.event-set', { app: `${stack}/${app}`, cluster, min, max });
+      return { kind: 'autoscale.set', stack, app, message };
     },
   }),
   defineCommand('autoscale.delete', {
     ...onDeployment,
     action: 'autoscale.delete',
     decide: deletePolicy,
-    event: ({ group, app, cluster }) => {
-      const message = msg('autoscaling.event-deleted', { app: `${group}/${app}`, cluster });
-      return { kind: 'autoscale.deleted', group, app, message };
+    event: ({ stack, app, cluster }) => {
+      const message = msg('autoscaling.event-deleted', { app: `${stack}/${app}`, cluster });
+      return { kind: 'autoscale.deleted', stack, app, message };
     },
   }),
 ];

@@ -33,7 +33,7 @@ export interface DeploymentScalerDeps extends CapacityDeps {
   readonly clock: Clock;
 }
 
-type Names = Pick<Autoscaler, 'group' | 'app' | 'cluster'>;
+type Names = Pick<Autoscaler, 'stack' | 'app' | 'cluster'>;
 
 /** Applies the policy of one deployment. Its state is in memory only: a new steward starts by holding the current count. */
 export class DeploymentScaler {
@@ -45,8 +45,8 @@ export class DeploymentScaler {
   /** Undefined before the first step. */
   status: AutoscaleStatus | undefined;
 
-  constructor({ group, app, cluster }: Names, deps: DeploymentScalerDeps) {
-    this.#names = { group, app, cluster };
+  constructor({ stack, app, cluster }: Names, deps: DeploymentScalerDeps) {
+    this.#names = { stack, app, cluster };
     this.#deps = deps;
     this.#readyTimes = new ReadyTimes(deps.clock);
   }
@@ -54,8 +54,8 @@ export class DeploymentScaler {
   /** Evaluates the policy in the steward's queue, so that no command can come between the decision and its write. */
   async step(load: Load): Promise<void> {
     const { catalog, steward, clock } = this.#deps;
-    const { group, app: name, cluster } = this.#names;
-    const key = appRecords.key(group, name);
+    const { stack, app: name, cluster } = this.#names;
+    const key = appRecords.key(stack, name);
     const read = () => {
       const app = catalog.get(key)?.value;
       return { app, deployment: app?.deployments.find((each) => each.cluster === cluster) };
@@ -83,7 +83,7 @@ export class DeploymentScaler {
 
   #evaluate(app: App, deployment: Deployment, policy: AutoscalePolicy, load: Load): Evaluation {
     const { catalog, view, clock, steward } = this.#deps;
-    const containers = view.containersOf(app.group, app.name).filter(({ appUid }) => appUid === app.uid);
+    const containers = view.containersOf(app.stack, app.name).filter(({ appUid }) => appUid === app.uid);
     const conditions = view.conditions();
     this.#readyTimes.observe(containers);
     const measurements = measure({
@@ -136,11 +136,11 @@ export class DeploymentScaler {
   }
 
   get #params() {
-    const { group, app, cluster } = this.#names;
-    return { app: `${group}/${app}`, cluster };
+    const { stack, app, cluster } = this.#names;
+    return { app: `${stack}/${app}`, cluster };
   }
 
   #record(kind: string, message: Message): void {
-    this.#deps.events.record({ kind, message, group: this.#names.group, app: this.#names.app });
+    this.#deps.events.record({ kind, message, stack: this.#names.stack, app: this.#names.app });
   }
 }

@@ -47,7 +47,7 @@ export function createAutoscalingModule(deps: AutoscalingModuleDeps & Pick<AppsS
   const api: AutoscalingApi = {
     autoscalers: () => controller.all(),
     async withAutoscaleStatus(autoscalers) {
-      const bySteward = Map.groupBy(autoscalers, ({ group, app }) => view.stewardOf(appRecords.key(group, app)));
+      const bySteward = Map.groupBy(autoscalers, ({ stack, app }) => view.stewardOf(appRecords.key(stack, app)));
       const responses = await Promise.all(
         [...bySteward].map(([hostId, own]) => hostId && calls.tryCall(hostId, statusCall, own.map(autoscalerId))),
       );

@@ -33,7 +33,7 @@ export interface LoadCollectorDeps {
 /** The load of the containers and apps that were asked for. */
 export interface Load {
   readonly usage: ReadonlyMap<ContainerId, Usage>;
-  /** @param app `group/app` */
+  /** @param app `stack/app` */
   trafficOf(app: string): MeasureInput['traffic'];
 }
 

@@ -4,15 +4,15 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { AutoscalePolicy, Autoscaler } from '../../../protocol/schemas/stacks/autoscale.ts';
 import { run } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
 import type { Routes } from '../../foundation/http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
 import type { AutoscalingPlatform } from './api.ts';
 import { autoscalerId } from './autoscale-controller.ts';
 
-const path = '/v1/groups/:group/apps/:app/deployments/:cluster/autoscaler';
-const { group, app: appName, cluster } = Autoscaler.properties;
-const params = Type.Object({ group, app: appName, cluster });
+const path = '/v1/stacks/:stack/apps/:app/deployments/:cluster/autoscaler';
+const { stack, app: appName, cluster } = Autoscaler.properties;
+const params = Type.Object({ stack, app: appName, cluster });
 const tags = ['autoscaling'];
 
 export const autoscalingRoutes: Routes<AutoscalingPlatform> = (app, { platform }) => {
@@ -20,7 +20,7 @@ export const autoscalingRoutes: Routes<AutoscalingPlatform> = (app, { platform }
     platform
       .autoscalers()
       .filter((each) =>
-        (['group', 'app', 'cluster'] as const).every((key) => (filter[key] ?? each[key]) === each[key]),
+        (['stack', 'app', 'cluster'] as const).every((key) => (filter[key] ?? each[key]) === each[key]),
       );
 
   app.get(
@@ -31,12 +31,12 @@ export const autoscalingRoutes: Routes<AutoscalingPlatform> = (app, { platform }
         operationId: 'listAutoscalers',
         description: 'Lists the autoscaling policies with their current metrics. This takes up to 1.5 s.',
         tags,
-        querystring: query({ ...pageQuery, group: Type.Optional(group), app: Type.Optional(appName) }),
+        querystring: query({ ...pageQuery, stack: Type.Optional(stack), app: Type.Optional(appName) }),
         response: responses({ 200: pageOf(Autoscaler) }),
       },
     },
     async (request) => {
-      const page = pageOfItems(inReadableGroups(request, matching(request.query)), autoscalerId, request.query);
+      const page = pageOfItems(inReadableStacks(request, matching(request.query)), autoscalerId, request.query);
       return { ...page, items: await platform.withAutoscaleStatus(page.items) };
     },
   );
@@ -50,8 +50,8 @@ export const autoscalingRoutes: Routes<AutoscalingPlatform> = (app, { platform }
     async (request) => {
       const [found] = await platform.withAutoscaleStatus(matching(request.params));
       if (found !== undefined) return found;
-      const { group, app, cluster } = request.params;
-      throw new ShoalError('not-found', msg('autoscaling.not-found', { app: `${group}/${app}`, cluster }));
+      const { stack, app, cluster } = request.params;
+      throw new ShoalError('not-found', msg('autoscaling.not-found', { app: `${stack}/${app}`, cluster }));
     },
   );
 

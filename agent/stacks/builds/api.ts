@@ -10,14 +10,14 @@ import type { UploadedContexts } from './source/uploaded-contexts.ts';
 export interface BuildsApi {
   readonly buildContexts: Pick<UploadedContexts, 'add' | 'redeem'>;
   readonly builds: {
-    /** Lists the definitions of one group, or of all groups. */
-    definitions(group?: string): readonly Revisioned<BuildDefinition>[];
-    /** Lists the active and kept builds of one group, or of all groups. */
-    list(group?: string): readonly Build[];
+    /** Lists the definitions of one stack, or of all stacks. */
+    definitions(stack?: string): readonly Revisioned<BuildDefinition>[];
+    /** Lists the active and kept builds of one stack, or of all stacks. */
+    list(stack?: string): readonly Build[];
     /** Looks up the commit of a branch or tag in the repository. @throws ShoalError not-found, or the error of git */
     resolveRef(definition: BuildDefinition, name: string | undefined, signal: AbortSignal): Promise<GitRef>;
     /** Returns the Dockerfile that a build of a repository would generate. @throws ShoalError */
-    detect(group: string, request: DetectBuildRequest, actor: Actor, signal: AbortSignal): Promise<Detection>;
+    detect(stack: string, request: DetectBuildRequest, actor: Actor, signal: AbortSignal): Promise<Detection>;
     /** Reads a log. With a cursor, it waits a few seconds for new output. */
     log(build: Build, after: string | undefined, signal: AbortSignal): Promise<BuildLog>;
   };

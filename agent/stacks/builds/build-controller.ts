@@ -140,12 +140,12 @@ export class BuildController {
       },
       { isGuarded: after.state === 'running' },
     );
-    const { group, number, state, repository, result, detail = '', codedDetail } = after;
+    const { stack, number, state, repository, result, detail = '', codedDetail } = after;
     if (!isWritten || (state !== 'succeeded' && state !== 'failed')) return;
     const name = queueName(after);
     const message = result
       ? msg('builds.event-succeeded', { name, number, image: `${repository}:${result.tag}` })
       : msg('builds.event-failed', { name, number, reason: fromDetail({ detail, codedDetail }) });
-    events.record({ kind: `build.${state}`, message, group, build: after.id });
+    events.record({ kind: `build.${state}`, message, stack, build: after.id });
   }
 }

@@ -92,7 +92,7 @@ export class BuildLogs {
     if (files.length === 0) return;
     const builds = this.#deps.records.list(buildRecords.prefix());
     const teams = new Map<string, string | undefined>(
-      builds.flatMap(({ value }) => value.attempts.map(({ claimId }) => [claimId, this.#deps.teamOf(value.group)])),
+      builds.flatMap(({ value }) => value.attempts.map(({ claimId }) => [claimId, this.#deps.teamOf(value.stack)])),
     );
     const { wanted = [], orphaned = [] } = Object.groupBy(files, ({ name }) =>
       teams.has(name) ? 'wanted' : 'orphaned',

@@ -4,28 +4,28 @@ import { ownerRecords } from '../../foundation/access/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { clusterRecords } from '../../foundation/hosts/records.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import { secretRecords } from '../../workloads/secrets/records.ts';
 import { deleteDefinition, putDefinition, secretsOf } from './core/definitions.ts';
 import { buildCommit, cancelBuild, rerunBuild, startBuild, uploadBuild } from './core/queue.ts';
 import type { BuildSettings } from './core/rights.ts';
 import { buildRecords, definitionRecords, type QueueId, queueKey } from './records.ts';
 
-const resource = ({ group }: QueueId): Resource => ({ type: 'group', group });
-const definitionKey = ({ group, name }: { readonly group: string; readonly name: string }) =>
-  definitionRecords.key(group, name);
+const resource = ({ stack }: QueueId): Resource => ({ type: 'stack', stack });
+const definitionKey = ({ stack, name }: { readonly stack: string; readonly name: string }) =>
+  definitionRecords.key(stack, name);
 const onQueue = { resource, stewardKey: queueKey };
 
 const settingKeys = (
-  group: string,
+  stack: string,
   { repository, cluster = 'default' }: BuildSettings,
   secrets: readonly string[] = [],
 ) => [
-  groupRecords.key(group),
+  stackRecords.key(stack),
   ownerRecords.key('namespace', namespaceOf(repository)),
   ownerRecords.key('cluster', cluster),
   clusterRecords.key(cluster),
-  ...secrets.map((name) => secretRecords.key(group, name)),
+  ...secrets.map((name) => secretRecords.key(stack, name)),
 ];
 
 export const buildCommands = [
@@ -35,13 +35,13 @@ export const buildCommands = [
     stewardKey: definitionKey,
     references: (command) => [
       definitionKey(command),
-      ...settingKeys(command.group, command.spec, secretsOf(command.spec)),
+      ...settingKeys(command.stack, command.spec, secretsOf(command.spec)),
     ],
     decide: putDefinition,
-    event: ({ group, name }) => ({
+    event: ({ stack, name }) => ({
       kind: 'build-definition.saved',
-      message: msg('builds.event-saved', { group, name }),
-      group,
+      message: msg('builds.event-saved', { stack, name }),
+      stack,
     }),
   }),
   defineCommand('build-definition.delete', {
@@ -50,43 +50,43 @@ export const buildCommands = [
     stewardKey: definitionKey,
     references: (command) => [definitionKey(command)],
     decide: deleteDefinition,
-    event: ({ group, name }) => ({
+    event: ({ stack, name }) => ({
       kind: 'build-definition.deleted',
-      message: msg('builds.event-deleted', { group, name }),
-      group,
+      message: msg('builds.event-deleted', { stack, name }),
+      stack,
     }),
   }),
   defineCommand('build.start', {
     ...onQueue,
     action: 'build.start',
-    references: (command) => [groupRecords.key(command.group), queueKey(command)],
+    references: (command) => [stackRecords.key(command.stack), queueKey(command)],
     decide: startBuild,
-    event: ({ group, definition, commit }) => ({
+    event: ({ stack, definition, commit }) => ({
       kind: 'build.queued',
-      message: msg('builds.event-start', { group, definition, commit: commit.slice(0, 7) }),
-      group,
+      message: msg('builds.event-start', { stack, definition, commit: commit.slice(0, 7) }),
+      stack,
     }),
   }),
   defineCommand('build.upload', {
     ...onQueue,
     action: 'build.upload',
-    references: (command) => settingKeys(command.group, command, command.recipe.secrets),
+    references: (command) => settingKeys(command.stack, command, command.recipe.secrets),
     decide: uploadBuild,
-    event: ({ group, repository }) => ({
+    event: ({ stack, repository }) => ({
       kind: 'build.queued',
       message: msg('builds.event-upload', { repository }),
-      group,
+      stack,
     }),
   }),
   defineCommand('build.commit', {
     ...onQueue,
     action: 'build.upload',
-    references: (command) => settingKeys(command.group, command, command.recipe.secrets),
+    references: (command) => settingKeys(command.stack, command, command.recipe.secrets),
     decide: buildCommit,
-    event: ({ group, repository, source }) => ({
+    event: ({ stack, repository, source }) => ({
       kind: 'build.queued',
       message: msg('builds.event-commit', { repository, commit: source.commit.slice(0, 7) }),
-      group,
+      stack,
     }),
   }),
   defineCommand('build.cancel', {
@@ -94,13 +94,13 @@ export const buildCommands = [
     action: 'build.cancel',
     references: (command) => [buildRecords.key(command)],
     decide: cancelBuild,
-    event: ({ group, id }) => ({ kind: 'build.cancelled', message: msg('builds.event-cancel', { id }), group }),
+    event: ({ stack, id }) => ({ kind: 'build.cancelled', message: msg('builds.event-cancel', { id }), stack }),
   }),
   defineCommand('build.rerun', {
     ...onQueue,
     action: 'build.rerun',
-    references: (command) => [groupRecords.key(command.group), queueKey(command), buildRecords.key(command)],
+    references: (command) => [stackRecords.key(command.stack), queueKey(command), buildRecords.key(command)],
     decide: rerunBuild,
-    event: ({ group, id }) => ({ kind: 'build.queued', message: msg('builds.event-rerun', { id }), group }),
+    event: ({ stack, id }) => ({ kind: 'build.queued', message: msg('builds.event-rerun', { id }), stack }),
   }),
 ];

@@ -12,26 +12,26 @@ export const needsDeployKey = (auth: GitAuth | undefined): boolean =>
 /** Stores a new key under a random name, so that it replaces no other secret. The forge shows `label`. */
 export async function createDeployKey(
   { runner, secretValues, clock }: KeyDeps,
-  { group, prefix, label }: { readonly group: string; readonly prefix: string; readonly label: string },
+  { stack, prefix, label }: { readonly stack: string; readonly prefix: string; readonly label: string },
   { actor, signal }: CommandContext,
 ): Promise<GitAuth> {
   const { default: ssh2 } = await import('ssh2');
   const pair = ssh2.utils.generateKeyPairSync('ed25519', { comment: `shoal:${label}` });
   const id = ulid(0, () => clock.random());
   const secret = `${prefix}${id.slice(-6).toLowerCase()}`;
-  const encrypted = secretValues.encrypt(group, secret, Buffer.from(pair.private));
-  await runner.run({ kind: 'secret.set', group, secret, encrypted }, { actor, signal });
+  const encrypted = secretValues.encrypt(stack, secret, Buffer.from(pair.private));
+  await runner.run({ kind: 'secret.set', stack, secret, encrypted }, { actor, signal });
   return { type: 'deploy-key', secret, publicKey: pair.public };
 }
 
 export async function deleteUnusedKey(
   { runner, log }: KeyDeps,
-  group: string,
+  stack: string,
   key: GitAuth | undefined,
   { actor, signal }: CommandContext,
 ): Promise<void> {
   if (key?.secret === undefined) return;
-  const command = { kind: 'secret.delete', group, secret: key.secret } as const;
+  const command = { kind: 'secret.delete', stack, secret: key.secret } as const;
   try {
     runner.validate(command);
     await runner.submit(command, { actor, signal });

@@ -10,7 +10,7 @@ import { TEAMLESS_PUSH } from '../../foundation/access/core/push-actors.ts';
 import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { anonymous } from '../../images/registry/core/image-access.ts';
-import { previewParentOf } from '../../workloads/apps/core/groups.ts';
+import { previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import { baseResolver, buildImage, type ImageJob } from './builder/build-image.ts';
 import { COMMIT_VARIABLE } from './core/confine-dockerfile.ts';
 import { imageTag } from './core/image-tag.ts';
@@ -28,7 +28,7 @@ import type { WorkerBuild } from './workers/worker-build.ts';
 const CHECKS_MAX = 10;
 const CHECK_EVERY_MS = 500;
 
-/** Rights may have changed while the build was queued. The check is repeated, because a new group may still be replicating. */
+/** Rights may have changed while the build was queued. The check is repeated, because a new stack may still be replicating. */
 async function checkRights({ records, clock }: BuildsDeps, build: Build, signal: AbortSignal): Promise<void> {
   for (let count = 1; ; count++) {
     const refused = refuseSettings(records, build, build) ?? refuseLogin(records, build);
@@ -41,10 +41,10 @@ async function checkRights({ records, clock }: BuildsDeps, build: Build, signal:
 /** A preview uses no grants. A push never has a mesh admin's rights, even if the stack has no team. */
 function isUnconfined(
   { records, mayBuildUnconfined }: BuildsDeps,
-  { group, cluster, definition, source }: Build,
+  { stack, cluster, definition, source }: Build,
 ): boolean {
-  const team = ownerOf(records, 'group', group);
-  if (previewParentOf(records, group) !== undefined) return false;
+  const team = ownerOf(records, 'stack', stack);
+  if (previewParentOf(records, stack) !== undefined) return false;
   if (team === undefined) return source.type === 'upload' || definition !== undefined;
   return mayBuildUnconfined(records, team, cluster);
 }
@@ -68,10 +68,10 @@ export async function executeBuild(
   worker?: WorkerBuild,
 ): Promise<BuildResult> {
   const { records } = deps;
-  const { group, source, recipe, repository, limits, noCache } = build;
-  const secrets = await readSecrets(deps, group, recipe.secrets ?? [], signal);
+  const { stack, source, recipe, repository, limits, noCache } = build;
+  const secrets = await readSecrets(deps, stack, recipe.secrets ?? [], signal);
   await checkRights(deps, build, signal);
-  const team = ownerOf(records, 'group', group);
+  const team = ownerOf(records, 'stack', stack);
   const actor = buildActor(records, build, build.createdBy === TEAMLESS_PUSH ? TEAMLESS_PUSH : undefined);
   const job: Job = {
     repository,
@@ -82,10 +82,10 @@ export async function executeBuild(
     actor,
     secrets: new Map([...secrets].map(([name, { value }]) => [name, value])),
     secretIds: (recipe.secrets ?? []).map((name) => secrets.get(name)?.id),
-    resolveBase: baseResolver(deps.images, { actor, group, signal }),
+    resolveBase: baseResolver(deps.images, { actor, stack, signal }),
     resolveFrontend: baseResolver(deps.images, { actor: anonymous, signal }),
     worker,
-    cacheScope: `${team ?? ''}/${group}`,
+    cacheScope: `${team ?? ''}/${stack}`,
     allowList: () => allowListOf(records, 'team', team),
     cacheDigest: cacheSourceOf(records, build)?.result?.digest,
     isUnconfined: isUnconfined(deps, build),
@@ -125,10 +125,10 @@ function describe({ dockerfile, processes, release }: Detection, isAlone: boolea
 }
 
 async function buildCommit(deps: BuildsDeps, build: GitBuild, job: Job): Promise<BuildResult> {
-  const { group, source, limits } = build;
+  const { stack, source, limits } = build;
   const { onLog, signal } = job;
   onLog(`Fetching ${source.ref} (${source.commit.slice(0, 7)}) from ${source.url}\n`);
-  const remote = await remoteOf(deps, source.parentGroup ?? group, source, signal);
+  const remote = await remoteOf(deps, source.parentStack ?? stack, source, signal);
   await using checkout = await deps.git.checkout(remote, { ...source, maxBytes: limits.diskBytes }, signal);
   const { commit, subject, committedAt, nearestTag, skippedSubmodules: paths } = checkout;
   if (paths.length > 0) onLog(`Warning: ${formatMessage(msg('build-source.submodules-skipped', { paths }))}\n`);

@@ -9,14 +9,14 @@ import type { GitRef, GitRemote } from './source/git.ts';
 
 type WithSecrets = Pick<BuildsDeps, 'secretValues'>;
 
-/** Decrypts secrets of a group. `id` identifies the version. @throws ShoalError if one is missing */
+/** Decrypts secrets of a stack. `id` identifies the version. @throws ShoalError if one is missing */
 export async function readSecrets(
   { secretValues }: WithSecrets,
-  group: string,
+  stack: string,
   names: readonly string[],
   signal: AbortSignal,
 ): Promise<Map<string, { readonly id: string; readonly value: Buffer }>> {
-  const versions = names.length === 0 ? [] : await secretValues.current(group, names, signal);
+  const versions = names.length === 0 ? [] : await secretValues.current(stack, names, signal);
   return new Map(
     [...versions].map(([name, version]) => [name, { id: version.id, value: secretValues.decrypt(version) }]),
   );
@@ -25,14 +25,14 @@ export async function readSecrets(
 /** Returns a git repository with its decrypted login. */
 export async function remoteOf(
   deps: Pick<BuildsDeps, 'secretValues' | 'records'>,
-  group: string,
+  stack: string,
   { url, auth }: Pick<BuildDefinitionSpec['git'], 'url' | 'auth'>,
   signal: AbortSignal,
 ): Promise<GitRemote> {
-  const team = ownerOf(deps.records, 'group', group);
+  const team = ownerOf(deps.records, 'stack', stack);
   const remote = { url, team, allowList: allowListOf(deps.records, 'team', team) };
   if (auth?.secret === undefined) return remote;
-  const value = String((await readSecrets(deps, group, [auth.secret], signal)).get(auth.secret)?.value);
+  const value = String((await readSecrets(deps, stack, [auth.secret], signal)).get(auth.secret)?.value);
   if (auth.type === 'deploy-key') return { ...remote, login: { type: 'deploy-key', privateKey: value } };
   return { ...remote, login: { type: 'token', token: value.trim(), username: auth.username } };
 }
@@ -40,11 +40,11 @@ export async function remoteOf(
 /** Looks up the commit of a branch or tag. @throws ShoalError not-found, or the error of git */
 export async function resolveRef(
   deps: BuildsDeps,
-  { group, spec: { git } }: { readonly group: string; readonly spec: Pick<BuildDefinitionSpec, 'git'> },
+  { stack, spec: { git } }: { readonly stack: string; readonly spec: Pick<BuildDefinitionSpec, 'git'> },
   name: string | undefined,
   signal: AbortSignal,
 ): Promise<GitRef> {
-  const found = selectRef(git, await deps.git.listRefs(await remoteOf(deps, group, git, signal), signal), name);
+  const found = selectRef(git, await deps.git.listRefs(await remoteOf(deps, stack, git, signal), signal), name);
   if (found !== undefined) return found;
   throw new ShoalError('not-found', msg('builds.ref-not-found', { name: name ?? git.branch ?? git.tag ?? 'main' }));
 }

@@ -1,7 +1,7 @@
 import { revisioned } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import type { BuildsApi } from './api.ts';
 import { BuildController } from './build-controller.ts';
 import { BuildLogs } from './build-logs.ts';
@@ -34,7 +34,7 @@ export function createBuildsModule(base: BuildsModuleDeps) {
   controllers.define({
     name: 'orphaned-builds',
     watches: [
-      watchRecords(catalog, [groupRecords, definitionRecords, buildRecords], (key) => [queueKey(queueIn(key))]),
+      watchRecords(catalog, [stackRecords, definitionRecords, buildRecords], (key) => [queueKey(queueIn(key))]),
     ],
     keys: () => catalog.keys(buildRecords.prefix()).map((key) => queueKey(queueIn(key))),
     stewardKey: (key) => key,
@@ -52,12 +52,12 @@ export function createBuildsModule(base: BuildsModuleDeps) {
   catalog.onChange(() => runner.reconcile());
   registerCommandHandlers(deps);
   serveWorkerBuilds(deps);
-  const within = (group: string | undefined) => (group === undefined ? [] : [group]);
+  const within = (stack: string | undefined) => (stack === undefined ? [] : [stack]);
   const api: BuildsApi = {
     buildContexts: deps.uploads,
     builds: {
-      definitions: (group) => catalog.list(definitionRecords.prefix(...within(group))).map(revisioned),
-      list: (group) => records.list(buildRecords.prefix(...within(group))).map(({ value }) => value),
+      definitions: (stack) => catalog.list(definitionRecords.prefix(...within(stack))).map(revisioned),
+      list: (stack) => records.list(buildRecords.prefix(...within(stack))).map(({ value }) => value),
       resolveRef: (...args) => resolveRef(deps, ...args),
       detect: (...args) => detectBuild(deps, ...args),
       log: (...args) => logs.read(...args),
@@ -67,9 +67,9 @@ export function createBuildsModule(base: BuildsModuleDeps) {
   return { api, stop: () => runner.stop() };
 }
 
-/** Deletes the builds of deleted groups, and those that were written during a partition for a deleted definition. */
+/** Deletes the builds of deleted stacks, and those that were written during a partition for a deleted definition. */
 async function deleteOrphans({ catalog, steward }: BuildsDeps, queue: QueueId): Promise<void> {
-  const parent = queue.definition === undefined ? groupRecords.key(queue.group) : queueKey(queue);
+  const parent = queue.definition === undefined ? stackRecords.key(queue.stack) : queueKey(queue);
   for (const key of catalog.keys(queuePrefix(queue)))
     if (catalog.record(parent)?.deleted) await steward.change(queueKey(queue), () => [{ key, value: undefined }]);
 }

@@ -40,15 +40,15 @@ interface Job extends SelectedSource {
  */
 export async function inputHashes(
   deps: Deps,
-  { group, recipe }: Pick<Build, 'group' | 'recipe'>,
+  { stack, recipe }: Pick<Build, 'stack' | 'recipe'>,
   { tree, commit }: Commit,
   signal: AbortSignal,
 ): Promise<InputHashes> {
   const { records, images, secretValues } = deps;
   const { secrets = [] } = recipe;
-  const versions = secrets.length === 0 ? undefined : await secretValues.current(group, secrets, signal);
+  const versions = secrets.length === 0 ? undefined : await secretValues.current(stack, secrets, signal);
   const secretIds = secrets.map((name) => versions?.get(name)?.id);
-  const resolveBase = baseResolver(images, { actor: buildActor(records, ownedNow(records, group)), group, signal });
+  const resolveBase = baseResolver(images, { actor: buildActor(records, ownedNow(records, stack)), stack, signal });
   return hashSource(deps.engine, { ...(await selectSource(tree, recipe)), commit, secretIds, resolveBase }, signal);
 }
 

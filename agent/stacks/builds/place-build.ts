@@ -35,7 +35,7 @@ export type BuildPlacement =
 /** Reserves a build's memory and CPU on a host. The host of the last build is asked first, because it has the cache. */
 export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSignal): Promise<BuildPlacement> {
   const { records, view, clock } = deps;
-  const { group, cluster } = build;
+  const { stack, cluster } = build;
   const selector = cluster === 'default' ? [] : readCluster(records, cluster)?.selector;
   if (selector === undefined) return { ok: false, reasons: [msg('apps.cluster-not-found', { cluster })] };
   const refusal = deps.steward.refusalOf([buildWrite({ ...build, state: 'running' })]);
@@ -54,7 +54,7 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
     eligible.map(({ record }) => record?.capacity.memoryBytes ?? 0),
   );
   const requirement: Requirement = {
-    group,
+    stack,
     app: 'shoal-builds',
     appUid: BUILDS_APP_UID,
     // One more slot is the reserve of the mesh admins.

@@ -2,9 +2,9 @@ import { Build } from '../../../protocol/schemas/stacks/build.ts';
 import { BuildDefinition } from '../../../protocol/schemas/stacks/build-definition.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
-/** Identifies a queue of builds: those of a definition, or a group's uploads. */
+/** Identifies a queue of builds: those of a definition, or a stack's uploads. */
 export interface QueueId {
-  readonly group: string;
+  readonly stack: string;
   readonly definition?: string | undefined;
 }
 
@@ -14,8 +14,8 @@ const UPLOADS = '_';
 export const definitionRecords = defineRecordKind({
   name: 'builddefs',
   schema: BuildDefinition,
-  path: (group: string, name: string) => `${group}/${name}`,
-  idOf: ({ group, name }) => [group, name] as const,
+  path: (stack: string, name: string) => `${stack}/${name}`,
+  idOf: ({ stack, name }) => [stack, name] as const,
   topics: ['builds'],
   retention: { isBulk: true },
 });
@@ -23,20 +23,20 @@ export const definitionRecords = defineRecordKind({
 export const buildRecords = defineRecordKind({
   name: 'builds',
   schema: Build,
-  path: ({ group, definition = UPLOADS, id }: QueueId & { readonly id: string }) => `${group}/${definition}/${id}`,
+  path: ({ stack, definition = UPLOADS, id }: QueueId & { readonly id: string }) => `${stack}/${definition}/${id}`,
   idOf: (build) => [build] as const,
   topics: ['builds'],
   retention: { isBulk: true },
 });
 
 /** Returns the prefix of a queue's builds. */
-export const queuePrefix = ({ group, definition = UPLOADS }: QueueId) => buildRecords.prefix(group, definition);
+export const queuePrefix = ({ stack, definition = UPLOADS }: QueueId) => buildRecords.prefix(stack, definition);
 
 /** Returns the key whose steward writes a queue's builds. */
-export const queueKey = ({ group, definition = UPLOADS }: QueueId) => definitionRecords.key(group, definition);
+export const queueKey = ({ stack, definition = UPLOADS }: QueueId) => definitionRecords.key(stack, definition);
 
 /** Returns the queue in the key of a build, a definition, or a record of its triggers. */
 export function queueIn(key: string): QueueId {
-  const [, group = '', definition] = key.split('/');
-  return { group, definition: definition === UPLOADS ? undefined : definition };
+  const [, stack = '', definition] = key.split('/');
+  return { stack, definition: definition === UPLOADS ? undefined : definition };
 }

@@ -11,15 +11,15 @@ import { deployedServices } from './stored-changes.ts';
  */
 export function reviewBuiltImage(
   deps: StacksDeps,
-  group: string,
+  stack: string,
   service: StackService,
   deployed: Version | undefined,
 ): { readonly notice: StackNotice; readonly kept?: StackService & { readonly imageInFile: string } } | undefined {
   const { name, spec, at } = service;
   if (deployed?.resolvedImage === undefined || deployed.spec.image === spec.image) return undefined;
-  if (!deps.isDeployedByBuild(deps.records, group, name, deployed.resolvedImage)) return undefined;
+  if (!deps.isDeployedByBuild(deps.records, stack, name, deployed.resolvedImage)) return undefined;
   const { image } = deployed.spec;
-  const last = deployedServices(deps, group).find((each) => each.name === name);
+  const last = deployedServices(deps, stack).find((each) => each.name === name);
   if ((last?.imageInFile ?? last?.spec.image) !== spec.image)
     return { notice: notice('warning', msg('triggers.stack-replaces-image', { name, image }), at) };
   return {

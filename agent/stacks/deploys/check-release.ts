@@ -15,24 +15,24 @@ import { deployedServices } from './stored-changes.ts';
  */
 export function checkReleaseNotSkipped(deps: StacksDeps, command: Deploy): void {
   const { records } = deps;
-  const { group, app: name, version } = command;
-  if (command.skipRelease || !inventoryOf(records, group).releases?.length) return;
+  const { stack, app: name, version } = command;
+  if (command.skipRelease || !inventoryOf(records, stack).releases?.length) return;
   const imageOf = (service: string, number: number) => {
-    const app = readApp(records, group, service);
+    const app = readApp(records, stack, service);
     const found = app && readVersion(records, app, number);
     return found?.resolvedImage ?? found?.spec.image;
   };
   const image =
     version === undefined ? (command.resolvedImage ?? command.image ?? command.spec?.image) : imageOf(name, version);
   const hasRunIt = (service: string) =>
-    readApp(records, group, service)
+    readApp(records, stack, service)
       ?.deployments.flatMap((each) => [each.version, ...(each.reached ?? [])])
       .some((number) => imageOf(service, number) === image);
   if (image === undefined || hasRunIt(name)) return;
-  const services = deployedServices(deps, group);
+  const services = deployedServices(deps, stack);
   const own = services.find((service) => service.name === name);
   const owner = services.find(
     (service) => service.release && service.spec.image === own?.spec.image && !hasRunIt(service.name),
   );
-  if (owner) throw new ShoalError('conflict', msg('release-commands.would-skip', { group, name, service: owner.name }));
+  if (owner) throw new ShoalError('conflict', msg('release-commands.would-skip', { stack, name, service: owner.name }));
 }

@@ -2,16 +2,16 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { cancelOperation, deleteStack, deployStack, saveSettings } from './core/stacks.ts';
-import { settingsRecords, stackRecords } from './records.ts';
+import { deployStateRecords, settingsRecords } from './records.ts';
 
 interface OnStack {
-  readonly group: string;
+  readonly stack: string;
 }
 
 const onStack = {
-  resource: ({ group }: OnStack): Resource => ({ type: 'group', group }),
-  stewardKey: ({ group }: OnStack) => stackRecords.key(group),
-  references: ({ group }: OnStack) => [stackRecords.key(group), settingsRecords.key(group)],
+  resource: ({ stack }: OnStack): Resource => ({ type: 'stack', stack }),
+  stewardKey: ({ stack }: OnStack) => deployStateRecords.key(stack),
+  references: ({ stack }: OnStack) => [deployStateRecords.key(stack), settingsRecords.key(stack)],
 };
 
 export const stackCommands = [
@@ -19,36 +19,36 @@ export const stackCommands = [
     ...onStack,
     action: 'stack.deploy',
     decide: deployStack,
-    event: ({ group, isRollback }) => ({
+    event: ({ stack, isRollback }) => ({
       kind: 'stack.deploy',
-      message: msg(isRollback ? 'stacks.operation-rollback' : 'stacks.operation-deploy', { stack: group }),
-      group,
+      message: msg(isRollback ? 'stacks.operation-rollback' : 'stacks.operation-deploy', { stack }),
+      stack,
     }),
   }),
   defineCommand('stack.save', {
     ...onStack,
     action: 'stack.deploy',
     decide: saveSettings,
-    event: ({ group }) => ({ kind: 'stack.save', message: msg('sources.event-saved', { stack: group }), group }),
+    event: ({ stack }) => ({ kind: 'stack.save', message: msg('sources.event-saved', { stack }), stack }),
   }),
   defineCommand('stack.delete', {
     ...onStack,
     action: 'stack.delete',
     decide: deleteStack,
-    event: ({ group, isExpiry }) => ({
+    event: ({ stack, isExpiry }) => ({
       kind: 'stack.delete',
-      message: msg(isExpiry ? 'stacks.event-expired' : 'stacks.operation-remove', { stack: group }),
-      group,
+      message: msg(isExpiry ? 'stacks.event-expired' : 'stacks.operation-remove', { stack }),
+      stack,
     }),
   }),
   defineCommand('stack-operation.cancel', {
     ...onStack,
     action: 'stack-operation.cancel',
     decide: cancelOperation,
-    event: ({ group, operationId: id }) => ({
+    event: ({ stack, operationId: id }) => ({
       kind: 'operation.cancel',
       message: msg('volumes.event-cancel', { id }),
-      group,
+      stack,
     }),
   }),
 ];

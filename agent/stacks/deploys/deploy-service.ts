@@ -28,14 +28,14 @@ export async function deployService(
   planned: ServiceChanges,
 ): Promise<void> {
   const { name, spec } = service;
-  const { group } = run;
+  const { stack } = run;
   const { clock } = run.deps;
   if (run.step(name).state === 'waiting' && !(await awaitDependencies(run, changes, service))) return;
   for (;;) {
     const { state, attempts, change } = run.step(name);
     // Recorded first, so that a revert also covers a deploy whose response was lost.
     if (state === 'waiting') await run.updateStep(name, { state: 'running', attempts: attempts + 1 });
-    if (change === 'recreate') await run.perform(`recreate ${name}`, [{ kind: 'app.delete', group, app: name }]);
+    if (change === 'recreate') await run.perform(`recreate ${name}`, [{ kind: 'app.delete', stack, app: name }]);
     await stopRuns(run, name, ({ id }) => planned.replacedRuns.includes(id));
     const operationId = await run.send(`deploy ${name} ${run.step(name).attempts}`, { ...planned.deploy, spec });
     if (operationId !== undefined) await run.updateStep(name, { operationId });
@@ -66,14 +66,14 @@ export async function deployService(
 
 /** Returns a check that throws once this deploy has waited too long for a first start. The app's own operation goes on. */
 export function firstStartDeadline(
-  { deps, group }: Pick<Execution, 'deps' | 'group'>,
+  { deps, stack }: Pick<Execution, 'deps' | 'stack'>,
   { name, rollout }: Pick<PinnedService, 'name' | 'rollout'>,
 ): () => void {
   const { records, view, clock } = deps;
   const deadlineMs = rollout?.healthyDeadlineMs ?? HEALTHY_DEADLINE_MS;
   let sinceMs: number | undefined;
   return () => {
-    const container = firstStartOf(records, group, name, view.containersOf(group, name));
+    const container = firstStartOf(records, stack, name, view.containersOf(stack, name));
     if (container === undefined) return;
     sinceMs ??= clock.monotonicMs();
     if (clock.monotonicMs() - sinceMs >= deadlineMs)
@@ -83,11 +83,11 @@ export function firstStartDeadline(
 
 /** Starts a service again that had used up its restarts before this deploy, as `docker compose up` does. */
 async function restartIfGivenUp(run: Execution, app: string): Promise<void> {
-  const { group, deps } = run;
-  const [deployment] = deps.records.get(appRecords.key(group, app))?.deployments ?? [];
+  const { stack, deps } = run;
+  const [deployment] = deps.records.get(appRecords.key(stack, app))?.deployments ?? [];
   if (deployment === undefined || run.step(app).change !== 'unchanged' || endedOf(deployment).failed.length === 0)
     return;
-  await run.perform(`restart ${app}`, [{ kind: 'app.restart', group, app, cluster: deployment.cluster }]);
+  await run.perform(`restart ${app}`, [{ kind: 'app.restart', stack, app, cluster: deployment.cluster }]);
 }
 
 /** @throws ShoalError if a service has kept its containers, and they do not listen on the port of a new or changed route */
@@ -97,7 +97,7 @@ async function checkPortsOfRunning(run: Execution, { name: app, routes }: Servic
   if (operation === undefined || routes.length === 0 || !keepsContainers(operation)) return;
   const ids = routes.flat().map((put) => routeIdOf(put, put));
   const changed = platform.ingress
-    .routes({ group: run.group, app })
+    .routes({ stack: run.stack, app })
     .filter((route) => ids.includes(route.id) && isAwaitedRoute(route));
   const [closed] = (await platform.ingress.withPortWarnings(changed)).flatMap(({ portWarning }) => portWarning ?? []);
   if (closed !== undefined) throw new ShoalError('container-unhealthy', fromDetail(closed));
@@ -105,11 +105,11 @@ async function checkPortsOfRunning(run: Execution, { name: app, routes }: Servic
 
 /** Stops the selected runs of a job, and waits until they have released their volumes and ports. */
 export async function stopRuns(run: Execution, app: string, isSelected: (job: Run) => boolean): Promise<void> {
-  const { group, deps } = run;
+  const { stack, deps } = run;
   const active = () =>
-    deps.records.list(runRecords.prefix(group, app)).filter(({ value }) => isActive(value) && isSelected(value));
+    deps.records.list(runRecords.prefix(stack, app)).filter(({ value }) => isActive(value) && isSelected(value));
   for (const { value } of active())
-    await run.send(`stop ${app} ${value.id}`, { kind: 'job.stop', group, app, run: value.id });
+    await run.send(`stop ${app} ${value.id}`, { kind: 'job.stop', stack, app, run: value.id });
   await run.until(() => active().length === 0);
 }
 
@@ -123,7 +123,7 @@ async function awaitDependencies(
     run.step(service).change === 'unchanged' ? [] : releasesBefore(releases, service).map(({ deploy }) => deploy.app);
   const unmet = () => [
     ...dependsOn
-      .filter((each) => !isMet(each, run.step(each.service), run.deps.view.containersOf(run.group, each.service)))
+      .filter((each) => !isMet(each, run.step(each.service), run.deps.view.containersOf(run.stack, each.service)))
       .map(({ service }) => service),
     ...jobsBefore(name).filter((job) => run.step(job).state !== 'done'),
   ];
@@ -191,16 +191,16 @@ export async function addRoutes(run: Execution, key: string, routes: readonly Ro
 async function awaitJob(run: Execution, { document }: ChangeSet, name: string): Promise<void> {
   const { records, view } = run.deps;
   const { runId = '' } = readAppOperation(records, run.step(name).operationId ?? '') ?? {};
-  const current = () => records.get(runRecords.key(run.group, name, runId));
+  const current = () => records.get(runRecords.key(run.stack, name, runId));
   const mustComplete = isAwaited(document.services, name, 'completed');
   if (mustComplete && run.step(name).change !== 'unchanged') await run.updateStep(name, {}, msg('stacks.awaiting-job'));
   await run.until(() => {
     const job = current();
     const isReady = view
-      .containersOf(run.group, name)
+      .containersOf(run.stack, name)
       .some(({ ready, operationId }) => ready && operationId === job?.operationId);
-    if (job === undefined && records.get(appRecords.key(run.group, name)) === undefined)
-      throw new ShoalError('not-found', msg('apps.app-not-found', { group: run.group, app: name }));
+    if (job === undefined && records.get(appRecords.key(run.stack, name)) === undefined)
+      throw new ShoalError('not-found', msg('apps.app-not-found', { stack: run.stack, app: name }));
     return job !== undefined && (!isActive(job) || (isReady && !mustComplete));
   });
   const job = current();

@@ -20,9 +20,9 @@ export type DeploysModuleDeps = AppsModuleDeps &
     readonly newMachines?: () => readonly HostView[];
     readonly seeds: Pick<Seeds, 'compare'>;
     /** Checks whether a resolved image of an app comes from a build definition. The `builds` module provides it. */
-    readonly isDeployedByBuild: (view: CatalogView, group: string, app: string, image: string) => boolean;
-    /** Lists what a stack uses beyond its own group. The later `teams` module provides it. */
-    readonly needsOfStack: (view: CatalogView, group: string, document: StackDocument) => string[];
+    readonly isDeployedByBuild: (view: CatalogView, stack: string, app: string, image: string) => boolean;
+    /** Lists what a stack uses beyond its own stack. The later `teams` module provides it. */
+    readonly needsOfStack: (view: CatalogView, stack: string, document: StackDocument) => string[];
   };
 
 export type StacksDeps = DeploysModuleDeps & { readonly records: CatalogView };

@@ -28,7 +28,7 @@ export async function compareDirectories(
   using timer = new DisposableStack();
   timer.defer(clock.after(COMPARE_MS, () => late.abort()));
   for (const { name: volume, path, listing, stored, hostId } of updates) {
-    const request = { group: input.group, volume, listing, ...(stored && { snapshot: stored }) };
+    const request = { stack: input.stack, volume, listing, ...(stored && { snapshot: stored }) };
     try {
       comparisons.set(volume, await seeds.compare(hostId, request, limited));
     } catch (error) {
@@ -77,7 +77,7 @@ async function* withOwner(
 /** Stores directories of a request as snapshots. Files without an owner belong to a writer's numeric `user`, or to root. */
 export async function importSeeds(
   { platform }: StacksDeps,
-  { group, document, read }: { group: string; document: PinnedDocument; read: DirectoryReader },
+  { stack, document, read }: { stack: string; document: PinnedDocument; read: DirectoryReader },
   names: readonly string[],
   { actor, signal }: PlanContext,
 ): Promise<PinnedDocument> {
@@ -96,28 +96,28 @@ export async function importSeeds(
         ?.split(':')
         .map(Number) ?? [];
     const archive = packSeed(withOwner(items, { uid, gid }));
-    seed.snapshot = (await platform.snapshots.import(group, name, archive, actor, signal)).id;
+    seed.snapshot = (await platform.snapshots.import(stack, name, archive, actor, signal)).id;
   }
   return { ...document, volumes };
 }
 
 /** Deletes the stored versions of a volume's directory, except the latest ones. */
 export async function deleteOldSeeds(run: Execution, volume: string, keep: number): Promise<void> {
-  for (const { id: snapshot } of seedsOf(run.deps.records, run.group, volume).slice(keep))
-    await run.deleteIfUnused(snapshot, { kind: 'snapshot.delete', group: run.group, snapshot });
+  for (const { id: snapshot } of seedsOf(run.deps.records, run.stack, volume).slice(keep))
+    await run.deleteIfUnused(snapshot, { kind: 'snapshot.delete', stack: run.stack, snapshot });
 }
 
 /** Deletes the snapshots that neither a later deploy nor a rollback needs. */
 export async function deleteSeeds(run: Execution, { document: { volumes = [] }, setup }: ChangeSet): Promise<void> {
-  const { group, deps } = run;
+  const { stack, deps } = run;
   for (const { name, seed: { snapshot } = {} } of volumes) {
     // The host's record of the copy may arrive after the end of its operation.
     const isCopied =
-      seedsOf(deps.records, group, name).some(({ id }) => id === snapshot) ||
+      seedsOf(deps.records, stack, name).some(({ id }) => id === snapshot) ||
       (run.operation.problem === undefined &&
         setup.some((command) => command.kind === 'snapshot.restore' && command.seed && command.snapshot === snapshot));
     if (snapshot !== undefined && !isCopied)
-      await run.deleteIfUnused(snapshot, { kind: 'snapshot.delete', group, snapshot });
+      await run.deleteIfUnused(snapshot, { kind: 'snapshot.delete', stack, snapshot });
     await deleteOldSeeds(run, name, limits.seedVersions);
   }
 }

@@ -19,7 +19,7 @@ import { inventoryOf } from './core/inventory.ts';
 import { operationActor } from './core/stack-actor.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
-import { stackRecords } from './records.ts';
+import { deployStateRecords } from './records.ts';
 
 /** Errors that say nothing about the command, only about the mesh at this moment. */
 export const transient: ReadonlySet<ErrorCode> = new Set([
@@ -52,14 +52,14 @@ export const failureOf = (work: Promise<unknown>): Promise<ShoalError | undefine
 export class Execution {
   readonly deps: StacksDeps;
   readonly signal: AbortSignal;
-  readonly group: string;
+  readonly stack: string;
   readonly #started: StackOperationRecord;
   readonly #abort = new AbortController();
 
   constructor(deps: StacksDeps, operation: StackOperationRecord, signal: AbortSignal) {
     this.deps = deps;
     this.signal = AbortSignal.any([this.#abort.signal, signal]);
-    this.group = operation.group;
+    this.stack = operation.stack;
     this.#started = operation;
   }
 
@@ -74,7 +74,7 @@ export class Execution {
   /** The current record. @throws Interrupted if the operation has ended or is in another phase */
   get operation(): StackOperationRecord {
     const { records } = this.deps;
-    const running = runningOperationOf(records, records.get(stackRecords.key(this.group)));
+    const running = runningOperationOf(records, records.get(deployStateRecords.key(this.stack)));
     if (this.signal.aborted || running?.id !== this.#started.id || running.phase !== this.#started.phase)
       throw new Interrupted();
     return running;
@@ -100,7 +100,7 @@ export class Execution {
   }
 
   async #write(writes: () => Write[]): Promise<void> {
-    const cause = await failureOf(this.deps.steward.change(stackRecords.key(this.group), writes));
+    const cause = await failureOf(this.deps.steward.change(deployStateRecords.key(this.stack), writes));
     if (cause !== undefined) throw new Interrupted(cause.message, { cause });
   }
 
@@ -145,9 +145,9 @@ export class Execution {
     const idempotencyKey = `${this.operation.id} ${key}`;
     // A fork creates its own databases while it copies the data.
     const part =
-      this.operation.phase === 'copying' ? undefined : databasePartOf(this.deps.records, this.group, command);
+      this.operation.phase === 'copying' ? undefined : databasePartOf(this.deps.records, this.stack, command);
     if (part && command.kind.endsWith('.delete')) return undefined;
-    if (part) throw new ShoalError('conflict', msg('links.name-of-database', { ...part, stack: this.group }));
+    if (part) throw new ShoalError('conflict', msg('links.name-of-database', { ...part, stack: this.stack }));
     try {
       const context = {
         actor,
@@ -157,7 +157,7 @@ export class Execution {
         signal: this.signal,
       };
       // The operation itself decides whether a release command runs.
-      const hasRelease = command.kind === 'app.deploy' && inventoryOf(this.deps.records, this.group).releases?.length;
+      const hasRelease = command.kind === 'app.deploy' && inventoryOf(this.deps.records, this.stack).releases?.length;
       const sent = hasRelease ? { ...command, skipRelease: true } : command;
       return (await this.deps.runner.run(sent, context)).operationId;
     } catch (cause) {
@@ -185,7 +185,7 @@ export class Execution {
       if (child === undefined) return false;
       if (child.state !== 'running' && child.problem !== undefined)
         throw new ShoalError(child.problem.code as ErrorCode, fromDetail(child.problem));
-      const deployments = isAppOperation(child) ? readApp(records, child.group, child.app)?.deployments : undefined;
+      const deployments = isAppOperation(child) ? readApp(records, child.stack, child.app)?.deployments : undefined;
       const paused = deployments?.find(({ operationId }) => operationId === id)?.rollout?.paused;
       if (paused?.by === 'failure') throw new ShoalError('container-unhealthy', fromDetail(paused));
       if (child.state === 'running') check?.();
@@ -204,7 +204,7 @@ export class Execution {
     try {
       this.deps.runner.authorize(command, this.#actor);
       this.deps.runner.validate(command);
-      decideLocally(this.deps, { group: this.group, ...command }, this.#actor);
+      decideLocally(this.deps, { stack: this.stack, ...command }, this.#actor);
       return undefined;
     } catch (error) {
       if (error instanceof ShoalError) return error;

@@ -7,20 +7,20 @@ import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 import type { CatalogView, Write } from '../../foundation/catalog/core/verdict.ts';
 
 const ownerFields = {
-  group: Name,
+  stack: Name,
   /** Differs from that of an earlier connection of the same stack. */
   uid: Type.String({ maxLength: 32 }),
 };
 
 const perStack = {
-  path: (group: string) => group,
-  idOf: ({ group }: { readonly group: string }) => [group] as const,
+  path: (stack: string) => stack,
+  idOf: ({ stack }: { readonly stack: string }) => [stack] as const,
   topics: ['apps'],
 } as const;
 
 const GitStackRecord = Type.Object({
   ...ownerFields,
-  /** The owner of the group when the settings were saved. */
+  /** The owner of the stack when the settings were saved. */
   team: Type.Optional(Name),
   settings: GitSettings,
   pin: Type.Optional(GitPin),
@@ -70,9 +70,9 @@ export type PushState = Type.Static<typeof PushState>;
 export const pushRecords = defineRecordKind({ ...perStack, name: 'stackpushes', schema: PushState });
 
 /** Reads a stack's pushes. Those of an earlier connection count as absent. */
-export function readPushState(view: CatalogView, { group, uid }: GitStackRecord): PushState {
-  const state = view.get(pushRecords.key(group));
-  return state?.uid === uid ? state : { group, uid, pushes: [], deliveries: [] };
+export function readPushState(view: CatalogView, { stack, uid }: GitStackRecord): PushState {
+  const state = view.get(pushRecords.key(stack));
+  return state?.uid === uid ? state : { stack, uid, pushes: [], deliveries: [] };
 }
 
-export const pushStateWrite = (value: PushState): Write => ({ key: pushRecords.key(value.group), value });
+export const pushStateWrite = (value: PushState): Write => ({ key: pushRecords.key(value.stack), value });

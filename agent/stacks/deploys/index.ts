@@ -9,7 +9,7 @@ import type { DeploysModuleDeps } from './deps.ts';
 import { unconnectedForkSteps } from './fork-steps.ts';
 import { diffRevision, diffStacks, listOverrides } from './overrides.ts';
 import { dependenciesOf, presentOperation, presentStack } from './present.ts';
-import { chunkRecords, settingsRecords, stackRecords } from './records.ts';
+import { chunkRecords, deployStateRecords, settingsRecords } from './records.ts';
 import { stackRoutes } from './routes.ts';
 import { exportSource, settingsCommand } from './source/load-stack.ts';
 import { sourceRoutes } from './source/routes.ts';
@@ -17,7 +17,7 @@ import { defineStackControllers } from './stack-controllers.ts';
 import { StackPlanner } from './stack-planner.ts';
 
 export const deploysModule = {
-  records: [stackRecords, chunkRecords, settingsRecords],
+  records: [deployStateRecords, chunkRecords, settingsRecords],
   commands: stackCommands,
   routes: [stackRoutes, sourceRoutes],
 };
@@ -38,7 +38,7 @@ export function createDeploysModule(base: DeploysModuleDeps) {
         withGitStacks(
           deps.records,
           deps.records
-            .list(stackRecords.prefix())
+            .list(deployStateRecords.prefix())
             .flatMap(({ value }) => (value.isRemoved ? [] : presentStack(deps, value))),
         ),
       plan: (...args) => planner.plan(...args),
@@ -52,9 +52,9 @@ export function createDeploysModule(base: DeploysModuleDeps) {
       rollbackCommand: (...args) => planner.rollbackCommand(...args),
     },
   };
-  const dependenciesOfApp = (group: string, app: string): readonly string[] => {
-    const stack = deps.records.get(stackRecords.key(group));
-    return (stack && dependenciesOf(deps, stack).get(app)) ?? [];
+  const dependenciesOfApp = (stack: string, app: string): readonly string[] => {
+    const deployState = deps.records.get(deployStateRecords.key(stack));
+    return (deployState && dependenciesOf(deps, deployState).get(app)) ?? [];
   };
   return { services: { forkSteps, dependenciesOfApp, needsOfStack: deps.needsOfStack }, api };
 }

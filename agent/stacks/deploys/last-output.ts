@@ -21,7 +21,7 @@ export async function jobFailure({ deps, signal }: Execution, job: Run): Promise
 
 /** Adds the last output of the container that a failure names. A rollout can give up before the host has reported that output. */
 export async function withLastOutput(
-  { deps: { platform }, group, signal }: Pick<Execution, 'deps' | 'group' | 'signal'>,
+  { deps: { platform }, stack, signal }: Pick<Execution, 'deps' | 'stack' | 'signal'>,
   app: string,
   failure: ShoalError,
 ): Promise<ShoalError> {
@@ -30,8 +30,8 @@ export async function withLastOutput(
     return failure;
   const isNamed = ({ container }: LogEntry) => message.includes(container);
   const output =
-    (await readOutput(() => platform.logs({ group, app }, LOG_OPTIONS, signal), isNamed)) ||
-    (await readOutput(() => platform.previousLogs({ group, app }, LOG_OPTIONS, signal), isNamed));
+    (await readOutput(() => platform.logs({ stack, app }, LOG_OPTIONS, signal), isNamed)) ||
+    (await readOutput(() => platform.previousLogs({ stack, app }, LOG_OPTIONS, signal), isNamed));
   return new ShoalError(code, joined(codedMessage, output));
 }
 

@@ -6,15 +6,15 @@ import { firstStartOf, hasData, servicesToKeep } from './core/first-starts.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
 import type { Execution } from './execution.ts';
 
-const startingServices = ({ deps: { records, view }, group }: Execution, { services }: ChangeSet): string[] =>
-  services.flatMap(({ name }) => (firstStartOf(records, group, name, view.containersOf(group, name)) ? name : []));
+const startingServices = ({ deps: { records, view }, stack }: Execution, { services }: ChangeSet): string[] =>
+  services.flatMap(({ name }) => (firstStartOf(records, stack, name, view.containersOf(stack, name)) ? name : []));
 
 /** Returns the services that a revert leaves as they are. A user who cancels a deploy wants all of it undone. */
 export function keptServices(run: Execution, changes: ChangeSet): ReadonlySet<string> {
   const { problem, services: steps } = run.operation;
   const { services } = changes.document;
   if (problem?.code === 'cancelled') return new Set();
-  const withData = services.flatMap((service) => (hasData(run.deps.records, run.group, service) ? service.name : []));
+  const withData = services.flatMap((service) => (hasData(run.deps.records, run.stack, service) ? service.name : []));
   return servicesToKeep(services, steps, startingServices(run, changes), withData);
 }
 
@@ -34,14 +34,14 @@ export function describeLeftovers(
   changes: ChangeSet,
   kept: ReadonlySet<string> = new Set(),
 ): Message[] {
-  const { group, deps } = run;
+  const { stack, deps } = run;
   const names = startingServices(run, changes);
   const others = [...kept].filter((name) => !names.includes(name) && run.step(name).change !== 'unchanged');
-  const volumes = volumesOf(deps.records, group, inventoryOf(deps.records, group))
+  const volumes = volumesOf(deps.records, stack, inventoryOf(deps.records, stack))
     .filter(({ name }) => changes.existingVolumes?.includes(name) === false)
-    .map(({ name }) => `${group}/${name}`);
+    .map(({ name }) => `${stack}/${name}`);
   return [
-    ...(names.length > 0 ? [msg('stacks.left-starting', { names, app: `${group}/${names[0]}` })] : []),
+    ...(names.length > 0 ? [msg('stacks.left-starting', { names, app: `${stack}/${names[0]}` })] : []),
     ...(others.length > 0 ? [msg('stacks.left-needed', { names: others })] : []),
     ...(volumes.length > 0 ? [msg('stacks.volumes-kept', { volumes })] : []),
   ];

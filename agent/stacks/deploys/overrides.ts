@@ -1,7 +1,7 @@
 import { EMPTY_SOURCE, type StackSource } from '../../../protocol/compose/source/stack-source.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { StackRecord } from '../../../protocol/schemas/stacks/stack.ts';
+import type { DeployState } from '../../../protocol/schemas/stacks/stack.ts';
 import type { FieldChange, RevisionDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
 import { localContext } from '../../workloads/apps/local-decisions.ts';
@@ -15,7 +15,7 @@ import { createMask, joinMasks, type Mask } from './core/review/mask.ts';
 import type { ReviewInput } from './core/review/review-plan.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
-import { chunkRecords, stackRecords } from './records.ts';
+import { chunkRecords, deployStateRecords } from './records.ts';
 import { keyedHash } from './resolve-document.ts';
 import { readableSource } from './source/stored-source.ts';
 import { latestChanges, readChanges } from './stored-changes.ts';
@@ -26,7 +26,7 @@ type Past = { readonly history: History; readonly mask: Mask };
 const NO_HISTORY: History = { baselines: [], attempted: [], isUndone: true, isUnreadable: false };
 
 /** Reading a revision means decrypting it, and the console reloads a stack whenever a container changes. */
-const cache = new WeakMap<StackRecord, Past>();
+const cache = new WeakMap<DeployState, Past>();
 
 function maskOf({ files = [], variables = [], composeFiles = [] }: Partial<StackSource> = {}): Mask {
   const isCompose = (path: string) => composeFiles.includes(path) || /compose[^/]*\.ya?ml$/.test(path);
@@ -39,7 +39,7 @@ function maskOf({ files = [], variables = [], composeFiles = [] }: Partial<Stack
 }
 
 /** @throws ShoalError not-ready */
-function readPast(deps: StacksDeps, scope: Scope, stack: StackRecord): Past {
+function readPast(deps: StacksDeps, scope: Scope, stack: DeployState): Past {
   const { records } = deps;
   const { name, operationId, revisions, isIncomplete = false } = stack;
   const latest = latestChanges(deps, name);
@@ -63,7 +63,7 @@ function readPast(deps: StacksDeps, scope: Scope, stack: StackRecord): Past {
 }
 
 function pastOf(deps: StacksDeps, scope: Scope): Past {
-  const stack = deps.records.get(stackRecords.key(scope.group));
+  const stack = deps.records.get(deployStateRecords.key(scope.stack));
   if (stack === undefined || stack.isRemoved) return { history: NO_HISTORY, mask: maskOf() };
   try {
     return cache.get(stack) ?? readPast(deps, scope, stack);
@@ -74,24 +74,24 @@ function pastOf(deps: StacksDeps, scope: Scope): Past {
 }
 
 /** Collects what is needed to find and show a stack's overrides. `source` is the one that is being deployed. */
-export function reviewInputOf(deps: StacksDeps, group: string, source?: StackSource): ReviewInput {
+export function reviewInputOf(deps: StacksDeps, stack: string, source?: StackSource): ReviewInput {
   const { secretValues } = deps;
-  const scope = { group, context: localContext(deps, { id: 'shoal', role: 'guest' }) };
+  const scope = { stack, context: localContext(deps, { id: 'shoal', role: 'guest' }) };
   const { history, mask } = pastOf(deps, scope);
   return {
     ...scope,
     history,
     mask: source ? joinMasks(mask, maskOf(source)) : mask,
-    keyedHash: (value) => keyedHash(deps, [group, value]),
+    keyedHash: (value) => keyedHash(deps, [stack, value]),
     secrets: {
-      encrypt: (name, value) => secretValues.encrypt(group, name, Buffer.from(value, 'base64')),
-      decrypt: (name, encrypted) => secretValues.decrypt({ group, name, encrypted }).toString('base64'),
+      encrypt: (name, value) => secretValues.encrypt(stack, name, Buffer.from(value, 'base64')),
+      decrypt: (name, encrypted) => secretValues.decrypt({ stack, name, encrypted }).toString('base64'),
     },
   };
 }
 
-export function listOverrides(deps: StacksDeps, group: string): FieldChange[] {
-  const input = reviewInputOf(deps, group);
+export function listOverrides(deps: StacksDeps, stack: string): FieldChange[] {
+  const input = reviewInputOf(deps, stack);
   return [...findOverrides(deps.records, input)].flatMap(([name, { overrides }]) =>
     overrides.map((change) => describeChange(name, change, input.mask)).sort((a, b) => compareText(a.field, b.field)),
   );

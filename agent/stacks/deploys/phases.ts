@@ -6,7 +6,7 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { StackOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { changeOperation } from '../../foundation/operations/change-operation.ts';
 import { copiesOf } from '../../storage/volumes/core/copies.ts';
-import { forkOf, readGroup } from '../../workloads/apps/core/groups.ts';
+import { forkOf, readStack } from '../../workloads/apps/core/stacks.ts';
 import type { ChangeSet, ServiceChanges } from './core/change-set.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
 import { releaseJobsOf } from './core/release-jobs.ts';
@@ -16,7 +16,7 @@ import { deleteOldSeeds, deleteSeeds } from './directories.ts';
 import { type Execution, failureOf } from './execution.ts';
 import type { ForkSteps } from './fork-steps.ts';
 import { describeLeftovers, isOfKeptSecret, keptServices } from './leftovers.ts';
-import { stackRecords } from './records.ts';
+import { deployStateRecords } from './records.ts';
 import { addReleaseSteps, runRelease, stopReleases } from './run-release.ts';
 import { deleteExpiredSnapshots, restoreAdviceOf } from './snapshots/release-snapshot.ts';
 import { readChanges } from './stored-changes.ts';
@@ -26,7 +26,7 @@ export async function performPhase(run: Execution, forks: ForkSteps): Promise<vo
   const { id, kind, phase } = run.operation;
   if (kind === 'stack-remove') return removeStack(run, forks);
   if (kind === 'stack-fork' && phase === 'reverting') return removeFailedFork(run, forks);
-  const changes = readChanges(run.deps, run.group, id);
+  const changes = readChanges(run.deps, run.stack, id);
   if (phase === 'copying') return advance(run, changes, forks.copyData(run, changes), 'preparing');
   return { preparing: prepare, deploying: deploy, removing: prune, reverting: revert }[phase](run, changes);
 }
@@ -104,7 +104,7 @@ function removeServices(run: Execution, order?: ChangeSet): Promise<void> {
       await run.until(() => left().every((step) => dependents.every((dependent) => dependent.name !== step.name)));
       await run.updateStep(name, { state: 'running' });
       const failure = await failureOf(
-        run.perform(`remove ${name}`, [{ kind: 'app.delete', group: run.group, app: name }]),
+        run.perform(`remove ${name}`, [{ kind: 'app.delete', stack: run.stack, app: name }]),
       );
       await (failure ? fail(run, false, failure, name) : run.updateStep(name, { state: 'done' }));
     }),
@@ -121,7 +121,7 @@ async function prune(run: Execution, changes: ChangeSet): Promise<void> {
 
 /** Removes all of a fork that could not be created. It has no data that its source lacks. */
 async function removeFailedFork(run: Execution, forks: ForkSteps): Promise<void> {
-  const stack = run.group;
+  const stack = run.stack;
   const { withheldSecrets: names = [] } = forkOf(run.deps.records, stack) ?? {};
   const hasStarted = run.operation.services.some(({ state }) => state === 'failed');
   const notes = hasStarted && names.length > 0 ? [msg('forks.may-need-secrets', { names })] : [];
@@ -136,34 +136,34 @@ async function removeFailedFork(run: Execution, forks: ForkSteps): Promise<void>
 }
 
 async function removeStack(run: Execution, forks: ForkSteps): Promise<void> {
-  const { deps, group } = run;
+  const { deps, stack } = run;
   const { volumesSince } = run.operation;
-  const latest = deps.records.get(stackRecords.key(group))?.revisions.at(-1);
+  const latest = deps.records.get(deployStateRecords.key(stack))?.revisions.at(-1);
   let order: ChangeSet | undefined;
   await failureOf(
     (async () => {
-      order = latest && readChanges(deps, group, latest.operationId);
+      order = latest && readChanges(deps, stack, latest.operationId);
     })(),
   );
   await removeServices(run, order);
-  if (forkOf(deps.records, group)) {
+  if (forkOf(deps.records, stack)) {
     const failure = await failureOf(forks.remove(run));
     if (failure !== undefined) await fail(run, false, failure);
     return finish(run);
   }
   await deleteObjects(run, { networks: [], secrets: [] });
-  for (const { name: volume, createdAt } of volumesOf(deps.records, group, inventoryOf(deps.records, group))) {
+  for (const { name: volume, createdAt } of volumesOf(deps.records, stack, inventoryOf(deps.records, stack))) {
     if (volumesSince === undefined || createdAt < volumesSince) continue;
-    const refusal = await run.deleteIfUnused(volume, { kind: 'volume.delete', group, volume });
+    const refusal = await run.deleteIfUnused(volume, { kind: 'volume.delete', stack, volume });
     await (refusal === undefined ? deleteOldSeeds(run, volume, 0) : fail(run, false, refusal));
   }
   await deleteExpiredSnapshots(run);
-  await deleteGroup(run);
+  await deleteStackRecord(run);
   await finish(run);
 }
 
 async function revert(run: Execution, changes: ChangeSet): Promise<void> {
-  const { deps, group } = run;
+  const { deps, stack } = run;
   const failures: Message[] = [];
   const attempt = async (key: string, commands: readonly Command[]) => {
     const failure = await failureOf(run.perform(`undo ${key}`, commands));
@@ -198,10 +198,10 @@ async function revert(run: Execution, changes: ChangeSet): Promise<void> {
   await deleteObjects(run, changes.before);
   await deleteSeeds(run, changes);
   for (const command of changes.setup) {
-    if (command.kind === 'volume.create' && copiesOf(deps.records, group, command.volume).length === 0)
-      await run.deleteIfUnused(command.volume, { kind: 'volume.delete', group, volume: command.volume });
+    if (command.kind === 'volume.create' && copiesOf(deps.records, stack, command.volume).length === 0)
+      await run.deleteIfUnused(command.volume, { kind: 'volume.delete', stack, volume: command.volume });
   }
-  await deleteGroup(run);
+  await deleteStackRecord(run);
   const [reason] = failures;
   const notes = describeLeftovers(run, changes, kept);
   if (reason !== undefined)
@@ -209,14 +209,14 @@ async function revert(run: Execution, changes: ChangeSet): Promise<void> {
   // A new stack stays, as failed, for the output of its release command.
   const hasOnlyJobs =
     changes.before.services.length === 0 &&
-    releaseJobsOf(deps.records, group, inventoryOf(deps.records, group)).length > 0;
+    releaseJobsOf(deps.records, stack, inventoryOf(deps.records, stack)).length > 0;
   await finish(run, { notes, ...(kept.size === 0 && !hasOnlyJobs && { revertedTo: changes.before.services }) });
 }
 
 /** A failed rollout goes back by itself, while the new secrets are still set. Its containers may therefore have the wrong values. */
 function restartForSecrets(
   { document, undoFirst }: ChangeSet,
-  { name, deploy: { group, cluster, mode }, undo }: ServiceChanges,
+  { name, deploy: { stack, cluster, mode }, undo }: ServiceChanges,
 ): Command[] {
   const used = document.services
     .filter((service) => service.name === name)
@@ -225,27 +225,27 @@ function restartForSecrets(
     (command) => 'secret' in command && used.some((secret) => secret.name === command.secret),
   );
   return isAffected && mode !== 'cron' && mode !== 'job' && undo[0]?.kind === 'app.deploy'
-    ? [{ kind: 'app.restart', group, app: name, cluster }]
+    ? [{ kind: 'app.restart', stack, app: name, cluster }]
     : [];
 }
 
 /** Deletes the stack's networks and secrets, except those to keep and those that are still in use. */
 async function deleteObjects(run: Execution, keep: Pick<ChangeSet['before'], 'networks' | 'secrets'>): Promise<void> {
-  const { group } = run;
-  const { networks, secrets } = inventoryOf(run.deps.records, group);
+  const { stack } = run;
+  const { networks, secrets } = inventoryOf(run.deps.records, stack);
   for (const network of networks)
     if (!keep.networks.includes(network)) await run.deleteIfUnused(network, { kind: 'network.delete', network });
   for (const secret of secrets)
-    if (!keep.secrets.includes(secret)) await run.deleteIfUnused(secret, { kind: 'secret.delete', group, secret });
+    if (!keep.secrets.includes(secret)) await run.deleteIfUnused(secret, { kind: 'secret.delete', stack, secret });
 }
 
-/** Deletes the stack's group if it is empty and has no settings. */
-async function deleteGroup(run: Execution): Promise<void> {
-  const { group } = run;
-  const hasSettings = Object.keys(readGroup(run.deps.records, group) ?? {}).some(
+/** Deletes the stack's stack if it is empty and has no settings. */
+async function deleteStackRecord(run: Execution): Promise<void> {
+  const { stack } = run;
+  const hasSettings = Object.keys(readStack(run.deps.records, stack) ?? {}).some(
     (key) => key !== 'name' && key !== 'createdAt',
   );
-  if (!hasSettings) await run.deleteIfUnused(group, { kind: 'group.delete', group });
+  if (!hasSettings) await run.deleteIfUnused(stack, { kind: 'stack.discard', stack });
 }
 
 interface Outcome {
@@ -260,15 +260,15 @@ interface Outcome {
 async function finish(run: Execution, { revertedTo, notes: given = [], code }: Outcome = {}): Promise<void> {
   const notes = [...restoreAdviceOf(run.operation), ...given];
   const { records, clock } = run.deps;
-  const { id, group, problem: first } = run.operation;
+  const { id, stack, problem: first } = run.operation;
   const problem =
     first && notes.length > 0
       ? problemOf(code ?? first.code, msg('common.lines', { lines: [fromDetail(first), ...notes] }), id)
       : first;
-  await changeOperation(run.deps, stackRecords.key(group), () => {
-    const stack = records.get(stackRecords.key(group));
-    return stack
-      ? finishWrites(records, stack, { ...run.operation, ...(problem && { problem }) }, revertedTo, clock.nowMs())
+  await changeOperation(run.deps, deployStateRecords.key(stack), () => {
+    const deployState = records.get(deployStateRecords.key(stack));
+    return deployState
+      ? finishWrites(records, deployState, { ...run.operation, ...(problem && { problem }) }, revertedTo, clock.nowMs())
       : [];
   });
 }

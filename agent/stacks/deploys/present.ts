@@ -8,7 +8,7 @@ import {
   type StackOperation,
   type StackOperationRecord,
 } from '../../../protocol/schemas/foundation/operation.ts';
-import type { Stack, StackRecord } from '../../../protocol/schemas/stacks/stack.ts';
+import type { DeployState, Stack } from '../../../protocol/schemas/stacks/stack.ts';
 import { sleepStatusOf } from '../../../protocol/sleep.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { isGone, isReachable } from '../../foundation/hosts/core/placed-container.ts';
@@ -19,15 +19,15 @@ import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { hasReleaseJob, releaseJobOf } from './core/release-jobs.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
-import { stackRecords } from './records.ts';
+import { deployStateRecords } from './records.ts';
 import { deployedServices } from './stored-changes.ts';
 
 /** Describes a service as it is in the catalog or in a draft. */
-export function describeService({ platform }: StacksDeps, view: CatalogView, group: string, name: string) {
-  const app = readApp(view, group, name);
+export function describeService({ platform }: StacksDeps, view: CatalogView, stack: string, name: string) {
+  const app = readApp(view, stack, name);
   if (app === undefined) return undefined;
   const { version = app.latestVersion, replicas = 0 } = app.deployments[0] ?? {};
-  const routes = view.list(routeRecords.prefix(group, name)).filter(({ value }) => value.appUid === app.uid);
+  const routes = view.list(routeRecords.prefix(stack, name)).filter(({ value }) => value.appUid === app.uid);
   const urls = namedFirst(routes.map(({ value }) => value)).flatMap((route) => platform.ingress.describe(route).urls);
   return { name, mode: modeOf(app), image: readVersion(view, app, version)?.spec.image ?? '', replicas, urls };
 }
@@ -35,10 +35,10 @@ export function describeService({ platform }: StacksDeps, view: CatalogView, gro
 type Dependencies = ReadonlyMap<string, string[] | undefined>;
 
 /** Reading a revision means decrypting it, and the console reloads stacks whenever a container changes. */
-const dependencyCache = new WeakMap<StackRecord, Dependencies>();
+const dependencyCache = new WeakMap<DeployState, Dependencies>();
 
 /** Returns the dependencies of each service, or none while this member cannot read the latest revision. */
-export function dependenciesOf(deps: StacksDeps, stack: StackRecord): Dependencies {
+export function dependenciesOf(deps: StacksDeps, stack: DeployState): Dependencies {
   try {
     const dependencies =
       dependencyCache.get(stack) ??
@@ -56,23 +56,23 @@ export function dependenciesOf(deps: StacksDeps, stack: StackRecord): Dependenci
   }
 }
 
-export function presentStack(deps: StacksDeps, stack: StackRecord): Stack {
+export function presentStack(deps: StacksDeps, deployState: DeployState): Stack {
   const { records, view, platform } = deps;
-  const { name: group, revisions, operationId, createdAt, expiresAt } = stack;
-  const dependencies = dependenciesOf(deps, stack);
-  const services = stack.inventory.services.flatMap((app) => {
-    const service = describeService(deps, records, group, app);
+  const { name: stack, revisions, operationId, createdAt, expiresAt } = deployState;
+  const dependencies = dependenciesOf(deps, deployState);
+  const services = deployState.inventory.services.flatMap((app) => {
+    const service = describeService(deps, records, stack, app);
     const ready = new Set(
       view
-        .containersOf(group, app)
+        .containersOf(stack, app)
         .filter((c) => c.ready && isReachable(c))
         .map(({ replica }) => replica),
     ).size;
     const runState = platform
-      .runs({ group, app })
+      .runs({ stack, app })
       .toSorted((a, b) => Date.parse(b.createdAt) - Date.parse(a.createdAt))[0]?.state;
-    const finished = countFinished(readApp(records, group, app) ?? { deployments: [] });
-    const sleep = sleepStatusOf(readApp(records, group, app) ?? {});
+    const finished = countFinished(readApp(records, stack, app) ?? { deployments: [] });
+    const sleep = sleepStatusOf(readApp(records, stack, app) ?? {});
     const dependsOn = dependencies.get(app);
     return service === undefined
       ? []
@@ -82,40 +82,42 @@ export function presentStack(deps: StacksDeps, stack: StackRecord): Stack {
           ...(finished > 0 && { finished }),
           ...(sleep && { sleep }),
           ...(runState && { runState }),
-          ...(hasReleaseJob(records, group, app) && { releaseJob: releaseJobOf(app) }),
+          ...(hasReleaseJob(records, stack, app) && { releaseJob: releaseJobOf(app) }),
           ...(dependsOn && { dependsOn }),
         };
   });
-  const running = runningOperationOf(records, stack);
+  const running = runningOperationOf(records, deployState);
   const isDegraded =
-    platform.ingress.routes({ group, isFailing: true }).some(({ app }) => stack.inventory.services.includes(app)) ||
-    services.length < stack.inventory.services.length ||
+    platform.ingress
+      .routes({ stack, isFailing: true })
+      .some(({ app }) => deployState.inventory.services.includes(app)) ||
+    services.length < deployState.inventory.services.length ||
     services.some(
       ({ ready, finished = 0, replicas, runState, sleep }) =>
         (!sleep && ready + finished < replicas) || runState === 'failed',
     );
-  const idle = stack.isIncomplete ? 'failed' : isDegraded ? 'degraded' : 'running';
+  const idle = deployState.isIncomplete ? 'failed' : isDegraded ? 'degraded' : 'running';
   const status = running === undefined ? idle : running.kind === 'stack-remove' ? 'removing' : 'deploying';
   return {
-    name: group,
+    name: stack,
     revisions,
     operationId,
     createdAt,
     ...(expiresAt && { expiresAt }),
     status,
     services,
-    hasSource: stack.sourceDigest !== undefined,
+    hasSource: deployState.sourceDigest !== undefined,
   };
 }
 
 /** Says what an app's operation is doing, if that can take long. */
 function activityOf(child: Operation, view: StacksDeps['view']): Message | undefined {
   if (!isAppOperation(child)) return undefined;
-  const app = `${child.group}/${child.app}`;
+  const app = `${child.stack}/${child.app}`;
   if (child.rollout?.phase === 'holding') return msg('stacks.holding', { app });
   if (child.rollout?.phase === 'paused') return msg('stacks.paused', { app });
   const unready = view
-    .containersOf(child.group, child.app)
+    .containersOf(child.stack, child.app)
     .filter((c) => c.version === child.version && !c.ready && !isGone(c));
   const [reason] = unready.flatMap((c) => (c.phase === 'completed' ? [] : (c.reason ?? [])));
   if (reason !== undefined) return fromDetail(reason);
@@ -130,7 +132,7 @@ export function presentOperation({ platform, view }: StacksDeps, record: StackOp
     const activity = activityOf(child, view);
     return { ...step, done: child.done, total: child.total, ...(activity && toDetail(activity, 1_024)) };
   });
-  const steward = view.stewardOf(stackRecords.key(record.group));
+  const steward = view.stewardOf(deployStateRecords.key(record.stack));
   return {
     ...record,
     ...(steward && { steward }),

@@ -1,10 +1,10 @@
 import Type from 'typebox';
-import { StackRecord, StackSettingsRecord } from '../../../protocol/schemas/stacks/stack.ts';
+import { DeployState, StackSettingsRecord } from '../../../protocol/schemas/stacks/stack.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
-export const stackRecords = defineRecordKind({
-  name: 'stacks',
-  schema: StackRecord,
+export const deployStateRecords = defineRecordKind({
+  name: 'deploystates',
+  schema: DeployState,
   path: (name: string) => name,
   idOf: (stack) => [stack.name] as const,
   topics: ['apps'],

@@ -35,8 +35,8 @@ export const keyedHash = ({ cipher }: StacksDeps, value: unknown): string =>
     .digest('hex')
     .slice(0, 32);
 
-export function deployedVersion({ records }: StacksDeps, group: string, name: string) {
-  const app = readApp(records, group, name);
+export function deployedVersion({ records }: StacksDeps, stack: string, name: string) {
+  const app = readApp(records, stack, name);
   return app?.deployments[0] && readVersion(records, app, app.deployments[0].version);
 }
 
@@ -50,7 +50,7 @@ function versionToKeep(version: Version | undefined) {
 
 function withSecretsLabel(
   deps: StacksDeps,
-  group: string,
+  stack: string,
   service: StackService,
   { secrets = [] }: StackDocument,
 ): StackService {
@@ -61,7 +61,7 @@ function withSecretsLabel(
   if (values.length === 0) return service;
   return {
     ...service,
-    spec: { ...spec, labels: { ...spec.labels, [SECRETS_LABEL]: keyedHash(deps, [group, values]) } },
+    spec: { ...spec, labels: { ...spec.labels, [SECRETS_LABEL]: keyedHash(deps, [stack, values]) } },
   };
 }
 
@@ -86,41 +86,41 @@ function withDependencyLabels(deps: StacksDeps, services: readonly PinnedService
 /** Returns the document of a request with its images resolved and its passwords hashed. It is absent if the Compose files have errors. */
 export async function resolveDocument(
   deps: StacksDeps,
-  group: string,
+  stack: string,
   { document: given, pins = [], unbuilt = [], ...request }: LoadedRequest & Pick<StackRequest, 'pull'>,
   { actor, signal }: ImageUser,
 ): Promise<{ document?: PinnedDocument; notices: StackNotice[] }> {
   const notices = [...request.notices];
   if (given === undefined) return { notices };
-  const forked = adaptToFork(deps.records, group, given);
-  const confined = adaptToPreview(deps.records, group, forked.document, (parent) => deployedServices(deps, parent));
-  const { document, notices: ofRelease } = adaptToRelease(deps.records, group, confined.document);
-  const { services, notices: ofRoutes } = await resolveRoutes(deps, group, document.services);
+  const forked = adaptToFork(deps.records, stack, given);
+  const confined = adaptToPreview(deps.records, stack, forked.document, (parent) => deployedServices(deps, parent));
+  const { document, notices: ofRelease } = adaptToRelease(deps.records, stack, confined.document);
+  const { services, notices: ofRoutes } = await resolveRoutes(deps, stack, document.services);
   notices.push(...forked.notices, ...confined.notices, ...ofRelease, ...ofRoutes);
   if (services === undefined) return { notices };
   const limiter = new Limiter(RESOLVES_AT_ONCE);
   const resolve = async (declared: StackService) => {
-    if (request.withImages) return request.withImages(withSecretsLabel(deps, group, declared, document));
-    const deployed = deployedVersion(deps, group, declared.name);
+    if (request.withImages) return request.withImages(withSecretsLabel(deps, stack, declared, document));
+    const deployed = deployedVersion(deps, stack, declared.name);
     const pinned = applyPins(declared, pins, deployed);
-    const built = pinned ? undefined : reviewBuiltImage(deps, group, declared, deployed);
+    const built = pinned ? undefined : reviewBuiltImage(deps, stack, declared, deployed);
     if (built) notices.push(built.notice);
     const service = pinned?.service ?? built?.kept ?? declared;
     if (fromAllContainers(service.spec, ({ image }) => [image]).some((image) => unbuilt.includes(image)))
-      return { ...withSecretsLabel(deps, group, service, document), images: {} };
+      return { ...withSecretsLabel(deps, stack, service, document), images: {} };
     // By digest, because a rebuild that was not deployed may have moved the tag.
     const main = built?.kept && deployed?.resolvedImage ? { image: deployed.resolvedImage } : {};
     const kept = pinned ? deployed : request.pull || service.pull ? undefined : versionToKeep(deployed);
     const images = await limiter
       .run(() =>
-        resolveSpec(deps.platform, { spec: pinned?.lookup ?? service.spec, ...main }, { actor, group, signal }, kept),
+        resolveSpec(deps.platform, { spec: pinned?.lookup ?? service.spec, ...main }, { actor, stack, signal }, kept),
       )
       .catch((error: unknown) => {
         if (!(error instanceof ShoalError)) throw error;
         notices.push(...errorsOf(error.codedMessage, error.fieldErrors, service));
         return {};
       });
-    return { ...withSecretsLabel(deps, group, service, document), images };
+    return { ...withSecretsLabel(deps, stack, service, document), images };
   };
   return {
     document: { ...document, services: withDependencyLabels(deps, await Promise.all(services.map(resolve))) },

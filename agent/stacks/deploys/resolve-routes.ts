@@ -47,7 +47,7 @@ const hasLabelReader = (services: readonly StackService[]): boolean =>
 /** Returns the services with routes that can be planned and stored: without plain passwords, and readable by every member. */
 export async function resolveRoutes(
   { records, hashPasswords }: StacksDeps,
-  group: string,
+  stack: string,
   services: readonly StackService[],
 ): Promise<{ services?: StackService[]; notices: StackNotice[] }> {
   const notices: StackNotice[] = [];
@@ -59,7 +59,7 @@ export async function resolveRoutes(
     .flatMap(({ basicAuth = [] }) => basicAuth.flatMap(({ passwordHash }) => passwordHash || []));
   try {
     // All at once, because the number of passwords is limited for each call.
-    const hashed = (await hashPasswords(group, lists.flat())).map(({ isFromLabels: _, ...route }) => route);
+    const hashed = (await hashPasswords(stack, lists.flat())).map(({ isFromLabels: _, ...route }) => route);
     const resolved = services.map((service, index) => ({
       ...withoutHashes(service, [...new Set(hashes)]),
       ...(service.routes && { routes: hashed.splice(0, lists[index]?.length) }),

@@ -17,16 +17,16 @@ import { runOperation } from '../../foundation/operations/run-operation.ts';
 import type { StacksPlatform } from './api.ts';
 
 const tags = ['stacks'];
-const path = '/v1/stacks/:group';
+const path = '/v1/stacks/:stack';
 const params = Type.Object({
-  group: Type.String({ ...Name, description: 'The name of the stack, and of its group.' }),
+  stack: Type.String({ ...Name, description: 'The name of the stack, and of its stack.' }),
 });
 const accepted = responses({ 202: ref(Operation) });
 const contextOf = (request: FastifyRequest) => ({ actor: actorOf(request), signal: request.signal });
 
 /** A promotion copies the files and directories of another stack, so it needs the right to read them. */
 function deployContextOf(request: FastifyRequest, { promote }: StackRequest) {
-  if (promote) request.authorize('config.read', { type: 'group', group: promote.from });
+  if (promote) request.authorize('config.read', { type: 'stack', stack: promote.from });
   return contextOf(request);
 }
 
@@ -34,7 +34,7 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
   app.get(
     '/v1/stacks',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listStacks',
         tags,
@@ -44,7 +44,7 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
     },
     (request) =>
       pageOfItems(
-        platform.stacks.list().filter(({ name }) => request.may('read', { type: 'group', group: name })),
+        platform.stacks.list().filter(({ name }) => request.may('read', { type: 'stack', stack: name })),
         ({ name }) => name,
         request.query,
       ),
@@ -53,14 +53,14 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
   app.get(
     path,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: { operationId: 'getStack', tags, params, response: responses({ 200: ref(Stack) }) },
     },
     (request) => {
-      const { group: stack } = request.params;
+      const { stack } = request.params;
       const found = platform.stacks.list().find(({ name }) => name === stack);
       if (found === undefined) throw new ShoalError('not-found', msg('stacks.not-found', { stack }));
-      const mayRead = request.may('config.read', { type: 'group', group: stack });
+      const mayRead = request.may('config.read', { type: 'stack', stack });
       const overrides = platform.stacks
         .overrides(stack)
         .map((each) =>
@@ -73,7 +73,7 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
   app.get(
     `${path}/diff`,
     {
-      config: requires('config.read', 'group'),
+      config: requires('config.read', 'stack'),
       schema: {
         operationId: 'diffStacks',
         summary: 'Compare two stacks',
@@ -85,8 +85,8 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
       },
     },
     (request) => {
-      const [{ group: from }, { to }] = [request.params, request.query];
-      request.authorize('config.read', { type: 'group', group: to });
+      const [{ stack: from }, { to }] = [request.params, request.query];
+      request.authorize('config.read', { type: 'stack', stack: to });
       return { from, to, changes: platform.stacks.compare(from, to) };
     },
   );
@@ -94,7 +94,7 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
   app.get(
     `${path}/diff/:revision`,
     {
-      config: requires('config.read', 'group'),
+      config: requires('config.read', 'stack'),
       schema: {
         operationId: 'diffRevision',
         summary: 'Compare a revision with the previous one',
@@ -104,14 +104,14 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
         response: responses({ 200: ref(RevisionDiff) }),
       },
     },
-    ({ params: { group, revision } }) => platform.stacks.diffRevision(group, Number(revision)),
+    ({ params: { stack, revision } }) => platform.stacks.diffRevision(stack, Number(revision)),
   );
 
   // A PUT, because the catalog stores a hash of every POST that has an idempotency key, and this body can contain secrets.
   app.put(
     path,
     {
-      config: requires('stack.deploy', 'group'),
+      config: requires('stack.deploy', 'stack'),
       bodyLimit: limits.apiSpecBodyBytes,
       schema: {
         operationId: 'deployStack',
@@ -128,14 +128,14 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
         platform,
         request,
         reply,
-        await platform.stacks.deployCommand(request.params.group, request.body, deployContextOf(request, request.body)),
+        await platform.stacks.deployCommand(request.params.stack, request.body, deployContextOf(request, request.body)),
       ),
   );
 
   app.post(
     `${path}/plan`,
     {
-      config: { ...requires('stack.deploy', 'group'), isNoCommand: true },
+      config: { ...requires('stack.deploy', 'stack'), isNoCommand: true },
       bodyLimit: limits.apiSpecBodyBytes,
       schema: {
         operationId: 'planStack',
@@ -147,13 +147,13 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
         response: responses({ 200: ref(StackPlan) }),
       },
     },
-    (request) => platform.stacks.plan(request.params.group, request.body, deployContextOf(request, request.body)),
+    (request) => platform.stacks.plan(request.params.stack, request.body, deployContextOf(request, request.body)),
   );
 
   app.post(
     `${path}/rollback`,
     {
-      config: requires('stack.deploy', 'group'),
+      config: requires('stack.deploy', 'stack'),
       schema: {
         operationId: 'rollbackStack',
         summary: 'Roll back a stack',
@@ -170,14 +170,14 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
         platform,
         request,
         reply,
-        await platform.stacks.rollbackCommand(request.params.group, request.body.to, contextOf(request), request.body),
+        await platform.stacks.rollbackCommand(request.params.stack, request.body.to, contextOf(request), request.body),
       ),
   );
 
   app.post(
     `${path}/rollback/plan`,
     {
-      config: { ...requires('stack.deploy', 'group'), isNoCommand: true },
+      config: { ...requires('stack.deploy', 'stack'), isNoCommand: true },
       schema: {
         operationId: 'planStackRollback',
         summary: 'Plan the rollback of a stack',
@@ -188,13 +188,13 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
         response: responses({ 200: ref(StackPlan) }),
       },
     },
-    (request) => platform.stacks.planRollback(request.params.group, request.body.to, contextOf(request)),
+    (request) => platform.stacks.planRollback(request.params.stack, request.body.to, contextOf(request)),
   );
 
   app.delete(
     path,
     {
-      config: requires('stack.delete', 'group'),
+      config: requires('stack.delete', 'stack'),
       schema: {
         operationId: 'deleteStack',
         description: "Removes a stack's services, networks and secrets.",

@@ -33,7 +33,7 @@ export async function addReleaseSteps(run: Execution, { releases = [], staleJobs
 
 /** Runs a release command when its turn comes. It stays waiting if the deploy fails before that. @throws ShoalError its failure */
 export async function runRelease(run: Execution, changes: ChangeSet, release: ReleaseChanges): Promise<void> {
-  const { group, app, spec } = release.deploy;
+  const { stack, app, spec } = release.deploy;
   if (run.step(app).state === 'waiting') {
     await awaitTurn(run, changes, release);
     await snapshotBeforeRelease(run, changes, release);
@@ -54,7 +54,7 @@ export async function runRelease(run: Execution, changes: ChangeSet, release: Re
     }));
   }
   if (run.step(app).state !== 'running') return;
-  const detail = withSnapshotNote(run, release, msg('release-commands.logs', { job: `${group}/${app}` }));
+  const detail = withSnapshotNote(run, release, msg('release-commands.logs', { job: `${stack}/${app}` }));
   if (run.step(app).operationId === undefined) {
     const labels = { [RELEASE_LABEL]: run.operation.id };
     const operationId =
@@ -64,10 +64,10 @@ export async function runRelease(run: Execution, changes: ChangeSet, release: Re
   }
   await run.until(() => {
     const job = ownRun(run, app);
-    return job === undefined ? readApp(run.deps.records, group, app) === undefined : !isActive(job);
+    return job === undefined ? readApp(run.deps.records, stack, app) === undefined : !isActive(job);
   });
   const job = ownRun(run, app);
-  if (job === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { group, app }));
+  if (job === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { stack, app }));
   if (job.state !== 'succeeded') throw await releaseFailure(run, release, job);
   await run.updateStep(app, { state: 'done' }, detail);
 }
@@ -83,8 +83,8 @@ export async function stopReleases(run: Execution, { releases = [] }: ChangeSet)
 }
 
 /** Returns the run that this operation has started, on this steward or an earlier one. */
-function ownRun({ deps: { records }, group, operation }: Execution, name: string): Run | undefined {
-  const job = readApp(records, group, name);
+function ownRun({ deps: { records }, stack, operation }: Execution, name: string): Run | undefined {
+  const job = readApp(records, stack, name);
   return (
     job &&
     runsOf(records, job).find(
@@ -99,7 +99,7 @@ async function awaitTurn(
   release: ReleaseChanges,
 ): Promise<void> {
   const { records, view, clock, platform } = run.deps;
-  const { group, app } = release.deploy;
+  const { stack, app } = release.deploy;
   const { dependsOn = [], rollout } = document.services.find(({ name }) => name === release.service) ?? {};
   const waitFor = async (pending: () => string[], deadlineMs = Number.POSITIVE_INFINITY) => {
     const dueMs = clock.monotonicMs() + deadlineMs;
@@ -107,20 +107,20 @@ async function awaitTurn(
     if (!isOver()) await run.updateStep(app, {}, msg('stacks.waiting-for', { names: pending() }));
     await run.until(() => isOver() || clock.monotonicMs() >= dueMs);
     if (!isOver())
-      throw new ShoalError('container-unhealthy', msg('release-commands.unhealthy', { names: pending(), group }));
+      throw new ShoalError('container-unhealthy', msg('release-commands.unhealthy', { names: pending(), stack }));
   };
   const earlier = releases.slice(0, releases.indexOf(release)).map(({ deploy }) => deploy.app);
   await waitFor(() => [...earlier, ...release.needs].filter((name) => run.step(name).state !== 'done'));
   // An earlier run may still be stopping, or a user has started one. The job's timeout ends it.
   await waitFor(() =>
     platform
-      .runs({ group, app })
+      .runs({ stack, app })
       .filter(isActive)
       .map(({ id }) => id),
   );
   // A restore would replace what the command writes.
   await waitFor(() => runningRestoresOf(run));
-  const isHealthy = (name: string) => isServing(readApp(records, group, name), view.containersOf(group, name));
+  const isHealthy = (name: string) => isServing(readApp(records, stack, name), view.containersOf(stack, name));
   await waitFor(
     () => dependsOn.flatMap(({ service }) => (isHealthy(service) ? [] : service)),
     rollout?.healthyDeadlineMs ?? HEALTHY_DEADLINE_MS,
@@ -137,6 +137,6 @@ async function releaseFailure(run: Execution, { service, needs }: ReleaseChanges
   if (job.state === 'timed-out') lines.push(msg('release-commands.timed-out'));
   if (needs.length === 0 && names.length > 0) lines.push(msg('release-commands.undeclared', { name: service, names }));
   if (job.attempts.length > 0)
-    lines.push(msg('release-commands.full-output', { job: `${job.group}/${job.app}`, id: job.id }));
+    lines.push(msg('release-commands.full-output', { job: `${job.stack}/${job.app}`, id: job.id }));
   return new ShoalError(job.attempts.length === 0 ? 'unplaceable' : code, msg('common.lines', { lines }));
 }

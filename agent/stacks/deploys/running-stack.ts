@@ -18,11 +18,11 @@ import { existingStack, withImagesOf } from './stored-revisions.ts';
 /** Reads a file of an app from any catalog, in base64. @throws ShoalError not-ready */
 export function readAppFile(
   { records }: Pick<StacksDeps, 'records'>,
-  group: string,
+  stack: string,
   app: string,
   sha256: string,
 ): string {
-  const chunks = readChunks({ group, app, sha256 }, (key) => records.get(key));
+  const chunks = readChunks({ stack, app, sha256 }, (key) => records.get(key));
   if (chunks === undefined) throw new ShoalError('not-ready', msg('catalog.not-synced'));
   return Buffer.concat(chunks.map(({ value }) => Buffer.from(value.contentBase64, 'base64'))).toString('base64');
 }
@@ -54,14 +54,14 @@ function withMountsOf({ localMounts: _, ...service }: StackService, planned: Sta
  *
  * @throws ShoalError not-found, not-ready
  */
-export function readRunningStack(deps: StacksDeps, group: string) {
-  const revision = existingStack(deps, group).revisions.at(-1);
-  if (revision === undefined) throw new ShoalError('not-found', msg('stacks.no-revision', { stack: group }));
-  const changes = readChanges(deps, group, revision.operationId);
+export function readRunningStack(deps: StacksDeps, stack: string) {
+  const revision = existingStack(deps, stack).revisions.at(-1);
+  if (revision === undefined) throw new ShoalError('not-found', msg('stacks.no-revision', { stack }));
+  const changes = readChanges(deps, stack, revision.operationId);
   const document = declaredDocumentOf(changes);
   const input = {
-    ...reviewInputOf(deps, group),
-    readFile: (app: string, sha256: string) => readAppFile(deps, group, app, sha256),
+    ...reviewInputOf(deps, stack),
+    readFile: (app: string, sha256: string) => readAppFile(deps, stack, app, sha256),
   };
   const drifts = findOverrides(deps.records, input);
   const storedOf = ({ name }: StackService) => document.services.find((each) => each.name === name);
@@ -86,7 +86,7 @@ export function readRunningStack(deps: StacksDeps, group: string) {
       const routes = live
         ?.filter((record) => !isOfPort(record))
         .map((record) => {
-          const { kind: _kind, group: _group, app: _app, ...route } = restorationOf(record, undefined, true);
+          const { kind: _kind, stack: _stack, app: _app, ...route } = restorationOf(record, undefined, true);
           return route;
         });
       return { ...merged, ...(routes && { routes }) };

@@ -11,7 +11,7 @@ import type { StacksDeps } from './deps.ts';
 import { Execution, Interrupted } from './execution.ts';
 import type { ForkSteps } from './fork-steps.ts';
 import { performPhase } from './phases.ts';
-import { stackRecords } from './records.ts';
+import { deployStateRecords } from './records.ts';
 
 const RETRY_MS = 1_000;
 
@@ -19,26 +19,28 @@ const RETRY_MS = 1_000;
 export function defineStackControllers(deps: StacksDeps, forks: ForkSteps): void {
   const { controllers, runningOperations, hostChanges, catalog, records } = deps;
   const executions = new Map<StackOperationRecord, Execution>();
-  const temporary = new RecordIndex(catalog, stackRecords.prefix(), ({ name, expiresAt }) => (expiresAt ? [name] : []));
-  const busy = () => runningOperations.list(isStackOperation).map(({ group }) => group);
-  const stacks = watchRecords(catalog, [stackRecords], (key) => [key.slice(stackRecords.prefix().length)]);
-  const onSteward = { stewardKey: stackRecords.key, requires: ['synced', 'connected'], debounceMs: 10 } as const;
+  const temporary = new RecordIndex(catalog, deployStateRecords.prefix(), ({ name, expiresAt }) =>
+    expiresAt ? [name] : [],
+  );
+  const busy = () => runningOperations.list(isStackOperation).map(({ stack }) => stack);
+  const stacks = watchRecords(catalog, [deployStateRecords], (key) => [key.slice(deployStateRecords.prefix().length)]);
+  const onSteward = { stewardKey: deployStateRecords.key, requires: ['synced', 'connected'], debounceMs: 10 } as const;
   hostChanges.liveness.on(() => {
     for (const [operation, execution] of executions) if (!mayPerform(deps, operation)) execution.interrupt();
   });
   // An execution's own writes must not cut short the pause before its retry.
-  const unlessExecuting = ({ id, group }: StackOperationRecord) =>
-    executions.keys().some((each) => each.id === id) ? [] : [group];
+  const unlessExecuting = ({ id, stack }: StackOperationRecord) =>
+    executions.keys().some((each) => each.id === id) ? [] : [stack];
   controllers.define({
     ...onSteward,
     name: 'stack-operations',
     watches: [stacks, runningOperations.watch(isStackOperation, unlessExecuting)],
     keys: busy,
     // A phase waits for its services, which must not hold up other stacks.
-    concurrency: limits.groups,
+    concurrency: limits.stacks,
     retry: { firstMs: RETRY_MS, maxMs: 5 * RETRY_MS },
     async reconcile(name, signal) {
-      const operation = runningOperationOf(records, records.get(stackRecords.key(name)));
+      const operation = runningOperationOf(records, records.get(deployStateRecords.key(name)));
       if (operation === undefined) return;
       if (!mayPerform(deps, operation)) return { requeueAfterMs: RETRY_MS };
       const execution = new Execution(deps, operation, signal);
@@ -73,17 +75,17 @@ export const mayPerform = (deps: Pick<StacksDeps, 'view'>, { createdAt }: { read
   deps.view.members().every(({ status, sinceMs }) => status !== 'dead' || sinceMs <= Date.parse(createdAt));
 
 /** Ends the operations that lost a conflict over the stack, and removes the stack once it has expired. */
-async function cleanUp(deps: StacksDeps, group: string, signal: AbortSignal): Promise<Result> {
+async function cleanUp(deps: StacksDeps, stack: string, signal: AbortSignal): Promise<Result> {
   const { records, runner, steward, clock } = deps;
-  const key = stackRecords.key(group);
+  const key = deployStateRecords.key(stack);
   for (const { value: loser } of records.list(historyOf(key))) {
     const orphan = runningOperationOf(records, loser);
     if (orphan && orphan.id !== records.get(key)?.operationId)
       await steward.change(key, () => [superseding(orphan, clock.nowMs())]);
   }
-  const stack = records.get(key);
-  if (stack?.expiresAt === undefined) return;
-  const leftMs = timeToLiveMs(records, stack, (start) => nowSinceMs(clock, start));
+  const deployState = records.get(key);
+  if (deployState?.expiresAt === undefined) return;
+  const leftMs = timeToLiveMs(records, deployState, (start) => nowSinceMs(clock, start));
   if (leftMs > 0 || !hasHalf(deps)) return { requeueAfterMs: Math.max(leftMs, RETRY_MS) };
-  await runner.run({ kind: 'stack.delete', group, isExpiry: true }, { actor: { id: 'shoal', role: 'admin' }, signal });
+  await runner.run({ kind: 'stack.delete', stack, isExpiry: true }, { actor: { id: 'shoal', role: 'admin' }, signal });
 }

@@ -24,7 +24,7 @@ import { failureOf } from './execution.ts';
 import { gitStackRecords } from './git-records.ts';
 import { reviewInputOf } from './overrides.ts';
 import { describeService } from './present.ts';
-import { stackRecords } from './records.ts';
+import { deployStateRecords } from './records.ts';
 import { keyedHash, resolveDocument } from './resolve-document.ts';
 import type { LoadedRequest, PlanRequest } from './source/plan-request.ts';
 import { readableSource, summaryOf, withoutFiles } from './source/stored-source.ts';
@@ -40,7 +40,7 @@ type Drafted = PlannedStack & { readonly draft: Draft };
 
 /** A request that is ready to be drafted. */
 interface Resolved extends Omit<LoadedRequest, 'document'> {
-  readonly group: string;
+  readonly stack: string;
   readonly document: PinnedDocument | undefined;
   readonly options: Options;
   /** The stack's latest operation before its source was read, so that a change in between is never overwritten. */
@@ -56,28 +56,28 @@ export class StackPlanner {
     this.#deps = deps;
   }
 
-  async plan(group: string, request: PlanRequest, context: PlanContext): Promise<StackPlan> {
-    return (await this.prepare(group, request, context)).plan;
+  async plan(stack: string, request: PlanRequest, context: PlanContext): Promise<StackPlan> {
+    return (await this.prepare(stack, request, context)).plan;
   }
 
   /** Plans a deploy. `command` imports the directories that the plan needs, and throws its errors. */
   async prepare(
-    group: string,
+    stack: string,
     request: PlanRequest,
     context: PlanContext,
   ): Promise<{ plan: StackPlan; command(): Promise<Deploy> }> {
-    return this.#prepare(await this.#resolve(group, request, context), context, request.document !== undefined);
+    return this.#prepare(await this.#resolve(stack, request, context), context, request.document !== undefined);
   }
 
   async #prepare(resolved: Resolved, context: PlanContext, isFromDocument = false) {
-    const { group, document, facts } = resolved;
+    const { stack, document, facts } = resolved;
     const notices = [...resolved.notices];
     if (document === undefined)
       return { plan: { ...facts, services: [], seeds: [], notices }, command: () => Promise.reject(invalid(notices)) };
     const planned = await this.draft(resolved, document, context);
     const { draft, steps, seeds } = planned;
     const services = steps.flatMap(({ name, change }) => {
-      const service = describeService(this.#deps, change === 'remove' ? draft.before : draft.view, group, name);
+      const service = describeService(this.#deps, change === 'remove' ? draft.before : draft.view, stack, name);
       return service === undefined ? [] : { ...service, change };
     });
     const unlisted = isFromDocument ? [] : seeds.filter((name) => !isListed(document, name));
@@ -88,53 +88,53 @@ export class StackPlanner {
     };
   }
 
-  async deployCommand(group: string, request: PlanRequest, context: PlanContext): Promise<Deploy> {
-    return this.#command(await this.#resolve(group, request, context), context);
+  async deployCommand(stack: string, request: PlanRequest, context: PlanContext): Promise<Deploy> {
+    return this.#command(await this.#resolve(stack, request, context), context);
   }
 
   async rollbackCommand(
-    group: string,
+    stack: string,
     to: number | undefined,
     context: PlanContext,
     options: Pick<StackRequest, 'healthyDeadlineMs' | 'acceptedRisks'> = {},
   ): Promise<Deploy> {
-    return this.#command(this.#resolveRollback(group, to, options), context);
+    return this.#command(this.#resolveRollback(stack, to, options), context);
   }
 
-  async planRollback(group: string, to: number | undefined, context: PlanContext): Promise<StackPlan> {
-    return (await this.#prepare(this.#resolveRollback(group, to), context)).plan;
+  async planRollback(stack: string, to: number | undefined, context: PlanContext): Promise<StackPlan> {
+    return (await this.#prepare(this.#resolveRollback(stack, to), context)).plan;
   }
 
-  #resolveRollback(group: string, to: number | undefined, given?: Options): Resolved {
+  #resolveRollback(stack: string, to: number | undefined, given?: Options): Resolved {
     // The ports of that revision may have been assigned.
     const options = { ...given, prune: true, autoPorts: true, isRollback: true };
-    return { ...this.#stateOf(group), ...revisionToRestore(this.#deps, group, to), options };
+    return { ...this.#stateOf(stack), ...revisionToRestore(this.#deps, stack, to), options };
   }
 
-  #stateOf(group: string) {
-    const stack = this.#deps.records.get(stackRecords.key(group));
-    const isBusy = runningOperationOf(this.#deps.records, stack) !== undefined;
-    return { group, isBusy, basedOn: stack?.operationId, revision: stack?.revisions.at(-1)?.number };
+  #stateOf(stack: string) {
+    const deployState = this.#deps.records.get(deployStateRecords.key(stack));
+    const isBusy = runningOperationOf(this.#deps.records, deployState) !== undefined;
+    return { stack, isBusy, basedOn: deployState?.operationId, revision: deployState?.revisions.at(-1)?.number };
   }
 
-  async #resolve(group: string, request: PlanRequest, context: PlanContext): Promise<Resolved> {
+  async #resolve(stack: string, request: PlanRequest, context: PlanContext): Promise<Resolved> {
     const deps = this.#deps;
     const { document: given, compose, promote, tree, template, itemsOf: _, ...options } = request;
     if (options.reset && !(given ?? compose ?? promote ?? tree ?? template))
-      return { ...this.#stateOf(group), ...revisionToReset(deps, group), options: { ...options, isRollback: true } };
+      return { ...this.#stateOf(stack), ...revisionToReset(deps, stack), options: { ...options, isRollback: true } };
     if ((given === undefined) === ((compose ?? promote ?? tree ?? template) === undefined))
       throw new ShoalError('invalid-request', msg('stacks.one-source'));
     const hasOwnFiles = given ?? promote ?? template ?? compose?.files ?? compose?.entries ?? compose?.removeFiles;
-    if (hasOwnFiles && deps.records.get(gitStackRecords.key(group)))
-      throw new ShoalError('conflict', msg('pushes.local-files', { stack: group }));
-    const state = this.#stateOf(group);
+    if (hasOwnFiles && deps.records.get(gitStackRecords.key(stack)))
+      throw new ShoalError('conflict', msg('pushes.local-files', { stack }));
+    const state = this.#stateOf(stack);
     if (compose?.ifRevision !== undefined && compose.ifRevision !== state.revision)
-      throw new ShoalError('conflict', msg('sources.newer-revision', { stack: group, revision: compose.ifRevision }));
+      throw new ShoalError('conflict', msg('sources.newer-revision', { stack, revision: compose.ifRevision }));
     // The loader is imported on demand, because most agents never need it.
     const loaded: LoadedRequest = given
-      ? { document: given, notices: [], source: withoutFiles(readableSource(deps, group)) }
-      : await (await import('./source/load-request.ts')).loadRequest(deps, group, request, context);
-    const { document, notices } = await resolveDocument(deps, group, { ...options, ...loaded }, context);
+      ? { document: given, notices: [], source: withoutFiles(readableSource(deps, stack)) }
+      : await (await import('./source/load-request.ts')).loadRequest(deps, stack, request, context);
+    const { document, notices } = await resolveDocument(deps, stack, { ...options, ...loaded }, context);
     if (!given && !isFeatureUsable(deps.records, STACK_SOURCES))
       notices.push(notice('warning', msg('sources.needs-upgrade')));
     return { ...state, ...loaded, document, notices, options };
@@ -142,24 +142,24 @@ export class StackPlanner {
 
   async #command(resolved: Resolved, context: PlanContext, drafted?: Drafted): Promise<Deploy> {
     const { records } = this.#deps;
-    const { group, document, options: request, notices, basedOn, readDirectory: read } = resolved;
+    const { stack, document, options: request, notices, basedOn, readDirectory: read } = resolved;
     if (document === undefined || notices.some(isError)) throw invalid(notices);
     if (resolved.unbuilt?.length) throw new ShoalError('invalid-request', msg('stacks.build-needs-cli'));
     const source = isFeatureUsable(records, STACK_SOURCES) ? resolved.source : undefined;
     const summary = source && summaryOf(this.#deps, source, resolved.settingsId);
     const command = {
-      ...({ kind: 'stack.deploy', group, isRollback: request.isRollback === true && !request.reset } as const),
+      ...({ kind: 'stack.deploy', stack, isRollback: request.isRollback === true && !request.reset } as const),
       digest: keyedHash(this.#deps, [document, { ...request, acceptedRisks: undefined }, summary]),
       ...(basedOn && { basedOn }),
       ...(summary && { source: summary }),
       ...(request.ttlMs !== undefined && { ttlMs: request.ttlMs }),
     };
     // A plan of a half-deployed stack would be wrong. Without content, the steward can only join or refuse the command.
-    if (resolved.isBusy || this.#stateOf(group).isBusy)
-      return { ...command, content: '', services: [], inventory: inventoryOf(records, group) };
+    if (resolved.isBusy || this.#stateOf(stack).isBusy)
+      return { ...command, content: '', services: [], inventory: inventoryOf(records, stack) };
     let planned = drafted ?? (await this.draft(resolved, document, context));
     if (read && planned.seeds.length > 0 && !planned.draft.notices.some(isError)) {
-      const seeded = await importSeeds(this.#deps, { group, document, read }, planned.seeds, context);
+      const seeded = await importSeeds(this.#deps, { stack, document, read }, planned.seeds, context);
       planned = await this.draft(resolved, seeded, context);
     }
     if (planned.draft.notices.some(isError)) throw invalid(planned.draft.notices);
@@ -173,7 +173,7 @@ export class StackPlanner {
     if (skipped?.source) throw new ShoalError('conflict', msg('stacks.directory-raced', { path: skipped.source.path }));
     return {
       ...command,
-      content: encodeChanges(this.#deps, group, { ...changes, ...(source && { source }) }),
+      content: encodeChanges(this.#deps, stack, { ...changes, ...(source && { source }) }),
       services: steps,
       inventory,
     };
@@ -181,16 +181,16 @@ export class StackPlanner {
 
   /** Decides all commands of a deploy on a draft of the catalog. */
   async draft(
-    { group, options: request, source, risks }: Pick<Resolved, 'group' | 'options' | 'source' | 'risks'>,
+    { stack, options: request, source, risks }: Pick<Resolved, 'stack' | 'options' | 'source' | 'risks'>,
     document: PinnedDocument,
     sender: PlanContext,
   ) {
     const { records, runner, platform, view, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
     const usedPorts = await findUsedPorts(
-      document.services.flatMap((service) => wantedRoutes(group, service)).flatMap(choicesOf),
+      document.services.flatMap((service) => wantedRoutes(stack, service)).flatMap(choicesOf),
     );
-    const comparisons = await compareDirectories(this.#deps, { ...request, group, document }, sender.signal);
-    const actor = actingFor(records, group, sender.actor);
+    const comparisons = await compareDirectories(this.#deps, { ...request, stack, document }, sender.signal);
+    const actor = actingFor(records, stack, sender.actor);
     const context = localContext(this.#deps, actor);
     const draft = new Draft(records, (command, drafted) => {
       runner.authorize(command, actor);
@@ -198,7 +198,7 @@ export class StackPlanner {
     });
     const planned = planStack(draft, {
       ...request,
-      ...reviewInputOf(this.#deps, group, source),
+      ...reviewInputOf(this.#deps, stack, source),
       document: { ...document, services: withDeadline(document.services, request) },
       ...(request.overridden && { overridden: withDeadline(request.overridden, request) }),
       sourceRisks: risks,
@@ -211,10 +211,10 @@ export class StackPlanner {
         newMachines: this.#deps.newMachines,
         nowMs: context.nowMs,
       },
-      latestServices: () => deployedServices(this.#deps, group),
-      encryptPlugin: (name, plugin) => encryptPlugin(this.#deps.cipher, group, name, plugin),
+      latestServices: () => deployedServices(this.#deps, stack),
+      encryptPlugin: (name, plugin) => encryptPlugin(this.#deps.cipher, stack, name, plugin),
       readFile(app, sha256) {
-        const content = platform.file(group, app, sha256);
+        const content = platform.file(stack, app, sha256);
         if (content === undefined) throw new ShoalError('not-ready', msg('catalog.not-synced'));
         return Buffer.from(content).toString('base64');
       },

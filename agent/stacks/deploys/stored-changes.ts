@@ -5,7 +5,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { ChangeSet, PinnedService } from './core/change-set.ts';
 import type { StacksDeps } from './deps.ts';
-import { chunkRecords, stackRecords } from './records.ts';
+import { chunkRecords, deployStateRecords } from './records.ts';
 
 type Reader = Pick<StacksDeps, 'cipher' | 'records'>;
 
@@ -50,13 +50,13 @@ export function readChanges(deps: Reader, stack: string, operationId: string): C
   return decodeChanges(deps, stack, chunks.map(({ text }) => text).join(''));
 }
 
-/** Returns the change set of a stack's latest revision, if the group is a stack. @throws ShoalError not-ready */
-export function latestChanges(deps: Reader, group: string): ChangeSet | undefined {
-  const stack = deps.records.get(stackRecords.key(group));
-  const revision = stack?.isRemoved ? undefined : stack?.revisions.at(-1);
-  return revision && readChanges(deps, group, revision.operationId);
+/** Returns the change set of a stack's latest revision, if the stack is a stack. @throws ShoalError not-ready */
+export function latestChanges(deps: Reader, stack: string): ChangeSet | undefined {
+  const deployState = deps.records.get(deployStateRecords.key(stack));
+  const revision = deployState?.isRemoved ? undefined : deployState?.revisions.at(-1);
+  return revision && readChanges(deps, stack, revision.operationId);
 }
 
-/** Returns the services of a stack's latest revision, or none if the group is not a stack. @throws ShoalError not-ready */
-export const deployedServices = (deps: Reader, group: string): readonly PinnedService[] =>
-  latestChanges(deps, group)?.document.services ?? [];
+/** Returns the services of a stack's latest revision, or none if the stack is not a stack. @throws ShoalError not-ready */
+export const deployedServices = (deps: Reader, stack: string): readonly PinnedService[] =>
+  latestChanges(deps, stack)?.document.services ?? [];

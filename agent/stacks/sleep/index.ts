@@ -62,7 +62,7 @@ export function createSleepModule(deps: SleepModuleDeps) {
   function wake(name: string): void {
     const unit = apps.unitsIn(name.split('/')[0] ?? '').find((each) => each.name === name);
     for (const app of unit?.apps ?? []) {
-      const hostId = view.stewardOf(appRecords.key(app.group, app.name));
+      const hostId = view.stewardOf(appRecords.key(app.stack, app.name));
       if (hostId && app.sleep && app.sleep.phase !== 'waking')
         void calls.tryCall(hostId, wakeCall, { name: keyOf(app) });
     }

@@ -69,9 +69,9 @@ export class SleepController {
 
   async #reconcile(key: string): Promise<Result> {
     const { catalog, apps, routeTable, askProxies } = this.#deps;
-    const [group = '', name = ''] = key.split('/');
-    const stored = catalog.get(appRecords.key(group, name));
-    const unit = apps.unitsIn(group).find((each) => each.apps.some((app) => app.name === name));
+    const [stack = '', name = ''] = key.split('/');
+    const stored = catalog.get(appRecords.key(stack, name));
+    const unit = apps.unitsIn(stack).find((each) => each.apps.some((app) => app.name === name));
     if (stored === undefined || unit === undefined || !usesSleep(stored.value)) {
       this.#memories.delete(key);
       if (stored?.value.sleep !== undefined) await this.#enter(stored, 'awake');
@@ -93,7 +93,7 @@ export class SleepController {
     const { catalog, view, clock } = this.#deps;
     const phase = app.sleep?.phase ?? 'awake';
     const need = needOf(catalogViewOf(catalog), app, unit, clock.nowMs());
-    const containers = view.containersOf(app.group, app.name).filter((c) => c.appUid === app.uid && isReachable(c));
+    const containers = view.containersOf(app.stack, app.name).filter((c) => c.appUid === app.uid && isReachable(c));
     const ready = countReadyReplicas(containers);
     const isReady = ready > 0 && ready >= desiredReplicas(app) - countFinished(app);
     const nowMs = clock.monotonicMs();
@@ -117,7 +117,7 @@ export class SleepController {
   async #enter({ key, value, revision }: Stored<App>, phase: NonNullable<Step['to']>): Promise<boolean> {
     const { catalog, steward, clock } = this.#deps;
     const { sleep: _old, ...app } = value;
-    const ports = portsToWake(routesOfApp(catalogViewOf(catalog), app.group, app.name));
+    const ports = portsToWake(routesOfApp(catalogViewOf(catalog), app.stack, app.name));
     let isCurrent = false;
     await steward.change(key, () => {
       isCurrent = catalog.get(key)?.revision === revision;
@@ -129,7 +129,7 @@ export class SleepController {
 
   #report(app: App, { phase, sleepAfterMs, hasReadyReplica }: Observed, { to, reason }: Step, memory: Memory): void {
     const record = (kind: string, message: Message) =>
-      this.#deps.events.record({ kind, message, group: app.group, app: app.name });
+      this.#deps.events.record({ kind, message, stack: app.stack, app: app.name });
     const names = { app: keyOf(app) };
     if (to === 'asleep') {
       memory.reported = undefined;

@@ -7,20 +7,20 @@ import { Emitter } from '../../foundation/lib/emitter.ts';
 import type { Sleeper } from '../../traffic/ingress/core/proxy-state.ts';
 import { appOfKey } from '../../workloads/apps/controller/define-per-app.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
-import { stackRecords } from '../deploys/records.ts';
+import { deployStateRecords } from '../deploys/records.ts';
 import { keyOf, sleeperOf, type Unit, unitsOf, usesSleep } from './core/units.ts';
 
-/** Indexes the apps that use sleep, by `group/app`. */
+/** Indexes the apps that use sleep, by `stack/app`. */
 export class SleepingApps {
-  /** Announces the apps of the groups in which such an app, or its stack, has changed. */
+  /** Announces the apps of the stacks in which such an app, or its stack, has changed. */
   readonly changed = new Emitter<[readonly string[]]>();
   readonly #catalog: Catalog;
-  readonly #byGroup: RecordIndex<App>;
+  readonly #byStack: RecordIndex<App>;
   #sleepers: ReadonlyMap<string, Sleeper> | undefined;
 
   constructor(catalog: Catalog) {
     this.#catalog = catalog;
-    this.#byGroup = new RecordIndex(catalog, appRecords.prefix(), (app) => (usesSleep(app) ? [app.group] : []));
+    this.#byStack = new RecordIndex(catalog, appRecords.prefix(), (app) => (usesSleep(app) ? [app.stack] : []));
     catalog.onChange((keys) => {
       const affected = [...new Set(keys.flatMap((key) => this.#affectedBy(key)))];
       if (affected.length === 0) return;
@@ -30,19 +30,19 @@ export class SleepingApps {
   }
 
   keys(): string[] {
-    return this.#byGroup.terms().flatMap((group) => this.#appsOf(group).map(keyOf));
+    return this.#byStack.terms().flatMap((stack) => this.#appsOf(stack).map(keyOf));
   }
 
-  unitsIn(group: string): Unit[] {
-    return unitsOf(catalogViewOf(this.#catalog), group, this.#appsOf(group));
+  unitsIn(stack: string): Unit[] {
+    return unitsOf(catalogViewOf(this.#catalog), stack, this.#appsOf(stack));
   }
 
   /** Returns the same map until one of these apps changes. */
   sleepers(): ReadonlyMap<string, Sleeper> {
     this.#sleepers ??= new Map(
-      this.#byGroup.terms().flatMap((group) =>
-        this.unitsIn(group).flatMap((unit) => {
-          const sleeper = sleeperOf(unit, ownerOf(catalogViewOf(this.#catalog), 'group', group));
+      this.#byStack.terms().flatMap((stack) =>
+        this.unitsIn(stack).flatMap((unit) => {
+          const sleeper = sleeperOf(unit, ownerOf(catalogViewOf(this.#catalog), 'stack', stack));
           return unit.apps.map((app) => [keyOf(app), sleeper] as const);
         }),
       ),
@@ -50,13 +50,13 @@ export class SleepingApps {
     return this.#sleepers;
   }
 
-  #appsOf(group: string): App[] {
-    return this.#byGroup.get(group).map(({ value }) => value);
+  #appsOf(stack: string): App[] {
+    return this.#byStack.get(stack).map(({ value }) => value);
   }
 
   #affectedBy(key: string): string[] {
     if (ownerRecords.owns(key)) return this.keys();
-    if (!appRecords.owns(key) && !stackRecords.owns(key)) return [];
+    if (!appRecords.owns(key) && !deployStateRecords.owns(key)) return [];
     const apps = this.#appsOf(key.split('/')[1] ?? '').map(keyOf);
     return this.#sleepers?.has(appOfKey(key)) ? [...apps, appOfKey(key)] : apps;
   }

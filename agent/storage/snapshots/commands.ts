@@ -1,87 +1,87 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import { stewardKeyOf, volumeRecords } from '../volumes/records.ts';
 import { deleteSchedule, setSchedule } from './core/schedules.ts';
 import { addSnapshot, createSnapshot, deleteSnapshot, restoreSnapshot } from './core/snapshots.ts';
 import { snapshotRecords } from './records.ts';
 
 interface Target {
-  readonly group: string;
+  readonly stack: string;
   readonly volume?: string;
   readonly snapshot?: string;
 }
 
-const inGroup = {
-  resource: ({ group }: Target): Resource => ({ type: 'group', group }),
-  stewardKey: ({ group }: Target) => stewardKeyOf(group),
-  references: ({ group, volume, snapshot }: Target) => [
-    groupRecords.key(group),
-    ...(volume === undefined ? [] : [volumeRecords.key(group, volume)]),
-    ...(snapshot === undefined ? [] : [snapshotRecords.key(group, snapshot)]),
+const inStack = {
+  resource: ({ stack }: Target): Resource => ({ type: 'stack', stack }),
+  stewardKey: ({ stack }: Target) => stewardKeyOf(stack),
+  references: ({ stack, volume, snapshot }: Target) => [
+    stackRecords.key(stack),
+    ...(volume === undefined ? [] : [volumeRecords.key(stack, volume)]),
+    ...(snapshot === undefined ? [] : [snapshotRecords.key(stack, snapshot)]),
   ],
 };
 
 export const snapshotCommands = [
   defineCommand('snapshot.create', {
-    ...inGroup,
+    ...inStack,
     action: 'snapshot.create',
     decide: createSnapshot,
-    event: ({ group, volume }) => ({
+    event: ({ stack, volume }) => ({
       kind: 'snapshot.requested',
-      message: msg('snapshots.event-requested', { volume: `${group}/${volume}` }),
-      group,
+      message: msg('snapshots.event-requested', { volume: `${stack}/${volume}` }),
+      stack,
     }),
   }),
   defineCommand('snapshot.add', {
-    ...inGroup,
+    ...inStack,
     action: 'snapshot.add',
     decide: addSnapshot,
-    event: ({ group, record: { id, volume } }) => ({
+    event: ({ stack, record: { id, volume } }) => ({
       kind: 'snapshot.added',
-      message: msg('snapshots.event-added', { id, volume: `${group}/${volume}` }),
-      group,
+      message: msg('snapshots.event-added', { id, volume: `${stack}/${volume}` }),
+      stack,
     }),
   }),
   defineCommand('snapshot.restore', {
-    ...inGroup,
+    ...inStack,
     action: 'snapshot.restore',
     decide: restoreSnapshot,
-    event: ({ group, volume, toHostId }, hostName) => ({
+    event: ({ stack, volume, toHostId }, hostName) => ({
       kind: 'snapshot.restore-requested',
-      message: msg('snapshots.event-restore', { volume: `${group}/${volume}`, host: hostName(toHostId) }),
-      group,
+      message: msg('snapshots.event-restore', { volume: `${stack}/${volume}`, host: hostName(toHostId) }),
+      stack,
     }),
   }),
   defineCommand('snapshot.delete', {
-    ...inGroup,
+    ...inStack,
     action: 'snapshot.delete',
     decide: deleteSnapshot,
-    event: ({ group, snapshot: id }) => ({
+    event: ({ stack, snapshot: id }) => ({
       kind: 'snapshot.deleted',
       message: msg('snapshots.event-deleted', { id }),
-      group,
+      stack,
     }),
   }),
   defineCommand('snapshot.schedule', {
-    ...inGroup,
+    ...inStack,
     action: 'snapshot.schedule',
     decide: setSchedule,
-    event: ({ group, volume }) => ({
+    event: ({ stack, volume }) => ({
       kind: 'snapshot.scheduled',
-      message: msg('snapshots.event-scheduled', { volume: `${group}/${volume}` }),
-      group,
+      message: msg('snapshots.event-scheduled', { volume: `${stack}/${volume}` }),
+      stack,
     }),
   }),
   defineCommand('snapshot.unschedule', {
-    ...inGroup,
+    ...inStack,
     action: 'snapshot.unschedule',
     decide: deleteSchedule,
-    event: ({ group, volume }) => ({
+    event: ({ stack, volume }) => ({
       kind: 'snapshot.unscheduled',
-      message: msg('snapshots.event-unscheduled', { volume: `${group}/${volume}` }),
-      group,
+      message: msg('snapshots.event-unscheduled', { volume: `${stack}/${volume}` }),
+      stack,
     }),
   }),
 ];

@@ -52,7 +52,7 @@ function provideLookups({ catalog, privateBlobs, setLastSnapshotLookup }: Snapsh
     return {
       blobs: new Map(all.map(({ digest, storedBytes }) => [digest, storedBytes])),
       latest: new Map(
-        all.filter(({ seeded }) => !seeded).map(({ group, volume, createdAt }) => [`${group}/${volume}`, createdAt]),
+        all.filter(({ seeded }) => !seeded).map(({ stack, volume, createdAt }) => [`${stack}/${volume}`, createdAt]),
       ),
     };
   };
@@ -65,7 +65,7 @@ function provideLookups({ catalog, privateBlobs, setLastSnapshotLookup }: Snapsh
     if (keys.some(snapshotRecords.owns)) cached = undefined;
   });
   privateBlobs.keep(() => index().blobs);
-  setLastSnapshotLookup((group, name) => index().latest.get(`${group}/${name}`));
+  setLastSnapshotLookup((stack, name) => index().latest.get(`${stack}/${name}`));
 }
 
 function addChecks({ access, runner, catalog, view }: SnapshotsModuleDeps): void {
@@ -73,18 +73,18 @@ function addChecks({ access, runner, catalog, view }: SnapshotsModuleDeps): void
   for (const kind of ['snapshot.create', 'snapshot.schedule'] as const) {
     runner.handle(kind, (command, context) => {
       if (command.exec !== undefined)
-        access.authorize(context.actor, 'shell.open', { type: 'group', group: command.group });
+        access.authorize(context.actor, 'shell.open', { type: 'stack', stack: command.stack });
       return runner.submit(command, context);
     });
   }
-  runner.check('snapshot.create', ({ group, volume }) => {
-    const copy = currentCopy(records, group, volume);
+  runner.check('snapshot.create', ({ stack, volume }) => {
+    const copy = currentCopy(records, stack, volume);
     if (copy === undefined || view.liveHostIds().includes(copy.hostId)) return;
     throw new ShoalError('host-unreachable', msg('snapshots.host-down', { host: copy.hostName }));
   });
-  runner.check('group.delete', ({ group }) => {
-    const count = snapshotsOf(records, group).length;
-    if (count > 0) throw new ShoalError('conflict', msg('snapshots.group-not-empty', { group, count }));
+  runner.check('stack.discard', ({ stack }) => {
+    const count = snapshotsOf(records, stack).length;
+    if (count > 0) throw new ShoalError('conflict', msg('snapshots.stack-not-empty', { stack, count }));
   });
 }
 
@@ -96,27 +96,27 @@ function createApi({ access, catalog, events, clock }: SnapshotsModuleDeps, stor
   const imports = new SharedPool('snapshot-imports', IMPORTS_MAX, { hasOuterLimit: true });
   return {
     snapshots: {
-      list: (group, volume) => listSnapshots(records, group, volume),
-      schedules: (group, volume) =>
+      list: (stack, volume) => listSnapshots(records, stack, volume),
+      schedules: (stack, volume) =>
         records
-          .list(group === undefined ? scheduleRecords.prefix() : scheduleRecords.prefix(group))
+          .list(stack === undefined ? scheduleRecords.prefix() : scheduleRecords.prefix(stack))
           .map(({ value }) => value)
-          .filter((each) => volume === undefined || each.volume === scheduleOf(records, each.group, volume)?.volume),
-      async export(group, id, actor, signal) {
-        const { archive } = await store.open(group, id, signal);
+          .filter((each) => volume === undefined || each.volume === scheduleOf(records, each.stack, volume)?.volume),
+      async export(stack, id, actor, signal) {
+        const { archive } = await store.open(stack, id, signal);
         events.record({
           kind: 'snapshot.exported',
           message: msg('snapshots.event-exported', { id }),
-          group,
+          stack,
           actor: actor.id,
         });
         return archive;
       },
-      async import(group, volume, archive, actor, signal) {
-        using _slot = imports.take(access.tenantOf(actor, group));
+      async import(stack, volume, archive, actor, signal) {
+        using _slot = imports.take(access.tenantOf(actor, stack));
         const id = newId('snapshot', clock.nowMs(), () => clock.random());
         const createdAt = new Date(clock.nowMs()).toISOString();
-        const snapshot = { id, group, volume, origin: 'imported', createdAt, createdBy: actor.id } as const;
+        const snapshot = { id, stack, volume, origin: 'imported', createdAt, createdBy: actor.id } as const;
         return await store.add(snapshot, (write) => write(archive), signal, actor);
       },
     },

@@ -2,14 +2,14 @@ import { StackSnapshotRecord } from '../../../protocol/schemas/stacks/stack-snap
 import { SnapshotRecord, SnapshotSchedule, SnapshotTick } from '../../../protocol/schemas/storage/snapshot.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
-const path = (group: string, name: string) => `${group}/${name}`;
+const path = (stack: string, name: string) => `${stack}/${name}`;
 
-/** The keys of a group sort from its oldest snapshot to its latest. */
+/** The keys of a stack sort from its oldest snapshot to its latest. */
 export const snapshotRecords = defineRecordKind({
   name: 'snapshots',
   schema: SnapshotRecord,
   path,
-  idOf: ({ group, id }) => [group, id] as const,
+  idOf: ({ stack, id }) => [stack, id] as const,
   topics: ['volumes'],
 });
 
@@ -18,7 +18,7 @@ export const stackSnapshotRecords = defineRecordKind({
   name: 'stacksnapshots',
   schema: StackSnapshotRecord,
   path,
-  idOf: ({ group, id }) => [group, id] as const,
+  idOf: ({ stack, id }) => [stack, id] as const,
   topics: ['volumes'],
 });
 
@@ -26,7 +26,7 @@ export const scheduleRecords = defineRecordKind({
   name: 'snapshotschedules',
   schema: SnapshotSchedule,
   path,
-  idOf: ({ group, volume }) => [group, volume] as const,
+  idOf: ({ stack, volume }) => [stack, volume] as const,
   topics: ['volumes'],
 });
 
@@ -35,5 +35,5 @@ export const tickRecords = defineRecordKind({
   name: 'snapshotticks',
   schema: SnapshotTick,
   path,
-  idOf: ({ group, volume }) => [group, volume] as const,
+  idOf: ({ stack, volume }) => [stack, volume] as const,
 });

@@ -13,7 +13,7 @@ import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
 import type { Log } from '../../foundation/lib/log.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import { copyRecords, stewardKeyOf, volumeRecords } from '../volumes/records.ts';
 import { dropOrphans, dueSnapshot } from './core/schedules.ts';
 import { scheduleRecords, tickRecords } from './records.ts';
@@ -25,23 +25,23 @@ export type SchedulerDeps = CatalogServices &
   HostsServices &
   OperationsServices & { readonly hostId: HostId; readonly clock: Clock; readonly log: Log };
 
-const groupIn = (recordKey: string): string => recordKey.split('/')[1] ?? '';
+const stackIn = (recordKey: string): string => recordKey.split('/')[1] ?? '';
 
-/** Starts scheduled snapshots, and deletes unused ticks and schedules, on the steward of a group's volumes. */
+/** Starts scheduled snapshots, and deletes unused ticks and schedules, on the steward of a stack's volumes. */
 export function runSchedules(deps: SchedulerDeps): void {
   const { controllers, runningOperations, hostChanges, catalog, view, steward, commands, clock, log } = deps;
   const records = catalogViewOf(catalog);
-  const schedulesOf = (group: string) => catalog.keys(scheduleRecords.prefix(group));
+  const schedulesOf = (stack: string) => catalog.keys(scheduleRecords.prefix(stack));
   const kinds = [scheduleRecords, tickRecords, volumeRecords];
   controllers.define({
     name: 'snapshot-schedules',
     watches: [
-      watchRecords(catalog, [...kinds, copyRecords], (key) => schedulesOf(groupIn(key))),
-      runningOperations.watch(isVolumeOperation, ({ group, state }) => (state === 'running' ? [] : schedulesOf(group))),
+      watchRecords(catalog, [...kinds, copyRecords], (key) => schedulesOf(stackIn(key))),
+      runningOperations.watch(isVolumeOperation, ({ stack, state }) => (state === 'running' ? [] : schedulesOf(stack))),
       watch(hostChanges.liveness),
     ],
     keys: () => catalog.keys(scheduleRecords.prefix()),
-    stewardKey: (key) => stewardKeyOf(groupIn(key)),
+    stewardKey: (key) => stewardKeyOf(stackIn(key)),
     requires: ['synced'],
     debounceMs: 1_000,
     async reconcile(key, signal) {
@@ -61,12 +61,12 @@ export function runSchedules(deps: SchedulerDeps): void {
   });
   controllers.define({
     name: 'snapshot-orphans',
-    watches: [watchRecords(catalog, [...kinds, groupRecords], (key) => [groupIn(key)])],
-    keys: () => [scheduleRecords, tickRecords].flatMap((kind) => catalog.keys(kind.prefix()).map(groupIn)),
+    watches: [watchRecords(catalog, [...kinds, stackRecords], (key) => [stackIn(key)])],
+    keys: () => [scheduleRecords, tickRecords].flatMap((kind) => catalog.keys(kind.prefix()).map(stackIn)),
     stewardKey: stewardKeyOf,
     requires: ['synced'],
-    // A schedule can arrive before its group.
+    // A schedule can arrive before its stack.
     debounceMs: 10_000,
-    reconcile: (group) => steward.change(stewardKeyOf(group), () => dropOrphans(records, group)),
+    reconcile: (stack) => steward.change(stewardKeyOf(stack), () => dropOrphans(records, stack)),
   });
 }

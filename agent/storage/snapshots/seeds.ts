@@ -26,7 +26,7 @@ const COMPARES_AT_ONCE = 2;
 
 /** `snapshot` is the same directory as `listing`, if that is stored already. */
 const Request = Type.Object({
-  group: Name,
+  stack: Name,
   volume: VolumeName,
   listing: SeedListing,
   snapshot: Type.Optional(Type.String({ maxLength: 64 })),
@@ -38,7 +38,7 @@ type Comparison = Type.Static<typeof Comparison>;
 const compareCall = defineCall('seeds.compare', { request: Request, response: Comparison, timeoutMs: COMPARE_MS });
 
 interface Target {
-  readonly group: string;
+  readonly stack: string;
   readonly volume: string;
   readonly id: string;
 }
@@ -68,15 +68,15 @@ export class Seeds {
     return calls.call(view.isWorker(hostId) ? calls.hostId : hostId, compareCall, request, { signal });
   }
 
-  async #compareHere({ group, volume, listing, snapshot }: Request, signal: AbortSignal): Promise<Comparison> {
+  async #compareHere({ stack, volume, listing, snapshot }: Request, signal: AbortSignal): Promise<Comparison> {
     const { catalog, calls, view, dataHosts } = this.#deps;
     const records = catalogViewOf(catalog);
-    const copy = currentCopy(records, group, volume);
+    const copy = currentCopy(records, stack, volume);
     if (copy === undefined || (copy.hostId !== calls.hostId && !view.isWorker(copy.hostId)))
-      throw new ShoalError('conflict', msg('volumes.not-here', { volume: `${group}/${volume}` }));
-    const base = await this.#entriesOf(group, seedsOf(records, group, volume)[0]?.id, signal);
+      throw new ShoalError('conflict', msg('volumes.not-here', { volume: `${stack}/${volume}` }));
+    const base = await this.#entriesOf(stack, seedsOf(records, stack, volume)[0]?.id, signal);
     const next = snapshot
-      ? await this.#entriesOf(group, snapshot, signal)
+      ? await this.#entriesOf(stack, snapshot, signal)
       : [...(listing.isComplete ? [] : base), ...listing.entries];
     const live = await dataHosts
       .of(copy.hostId)
@@ -90,21 +90,21 @@ export class Seeds {
   }
 
   /** Updates the current copy. @throws ShoalError conflict, before it writes anything, if the app has changed the user's files */
-  async update({ group, volume, id }: Target, overwrites: boolean, task: TaskContext): Promise<void> {
+  async update({ stack, volume, id }: Target, overwrites: boolean, task: TaskContext): Promise<void> {
     const { catalog } = this.#deps;
     const { signal } = task;
     const { volumeFiles } = task.host;
-    const baseId = seedsOf(catalogViewOf(catalog), group, volume)[0]?.id;
+    const baseId = seedsOf(catalogViewOf(catalog), stack, volume)[0]?.id;
     if (baseId === id && !overwrites) return;
     const dockerName = await task.currentCopy();
-    const [base, next] = [await this.#entriesOf(group, baseId, signal), await this.#entriesOf(group, id, signal)];
+    const [base, next] = [await this.#entriesOf(stack, baseId, signal), await this.#entriesOf(stack, id, signal)];
     const check = async () => {
       const live = await volumeFiles.inspect(dockerName, pathsToInspect(base, next), signal);
       const merge = mergeSeed({ base, next, live }, overwrites);
       if (overwrites || merge.conflicts.length === 0) return { ...merge, live };
       throw new ShoalError(
         'conflict',
-        msg('snapshots.seed-conflict', { volume: `${group}/${volume}`, names: namesOf(merge.conflicts) }),
+        msg('snapshots.seed-conflict', { volume: `${stack}/${volume}`, names: namesOf(merge.conflicts) }),
       );
     };
     const { written, removed, emptied } = await check();
@@ -112,26 +112,26 @@ export class Seeds {
     // A database may write its files only when it stops, so the check that counts comes after that.
     await task.whileWritersStopped(async () => {
       const merge = await check();
-      const { archive } = await this.#store.open(group, id, signal);
+      const { archive } = await this.#store.open(stack, id, signal);
       const entries = [...merge.live.filter(({ kind }) => kind === 'directory'), ...merge.written];
       await volumeFiles.update(dockerName, merge, packSeed(selected(unpackSeed(archive), entries)), signal);
     });
   }
 
   /** Records that a snapshot is what the user has supplied last. */
-  async markCurrent({ group, volume, id }: Target, digest: string): Promise<void> {
+  async markCurrent({ stack, volume, id }: Target, digest: string): Promise<void> {
     const { catalog } = this.#deps;
     const records = catalogViewOf(catalog);
-    const key = snapshotRecords.key(group, id);
+    const key = snapshotRecords.key(stack, id);
     const record = records.get(key);
-    const sequence = (seedsOf(records, group, volume)[0]?.sequence ?? 0) + 1;
+    const sequence = (seedsOf(records, stack, volume)[0]?.sequence ?? 0) + 1;
     if (record !== undefined)
       await catalog.commit(catalog.draft([{ key, value: { ...record, seeded: { digest, sequence } } }]));
   }
 
-  async #entriesOf(group: string, id: string | undefined, signal: AbortSignal): Promise<SeedEntry[]> {
+  async #entriesOf(stack: string, id: string | undefined, signal: AbortSignal): Promise<SeedEntry[]> {
     if (id === undefined) return [];
-    const { archive } = await this.#store.open(group, id, signal);
+    const { archive } = await this.#store.open(stack, id, signal);
     return hashSeed(unpackSeed(counted(archive, () => signal.throwIfAborted()))).catch((cause: unknown) => {
       if (cause instanceof ShoalError) throw cause;
       throw new ShoalError('invalid-request', msg('volume-files.bad-archive', { reason: messageOfError(cause) }), {

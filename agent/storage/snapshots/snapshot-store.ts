@@ -22,7 +22,7 @@ export interface SnapshotStoreDeps extends Pick<CatalogServices, 'catalog' | 'ci
 const QUOTA_CHECK_BYTES = 16 * 1024 ** 2;
 
 /** Binds a data key to its snapshot, so that it is useless in another record. */
-const purposeOf = ({ group, id }: NewSnapshot): string => snapshotRecords.key(group, id);
+const purposeOf = ({ stack, id }: NewSnapshot): string => snapshotRecords.key(stack, id);
 
 /** Stores tar archives as encrypted, replicated blobs, and reads them back. */
 export class SnapshotStore {
@@ -67,7 +67,7 @@ export class SnapshotStore {
     await privateBlobs
       .replicate({ digest: record.digest, sizeBytes: record.storedBytes }, signal)
       .catch(rethrowForSnapshot);
-    await runner.run({ kind: 'snapshot.add', group: snapshot.group, record }, { actor, signal });
+    await runner.run({ kind: 'snapshot.add', stack: snapshot.stack, record }, { actor, signal });
     return describeSnapshot(record);
   }
 
@@ -84,7 +84,7 @@ export class SnapshotStore {
   /** @throws ShoalError quota-exceeded if the snapshot would not fit in its team's quota */
   checkQuota(snapshot: NewSnapshot, storedBytes: number): void {
     const { catalog, steward } = this.#deps;
-    const keyOf = ({ group, id }: NewSnapshot) => snapshotRecords.key(group, id);
+    const keyOf = ({ stack, id }: NewSnapshot) => snapshotRecords.key(stack, id);
     // The size is not known yet. The steward checks again when it is.
     const expired = expiredBy({ ...snapshot, sizeBytes: limits.snapshotBytes }, catalogViewOf(catalog)).map((each) => ({
       key: keyOf(each),
@@ -95,10 +95,10 @@ export class SnapshotStore {
   }
 
   /** Fetches a snapshot to this host and verifies its digest. @throws ShoalError not-found, or conflict if no copy is intact */
-  async open(group: string, id: string, signal: AbortSignal): Promise<{ archive: Archive; sizeBytes: number }> {
+  async open(stack: string, id: string, signal: AbortSignal): Promise<{ archive: Archive; sizeBytes: number }> {
     const { catalog, cipher, privateBlobs } = this.#deps;
-    const record = catalog.get(snapshotRecords.key(group, id))?.value;
-    if (record === undefined) throw new ShoalError('not-found', msg('snapshots.not-found', { group, id }));
+    const record = catalog.get(snapshotRecords.key(stack, id))?.value;
+    if (record === undefined) throw new ShoalError('not-found', msg('snapshots.not-found', { stack, id }));
     const key = Buffer.from(cipher.decrypt(record.encryptedKey, purposeOf(record)), 'base64');
     try {
       const stored = await privateBlobs.open({ digest: record.digest, sizeBytes: record.storedBytes }, signal);

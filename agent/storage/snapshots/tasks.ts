@@ -16,23 +16,23 @@ export interface TaskDeps {
   readonly catalog: Catalog;
 }
 
-function targetOf({ operation: { group, volumes, snapshot } }: TaskContext) {
+function targetOf({ operation: { stack, volumes, snapshot } }: TaskContext) {
   const [volume] = volumes;
   if (volume === undefined || snapshot === undefined)
-    throw new ShoalError('not-found', msg('snapshots.not-found', { group, id: '' }));
-  return { ...snapshot, group, volume };
+    throw new ShoalError('not-found', msg('snapshots.not-found', { stack, id: '' }));
+  return { ...snapshot, stack, volume };
 }
 
 /** Performs a `volume-snapshot` operation. */
 export async function snapshotTask({ store, catalog }: TaskDeps, context: TaskContext): Promise<void> {
   const { volumeFiles, runCommand } = context.host;
   const { operation, signal, report } = context;
-  const { id, group, volume, isScheduled, stop, live, exec } = targetOf(context);
+  const { id, stack, volume, isScheduled, stop, live, exec } = targetOf(context);
   const records = catalogViewOf(catalog);
   const current = await context.currentCopy();
   const origin = isScheduled ? 'scheduled' : 'manual';
-  const named = { id, group, volume, origin, createdAt: operation.createdAt, createdBy: operation.actor } as const;
-  const dataSince = dataSinceOf(records, group, volume);
+  const named = { id, stack, volume, origin, createdAt: operation.createdAt, createdBy: operation.actor } as const;
+  const dataSince = dataSinceOf(records, stack, volume);
   // Members of release 0.2.0 cannot read the newer fields.
   const ifReadable = <T>(fields: T) => (isFeatureUsable(records, POINT_IN_TIME) ? fields : {});
   store.checkQuota({ ...named, ...ifReadable(dataSince && { dataSince }) }, 1);
@@ -64,10 +64,10 @@ export const isCopyTooLarge = (error: unknown): error is ShoalError =>
 
 /** Returns undefined if the copy does not fit and the app may be stopped instead, for as long as its volume is read. */
 async function takeCopy(context: TaskContext): Promise<PointInTimeCopy | undefined> {
-  const { group, volume: name, stop = false } = targetOf(context);
+  const { stack, volume: name, stop = false } = targetOf(context);
   const onProgress = (bytes: number) => context.report({ bytes });
   try {
-    return await context.host.pointInTime.take([{ group, name }], { stop, onProgress }, context.signal);
+    return await context.host.pointInTime.take([{ stack, name }], { stop, onProgress }, context.signal);
   } catch (cause) {
     if (!isCopyTooLarge(cause)) throw cause;
     const { code, codedMessage: reason } = cause;
@@ -79,13 +79,13 @@ async function takeCopy(context: TaskContext): Promise<PointInTimeCopy | undefin
 /** Performs a `volume-restore` operation. */
 export async function restoreTask({ store, catalog }: TaskDeps, seeds: Seeds, context: TaskContext): Promise<void> {
   const target = targetOf(context);
-  const { id, group, seed } = target;
+  const { id, stack, seed } = target;
   if (seed !== undefined && seed.mode !== 'create') {
     await seeds.update(target, seed.mode === 'overwrite', context);
     return seeds.markCurrent(target, seed.digest);
   }
   context.report({ phase: 'copying' });
-  const { archive, sizeBytes } = await store.open(group, id, context.signal);
+  const { archive, sizeBytes } = await store.open(stack, id, context.signal);
   context.report({ totalBytes: sizeBytes });
   const reported = counted(archive, (bytes) => context.report({ bytes }));
   const fill = async (dockerName: string) => {

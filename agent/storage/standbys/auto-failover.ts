@@ -35,7 +35,7 @@ export class AutoFailover {
     this.#receiver = receiver;
     this.#witness = witness;
     const { controllers, hostChanges, nearbySets, watchSets } = context;
-    const keys = (group?: string) => nearbySets(group).flatMap((set) => (set.isAutomatic ? keyOf(set) : []));
+    const keys = (stack?: string) => nearbySets(stack).flatMap((set) => (set.isAutomatic ? keyOf(set) : []));
     controllers.define({
       name: 'auto-failover',
       watches: [watchSets(keys), watch(hostChanges.status, () => keys()), watch(hostChanges.liveness, () => keys())],
@@ -72,7 +72,7 @@ export class AutoFailover {
     const message = msg('standbys.blocked', { volume: key, host: set.sources[0].hostName, reason });
     if (Number.isFinite(dueMs)) {
       reported.set(reason.code, Number.POSITIVE_INFINITY);
-      events.record({ kind: 'volume.failover-blocked', message, group: set.group, host: hostId });
+      events.record({ kind: 'volume.failover-blocked', message, stack: set.stack, host: hostId });
     }
     for (const copy of standby.copies) await setProblem(copy, message);
     return BLOCKED_CHECK;
@@ -82,7 +82,7 @@ export class AutoFailover {
   async #attempt(set: StandbySet, standby: Standby, signal: AbortSignal): Promise<Message | undefined> {
     const { calls, view, records, clock, events } = this.#context;
     const { hostId, hostName: host } = standby;
-    const { group, names, hostId: lost } = set;
+    const { stack, names, hostId: lost } = set;
     if (!view.isHost(lost)) return msg('standbys.why-removed');
     const own = await this.#witness.opinionOf(lost, signal);
     const silentMs = this.#witness.silentMs(lost);
@@ -92,9 +92,9 @@ export class AutoFailover {
     const lostMs = Math.max(0, elapsedMs(clock, standby.takenAt) - this.#witness.lostMs(lost));
     if (isStaleStandby(lostMs, set.intervalMs)) return msg('standbys.why-stale', { age: formatDuration(lostMs) });
     // A user may be restoring the volume. The operations of the lost host end by themselves.
-    const isBusy = () => names.some((name) => runningOperationOf(records, readVolume(records, group, name)));
+    const isBusy = () => names.some((name) => runningOperationOf(records, readVolume(records, stack, name)));
     if (isBusy()) return undefined;
-    await checkTarget(this.#context, group, names, hostId, signal);
+    await checkTarget(this.#context, stack, names, hostId, signal);
     const askedMs = clock.monotonicMs();
     const opinions = await Promise.all(view.aliveIds().map((id) => calls.tryCall(id, voteCall, lost, { signal })));
     const [veto] = opinions.flatMap((opinion) => (opinion && vetoes[opinion]) ?? []);
@@ -115,13 +115,13 @@ export class AutoFailover {
     };
     if ((await this.#receiver.promote(set, hostId, choose, signal)) === undefined) return undefined;
     const message = msg('standbys.event-failed-over-automatically', {
-      volumes: names.map((name) => `${group}/${name}`),
+      volumes: names.map((name) => `${stack}/${name}`),
       from: set.sources[0].hostName,
       host,
       takenAt: standby.takenAt,
       lost: formatDuration(lostMs + 999),
     });
-    events.record({ kind: 'volume.failed-over', message, group, host: hostId });
+    events.record({ kind: 'volume.failed-over', message, stack, host: hostId });
     return undefined;
   }
 }

@@ -1,23 +1,23 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import { copyRecords, stewardKeyOf, volumeRecords } from '../volumes/records.ts';
 import { deleteOldCopy, failOver, recoverOldCopy } from './core/failover.ts';
 
 interface Target {
-  readonly group: string;
+  readonly stack: string;
   readonly volume: string;
   readonly copy?: string;
 }
 
 const onVolume = {
-  resource: ({ group }: Target): Resource => ({ type: 'group', group }),
-  stewardKey: ({ group }: Target) => stewardKeyOf(group),
-  references: ({ group, volume, copy }: Target) => [
-    groupRecords.key(group),
-    volumeRecords.key(group, volume),
-    ...(copy === undefined ? [] : [copyRecords.key(group, volume, copy)]),
+  resource: ({ stack }: Target): Resource => ({ type: 'stack', stack }),
+  stewardKey: ({ stack }: Target) => stewardKeyOf(stack),
+  references: ({ stack, volume, copy }: Target) => [
+    stackRecords.key(stack),
+    volumeRecords.key(stack, volume),
+    ...(copy === undefined ? [] : [copyRecords.key(stack, volume, copy)]),
   ],
 };
 
@@ -27,30 +27,30 @@ export const standbyCommands = [
     // Like a reset, it gives up data.
     action: 'volume.reset',
     decide: failOver,
-    event: ({ group, volume }) => ({
+    event: ({ stack, volume }) => ({
       kind: 'volume.failover',
-      message: msg('standbys.event-requested', { volume: `${group}/${volume}` }),
-      group,
+      message: msg('standbys.event-requested', { volume: `${stack}/${volume}` }),
+      stack,
     }),
   }),
   defineCommand('volume-copy.delete', {
     ...onVolume,
     action: 'volume.delete',
     decide: deleteOldCopy,
-    event: ({ group, volume, copy: id }) => ({
+    event: ({ stack, volume, copy: id }) => ({
       kind: 'volume.copy-deleted',
-      message: msg('standbys.event-copy-deleted', { volume: `${group}/${volume}`, id }),
-      group,
+      message: msg('standbys.event-copy-deleted', { volume: `${stack}/${volume}`, id }),
+      stack,
     }),
   }),
   defineCommand('volume-copy.recover', {
     ...onVolume,
     action: 'volume.create',
     decide: recoverOldCopy,
-    event: ({ group, volume, copy: id, name }) => ({
+    event: ({ stack, volume, copy: id, name }) => ({
       kind: 'volume.copy-recovered',
-      message: msg('standbys.event-copy-recovered', { volume: `${group}/${volume}`, id, name: `${group}/${name}` }),
-      group,
+      message: msg('standbys.event-copy-recovered', { volume: `${stack}/${volume}`, id, name: `${stack}/${name}` }),
+      stack,
     }),
   }),
 ];

@@ -22,38 +22,38 @@ interface TunnelProbe {
 
 export type StandbysModuleDeps = TunnelProbe & VolumesServices;
 
-/** The sets of a group follow from its records of these kinds. */
-const groupKinds = [volumeRecords, copyRecords, appRecords, versionRecords, runRecords];
-const groupIn = (recordKey: string): string => recordKey.split('/')[1] ?? '';
+/** The sets of a stack follow from its records of these kinds. */
+const stackKinds = [volumeRecords, copyRecords, appRecords, versionRecords, runRecords];
+const stackIn = (recordKey: string): string => recordKey.split('/')[1] ?? '';
 const NO_SETS: ReadonlyMap<string, StandbySet> = new Map();
 
 /** Adds the sets of volumes, and the helpers that all services of this module use, to the context of the volumes module. */
 export function createContext({ forStandbys, dataHosts, pointInTime, dataplane, tunnelPort }: StandbysModuleDeps) {
   const { context, copies } = forStandbys;
   const { catalog, records, write, hostId, hasWorkers, performsFor } = context;
-  const withPolicy = new RecordIndex(catalog, volumeRecords.prefix(), (v) => (v.standbyIntervalMs ? [v.group] : []));
-  const local = new RecordIndex(catalog, copyRecords.prefix(), (copy) => (copy.hostId === hostId ? [copy.group] : []));
+  const withPolicy = new RecordIndex(catalog, volumeRecords.prefix(), (v) => (v.standbyIntervalMs ? [v.stack] : []));
+  const local = new RecordIndex(catalog, copyRecords.prefix(), (copy) => (copy.hostId === hostId ? [copy.stack] : []));
   const cache = new Map<string, ReadonlyMap<string, StandbySet>>();
   catalog.onChange((keys) => {
     if (cache.size === 0) return;
     for (const key of keys) {
       if (memberRecords.owns(key) || evictionRecords.owns(key)) cache.clear();
-      else if (groupKinds.some((kind) => kind.owns(key))) cache.delete(groupIn(key));
+      else if (stackKinds.some((kind) => kind.owns(key))) cache.delete(stackIn(key));
     }
   });
 
-  function setsIn(group: string): ReadonlyMap<string, StandbySet> {
-    if (withPolicy.get(group).length === 0) return NO_SETS;
-    const sets = cache.get(group) ?? standbySetsOf(records, group);
-    cache.set(group, sets);
+  function setsIn(stack: string): ReadonlyMap<string, StandbySet> {
+    if (withPolicy.get(stack).length === 0) return NO_SETS;
+    const sets = cache.get(stack) ?? standbySetsOf(records, stack);
+    cache.set(stack, sets);
     return sets;
   }
-  const setOf = (group: string, name: string) => setsIn(group).get(name);
-  const ownCopies = (group?: string) =>
-    (group === undefined ? local.terms() : [group]).flatMap((each) => local.get(each));
-  const allCopies = (group?: string) =>
-    records.list(group === undefined ? copyRecords.prefix() : copyRecords.prefix(group));
-  const distinctSets = (group: string) => [...new Set(setsIn(group).values())];
+  const setOf = (stack: string, name: string) => setsIn(stack).get(name);
+  const ownCopies = (stack?: string) =>
+    (stack === undefined ? local.terms() : [stack]).flatMap((each) => local.get(each));
+  const allCopies = (stack?: string) =>
+    records.list(stack === undefined ? copyRecords.prefix() : copyRecords.prefix(stack));
+  const distinctSets = (stack: string) => [...new Set(setsIn(stack).values())];
 
   return {
     ...context,
@@ -65,22 +65,22 @@ export function createContext({ forStandbys, dataHosts, pointInTime, dataplane, 
     setOf,
     /** Returns the set for which a controller's key stands. */
     setAt(key: string): StandbySet | undefined {
-      const [group = '', name = ''] = key.split('/');
-      const set = setOf(group, name);
+      const [stack = '', name = ''] = key.split('/');
+      const set = setOf(stack, name);
       return set && keyOf(set) === key ? set : undefined;
     },
     allSets: () => withPolicy.terms().flatMap(distinctSets),
-    /** Lists the sets of the groups that may have a copy on this host or a worker, or those of one such group. */
-    nearbySets: (group?: string) =>
-      (group === undefined ? withPolicy.terms() : [group]).flatMap((each) =>
+    /** Lists the sets of the stacks that may have a copy on this host or a worker, or those of one such stack. */
+    nearbySets: (stack?: string) =>
+      (stack === undefined ? withPolicy.terms() : [stack]).flatMap((each) =>
         withPolicy.get(each).length > 0 && (local.get(each).length > 0 || hasWorkers()) ? distinctSets(each) : [],
       ),
-    /** Lists the copies of this host and of the workers that it acts for, in one group or in all. */
-    localCopies: (group?: string) =>
-      (hasWorkers() ? allCopies : ownCopies)(group).flatMap(({ value }) => (performsFor(value.hostId) ? value : [])),
-    /** Watches the records from which the sets of a group follow. */
-    watchSets: (keysOf: (group: string) => readonly string[]): Watch =>
-      watchRecords(catalog, groupKinds, (key) => keysOf(groupIn(key))),
+    /** Lists the copies of this host and of the workers that it acts for, in one stack or in all. */
+    localCopies: (stack?: string) =>
+      (hasWorkers() ? allCopies : ownCopies)(stack).flatMap(({ value }) => (performsFor(value.hostId) ? value : [])),
+    /** Watches the records from which the sets of a stack follow. */
+    watchSets: (keysOf: (stack: string) => readonly string[]): Watch =>
+      watchRecords(catalog, stackKinds, (key) => keysOf(stackIn(key))),
     /** Stores or clears the problem on one of this host's copies, if it has changed. */
     async setProblem(copy: VolumeCopy, problem: Message | undefined): Promise<void> {
       const latest = records.get(copyKey(copy));

@@ -14,10 +14,10 @@ const HEALTHY_MS = 15 * 60_000;
 /** Performs a user's failover on the standby's host, and waits for the apps. */
 export const failoverTask =
   (context: StandbysContext, receiver: StandbyReceiver): VolumeTask =>
-  async ({ operation: { id, group, volumes }, host: { hostId, name: host }, signal, report }) => {
+  async ({ operation: { id, stack, volumes }, host: { hostId, name: host }, signal, report }) => {
     const { records, stateOf, events, waitUntil, view } = context;
     const plan = () => {
-      const planned = planFailover(records, { group, volume: volumes[0] ?? '' }, stateOf);
+      const planned = planFailover(records, { stack, volume: volumes[0] ?? '' }, stateOf);
       if ('reason' in planned) throw new ShoalError('conflict', planned.reason);
       if (planned.standby.hostId !== hostId) throw new ShoalError('conflict', msg('standbys.changed'));
       return planned;
@@ -25,15 +25,15 @@ export const failoverTask =
     const { set, standby } = plan();
     await receiver.promote(set, hostId, () => plan().standby, signal, id);
     const message = msg('standbys.event-failed-over', {
-      volumes: volumes.map((name) => `${group}/${name}`),
+      volumes: volumes.map((name) => `${stack}/${name}`),
       from: set.sources[0].hostName,
       host,
       takenAt: standby.takenAt,
     });
-    events.record({ kind: 'volume.failed-over', message, group, host: hostId, operation: id });
+    events.record({ kind: 'volume.failed-over', message, stack, host: hostId, operation: id });
     report({ phase: 'switched' });
     const isHealthy = () =>
-      usesOfAll(records, group, volumes).every((use) => {
+      usesOfAll(records, stack, volumes).every((use) => {
         const containers = (view.recordOf(hostId)?.containers ?? []).filter((container) =>
           isContainerOf(use, container),
         );

@@ -42,8 +42,8 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
   };
   deps.forStandbys.connect(
     (copy) => leases.mayStart(copy),
-    (group, name) => {
-      const set = setOf(group, name);
+    (stack, name) => {
+      const set = setOf(stack, name);
       return set && describe(set, name);
     },
   );
@@ -58,7 +58,7 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
             set.hostId,
             ...view.hosts().flatMap(({ name, hostId }) => (name === hostName ? hostId : [])),
           ];
-          return { group: set.group, volume: set.names[0], hostIds, isCurrent, detail };
+          return { stack: set.stack, volume: set.names[0], hostIds, isCurrent, detail };
         }),
     },
   };
@@ -67,13 +67,13 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
 
 function addChecks({ runner, records, stateOf, view }: StandbysContext): void {
   runner.check('volume.failover', (command) => {
-    if (readVolume(records, command.group, command.volume) === undefined) return;
+    if (readVolume(records, command.stack, command.volume) === undefined) return;
     const plan = planFailover(records, command, stateOf);
     if ('reason' in plan) throw new ShoalError('conflict', plan.reason);
   });
   // Until its host has removed the old containers, the copy's record keeps them out of routing.
-  runner.check('volume-copy.recover', ({ group, volume, copy: id }) => {
-    const copy = records.get(copyRecords.key(group, volume, id));
+  runner.check('volume-copy.recover', ({ stack, volume, copy: id }) => {
+    const copy = records.get(copyRecords.key(stack, volume, id));
     if (copy !== undefined && (stateOf(copy.hostId) === 'down' || !view.isHost(copy.hostId)))
       throw new ShoalError('conflict', msg('standbys.old-copy-unavailable', { host: copy.hostName }));
   });
@@ -87,10 +87,10 @@ function ageMetric({ nearbySets, records, clock, performsFor }: StandbysContext)
         const standby = standbyOf(records, set, volume);
         if (!performsFor(set.hostId) && !performsFor(standby?.hostId)) return [];
         const ageMs = standby === undefined ? Number.POSITIVE_INFINITY : Math.max(0, elapsedMs(clock, standby.takenAt));
-        return [[{ group: set.group, volume }, ageMs / 1_000] as const];
+        return [[{ stack: set.stack, volume }, ageMs / 1_000] as const];
       }),
     );
   const help =
     'Age of the standby of each volume that this host holds or is the standby for. +Inf before the first update';
-  return gauge('shoal_volume_standby_age_seconds', help, read, ['group', 'volume']);
+  return gauge('shoal_volume_standby_age_seconds', help, read, ['stack', 'volume']);
 }

@@ -33,7 +33,7 @@ export class Leases {
   constructor(context: StandbysContext) {
     this.#context = context;
     const { controllers, hostChanges, watchSets, nearbySets } = context;
-    const ifUsed = (group?: string) => (this.#stopped.size > 0 || nearbySets(group).length > 0 ? [''] : []);
+    const ifUsed = (stack?: string) => (this.#stopped.size > 0 || nearbySets(stack).length > 0 ? [''] : []);
     this.#controller = controllers.define({
       name: 'standby-leases',
       watches: [watchSets(ifUsed), watch(hostChanges.members, () => ifUsed())],
@@ -49,7 +49,7 @@ export class Leases {
   }
 
   mayStart(copy: VolumeCopy): boolean {
-    const set = this.#context.setOf(copy.group, copy.volume);
+    const set = this.#context.setOf(copy.stack, copy.volume);
     // The start guard refuses a copy that is not current.
     if (set === undefined || !set.sources.some(({ id }) => id === copy.id)) return true;
     const mayStart = set.isAutomatic ? this.#isValid(copy) : !this.isUnconfirmed(set);
@@ -117,7 +117,7 @@ export class Leases {
   /** A majority grants a lease. The hosts of the standby alone may extend it, because no other host can promote. That excludes workers. */
   async #renew(sets: readonly StandbySet[], signal: AbortSignal): Promise<void> {
     const { calls, view, clock } = this.#context;
-    const claims = sets.flatMap(({ sources }) => sources.map(({ group, volume, id }) => ({ group, volume, id })));
+    const claims = sets.flatMap(({ sources }) => sources.map(({ stack, volume, id }) => ({ stack, volume, id })));
     const leasesOf = (set: StandbySet) => set.sources.map((copy) => this.#leaseOf(copy));
     const [alive, { majority }] = [view.aliveIds(), view.conditions()];
     const canExtend = (set: StandbySet) =>
@@ -162,7 +162,7 @@ export class Leases {
     if (running.length === 0) return;
     if (running.some(({ id }) => !this.#stopped.has(id))) {
       const message = msg('standbys.event-fenced', { volume: keyOf(set), host });
-      events.record({ kind: 'volume.fenced', message, group: set.group, host: hostId });
+      events.record({ kind: 'volume.fenced', message, stack: set.stack, host: hostId });
     }
     for (const { id } of running) {
       this.#stopped.set(id, set.sources[0]);

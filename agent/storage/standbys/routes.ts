@@ -12,15 +12,15 @@ import { runOperation } from '../../foundation/operations/run-operation.ts';
 import type { VolumesPlatform } from '../volumes/api.ts';
 
 const tags = ['volumes'];
-const path = '/v1/groups/:group/volumes/:volume';
-const ofVolume = { group: Name, volume: VolumeName };
+const path = '/v1/stacks/:stack/volumes/:volume';
+const ofVolume = { stack: Name, volume: VolumeName };
 const ofCopy = Type.Object({ ...ofVolume, copy: CopyId });
 
 export const standbyRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
   app.post(
     `${path}/failover`,
     {
-      config: requires('volume.reset', 'group'),
+      config: requires('volume.reset', 'stack'),
       schema: {
         operationId: 'failOverVolume',
         description:
@@ -37,7 +37,7 @@ export const standbyRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
   app.delete(
     `${path}/old-copies/:copy`,
     {
-      config: requires('volume.delete', 'group'),
+      config: requires('volume.delete', 'stack'),
       schema: {
         operationId: 'deleteOldCopy',
         description: 'Deletes an old copy of a volume. A host that is down deletes it when it returns.',
@@ -55,7 +55,7 @@ export const standbyRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
   app.post(
     `${path}/old-copies/:copy/recover`,
     {
-      config: requires('volume.create', 'group'),
+      config: requires('volume.create', 'stack'),
       schema: {
         operationId: 'recoverOldCopy',
         description: 'Turns an old copy into a new volume on the same host, which apps can mount.',

@@ -7,7 +7,7 @@ import { type Message, msg, toDetail } from '../../../protocol/messages/message.
 import { Bytes, HostIdSchema, Name, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
 import { codedDetail } from '../../../protocol/schemas/foundation/message.ts';
 import { CopyId, type VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
-import { tenantOfGroup } from '../../foundation/access/core/tenants.ts';
+import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { SharedPool } from '../../foundation/lib/shared-pool.ts';
@@ -28,7 +28,7 @@ const UNCHECKED_GROWTH = { factor: 1.1, bytes: 64 * 1024 ** 2 };
 
 const list = <T extends Type.TSchema>(item: T) => Type.Array(item, { minItems: 1, maxItems: limits.volumesPerMove });
 const Begin = Type.Object({
-  group: Name,
+  stack: Name,
   volumes: list(Type.Object({ name: VolumeName, sourceId: CopyId, sizeBytes: Bytes })),
   /** True if the last transfer broke, so that its tickets may be dead. */
   needsNewTickets: Type.Boolean(),
@@ -83,7 +83,7 @@ export class StandbyReceiver {
       (request: Q, from: HostId) =>
         this.#locked(
           request.worker ?? hostId,
-          request.group,
+          request.stack,
           request.volumes.map(({ name }) => name),
           () => handle(request, from),
         );
@@ -97,10 +97,10 @@ export class StandbyReceiver {
       commit,
       CALL_MS,
     );
-    const keys = (group?: string) =>
-      [...localCopies(group).filter(isStandby), ...this.#sessions.values().map(({ copy }) => copy)]
-        .filter((copy) => (group ?? copy.group) === copy.group)
-        .map((copy) => `${copy.group}/${copy.volume}/${copy.hostId}`);
+    const keys = (stack?: string) =>
+      [...localCopies(stack).filter(isStandby), ...this.#sessions.values().map(({ copy }) => copy)]
+        .filter((copy) => (stack ?? copy.stack) === copy.stack)
+        .map((copy) => `${copy.stack}/${copy.volume}/${copy.hostId}`);
     controllers.define({
       name: 'standby-copies',
       watches: [watchSets(keys), watch(hostChanges.status, () => keys()), ...context.performerWatches],
@@ -109,16 +109,16 @@ export class StandbyReceiver {
       // Records that are written together can arrive one by one.
       debounceMs: 5_000,
       reconcile: (key) => {
-        const [group, name, holder] = key.split('/') as [string, string, HostId];
-        return this.#locked(holder, group, [name], () => this.#discardUnneeded(holder, group, name));
+        const [stack, name, holder] = key.split('/') as [string, string, HostId];
+        return this.#locked(holder, stack, [name], () => this.#discardUnneeded(holder, stack, name));
       },
     });
   }
 
   /** A worker has its own locks here, so that a slow one cannot hold up this host's containers. */
-  #locked<T>(holder: HostId, group: string, names: readonly string[], work: () => Promise<T>): Promise<T> {
+  #locked<T>(holder: HostId, stack: string, names: readonly string[], work: () => Promise<T>): Promise<T> {
     const { copies, hostId } = this.#context;
-    return copies.exclusively(holder === hostId ? group : `${holder}/${group}`, names, work);
+    return copies.exclusively(holder === hostId ? stack : `${holder}/${stack}`, names, work);
   }
 
   /**
@@ -135,12 +135,12 @@ export class StandbyReceiver {
   ) {
     const { records, clock, write, hostOf } = this.#context;
     const { localCopies: copies, name: host } = hostOf(holder);
-    return this.#locked(holder, set.group, set.names, async () => {
+    return this.#locked(holder, set.stack, set.names, async () => {
       for (const copy of choose()?.copies ?? [])
         if (!(await copies.exists(copy, signal)))
           throw new ShoalError(
             'conflict',
-            msg('standbys.copy-missing', { volume: `${set.group}/${copy.volume}`, host }),
+            msg('standbys.copy-missing', { volume: `${set.stack}/${copy.volume}`, host }),
           );
       const standby = choose();
       if (standby === undefined) return undefined;
@@ -151,8 +151,8 @@ export class StandbyReceiver {
   }
 
   /** Returns the set, if the sender holds, or acts for a worker that holds, the current copies of exactly its volumes. */
-  #setOf({ group, volumes }: Begin, from: HostId): StandbySet {
-    const set = this.#context.setOf(group, volumes[0]?.name ?? '');
+  #setOf({ stack, volumes }: Begin, from: HostId): StandbySet {
+    const set = this.#context.setOf(stack, volumes[0]?.name ?? '');
     const isSame = set?.sources.every(
       ({ id, volume }, at) => volumes[at]?.sourceId === id && volumes[at].name === volume,
     );
@@ -166,10 +166,10 @@ export class StandbyReceiver {
     return set;
   }
 
-  #own(hostId: HostId, group: string, name: string): StandbyCopy[] {
+  #own(hostId: HostId, stack: string, name: string): StandbyCopy[] {
     const { records, performsFor } = this.#context;
     if (!performsFor(hostId)) return [];
-    return copiesOf(records, group, name)
+    return copiesOf(records, stack, name)
       .filter(isStandby)
       .filter((copy) => copy.hostId === hostId);
   }
@@ -188,7 +188,7 @@ export class StandbyReceiver {
     let neededBytes = 0;
     for (const { name, sourceId, sizeBytes } of request.volumes) {
       const spare = await this.#spareOf(holder, set, name);
-      const heldBytes = this.#own(holder, set.group, name).reduce((sum, copy) => sum + (copy.sizeBytes ?? 0), 0);
+      const heldBytes = this.#own(holder, set.stack, name).reduce((sum, copy) => sum + (copy.sizeBytes ?? 0), 0);
       neededBytes += Math.max(0, 2 * sizeBytes - heldBytes);
       const old = this.#sessions.get(spare.id);
       const hasGrown = sizeBytes > (old?.checkedBytes ?? 0) * UNCHECKED_GROWTH.factor + UNCHECKED_GROWTH.bytes;
@@ -206,17 +206,17 @@ export class StandbyReceiver {
   async #spareOf(holder: HostId, set: StandbySet, name: string): Promise<VolumeCopy> {
     const { records, write, stopped, hostOf } = this.#context;
     const copies = hostOf(holder).localCopies;
-    for (const copy of this.#own(holder, set.group, name)) {
+    for (const copy of this.#own(holder, set.stack, name)) {
       if (await copies.exists(copy, stopped)) continue;
       this.#sessions.get(copy.id)?.close();
       await write([{ key: copyKey(copy), value: undefined }]);
     }
-    const found = this.#own(holder, set.group, name).find((copy) => !isFinishedStandby(copy));
+    const found = this.#own(holder, set.stack, name).find((copy) => !isFinishedStandby(copy));
     // The highest number keeps the copy from being discarded in favour of the standby that it is about to replace.
     const [newest] = standbyCopiesOf(records, set).sort((a, b) => b.standby.sequence - a.standby.sequence);
     if (found !== undefined && newest?.hostId === holder) return found;
     const spare = {
-      ...(found ?? (await copies.create(set.group, name, stopped))),
+      ...(found ?? (await copies.create(set.stack, name, stopped))),
       standby: { sequence: this.#nextSequence(set) },
     };
     await write([followUp(spare)]);
@@ -232,7 +232,7 @@ export class StandbyReceiver {
   ): Promise<Session> {
     const { hostOf, records, stopped } = this.#context;
     using stack = new DisposableStack();
-    stack.use(this.#pool.take(tenantOfGroup(records, copy.group)));
+    stack.use(this.#pool.take(tenantOfStack(records, copy.stack)));
     const ended = stack.adopt(new AbortController(), (abort) => abort.abort());
     const ticket = await hostOf(copy.hostId).receive(
       copy.dockerName,
@@ -254,7 +254,7 @@ export class StandbyReceiver {
     const { pausedMs, isFenced } = request;
     const received = [];
     for (const { name, sourceId } of request.volumes) {
-      const spare = this.#own(holder, request.group, name).find(
+      const spare = this.#own(holder, request.stack, name).find(
         ({ id }) => this.#sessions.get(id)?.updateId === request.updateId,
       );
       const session = spare && this.#sessions.get(spare.id);
@@ -268,14 +268,14 @@ export class StandbyReceiver {
     await this.#store(
       received.flatMap(({ spare, sizeBytes, finished }) => [
         { ...spare, sizeBytes, standby: { sequence, finished } },
-        ...this.#own(holder, set.group, spare.volume)
+        ...this.#own(holder, set.stack, spare.volume)
           .filter(isFinishedStandby)
           .map(({ standbyProblem: _problem, ...old }) =>
             mustKeep(records, old, finished, stateOf) ? retired(old) : { ...old, standby: { sequence } },
           ),
       ]),
     );
-    const problem = this.#pulls.get(`${set.group}/${set.names[0]}`)?.problem;
+    const problem = this.#pulls.get(`${set.stack}/${set.names[0]}`)?.problem;
     return problem === undefined ? {} : { imageProblem: toDetail(problem, 1_024) };
   }
 
@@ -283,20 +283,20 @@ export class StandbyReceiver {
   async #store(copies: readonly VolumeCopy[]): Promise<void> {
     const { write, events } = this.#context;
     await write(copies.map(followUp));
-    for (const { group, volume, hostId, hostName: host } of copies.filter(({ standby }) => standby?.isRetired)) {
-      const message = msg('standbys.event-retired', { volume: `${group}/${volume}`, host });
-      events.record({ kind: 'volume.standby-kept', message, group, host: hostId });
+    for (const { stack, volume, hostId, hostName: host } of copies.filter(({ standby }) => standby?.isRetired)) {
+      const message = msg('standbys.event-retired', { volume: `${stack}/${volume}`, host });
+      events.record({ kind: 'volume.standby-kept', message, stack, host: hostId });
     }
   }
 
   /** The lost host may be the only one that has the images, or their registry may be down too. */
-  #pullImages({ group, names }: StandbySet): void {
+  #pullImages({ stack, names }: StandbySet): void {
     const { records, fetchImage, stopped } = this.#context;
-    const key = `${group}/${names[0]}`;
+    const key = `${stack}/${names[0]}`;
     const pull = this.#pulls.get(key) ?? { isRunning: false, problem: undefined };
     if (pull.isRunning) return;
     this.#pulls.set(key, Object.assign(pull, { isRunning: true }));
-    const images = usesOfAll(records, group, names).flatMap(({ version }) => imagesOf(version));
+    const images = usesOfAll(records, stack, names).flatMap(({ version }) => imagesOf(version));
     void Promise.all(
       images.map(({ image, resolvedImage }) => fetchImage({ image, ...(resolvedImage && { resolvedImage }) }, stopped)),
     )
@@ -305,22 +305,22 @@ export class StandbyReceiver {
   }
 
   /** Deletes or retires a host's standby of a volume once it is turned off, or another host has a newer one. */
-  async #discardUnneeded(holder: HostId, group: string, name: string): Promise<void> {
+  async #discardUnneeded(holder: HostId, stack: string, name: string): Promise<void> {
     const { records, stateOf, clock, setOf } = this.#context;
-    const own = this.#own(holder, group, name);
+    const own = this.#own(holder, stack, name);
     const successor = successorOf(records, own, stateOf)?.standby.finished;
-    if (own.length > 0 && (successor !== undefined || setOf(group, name) === undefined)) {
+    if (own.length > 0 && (successor !== undefined || setOf(stack, name) === undefined)) {
       const expiresAt = timestamp({ nowMs: clock.nowMs() });
       await this.#store(
         own.map((copy) => (mustKeep(records, copy, successor, stateOf) ? retired(copy) : { ...copy, expiresAt })),
       );
     }
-    const left = this.#own(holder, group, name);
-    if (left.length === 0) this.#pulls.delete(`${group}/${name}`);
+    const left = this.#own(holder, stack, name);
+    if (left.length === 0) this.#pulls.delete(`${stack}/${name}`);
     for (const { copy, close } of this.#sessions.values())
       if (
         copy.hostId === holder &&
-        copy.group === group &&
+        copy.stack === stack &&
         copy.volume === name &&
         !left.some(({ id }) => id === copy.id)
       )

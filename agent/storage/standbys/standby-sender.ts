@@ -2,7 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
-import { tenantOfGroup } from '../../foundation/access/core/tenants.ts';
+import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
 import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { SharedPool } from '../../foundation/lib/shared-pool.ts';
 import { checkTarget, rankHosts } from '../volumes/choose-host.ts';
@@ -47,7 +47,7 @@ export class StandbySender {
     this.#context = context;
     this.#receiver = receiver;
     const { controllers, hostChanges, nearbySets, watchSets, performsFor } = context;
-    const keys = (group?: string) => nearbySets(group).flatMap((set) => (performsFor(set.hostId) ? keyOf(set) : []));
+    const keys = (stack?: string) => nearbySets(stack).flatMap((set) => (performsFor(set.hostId) ? keyOf(set) : []));
     controllers.define({
       name: 'standby-updates',
       watches: [watchSets(keys), watch(hostChanges.status, () => keys()), ...context.performerWatches],
@@ -78,7 +78,7 @@ export class StandbySender {
     const waitMs =
       Math.max(progress.notBeforeMs, isSettled ? progress.startedMs + set.intervalMs : 0) - clock.monotonicMs();
     if (waitMs > 0) return { requeueAfterMs: waitMs };
-    const tenant = tenantOfGroup(records, set.group);
+    const tenant = tenantOfStack(records, set.stack);
     if (!this.#pool.hasRoomFor(tenant)) return { requeueAfterMs: REST_MS };
     using _slot = this.#pool.take(tenant);
     progress.startedMs = clock.monotonicMs();
@@ -111,13 +111,13 @@ export class StandbySender {
       throw new ShoalError('conflict', msg('volumes.too-many-linked', { max: limits.volumesPerMove }));
     const volumes = [];
     for (const { volume: name, id: sourceId } of set.sources) {
-      const { dockerName } = await copies.current(set.group, name, signal);
+      const { dockerName } = await copies.current(set.stack, name, signal);
       volumes.push({ name, sourceId, sizeBytes: (await volumeFiles.measure(dockerName, signal)).sizeBytes });
     }
     const { hostId, unfit } = await this.#chooseHost(set, progress, signal);
-    const subject = { group: set.group, volumes: [...set.names] };
+    const subject = { stack: set.stack, volumes: [...set.names] };
     const request = {
-      group: set.group,
+      stack: set.stack,
       volumes,
       needsNewTickets: progress.needsNewTickets,
       ...(view.isWorker(hostId) && { worker: hostId }),
@@ -149,12 +149,12 @@ export class StandbySender {
   async #chooseHost(set: StandbySet, progress: Progress, signal: AbortSignal) {
     const { records, view, clock, stateOf } = this.#context;
     const isUsable = (id: HostId) =>
-      id !== set.hostId && view.isHost(id) && mayHold(records, id, set.group, set.names[0], false);
+      id !== set.hostId && view.isHost(id) && mayHold(records, id, set.stack, set.names[0], false);
     const existing = standbyOf(records, set, set.names[0], isUsable)?.hostId;
     const ranked = this.#rank(set, existing, progress).filter(isUsable);
     const reasons = new Map<HostId, Message>();
     for (const hostId of ranked) {
-      const reason = await checkTarget(this.#context, set.group, set.names, hostId, signal).then(
+      const reason = await checkTarget(this.#context, set.stack, set.names, hostId, signal).then(
         () => undefined,
         (error: unknown) => (error instanceof ShoalError ? error.codedMessage : Promise.reject(error)),
       );
@@ -175,14 +175,14 @@ export class StandbySender {
   }
 
   /** Prefers hosts on which updates work, then members, then another zone, then hosts without a sibling's volume, then the standby's host. */
-  #rank({ group, names, hostId: own }: StandbySet, existing: HostId | undefined, progress: Progress): HostId[] {
+  #rank({ stack, names, hostId: own }: StandbySet, existing: HostId | undefined, progress: Progress): HostId[] {
     const { records, view, clock } = this.#context;
     const zoneOf = (hostId: HostId) => view.host(hostId)?.labels.zone ?? view.recordOf(hostId)?.zone;
     const bases = new Set(names.map(baseName));
     const siblings = records
-      .list(volumeRecords.prefix(group))
+      .list(volumeRecords.prefix(stack))
       .flatMap(({ value: { name } }) =>
-        bases.has(baseName(name)) ? (currentCopy(records, group, name)?.hostId ?? []) : [],
+        bases.has(baseName(name)) ? (currentCopy(records, stack, name)?.hostId ?? []) : [],
       );
     const penalty = (hostId: HostId) =>
       16 * Number((progress.avoidedUntilMs.get(hostId) ?? 0) > clock.monotonicMs()) +
@@ -190,6 +190,6 @@ export class StandbySender {
       4 * Number(zoneOf(hostId) === zoneOf(own)) +
       2 * Number(siblings.includes(hostId)) +
       Number(hostId !== existing);
-    return rankHosts(this.#context, group, names[0]).sort((a, b) => penalty(a) - penalty(b));
+    return rankHosts(this.#context, stack, names[0]).sort((a, b) => penalty(a) - penalty(b));
   }
 }

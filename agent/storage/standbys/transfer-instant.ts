@@ -34,7 +34,7 @@ export async function transferInstant(
   signal: AbortSignal,
 ): Promise<Type.Static<typeof Sent>> {
   const { volumeFiles, pointInTime, copies, clock, setOf } = context;
-  const isFenced = sources.every(({ group, volume }) => setOf(group, volume)?.isAutomatic === true);
+  const isFenced = sources.every(({ stack, volume }) => setOf(stack, volume)?.isAutomatic === true);
   await using stack = new AsyncDisposableStack();
   const transfers: StagedTransfer[] = [];
   for (const [at, { dockerName }] of sources.entries())
@@ -51,7 +51,7 @@ export async function transferInstant(
     if (sources.some((copy) => copies.isHeld(copy))) throw new ShoalError('conflict', msg('standbys.changed'));
   };
   checkUnheld();
-  const refs = sources.map(({ group, volume }) => ({ group, name: volume }));
+  const refs = sources.map(({ stack, volume }) => ({ stack, name: volume }));
   const { atMs, pausedMs } = await pointInTime.capture(refs, transfers, signal).catch((error: unknown) => {
     // It is this host's disk that is full, so the standby's host must not be replaced.
     const isFull = error instanceof ShoalError && error.code === 'disk-full';

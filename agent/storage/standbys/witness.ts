@@ -16,7 +16,7 @@ const maxItems = limits.containersPerHost * limits.volumes;
 
 /** Asks a member to confirm that the sender's copies are current. It reads no disk, so a busy one cannot make a lease expire. */
 export const leaseCall = defineCall('standbys.lease', {
-  request: Type.Array(Type.Object({ group: Name, volume: VolumeName, id: CopyId }), { maxItems }),
+  request: Type.Array(Type.Object({ stack: Name, volume: VolumeName, id: CopyId }), { maxItems }),
   response: Type.Object({ isGranted: Type.Boolean(), replaced: Type.Array(CopyId, { maxItems }) }),
   timeoutMs: timing.callMs,
 });
@@ -55,8 +55,8 @@ export class Witness {
       leaseCall,
       (claims, { from }) => {
         this.#heardMs.set(from, clock.monotonicMs());
-        const replaced = claims.filter(({ group, volume, id }) => {
-          const copy = records.get(copyRecords.key(group, volume, id));
+        const replaced = claims.filter(({ stack, volume, id }) => {
+          const copy = records.get(copyRecords.key(stack, volume, id));
           // The activation of a copy may not have arrived yet.
           return copy !== undefined && (copy.generation > 0 ? !isCurrent(records, copy) : copy.expiresAt !== undefined);
         });
@@ -68,7 +68,7 @@ export class Witness {
       {
         allowWorker: (claims, from) =>
           claims.every(
-            ({ group, volume, id }) => (records.get(copyRecords.key(group, volume, id))?.hostId ?? from) === from,
+            ({ stack, volume, id }) => (records.get(copyRecords.key(stack, volume, id))?.hostId ?? from) === from,
           ),
       },
     );

@@ -6,8 +6,8 @@ import type { OperationsPlatform } from '../../foundation/operations/api.ts';
 /** What routes use of the volumes module. */
 export interface VolumesApi {
   readonly volumes: {
-    /** Lists the volumes of one group, or of all groups. */
-    list(group?: string): readonly Volume[];
+    /** Lists the volumes of one stack, or of all stacks. */
+    list(stack?: string): readonly Volume[];
     /**
      * Returns the host that should get a volume's data. The volume need not exist.
      *
@@ -16,14 +16,14 @@ export interface VolumesApi {
      * @throws ShoalError not-found, host-unreachable, or unplaceable if its apps cannot run there
      */
     chooseHost(
-      group: string,
+      stack: string,
       name: string,
       wanted: string | undefined,
       signal: AbortSignal,
       options?: { readonly canBeSlow?: boolean },
     ): Promise<HostId>;
     /** Encrypts the driver options of a new volume. @throws ShoalError too-large */
-    encryptPlugin(group: string, name: string, plugin: PluginRequest): StoredPlugin;
+    encryptPlugin(stack: string, name: string, plugin: PluginRequest): StoredPlugin;
     /** Lists the allowed volume plugins. */
     plugins(): readonly VolumePlugin[];
     /** Returns a plugin once all live hosts have checked it, or after a few seconds. */

@@ -17,7 +17,7 @@ const REQUEST_BID_WAIT_MS = 5_000;
 /** Returns why the replicas that mount these volumes could not run on a host. Each app is checked with a dry run of its auction. */
 async function whyUnfit(
   context: VolumesContext,
-  group: string,
+  stack: string,
   names: readonly string[],
   hostId: HostId,
   signal: AbortSignal,
@@ -26,16 +26,16 @@ async function whyUnfit(
   const { view, records, auctioneer, stateOf, waitUntil } = context;
   const host = view.nameOf(hostId);
   if (stateOf(hostId) !== 'up') return msg('volumes.host-unavailable', { host });
-  if (!checksOwnHost && names.some((name) => currentCopy(records, group, name)?.hostId === hostId)) return undefined;
-  const forbidden = names.find((name) => !mayHold(records, hostId, group, name, true));
-  if (forbidden !== undefined) return msg('worker-data.not-allowed', { host, volume: `${group}/${forbidden}` });
+  if (!checksOwnHost && names.some((name) => currentCopy(records, stack, name)?.hostId === hostId)) return undefined;
+  const forbidden = names.find((name) => !mayHold(records, hostId, stack, name, true));
+  if (forbidden !== undefined) return msg('worker-data.not-allowed', { host, volume: `${stack}/${forbidden}` });
   if (!view.conditions().takesContainers(hostId)) return msg('volumes.host-cordoned', { host });
   if (view.recordOf(hostId)?.network?.isCutOff) return msg('volumes.host-cut-off', { host });
-  for (const use of usesOfAll(records, group, names).filter(({ app }) => app.mode !== 'global')) {
+  for (const use of usesOfAll(records, stack, names).filter(({ app }) => app.mode !== 'global')) {
     const { app, cluster, version, numbers: replicas } = use;
     const deployment = { cluster, version: version.number, replicas: replicas.length, operationId: '' };
     const selector = readCluster(records, cluster)?.selector ?? [];
-    const own = view.containersOf(group, app.name).filter((container) => isContainerOf(use, container));
+    const own = view.containersOf(stack, app.name).filter((container) => isContainerOf(use, container));
     const request = { app, deployment, version, selector, replicas, volumeHost: hostId, allOrNothing: true };
     const leaving = own.map((c) => ({ hostId: c.hostId, containerId: c.id }));
     let reason: Message | undefined;
@@ -46,7 +46,7 @@ async function whyUnfit(
       return reason === undefined || (refusal?.rule !== 'no-answer' && refusal?.rule !== 'engine-unreachable');
     };
     if (!(await waitUntil(hasResponded, waitMs, signal)) && canBeSlow) return undefined;
-    if (reason !== undefined) return msg('volumes.unfit', { app: `${group}/${app.name}`, host, reason });
+    if (reason !== undefined) return msg('volumes.unfit', { app: `${stack}/${app.name}`, host, reason });
   }
   return undefined;
 }
@@ -54,16 +54,16 @@ async function whyUnfit(
 /** Returns why a volume's replicas could not start on a host now, even if that host has the volume. */
 export async function whyCannotStart(
   context: VolumesContext,
-  group: string,
+  stack: string,
   name: string,
   hostId: HostId,
   signal: AbortSignal,
 ): Promise<Message | undefined> {
   const { records, view, stateOf } = context;
   const target = { hostId, hostName: view.nameOf(hostId) };
-  const stranded = currentCopy(records, group, name)?.awaited && whyStranded(records, { group, name }, target, stateOf);
+  const stranded = currentCopy(records, stack, name)?.awaited && whyStranded(records, { stack, name }, target, stateOf);
   return (
-    stranded ?? whyUnfit(context, group, linkedVolumes(records, group, name), hostId, signal, { checksOwnHost: true })
+    stranded ?? whyUnfit(context, stack, linkedVolumes(records, stack, name), hostId, signal, { checksOwnHost: true })
   );
 }
 
@@ -83,19 +83,19 @@ const freeBytes = ({ record }: HostView): number =>
  */
 export function rankHosts(
   { view, records, stateOf }: VolumesContext,
-  group: string,
+  stack: string,
   name: string,
   isNamed = false,
 ): HostId[] {
-  const holders = linkedVolumes(records, group, name).flatMap(
-    (linked) => currentCopy(records, group, linked)?.hostId ?? [],
+  const holders = linkedVolumes(records, stack, name).flatMap(
+    (linked) => currentCopy(records, stack, linked)?.hostId ?? [],
   );
-  const replicas = usesOfAll(records, group, [name]).flatMap(({ app }) => view.containersOf(group, app.name));
+  const replicas = usesOfAll(records, stack, [name]).flatMap(({ app }) => view.containersOf(stack, app.name));
   const countOn = ({ hostId }: HostView) => replicas.filter((replica) => replica.hostId === hostId).length;
   const others = view
     .hosts()
-    .filter(({ hostId }) => mayUseHost(records, ownerOf(records, 'group', group), hostId))
-    .filter(({ hostId }) => isNamed || mayHold(records, hostId, group, name, false))
+    .filter(({ hostId }) => mayUseHost(records, ownerOf(records, 'stack', stack), hostId))
+    .filter(({ hostId }) => isNamed || mayHold(records, hostId, stack, name, false))
     .toSorted(
       (a, b) => Number(a.cordoned) - Number(b.cordoned) || countOn(a) - countOn(b) || freeBytes(b) - freeBytes(a),
     );
@@ -106,34 +106,34 @@ export function rankHosts(
 /** Returns the first of the candidates that can take a volume, or undefined. */
 export async function firstFit(
   context: VolumesContext,
-  group: string,
+  stack: string,
   name: string,
   candidates: readonly HostId[],
   signal: AbortSignal,
 ): Promise<HostId | undefined> {
-  const names = linkedVolumes(context.records, group, name);
+  const names = linkedVolumes(context.records, stack, name);
   for (const hostId of candidates)
-    if ((await whyUnfit(context, group, names, hostId, signal)) === undefined) return hostId;
+    if ((await whyUnfit(context, stack, names, hostId, signal)) === undefined) return hostId;
   return undefined;
 }
 
 /** Implements `VolumesApi.chooseHost`. */
 export async function chooseHost(
   context: VolumesContext,
-  group: string,
+  stack: string,
   name: string,
   wanted: string | undefined,
   signal: AbortSignal,
   { canBeSlow = false } = {},
 ): Promise<HostId> {
-  const candidates = rankHosts(context, group, name, wanted !== undefined).filter((hostId) =>
+  const candidates = rankHosts(context, stack, name, wanted !== undefined).filter((hostId) =>
     [undefined, hostId, context.view.nameOf(hostId)].includes(wanted),
   );
   const [best] = candidates;
   if (best === undefined) throw new ShoalError('not-found', msg('volumes.no-host', { host: wanted ?? '' }));
-  const fit = await firstFit(context, group, name, candidates, signal);
+  const fit = await firstFit(context, stack, name, candidates, signal);
   const bidWait = canBeSlow ? { canBeSlow } : { waitMs: REQUEST_BID_WAIT_MS };
   if (fit === undefined)
-    await checkTarget(context, group, linkedVolumes(context.records, group, name), best, signal, bidWait);
+    await checkTarget(context, stack, linkedVolumes(context.records, stack, name), best, signal, bidWait);
   return fit ?? best;
 }

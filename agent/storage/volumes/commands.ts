@@ -2,25 +2,25 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource, type Resource } from '../../foundation/catalog/core/permission.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import { allowPlugin, disallowPlugin } from './core/plugins.ts';
 import { cancelOperation, createVolume, deleteVolume, moveVolume, resetVolume, updateVolume } from './core/volumes.ts';
 import { pluginSettingsRecord, stewardKeyOf, volumeRecords } from './records.ts';
 
 interface OnVolume {
-  readonly group: string;
+  readonly stack: string;
   readonly volume: string;
 }
 
 const onVolume = {
-  resource: ({ group }: Pick<OnVolume, 'group'>): Resource => ({ type: 'group', group }),
-  stewardKey: ({ group }: Pick<OnVolume, 'group'>) => stewardKeyOf(group),
-  references: ({ group, volume }: OnVolume) => [groupRecords.key(group), volumeRecords.key(group, volume)],
+  resource: ({ stack }: Pick<OnVolume, 'stack'>): Resource => ({ type: 'stack', stack }),
+  stewardKey: ({ stack }: Pick<OnVolume, 'stack'>) => stewardKeyOf(stack),
+  references: ({ stack, volume }: OnVolume) => [stackRecords.key(stack), volumeRecords.key(stack, volume)],
 };
 
 const eventOf =
   (kind: string, code: `volumes.event-${'created' | 'updated' | 'deleted' | 'reset'}`) =>
-  ({ group, volume }: OnVolume) => ({ kind, message: msg(code, { volume: `${group}/${volume}` }), group });
+  ({ stack, volume }: OnVolume) => ({ kind, message: msg(code, { volume: `${stack}/${volume}` }), stack });
 
 const onPlugins = {
   resource: meshResource,
@@ -76,10 +76,10 @@ export const volumeCommands = [
     ...onVolume,
     action: 'volume.move',
     decide: moveVolume,
-    event: ({ group, volume, toHostId }, hostName) => ({
+    event: ({ stack, volume, toHostId }, hostName) => ({
       kind: 'volume.move',
-      message: msg('volumes.event-move', { volume: `${group}/${volume}`, host: hostName(toHostId) }),
-      group,
+      message: msg('volumes.event-move', { volume: `${stack}/${volume}`, host: hostName(toHostId) }),
+      stack,
     }),
   }),
   defineCommand('volume-operation.cancel', {
@@ -87,10 +87,10 @@ export const volumeCommands = [
     action: 'volume-operation.cancel',
     references: ({ operationId }) => [operationRecords.key(operationId)],
     decide: cancelOperation,
-    event: ({ group, operationId: id }) => ({
+    event: ({ stack, operationId: id }) => ({
       kind: 'operation.cancel',
       message: msg('volumes.event-cancel', { id }),
-      group,
+      stack,
     }),
   }),
 ];

@@ -34,15 +34,15 @@ export function createCopyCatalog(context: VolumesContext): CopyCatalog {
   const request = Type.Object({ volume: VolumeRecord, copy: VolumeCopy, isJob: Type.Boolean() });
   const assign = serveWithRecords(context, 'volumes.claim', { request, response: Type.Null() }, async (assignment) => {
     if (!context.isReady()) throw new ShoalError('not-ready', msg('catalog.not-synced'));
-    await context.steward.change(stewardKeyOf(assignment.volume.group), () =>
+    await context.steward.change(stewardKeyOf(assignment.volume.stack), () =>
       decideAssignment(records, assignment, stateOf),
     );
     return null;
   });
   return {
     async offer(assignment, _containerId, signal) {
-      const { group, name } = assignment.volume;
-      await assign(view.stewardOf(stewardKeyOf(group)) ?? hostId, { group, volumes: [name] }, assignment, signal);
+      const { stack, name } = assignment.volume;
+      await assign(view.stewardOf(stewardKeyOf(stack)) ?? hostId, { stack, volumes: [name] }, assignment, signal);
     },
     async observe(copy, change) {
       const latest = records.get(copyKey(copy));
@@ -50,8 +50,8 @@ export function createCopyCatalog(context: VolumesContext): CopyCatalog {
       const observed = { ...latest, ...change };
       await write([{ ...copyWrite(observed), isFollowUp: true }]);
       if (observed.hostId === latest.hostId) return;
-      const message = msg('volumes.event-found', { volume: `${copy.group}/${copy.volume}`, host: observed.hostName });
-      context.events.record({ kind: 'volume.found', message, group: copy.group, host: observed.hostId });
+      const message = msg('volumes.event-found', { volume: `${copy.stack}/${copy.volume}`, host: observed.hostName });
+      context.events.record({ kind: 'volume.found', message, stack: copy.stack, host: observed.hostId });
     },
     async fateOf(copy, isDiskShort) {
       if (mayBeRestored(records, copy)) return 'undecided';
@@ -59,12 +59,12 @@ export function createCopyCatalog(context: VolumesContext): CopyCatalog {
       return isExpiredCopy(records, copy, facts) ? 'expired' : 'kept';
     },
     async forget(copy) {
-      const { group, volume } = copy;
+      const { stack, volume } = copy;
       const isLast =
         copy.generation > 0 &&
-        copiesOf(records, group, volume).every(({ id, generation }) => id === copy.id || generation === 0);
-      const isUnwanted = isLast && readVolume(records, group, volume)?.isAutomatic === true;
-      const keys = [copyKey(copy), ...(isUnwanted ? [volumeRecords.key(group, volume)] : [])];
+        copiesOf(records, stack, volume).every(({ id, generation }) => id === copy.id || generation === 0);
+      const isUnwanted = isLast && readVolume(records, stack, volume)?.isAutomatic === true;
+      const keys = [copyKey(copy), ...(isUnwanted ? [volumeRecords.key(stack, volume)] : [])];
       await write(keys.map((key) => ({ key, value: undefined, isFollowUp: true })));
     },
   };

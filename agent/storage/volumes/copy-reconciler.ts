@@ -53,8 +53,8 @@ export class CopyReconciler {
     const byHost = new RecordIndex(catalog, copyRecords.prefix(), (copy) => [copy.hostId]);
     const mayBeHere = (owner: string) => owner === hostId || !view.isHost(owner);
     const ofVolume = watchRecords(catalog, [copyRecords, volumeRecords, deletionRecords], (key) => {
-      const [, group = '', name = ''] = key.split('/');
-      return copiesOf(records, group, name).flatMap((copy) => (mayBeHere(copy.hostId) ? copyKey(copy) : []));
+      const [, stack = '', name = ''] = key.split('/');
+      return copiesOf(records, stack, name).flatMap((copy) => (mayBeHere(copy.hostId) ? copyKey(copy) : []));
     });
     const ofContainers = watch(hostChanges.record, (record) => {
       if (record.hostId !== hostId) return [];
@@ -99,12 +99,12 @@ export class CopyReconciler {
     this.#reserved.set(id, { containerId, atMs: this.#context.clock.monotonicMs() });
   }
 
-  /** Keeps or deletes the disposable copies of a group now, because one of its containers was removed. */
-  async afterRemove(group: string, containerId: ContainerId): Promise<void> {
+  /** Keeps or deletes the disposable copies of a stack now, because one of its containers was removed. */
+  async afterRemove(stack: string, containerId: ContainerId): Promise<void> {
     const { records, hostId } = this.#context;
     for (const [id, reserved] of this.#reserved) if (reserved.containerId === containerId) this.#reserved.delete(id);
     const disposable = records
-      .list(copyRecords.prefix(group))
+      .list(copyRecords.prefix(stack))
       .flatMap(({ value }) => (value.hostId === hostId && value.isDisposable ? value : []));
     // The controller retries, and reports a lasting failure.
     for (const copy of disposable) await this.#reconcile(copy, this.#context.stopped).catch(() => undefined);
@@ -125,7 +125,7 @@ export class CopyReconciler {
 
   #reconcile(listed: VolumeCopy, signal: AbortSignal): Promise<Result> {
     const { records, diskShortage } = this.#context;
-    return this.#copies.exclusively(listed.group, [listed.volume], async () => {
+    return this.#copies.exclusively(listed.stack, [listed.volume], async () => {
       const copy = records.get(copyKey(listed));
       if (copy === undefined || this.#isKept(copy)) return;
       const isDiskShort = diskShortage.bytesOf('volumes') > 0;
@@ -134,7 +134,7 @@ export class CopyReconciler {
       if (fate === 'expired') {
         await this.#removeContainers(copy, true, signal);
         await this.#delete(copy, signal);
-        const volume = `${copy.group}/${copy.volume}`;
+        const volume = `${copy.stack}/${copy.volume}`;
         this.#context.log.info({ volume, dockerName: copy.dockerName }, 'deleted an expired copy of a volume');
         if (isUnfinished(copy) && copy.expiresAt === undefined)
           this.#context.recordCleanup([msg('runtime.removed-unfinished-copy', { volume })]);
@@ -161,7 +161,7 @@ export class CopyReconciler {
   /** Keeps a disposable copy for good once it holds data or its app has started on it. Deletes it if it is empty and unused. */
   async #settle(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
     const { records, volumeFiles, clock } = this.#context;
-    const volume = readVolume(records, copy.group, copy.volume);
+    const volume = readVolume(records, copy.stack, copy.volume);
     if (!(await this.#copies.exists(copy, signal))) return this.#delete(copy, signal);
     // Users first: a container that is removed after the measurement could still write.
     const users = await this.#copies.users([copy], signal);

@@ -13,7 +13,7 @@ export const createTask =
       id,
       kind,
       createdAt,
-      group,
+      stack,
       volumes: [volume = ''],
       adopt: name,
     },
@@ -28,12 +28,12 @@ export const createTask =
     const known = records
       .list(copyRecords.prefix())
       .flatMap(({ value }) => (value.hostId === hostId && value.dockerName === name ? value : []));
-    // An old copy of the same group can be adopted, to get its data back. It then no longer expires.
-    const owner = known.find((copy) => copy.group !== group || copy.generation === 0 || isCurrent(records, copy));
+    // An old copy of the same stack can be adopted, to get its data back. It then no longer expires.
+    const owner = known.find((copy) => copy.stack !== stack || copy.generation === 0 || isCurrent(records, copy));
     if (owner !== undefined)
-      throw new ShoalError('conflict', msg('volumes.adopt-taken', { name, volume: `${owner.group}/${owner.volume}` }));
+      throw new ShoalError('conflict', msg('volumes.adopt-taken', { name, volume: `${owner.stack}/${owner.volume}` }));
     await write([
       ...known.map((copy) => ({ key: copyKey(copy), value: undefined })),
-      activation(records, { ...copies.describe(group, volume, name), operationId: id, isAdopted: true }),
+      activation(records, { ...copies.describe(stack, volume, name), operationId: id, isAdopted: true }),
     ]);
   };

@@ -59,15 +59,15 @@ async function startNextMove(
   const primaries = context.view.recordOf(hostId)?.containers.filter(isPrimary);
   const { next } = planDrain(records, drain, movesOfDrain(drain.id), primaries);
   if (next === undefined || elapsedMs(clock, next.attempts.at(-1)?.finishedAt ?? '') < RETRY_MS) return;
-  const { group, volume } = next.copy;
+  const { stack, volume } = next.copy;
   const failuresOn = (target: string) => next.attempts.filter(({ toHostId }) => toHostId === target).length;
-  const others = rankHosts(context, group, volume).filter((other) => other !== hostId);
+  const others = rankHosts(context, stack, volume).filter((other) => other !== hostId);
   const candidates = others.toSorted((a, b) => failuresOn(a) - failuresOn(b));
   // If no host fits, the move to the best one fails before it copies anything, and its problem says why.
-  const toHostId = (await firstFit(context, group, volume, candidates, signal)) ?? others[0];
+  const toHostId = (await firstFit(context, stack, volume, candidates, signal)) ?? others[0];
   if (toHostId === undefined) return;
   await runner.submit(
-    { kind: 'volume.move', group, volume, toHostId, drainId: drain.id },
+    { kind: 'volume.move', stack, volume, toHostId, drainId: drain.id },
     { actor: { id: drain.actor, role: 'admin' }, signal },
   );
 }

@@ -10,7 +10,7 @@ import type { StandbyStatus, VolumeCopy } from '../../../protocol/schemas/storag
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import type { VolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
 import { versionRecords } from '../../workloads/apps/records.ts';
-import { submitWithGroup } from '../../workloads/apps/submit-with-group.ts';
+import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
 import type { ContainerVolumes } from '../../workloads/runtime/container-volumes.ts';
 import type { VolumesApi } from './api.ts';
 import { chooseHost, rankHosts, whyCannotStart } from './choose-host.ts';
@@ -57,7 +57,7 @@ export const volumesModule = {
   routes: [volumeRoutes, pluginRoutes],
 };
 
-type LastSnapshotLookup = (group: string, name: string) => string | undefined;
+type LastSnapshotLookup = (stack: string, name: string) => string | undefined;
 
 /** Creates the services that track where volumes are, give them to this host's containers, and move them. */
 export function createVolumesModule(deps: VolumesModuleDeps) {
@@ -89,23 +89,23 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   deps.presentOperations((record) => (isVolumeOperation(record) ? present(context, record) : undefined));
 
   let lastSnapshotOf: LastSnapshotLookup = () => undefined;
-  let standbyOf: (group: string, name: string) => StandbyStatus | undefined = () => undefined;
+  let standbyOf: (stack: string, name: string) => StandbyStatus | undefined = () => undefined;
   const containerVolumes: ContainerVolumes = {
     mounts: (...args) => mounter.mounts(...args),
     guardStart: (...args) => guard.start(...args),
-    afterRemove: ({ group, containerId }) => reconciler.afterRemove(group, containerId),
+    afterRemove: ({ stack, containerId }) => reconciler.afterRemove(stack, containerId),
     // The spec of an adopted container has no host paths.
-    hasLocalData: ({ group, app: name, version, spec }) =>
-      hasLocalData(records, { group, name }, records.get(versionRecords.key(group, name, version))?.spec ?? spec),
+    hasLocalData: ({ stack, app: name, version, spec }) =>
+      hasLocalData(records, { stack, name }, records.get(versionRecords.key(stack, name, version))?.spec ?? spec),
     pluginReport: () => plugins.report(),
   };
-  const pluginProblemOf: PluginProblems = (driver, group, apps) => plugins.problemOf(driver, group, apps);
+  const pluginProblemOf: PluginProblems = (driver, stack, apps) => plugins.problemOf(driver, stack, apps);
   const api: VolumesApi = {
     volumes: {
-      list: (group) =>
-        listVolumes(records, stateOf, pluginProblemOf, group).map((volume) => {
-          const lastSnapshotAt = lastSnapshotOf(volume.group, volume.name);
-          const standby = standbyOf(volume.group, volume.name);
+      list: (stack) =>
+        listVolumes(records, stateOf, pluginProblemOf, stack).map((volume) => {
+          const lastSnapshotAt = lastSnapshotOf(volume.stack, volume.name);
+          const standby = standbyOf(volume.stack, volume.name);
           return { ...volume, ...(standby && { standby }), ...(lastSnapshotAt && { lastSnapshotAt }) };
         }),
       chooseHost: (...args) => chooseHost(context, ...args),
@@ -145,15 +145,15 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
 
 export type VolumesServices = ReturnType<typeof createVolumesModule>['services'];
 
-/** Wakes the controllers of a group's apps when its volumes change. */
-function wakeApps({ catalog, records, wakeGroup }: VolumesContext): void {
+/** Wakes the controllers of a stack's apps when its volumes change. */
+function wakeApps({ catalog, records, wakeStack }: VolumesContext): void {
   catalog.onChange((keys) => {
-    const groups = keys.flatMap((key) => {
+    const stacks = keys.flatMap((key) => {
       const operation = operationRecords.owns(key) ? records.get(key) : undefined;
-      if (operation !== undefined && isVolumeOperation(operation)) return operation.group;
+      if (operation !== undefined && isVolumeOperation(operation)) return operation.stack;
       return volumeRecords.owns(key) || copyRecords.owns(key) ? key.split('/').slice(1, 2) : [];
     });
-    for (const group of new Set(groups)) wakeGroup(group);
+    for (const stack of new Set(stacks)) wakeStack(stack);
   });
 }
 
@@ -161,21 +161,21 @@ function addChecks(context: VolumesContext): void {
   const { runner, records, stateOf } = context;
   runner.handle('volume.create', async (command, sender) => {
     if (command.nfs !== undefined && sender.actor.role !== 'admin')
-      await resolveNfsServer(context, command.group, command.nfs);
-    return submitWithGroup(context, command, sender);
+      await resolveNfsServer(context, command.stack, command.nfs);
+    return submitWithStack(context, command, sender);
   });
   for (const kind of writerCommands) runner.check(kind, (command) => checkSharing(records, command));
-  runner.check('volume.move', ({ group, volume }) => {
-    const copy = currentCopy(records, group, volume);
+  runner.check('volume.move', ({ stack, volume }) => {
+    const copy = currentCopy(records, stack, volume);
     const problem = copy && problemOfCopy(copy, stateOf, records);
     if (problem !== undefined) throw new ShoalError('conflict', problem.reason);
   });
-  runner.check('group.delete', ({ group }) => {
-    const names = records.list(volumeRecords.prefix(group)).map(({ value }) => value.name);
+  runner.check('stack.discard', ({ stack }) => {
+    const names = records.list(volumeRecords.prefix(stack)).map(({ value }) => value.name);
     if (names.length > 0)
       throw new ShoalError(
         'conflict',
-        msg('volumes.group-not-empty', { group, count: names.length, volumes: names.slice(0, 5) }),
+        msg('volumes.stack-not-empty', { stack, count: names.length, volumes: names.slice(0, 5) }),
       );
   });
 }
@@ -188,7 +188,7 @@ function placementOf(context: VolumesContext): VolumePlacement {
     whyHeldBack: (...args) => whyHeldBack(records, ...args),
     ofDrain: (drain) => planDrain(records, drain, movesOfDrain(drain.id)),
     movesOf(drain) {
-      const latest = new Map(movesOfDrain(drain.id).map((move) => [`${move.group}/${move.volumes[0]}`, move]));
+      const latest = new Map(movesOfDrain(drain.id).map((move) => [`${move.stack}/${move.volumes[0]}`, move]));
       return [...latest.values()].map((move) => present(context, move));
     },
   };

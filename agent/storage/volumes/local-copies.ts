@@ -39,18 +39,18 @@ export class LocalCopies {
   }
 
   /** Runs `work` while nothing else on this host creates, deletes or starts a container on these volumes. */
-  exclusively<T>(group: string, names: readonly string[], work: () => Promise<T>): Promise<T> {
+  exclusively<T>(stack: string, names: readonly string[], work: () => Promise<T>): Promise<T> {
     const [first, ...rest] = [...new Set(names)].sort();
     return first === undefined
       ? work()
-      : this.#queue.run(`${group}/${first}`, () => this.exclusively(group, rest, work));
+      : this.#queue.run(`${stack}/${first}`, () => this.exclusively(stack, rest, work));
   }
 
   /** Returns the record of a new copy on this host, which is not current. */
-  describe(group: string, volume: string, dockerName: string): VolumeCopy {
+  describe(stack: string, volume: string, dockerName: string): VolumeCopy {
     const { clock, hostId, name: hostName } = this.#context;
     return {
-      group,
+      stack,
       volume,
       id: ulid(clock.nowMs(), () => clock.random()),
       hostId,
@@ -60,10 +60,10 @@ export class LocalCopies {
     };
   }
 
-  /** Creates an empty Docker volume named `GROUP.NAME`, with a suffix if that is taken. It writes no record. */
-  async create(group: string, volume: string, signal: AbortSignal): Promise<VolumeCopy> {
+  /** Creates an empty Docker volume named `STACK.NAME`, with a suffix if that is taken. It writes no record. */
+  async create(stack: string, volume: string, signal: AbortSignal): Promise<VolumeCopy> {
     const { engine } = this.#context;
-    const copy = this.describe(group, volume, `${group}.${volume.replace('@', '.')}`.slice(0, 240));
+    const copy = this.describe(stack, volume, `${stack}.${volume.replace('@', '.')}`.slice(0, 240));
     const labels = { [COPY_LABEL]: copy.id };
     const created = await engine.createVolume({ name: copy.dockerName, labels }, signal);
     if (created.labels[COPY_LABEL] === copy.id) return copy;
@@ -75,8 +75,8 @@ export class LocalCopies {
   }
 
   /** Creates and records a copy for an operation to fill. */
-  async stage(group: string, volume: string, operationId: OperationId, signal: AbortSignal): Promise<VolumeCopy> {
-    const copy = { ...(await this.create(group, volume, signal)), operationId };
+  async stage(stack: string, volume: string, operationId: OperationId, signal: AbortSignal): Promise<VolumeCopy> {
+    const copy = { ...(await this.create(stack, volume, signal)), operationId };
     await this.#context.write([copyWrite(copy)]);
     return copy;
   }
@@ -96,23 +96,23 @@ export class LocalCopies {
   }
 
   /** Returns the current copy of a volume. @throws ShoalError conflict unless it is on this host and intact */
-  async current(group: string, name: string, signal: AbortSignal): Promise<VolumeCopy> {
+  async current(stack: string, name: string, signal: AbortSignal): Promise<VolumeCopy> {
     const { records, hostId, stateOf } = this.#context;
-    const copy = currentCopy(records, group, name);
+    const copy = currentCopy(records, stack, name);
     if (copy?.hostId === hostId) {
       if (await this.exists(copy, signal)) return copy;
       await this.observe(copy, { isMissing: true });
     }
-    const latest = currentCopy(records, group, name);
+    const latest = currentCopy(records, stack, name);
     const problem = latest && problemOfCopy(latest, stateOf, records);
-    throw new ShoalError('conflict', problem?.reason ?? msg('volumes.not-here', { volume: `${group}/${name}` }));
+    throw new ShoalError('conflict', problem?.reason ?? msg('volumes.not-here', { volume: `${stack}/${name}` }));
   }
 
   /** @throws ShoalError conflict if a move, restore or reset has replaced one of these copies */
   requireCurrent(copies: readonly VolumeCopy[]): void {
     const replaced = copies.find((copy) => !isCurrent(this.#context.records, copy));
     if (replaced !== undefined)
-      throw new ShoalError('conflict', msg('volumes.not-here', { volume: `${replaced.group}/${replaced.volume}` }));
+      throw new ShoalError('conflict', msg('volumes.not-here', { volume: `${replaced.stack}/${replaced.volume}` }));
   }
 
   async users(copies: readonly Pick<VolumeCopy, 'dockerName'>[], signal: AbortSignal): Promise<User[]> {
@@ -144,7 +144,7 @@ export class LocalCopies {
   ): Promise<T> {
     const { waitUntil, setSuspended, stopped } = this.#context;
     const suspended = new Set<ContainerId>();
-    const holds = copies.map(({ group, volume, id }) => ({ group, volume, id }));
+    const holds = copies.map(({ stack, volume, id }) => ({ stack, volume, id }));
     const running = async () => {
       const all = await retryTimeouts(this.#context, signal, () => this.users(copies, signal));
       const users = all.filter(({ isRunning }) => isRunning);
@@ -167,7 +167,7 @@ export class LocalCopies {
     try {
       if (!(await waitUntil(haveJobsEnded, JOBS_MS, signal)))
         throw new ShoalError('timeout', msg('volumes.still-running'));
-      for (const hold of holds) await this.exclusively(hold.group, [hold.volume], async () => this.#held.add(hold));
+      for (const hold of holds) await this.exclusively(hold.stack, [hold.volume], async () => this.#held.add(hold));
       if (!(await waitUntil(stopAll, STOP_MS, signal))) throw new ShoalError('timeout', msg('volumes.still-running'));
       return await work();
     } finally {
@@ -193,8 +193,8 @@ export class LocalCopies {
     return result;
   }
 
-  #isJob({ group, app: name }: ContainerState): boolean {
-    const app = readApp(this.#context.records, group, name);
+  #isJob({ stack, app: name }: ContainerState): boolean {
+    const app = readApp(this.#context.records, stack, name);
     return app !== undefined && isJob(app);
   }
 }

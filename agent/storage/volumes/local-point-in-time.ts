@@ -112,14 +112,14 @@ export class LocalPointInTime implements PointInTime {
 
   async #describe(source: VolumeCopy, dockerName: string, signal: AbortSignal): Promise<FrozenVolume> {
     const { volumeFiles, records } = this.#context;
-    const { group, volume: name, id: copyId } = source;
-    const dataSince = source.dataSince ?? readVolume(records, group, name)?.createdAt;
-    return { group, name, copyId, dockerName, ...(await volumeFiles.measure(dockerName, signal)), dataSince };
+    const { stack, volume: name, id: copyId } = source;
+    const dataSince = source.dataSince ?? readVolume(records, stack, name)?.createdAt;
+    return { stack, name, copyId, dockerName, ...(await volumeFiles.measure(dockerName, signal)), dataSince };
   }
 
   async #currentCopies(refs: readonly VolumeRef[], signal: AbortSignal): Promise<VolumeCopy[]> {
     const copies: VolumeCopy[] = [];
-    for (const { group, name } of refs) copies.push(await this.#copies.current(group, name, signal));
+    for (const { stack, name } of refs) copies.push(await this.#copies.current(stack, name, signal));
     return copies;
   }
 

@@ -76,7 +76,7 @@ export class MoveSource {
     if (!isSwitchable || move?.state !== 'running') return this.#switching;
     this.#switchable.delete(id);
     const activations = copiesMadeBy(records, move).map((copy) => {
-      const sizeBytes = currentCopy(records, copy.group, copy.volume)?.sizeBytes ?? 0;
+      const sizeBytes = currentCopy(records, copy.stack, copy.volume)?.sizeBytes ?? 0;
       return activation(records, { ...copy, sizeBytes });
     });
     this.#switching = write([...activations, operationWrite({ ...move, phase: 'switched' })]);
@@ -84,11 +84,11 @@ export class MoveSource {
   }
 
   /** A database that is stopped in its first import would start again with half of its data. */
-  #checkFirstStarts({ group, volumes, hostId }: Move): void {
+  #checkFirstStarts({ stack, volumes, hostId }: Move): void {
     const { records, view } = this.#context;
-    for (const use of usesOfAll(records, group, volumes)) {
+    for (const use of usesOfAll(records, stack, volumes)) {
       const { app } = use;
-      const containers = view.containersOf(group, app.name).filter((c) => c.hostId === hostId && isContainerOf(use, c));
+      const containers = view.containersOf(stack, app.name).filter((c) => c.hostId === hostId && isContainerOf(use, c));
       const [starting] = app.deployments.flatMap((deployment) =>
         firstStarts({ deployment, version: readVersion(records, app, deployment.version), containers }),
       );
@@ -100,19 +100,19 @@ export class MoveSource {
     const { view, clock, waitUntil } = this.#context;
     const { signal, report, host } = task;
     const { volumeFiles, localCopies } = host;
-    const { id, group, toHostId } = move;
+    const { id, stack, toHostId } = move;
     const retrying = <T>(step: () => Promise<T>) => retryTimeouts(this.#context, signal, step);
     const isTargetReady = () =>
       view.recordOf(toHostId)?.engine.state === 'ready' &&
       (view.isWorker(toHostId) || retrying(() => this.#target().hasImages(toHostId, move, id, signal)));
     this.#checkFirstStarts(move);
-    await checkTarget(this.#context, group, move.volumes, toHostId, signal, { waitMs: SLOW_HOST_MS });
+    await checkTarget(this.#context, stack, move.volumes, toHostId, signal, { waitMs: SLOW_HOST_MS });
     using cleanup = new DisposableStack();
     const ended = cleanup.adopt(new AbortController(), (abort) => abort.abort());
     const transfers: { copy: VolumeCopy; ticket: string }[] = [];
     let [bytes, totalBytes] = [0, 0];
     for (const volume of move.volumes) {
-      const copy = await retrying(() => localCopies.current(group, volume, signal));
+      const copy = await retrying(() => localCopies.current(stack, volume, signal));
       const { sizeBytes } = await retrying(() => volumeFiles.measure(copy.dockerName, signal));
       await localCopies.observe(copy, { sizeBytes });
       totalBytes += sizeBytes;
@@ -157,11 +157,11 @@ export class MoveSource {
 
   /** Creates a copy on the target. A worker's ticket is valid until the signal aborts. */
   async #requestTicket(move: Move, volume: string, sizeBytes: number, signal: AbortSignal): Promise<string> {
-    const { id, group, hostId, toHostId } = move;
+    const { id, stack, hostId, toHostId } = move;
     if (!this.#context.view.isWorker(toHostId))
       return this.#target().requestTicket(toHostId, move, { id, volume, sizeBytes }, signal);
     const target = this.#hostOf(toHostId);
-    const { dockerName } = await target.localCopies.stage(group, volume, id, signal);
+    const { dockerName } = await target.localCopies.stage(stack, volume, id, signal);
     return target.receive(dockerName, sizeBytes, hostId, signal);
   }
 
@@ -223,15 +223,15 @@ export class MoveSource {
       );
     };
     if (!(await waitUntil(isHealthy, HEALTHY_MS, signal))) throw notHealthy(msg('volumes.timed-out'));
-    const sources = copiesMadeBy(records, move).flatMap(({ group, volume, generation }) =>
-      copiesOf(records, group, volume).filter((copy) => copy.hostId === hostId && copy.generation === generation - 1),
+    const sources = copiesMadeBy(records, move).flatMap(({ stack, volume, generation }) =>
+      copiesOf(records, stack, volume).filter((copy) => copy.hostId === hostId && copy.generation === generation - 1),
     );
     await write(sources.map((copy) => expiry(copy, clock.nowMs() + KEEP_REPLACED_MS)));
   }
 
   /** Lists the uses by apps that keep replicas running. */
-  #servicesOf({ group, volumes }: Move) {
-    return usesOfAll(this.#context.records, group, volumes).filter(
+  #servicesOf({ stack, volumes }: Move) {
+    return usesOfAll(this.#context.records, stack, volumes).filter(
       ({ app, replicas }) => replicas > 0 && !isAsleep(app) && app.state === 'active',
     );
   }

@@ -61,7 +61,7 @@ export class MoveTarget implements Arrivals {
         const move = this.#read(id, from);
         const signal = AbortSignal.any([this.#begin(move).ended.signal, context.stopped]);
         const { dockerName } = await retryTimeouts(context, signal, () =>
-          local.localCopies.stage(move.group, volume, id, signal),
+          local.localCopies.stage(move.stack, volume, id, signal),
         );
         return retryTimeouts(context, signal, () => local.receive(dockerName, sizeBytes, move.hostId, signal));
       },
@@ -131,14 +131,14 @@ export class MoveTarget implements Arrivals {
   }
 
   /** Pulls the images while the data is copied, so that the pull does not add to the downtime. */
-  #begin({ id, group, volumes }: VolumeOperationRecord): Incoming {
+  #begin({ id, stack, volumes }: VolumeOperationRecord): Incoming {
     const { records, fetchImage, stopped } = this.#context;
     const known = this.#incoming.get(id);
     if (known !== undefined) return known;
     const incoming: Incoming = { ended: new AbortController(), images: 'pulling', starts: 0 };
     this.#incoming.set(id, incoming);
     const signal = AbortSignal.any([incoming.ended.signal, stopped]);
-    const images = usesOfAll(records, group, volumes).flatMap(({ version }) => imagesOf(version));
+    const images = usesOfAll(records, stack, volumes).flatMap(({ version }) => imagesOf(version));
     Promise.all(
       images.map(({ image, resolvedImage }) =>
         retryTimeouts(this.#context, signal, () =>

@@ -24,13 +24,13 @@ async function probeNfs({ prober, name: host }: VolumesContext, share: NfsShare,
     );
 }
 
-/** Returns the addresses of a share's server. @throws ShoalError invalid-request if the group's containers could not reach it */
+/** Returns the addresses of a share's server. @throws ShoalError invalid-request if the stack's containers could not reach it */
 export function resolveNfsServer(
   { records, prober }: VolumesContext,
-  group: string,
+  stack: string,
   share: NfsShare,
 ): Promise<readonly string[]> {
-  const allowList = allowListOf(records, 'team', ownerOf(records, 'group', group));
+  const allowList = allowListOf(records, 'team', ownerOf(records, 'stack', stack));
   return prober.resolve({ host: share.server, port: portOf(share), allowList });
 }
 
@@ -40,10 +40,10 @@ export function resolveNfsServer(
  */
 async function pinnedShares(
   { records, prober, name }: VolumesContext,
-  group: string,
+  stack: string,
   share: NfsShare,
 ): Promise<readonly [NfsShare, ...NfsShare[]]> {
-  const team = ownerOf(records, 'group', group);
+  const team = ownerOf(records, 'stack', stack);
   const [host, port, allowList] = [share.server, portOf(share), allowListOf(records, 'team', team)];
   const isFixed = isIP(host) !== 0 || host === 'localhost';
   if (team === undefined || (isFixed && allowsDestination(allowList, host, port))) return [share];
@@ -64,13 +64,13 @@ const suffixOf = (share: NfsShare): string => `.nfs-${hashHex(canonicalJson(driv
 /** Checks that the server of an existing Docker volume is still allowed, and responds. @throws ShoalError create-failed */
 export async function checkNfsVolume(
   context: VolumesContext,
-  group: string,
+  stack: string,
   dockerName: string,
   share: NfsShare,
   signal: AbortSignal,
 ): Promise<void> {
-  const pinned = await pinnedShares(context, group, share);
-  // A container of 0.2.0, or from before its group had a team, mounts the name.
+  const pinned = await pinnedShares(context, stack, share);
+  // A container of 0.2.0, or from before its stack had a team, mounts the name.
   const mounted = dockerName.endsWith(suffixOf(share))
     ? pinned[0]
     : pinned.find((each) => dockerName.endsWith(suffixOf(each)));
@@ -82,15 +82,15 @@ export async function checkNfsVolume(
 /** Creates the Docker volume for a share, and returns its name. */
 export async function createNfsVolume(
   context: VolumesContext,
-  group: string,
+  stack: string,
   volume: string,
   share: NfsShare,
   signal: AbortSignal,
 ): Promise<string> {
-  const [pinned] = await pinnedShares(context, group, share);
+  const [pinned] = await pinnedShares(context, stack, share);
   await probeNfs(context, pinned, signal);
   const options = driverOptions(pinned);
-  const name = `${group}.${volume}${suffixOf(pinned)}`;
+  const name = `${stack}.${volume}${suffixOf(pinned)}`;
   const { isPlain } = await context.engine.createVolume({ name, labels: {}, options }, signal);
   if (isPlain) throw new ShoalError('create-failed', msg('volumes.nfs-name-taken', { name }));
   return name;

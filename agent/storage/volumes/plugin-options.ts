@@ -10,30 +10,30 @@ import { optionsPurposeOf } from './core/plugins.ts';
 /** Encrypts the driver options of a volume. The same request always gives the same Docker name. @throws ShoalError too-large */
 export function encryptPlugin(
   cipher: SecretCipher,
-  group: string,
+  stack: string,
   name: string,
   { driver, options = {} }: PluginRequest,
 ): StoredPlugin {
   const json = canonicalJson(options);
   const max = limits.driverOptionsBytes;
   if (Buffer.byteLength(json) > max)
-    throw new ShoalError('too-large', msg('volumes.plugin-options-too-large', { volume: `${group}/${name}`, max }));
+    throw new ShoalError('too-large', msg('volumes.plugin-options-too-large', { volume: `${stack}/${name}`, max }));
   // The key keeps users from guessing a password by the name, and must survive a rotation.
   const hash = createHmac('sha256', cipher.firstKey ?? '')
-    .update(`${optionsPurposeOf(group, name)} ${driver} ${json}`)
+    .update(`${optionsPurposeOf(stack, name)} ${driver} ${json}`)
     .digest('hex');
   return {
     driver,
-    dockerName: `${group}.${name.replace('@', '.')}.plugin-${hash.slice(0, 12)}`,
-    ...(Object.keys(options).length > 0 && { encryptedOptions: cipher.encrypt(json, optionsPurposeOf(group, name)) }),
+    dockerName: `${stack}.${name.replace('@', '.')}.plugin-${hash.slice(0, 12)}`,
+    ...(Object.keys(options).length > 0 && { encryptedOptions: cipher.encrypt(json, optionsPurposeOf(stack, name)) }),
   };
 }
 
 /** @throws ShoalError not-ready if this host lacks the mesh key */
 export const decryptOptions = (
   cipher: SecretCipher,
-  group: string,
+  stack: string,
   name: string,
   { encryptedOptions }: StoredPlugin,
 ): Record<string, string> =>
-  encryptedOptions === undefined ? {} : JSON.parse(cipher.decrypt(encryptedOptions, optionsPurposeOf(group, name)));
+  encryptedOptions === undefined ? {} : JSON.parse(cipher.decrypt(encryptedOptions, optionsPurposeOf(stack, name)));

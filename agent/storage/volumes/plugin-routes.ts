@@ -15,7 +15,7 @@ export const pluginRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
   app.get(
     '/v1/volume-plugins',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listVolumePlugins',
         description: 'Lists the Docker volume plugins that volumes may use, with their state on each host.',

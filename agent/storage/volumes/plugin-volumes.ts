@@ -53,9 +53,9 @@ export class PluginVolumes {
   }
 
   /** Returns why a volume of a plugin does not work for these apps. */
-  problemOf(driver: string, group: string, apps: readonly string[]): Message | undefined {
+  problemOf(driver: string, stack: string, apps: readonly string[]): Message | undefined {
     const { view } = this.#context;
-    const containers = apps.flatMap((app) => view.containersOf(group, app));
+    const containers = apps.flatMap((app) => view.containersOf(stack, app));
     const lost = containers.find(({ hostId, engineId = '' }) =>
       view
         .host(hostId)
@@ -69,7 +69,7 @@ export class PluginVolumes {
         containers.map(({ hostId }) => hostId),
       ) ??
       (lost &&
-        msg('volumes.plugin-disconnected', { driver, host: view.nameOf(lost.hostId), app: `${group}/${lost.app}` }))
+        msg('volumes.plugin-disconnected', { driver, host: view.nameOf(lost.hostId), app: `${stack}/${lost.app}` }))
     );
   }
 
@@ -95,7 +95,7 @@ export class PluginVolumes {
    *
    * @throws ShoalError create-failed
    */
-  async provide(group: string, volume: string, plugin: StoredPlugin, signal: AbortSignal): Promise<string> {
+  async provide(stack: string, volume: string, plugin: StoredPlugin, signal: AbortSignal): Promise<string> {
     const { engine, cipher, records, clock, waitUntil, name: host } = this.#context;
     const { driver, dockerName: name, encryptedOptions = '' } = plugin;
     const refusal = whyNotAllowed(records, driver);
@@ -106,14 +106,14 @@ export class PluginVolumes {
     const state = this.#states.get(driver) ?? 'missing';
     if (state !== 'ready') throw failed(pluginFailure(state, driver, host));
     await waitUntil(() => !cipher.lacksKeyFor(encryptedOptions), KEY_WAIT_MS, signal);
-    const options = decryptOptions(cipher, group, volume, plugin);
+    const options = decryptOptions(cipher, stack, volume, plugin);
     const created = await engine
       .createVolume({ name, labels: {}, plugin: driver, options }, signal)
       .catch((error: unknown) => {
         if (!(error instanceof ShoalError) || ['engine-unavailable', 'cancelled'].includes(error.code)) throw error;
         if (error.code === 'timeout') throw failed(msg('volumes.plugin-unresponsive', { driver, host }));
         const reason = verbatim(maskOptions(error.message, Object.values(options)));
-        throw failed(msg('volumes.plugin-failed', { driver, volume: `${group}/${volume}`, reason }));
+        throw failed(msg('volumes.plugin-failed', { driver, volume: `${stack}/${volume}`, reason }));
       });
     // Docker adds the default tag to the name of a managed plugin.
     if (created.plugin !== driver && created.plugin !== `${driver}:latest`)
@@ -122,11 +122,11 @@ export class PluginVolumes {
   }
 
   /** Starts a container. Docker mounts its volumes only now, and passes on the errors of their plugins, which may quote options. */
-  async startMasked(group: string, volumes: readonly string[], start: () => Promise<void>): Promise<void> {
+  async startMasked(stack: string, volumes: readonly string[], start: () => Promise<void>): Promise<void> {
     const { records, cipher } = this.#context;
     const values = volumes.flatMap((name) => {
-      const plugin = readVolume(records, group, name)?.plugin;
-      return plugin === undefined ? [] : Object.values(decryptOptions(cipher, group, name, plugin));
+      const plugin = readVolume(records, stack, name)?.plugin;
+      return plugin === undefined ? [] : Object.values(decryptOptions(cipher, stack, name, plugin));
     });
     try {
       await start();

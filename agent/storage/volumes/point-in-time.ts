@@ -3,7 +3,7 @@ import type { StagedTransfer } from './volume-files.ts';
 
 /** Names a volume. The copy of one replica has a name such as `data@0`. */
 export interface VolumeRef {
-  readonly group: string;
+  readonly stack: string;
   readonly name: string;
 }
 

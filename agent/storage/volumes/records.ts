@@ -7,8 +7,8 @@ import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 export const volumeRecords = defineRecordKind({
   name: 'volumes',
   schema: VolumeRecord,
-  path: (group: string, name: string) => `${group}/${name}`,
-  idOf: (volume) => [volume.group, volume.name] as const,
+  path: (stack: string, name: string) => `${stack}/${name}`,
+  idOf: (volume) => [volume.stack, volume.name] as const,
   topics: ['volumes'],
 });
 
@@ -16,8 +16,8 @@ export const volumeRecords = defineRecordKind({
 export const copyRecords = defineRecordKind({
   name: 'volumecopies',
   schema: VolumeCopy,
-  path: (group: string, volume: string, id: string) => `${group}/${volume}/${id}`,
-  idOf: (copy) => [copy.group, copy.volume, copy.id] as const,
+  path: (stack: string, volume: string, id: string) => `${stack}/${volume}/${id}`,
+  idOf: (copy) => [copy.stack, copy.volume, copy.id] as const,
   topics: ['volumes'],
 });
 
@@ -25,8 +25,8 @@ export const copyRecords = defineRecordKind({
 export const deletionRecords = defineRecordKind({
   name: 'volumedeletions',
   schema: VolumeDeletion,
-  path: (group: string, name: string) => `${group}/${name}`,
-  idOf: ({ volume }) => [volume.group, volume.name] as const,
+  path: (stack: string, name: string) => `${stack}/${name}`,
+  idOf: ({ volume }) => [volume.stack, volume.name] as const,
   retention: { maxAgeMs: limits.tombstoneMs, maxCount: 10_000 },
 });
 
@@ -36,14 +36,14 @@ export const pluginSettingsRecord = defineRecordKind({
   topics: ['volumes'],
 });
 
-/** The volumes of a group share one steward, because volumes that a replica mounts together are placed and moved together. */
-export const stewardKeyOf = (group: string): string => volumeRecords.prefix(group);
+/** The volumes of a stack share one steward, because volumes that a replica mounts together are placed and moved together. */
+export const stewardKeyOf = (stack: string): string => volumeRecords.prefix(stack);
 
 /** The databases that own volumes. Deploys and snapshots respect these records; the `databases` module writes them. */
 export const databaseRecords = defineRecordKind({
   name: 'databases',
   schema: DatabaseRecord,
-  path: (group: string, name: string) => `${group}/${name}`,
-  idOf: ({ group, name }) => [group, name] as const,
+  path: (stack: string, name: string) => `${stack}/${name}`,
+  idOf: ({ stack, name }) => [stack, name] as const,
   topics: ['apps'],
 });

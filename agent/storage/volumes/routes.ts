@@ -12,7 +12,7 @@ import {
 } from '../../../protocol/schemas/storage/volume.ts';
 import { run } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
 import type { Routes } from '../../foundation/http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
 import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
@@ -20,30 +20,30 @@ import { runOperation } from '../../foundation/operations/run-operation.ts';
 import type { VolumesPlatform } from './api.ts';
 
 const tags = ['volumes'];
-const path = '/v1/groups/:group/volumes/:volume';
-const params = Type.Object({ group: Name, volume: VolumeName });
+const path = '/v1/stacks/:stack/volumes/:volume';
+const params = Type.Object({ stack: Name, volume: VolumeName });
 type Params = Type.Static<typeof params>;
 const CHOOSE_HOST_MS = 15_000;
 
 export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
-  const find = ({ group, volume }: Params): Volume => {
-    const found = platform.volumes.list(group).find(({ name }) => name === volume);
+  const find = ({ stack, volume }: Params): Volume => {
+    const found = platform.volumes.list(stack).find(({ name }) => name === volume);
     if (found !== undefined) return found;
-    throw new ShoalError('not-found', msg('volumes.not-found', { volume: `${group}/${volume}` }));
+    throw new ShoalError('not-found', msg('volumes.not-found', { volume: `${stack}/${volume}` }));
   };
-  const chooseHost = ({ group, volume }: Params, wanted: string | undefined, { canBeSlow = false } = {}) =>
-    platform.volumes.chooseHost(group, volume, wanted, deadlineAfter(CHOOSE_HOST_MS), { canBeSlow });
+  const chooseHost = ({ stack, volume }: Params, wanted: string | undefined, { canBeSlow = false } = {}) =>
+    platform.volumes.chooseHost(stack, volume, wanted, deadlineAfter(CHOOSE_HOST_MS), { canBeSlow });
 
   app.get(
     '/v1/volumes',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listVolumes',
         tags,
         querystring: query({
           ...pageQuery,
-          group: Type.Optional(Name),
+          stack: Type.Optional(Name),
           app: Type.Optional(AppName),
           host: Type.Optional(Type.String({ maxLength: 128 })),
         }),
@@ -53,41 +53,41 @@ export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
     (request) => {
       const { query } = request;
       const volumes = platform.volumes
-        .list(query.group)
+        .list(query.stack)
         .filter(({ users }) => query.app === undefined || users.some((user) => user.app === query.app))
         .filter(({ hostId, hostName }) => query.host === undefined || [hostId, hostName].includes(query.host));
-      return pageOfItems(inReadableGroups(request, volumes), ({ group, name }) => `${group}/${name}`, query);
+      return pageOfItems(inReadableStacks(request, volumes), ({ stack, name }) => `${stack}/${name}`, query);
     },
   );
 
   app.get(
     path,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: { operationId: 'getVolume', tags, params, response: responses({ 200: ref(Volume) }) },
     },
     (request) => find(request.params),
   );
 
   app.post(
-    '/v1/groups/:group/volumes',
+    '/v1/stacks/:stack/volumes',
     {
-      config: requires('volume.create', 'group'),
+      config: requires('volume.create', 'stack'),
       schema: {
         operationId: 'createVolume',
         description:
-          'Creates a volume, and its group if needed. With `host`, an operation creates or adopts the Docker volume.',
+          'Creates a volume, and its stack if needed. With `host`, an operation creates or adopts the Docker volume.',
         tags,
-        params: Type.Object({ group: Name }),
+        params: Type.Object({ stack: Name }),
         body: ref(VolumeRequest),
         response: responses({ 201: ref(Volume) }),
       },
     },
     async (request, reply) => {
       const { name, host, plugin: given, ...fields } = request.body;
-      const volume = { group: request.params.group, volume: name };
+      const volume = { stack: request.params.stack, volume: name };
       const location = host === undefined ? {} : { hostId: await chooseHost(volume, host) };
-      const plugin = given && platform.volumes.encryptPlugin(volume.group, name, given);
+      const plugin = given && platform.volumes.encryptPlugin(volume.stack, name, given);
       const command = { kind: 'volume.create', ...volume, ...location, ...fields, ...(plugin && { plugin }) } as const;
       await run(platform, request, reply, command, { ...request.body, ...(plugin && { plugin: plugin.dockerName }) });
       return reply.code(201).send(find(volume));
@@ -97,7 +97,7 @@ export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
   app.patch(
     path,
     {
-      config: requires('volume.update', 'group'),
+      config: requires('volume.update', 'stack'),
       schema: {
         operationId: 'updateVolume',
         tags,
@@ -115,7 +115,7 @@ export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
   app.delete(
     path,
     {
-      config: requires('volume.delete', 'group'),
+      config: requires('volume.delete', 'stack'),
       schema: {
         operationId: 'deleteVolume',
         description:
@@ -134,7 +134,7 @@ export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
   app.post(
     `${path}/move`,
     {
-      config: requires('volume.move', 'group'),
+      config: requires('volume.move', 'stack'),
       schema: {
         operationId: 'moveVolume',
         description: 'Moves a volume to another host, with the replicas that mount it and their other volumes.',
@@ -153,7 +153,7 @@ export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
   app.post(
     `${path}/reset`,
     {
-      config: requires('volume.reset', 'group'),
+      config: requires('volume.reset', 'stack'),
       schema: {
         operationId: 'resetVolume',
         description:

@@ -63,13 +63,13 @@ export class StartGuard {
     const copies = mounted.flatMap(({ copy }) => copy ?? []);
     await this.#target.takeOver(copies, signal);
     const names = mounted.map(({ mount }) => mount.volume);
-    const masked = () => this.#plugins.startMasked(identity.group, names, start);
+    const masked = () => this.#plugins.startMasked(identity.stack, names, start);
     const deadlineMs = clock.monotonicMs() + WAIT_MS;
     const tryStart = async (): Promise<boolean> => {
       if (findLocalContainer(identity.containerId)?.phase === 'removing')
         throw new ShoalError('cancelled', msg('apps.cancelled'));
       if (copies.some((copy) => this.#copies.isHeld(copy))) return false;
-      if (names.some((name) => isAwaitingSwitch(records, identity.group, name))) return false;
+      if (names.some((name) => isAwaitingSwitch(records, identity.stack, name))) return false;
       if (isWorkerHost && copies.some((copy) => isHandingOver(records, copy))) return false;
       if (!copies.every((copy) => this.#mayStart(copy))) return false;
       for (const each of mounted) {
@@ -78,7 +78,7 @@ export class StartGuard {
         if (clock.monotonicMs() < deadlineMs) return false;
         throw new ShoalError(
           'create-failed',
-          msg('volumes.second-writer', { container, volume: `${identity.group}/${each.mount.volume}` }),
+          msg('volumes.second-writer', { container, volume: `${identity.stack}/${each.mount.volume}` }),
         );
       }
       for (const copy of copies) this.#checkUsable(copy);
@@ -86,11 +86,11 @@ export class StartGuard {
       return true;
     };
     // A copy is held for as long as its operation runs, which users can cancel.
-    await waitUntil(() => this.#copies.exclusively(identity.group, names, tryStart), Number.POSITIVE_INFINITY, signal);
+    await waitUntil(() => this.#copies.exclusively(identity.stack, names, tryStart), Number.POSITIVE_INFINITY, signal);
   }
 
   async #withSubpaths(
-    { group }: ContainerIdentity,
+    { stack }: ContainerIdentity,
     engineId: string,
     mounted: readonly Mounted[],
     start: () => Promise<void>,
@@ -106,7 +106,7 @@ export class StartGuard {
           held.use(await this.#context.volumeFiles.holdSubpaths(dockerName, engineId, subpaths, signal));
       } catch (cause) {
         if (!(cause instanceof ShoalError) || cause.code === 'timeout') throw cause;
-        const params = { volume: `${group}/${all[0]?.mount.volume}`, reason: cause.codedMessage };
+        const params = { volume: `${stack}/${all[0]?.mount.volume}`, reason: cause.codedMessage };
         throw new ShoalError('create-failed', msg('volumes.subpath-failed', params), { cause });
       }
     }
@@ -116,22 +116,22 @@ export class StartGuard {
   /** Finds the copies that Docker has mounted in the container, and checks that its NFS servers and plugins respond. */
   async #inspect(identity: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<Mounted[]> {
     const { engine, records } = this.#context;
-    const { group } = identity;
+    const { stack } = identity;
     const dockerNames = (await engine.inspect(engineId, signal))?.volumes ?? {};
     const mounted: Mounted[] = [];
     for (const mount of mountsOf(this.#context, identity)) {
       const dockerName = dockerNames[normalPath(mount.target)];
-      if (dockerName === undefined && mount.subpath) throw outdated({ group, volume: mount.volume });
+      if (dockerName === undefined && mount.subpath) throw outdated({ stack, volume: mount.volume });
       if (dockerName === undefined) continue;
-      const { nfs, plugin } = readVolume(records, group, mount.volume) ?? {};
-      if (plugin !== undefined && plugin.dockerName !== dockerName) throw outdated({ group, volume: mount.volume });
+      const { nfs, plugin } = readVolume(records, stack, mount.volume) ?? {};
+      if (plugin !== undefined && plugin.dockerName !== dockerName) throw outdated({ stack, volume: mount.volume });
       let copy: VolumeCopy | undefined;
-      for (const each of copiesOf(records, group, mount.volume))
+      for (const each of copiesOf(records, stack, mount.volume))
         if (each.dockerName === dockerName && (await this.#copies.exists(each, signal))) copy = each;
-      if (plugin !== undefined) await this.#plugins.provide(group, mount.volume, plugin, signal);
-      else if (nfs !== undefined) await checkNfsVolume(this.#context, group, dockerName, nfs, signal);
+      if (plugin !== undefined) await this.#plugins.provide(stack, mount.volume, plugin, signal);
+      else if (nfs !== undefined) await checkNfsVolume(this.#context, stack, dockerName, nfs, signal);
       else if (copy === undefined && mount.isFromImage === true) continue;
-      else if (copy === undefined) throw outdated({ group, volume: mount.volume });
+      else if (copy === undefined) throw outdated({ stack, volume: mount.volume });
       mounted.push({ mount, dockerName, copy });
     }
     return mounted;
@@ -145,11 +145,11 @@ export class StartGuard {
   /** Returns the name of a container that must stop before this one may write to the volume. */
   async #otherWriter(identity: ContainerIdentity, mounted: Mounted, signal: AbortSignal): Promise<string | undefined> {
     const { records, view, hostId } = this.#context;
-    const { group, containerId } = identity;
+    const { stack, containerId } = identity;
     const { mount } = mounted;
-    if (!isExclusive(records, group, mount)) return undefined;
-    const writers = usesOfAll(records, group, [mount.volume]).filter((use) => use.mount.readOnly !== true);
-    const isShared = [mount, ...writers.map((use) => use.mount)].some((each) => !isSoleWriter(records, group, each));
+    if (!isExclusive(records, stack, mount)) return undefined;
+    const writers = usesOfAll(records, stack, [mount.volume]).filter((use) => use.mount.readOnly !== true);
+    const isShared = [mount, ...writers.map((use) => use.mount)].some((each) => !isSoleWriter(records, stack, each));
     const isSameReplica = (other: ContainerState | undefined) =>
       !runsOnce({ identity }) &&
       other?.app === identity.app &&
@@ -160,14 +160,14 @@ export class StartGuard {
         isRunning && isWriter && labels[labelKeys.container] !== containerId && (!isShared || isSameReplica(replica)),
     );
     if (local !== undefined || mounted.copy !== undefined) return local?.name;
-    const canFailOver = readVolume(records, group, mount.volume)?.failover === true;
+    const canFailOver = readVolume(records, stack, mount.volume)?.failover === true;
     return [...new Set([identity.app, ...writers.map(({ app }) => app.name)])]
-      .flatMap((app) => view.containersOf(group, app))
+      .flatMap((app) => view.containersOf(stack, app))
       .filter((other) => other.hostId !== hostId && (isReachable(other) || !canFailOver))
       .filter(({ phase }) => ['running', 'paused', 'stopping', 'removing'].includes(phase))
       .find((other) => isSameReplica(other) || (!isShared && writers.some((use) => isContainerOf(use, other))))?.name;
   }
 }
 
-const outdated = ({ group, volume }: Pick<VolumeCopy, 'group' | 'volume'>): ShoalError =>
-  new ShoalError('create-failed', msg('volumes.not-here', { volume: `${group}/${volume}` }));
+const outdated = ({ stack, volume }: Pick<VolumeCopy, 'stack' | 'volume'>): ShoalError =>
+  new ShoalError('create-failed', msg('volumes.not-here', { volume: `${stack}/${volume}` }));

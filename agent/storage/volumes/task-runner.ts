@@ -9,7 +9,7 @@ import {
   isStackDataOperation,
   isVolumeOperation,
 } from '../../../protocol/schemas/foundation/operation.ts';
-import { tenantOfGroup } from '../../foundation/access/core/tenants.ts';
+import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
@@ -82,7 +82,7 @@ export class TaskRunner {
         return this.#supervise(id as OperationId);
       },
     });
-    const keyOf = (op?: VolumeOperationRecord) => (op ? [`${op.group}/${op.id}`] : []);
+    const keyOf = (op?: VolumeOperationRecord) => (op ? [`${op.stack}/${op.id}`] : []);
     controllers.define({
       name: 'lost-volume-operations',
       watches: [
@@ -104,8 +104,8 @@ export class TaskRunner {
   }
 
   /** Waits for a slot of this host's pool. Its holder must not wait for another host, which may be waiting for a slot too. */
-  async takeSlot(group: string, signal: AbortSignal): Promise<PoolSlot> {
-    const tenant = () => tenantOfGroup(this.#context.records, group);
+  async takeSlot(stack: string, signal: AbortSignal): Promise<PoolSlot> {
+    const tenant = () => tenantOfStack(this.#context.records, stack);
     while (!this.#pool.hasRoomFor(tenant()))
       await this.#context.waitUntil(() => this.#pool.hasRoomFor(tenant()), Number.POSITIVE_INFINITY, signal);
     return this.#pool.take(tenant());
@@ -117,7 +117,7 @@ export class TaskRunner {
     const operation = readVolumeOperation(records, id);
     // The `stacks` module performs the parts of its operations, and decides what a lost host means for them.
     if (operation?.parentId && readOperation(records, operation.parentId)?.state === 'running') return undefined;
-    const isWanted = operation?.volumes.some((name) => readVolume(records, operation.group, name)?.operationId === id);
+    const isWanted = operation?.volumes.some((name) => readVolume(records, operation.stack, name)?.operationId === id);
     return isWanted && operation?.state === 'running' ? operation : undefined;
   }
 
@@ -129,7 +129,7 @@ export class TaskRunner {
     if (reason !== undefined) this.#running.get(id)?.abort(reason);
     if (operation === undefined || !performsFor(operation.hostId) || operation.parentId !== undefined) return;
     // A drain is a mesh admin's work, whoever owns the volume.
-    const tenant = { ...tenantOfGroup(records, operation.group), ...(operation.drainId && { isAdmin: true }) };
+    const tenant = { ...tenantOfStack(records, operation.stack), ...(operation.drainId && { isAdmin: true }) };
     if (this.#running.has(id) || !this.#pool.hasRoomFor(tenant)) return POLL;
     this.#perform(operation)
       .finally(this.#pool.take(tenant).release)
@@ -219,13 +219,13 @@ export class TaskRunner {
     await task(this.#contextOf(operation, report, signal));
   }
 
-  #checkHost({ kind, group, volumes: [name = ''], hostId }: VolumeOperationRecord): void {
+  #checkHost({ kind, stack, volumes: [name = ''], hostId }: VolumeOperationRecord): void {
     const { records, stateOf } = this.#context;
     const { name: hostName } = this.#hostOf(hostId);
-    if (currentCopy(records, group, name)?.hostId !== hostId && !mayHold(records, hostId, group, name, true))
-      throw new ShoalError('conflict', msg('worker-data.not-allowed', { host: hostName, volume: `${group}/${name}` }));
+    if (currentCopy(records, stack, name)?.hostId !== hostId && !mayHold(records, hostId, stack, name, true))
+      throw new ShoalError('conflict', msg('worker-data.not-allowed', { host: hostName, volume: `${stack}/${name}` }));
     if (kind !== 'volume-restore' && kind !== 'volume-reset') return;
-    const reason = whyStranded(records, { group, name }, { hostId, hostName }, stateOf);
+    const reason = whyStranded(records, { stack, name }, { hostId, hostName }, stateOf);
     if (reason !== undefined) throw new ShoalError('conflict', reason);
   }
 
@@ -250,12 +250,12 @@ export class TaskRunner {
     const {
       id,
       kind,
-      group,
+      stack,
       volumes: [name = ''],
     } = operation;
     const host = this.#hostOf(operation.hostId);
     const copies = host.localCopies;
-    const current = () => copies.current(group, name, signal);
+    const current = () => copies.current(stack, name, signal);
     return {
       operation,
       host,
@@ -265,10 +265,10 @@ export class TaskRunner {
       whileStopped: async (work) => copies.whileStoppedUntilReady([await current()], signal, work),
       whileWritersStopped: async (work) => copies.whileStopped([await current()], signal, work, 'writers'),
       replaceCopy: async (fill, dataSince) => {
-        const copy = await copies.stage(group, name, id, signal);
+        const copy = await copies.stage(stack, name, id, signal);
         await fill(copy.dockerName);
         signal.throwIfAborted();
-        const replaced = kind === 'volume-restore' ? currentCopy(records, group, name) : undefined;
+        const replaced = kind === 'volume-restore' ? currentCopy(records, stack, name) : undefined;
         await write([
           activation(records, dataSince && isFeatureUsable(records, POINT_IN_TIME) ? { ...copy, dataSince } : copy),
           ...(replaced ? [expiry(replaced, clock.nowMs() + KEEP_REPLACED_MS)] : []),

@@ -11,7 +11,7 @@ import { volumeRecords } from './records.ts';
 
 const CALL_MS = 10_000;
 
-const Subject = Type.Object({ group: Name, volumes: Type.Array(VolumeName, { maxItems: limits.volumesPerMove }) });
+const Subject = Type.Object({ stack: Name, volumes: Type.Array(VolumeName, { maxItems: limits.volumesPerMove }) });
 type Subject = Type.Static<typeof Subject>;
 
 const envelopeOf = (body: Type.TSchema) =>
@@ -33,13 +33,13 @@ export function serveWithRecords<Request extends Type.TSchema, Response extends 
     response: envelopeOf(schemas.response),
     timeoutMs,
   });
-  const wrap = ({ group, volumes }: Subject, body: unknown) => {
+  const wrap = ({ stack, volumes }: Subject, body: unknown) => {
     const keys = volumes.flatMap((name): string[] => {
-      const operationId = readVolume(records, group, name)?.operationId;
-      const copies = copiesOf(records, group, name).map(copyKey);
-      return [volumeRecords.key(group, name), ...copies, ...(operationId ? [operationRecords.key(operationId)] : [])];
+      const operationId = readVolume(records, stack, name)?.operationId;
+      const copies = copiesOf(records, stack, name).map(copyKey);
+      return [volumeRecords.key(stack, name), ...copies, ...(operationId ? [operationRecords.key(operationId)] : [])];
     });
-    return { subject: { group, volumes }, known: [...new Set(keys)].flatMap((key) => catalog.record(key) ?? []), body };
+    return { subject: { stack, volumes }, known: [...new Set(keys)].flatMap((key) => catalog.record(key) ?? []), body };
   };
   calls.serve(call, async ({ subject, known, body }, { from }) => {
     await catalog.commit(known);

@@ -30,15 +30,15 @@ export function mountsOf(
   identity: ContainerIdentity,
   imagePaths?: readonly string[],
 ): NamedMount[] {
-  const { group, app, cluster, spec } = identity;
-  const replica = readApp(records, group, app)?.mode === 'global' ? hostName : identity.replica;
-  return containerMounts(records, { group, name: app }, spec, extraNameIn(identity.name), imagePaths).map((mount) => ({
+  const { stack, app, cluster, spec } = identity;
+  const replica = readApp(records, stack, app)?.mode === 'global' ? hostName : identity.replica;
+  return containerMounts(records, { stack, name: app }, spec, extraNameIn(identity.name), imagePaths).map((mount) => ({
     ...mount,
     volume: volumeNameOf(mount, cluster, replica),
   }));
 }
 
-/** Provides the Docker volumes of new containers. Only the steward of a group's volumes can allow an empty one. */
+/** Provides the Docker volumes of new containers. Only the steward of a stack's volumes can allow an empty one. */
 export class VolumeMounter {
   readonly #context: VolumesContext;
   readonly #copies: LocalCopies;
@@ -66,20 +66,20 @@ export class VolumeMounter {
     signal: AbortSignal,
   ): Promise<CreateContainer['volumes']> {
     const { records, waitUntil } = this.#context;
-    const { group, app, appUid } = identity;
+    const { stack, app, appUid } = identity;
     if (imagePaths.length > limits.volumes || imagePaths.some((path) => path.length > 1_024))
       throw new ShoalError('create-failed', msg('volumes.too-many-in-image', { max: limits.volumes }));
     if (mountsOf(this.#context, identity, imagePaths).length === 0) return [];
     // The names depend on the app's mode, and an award can arrive before the app's record.
-    if (!(await waitUntil(() => readApp(records, group, app)?.uid === appUid, ASSIGN_MS, signal)))
+    if (!(await waitUntil(() => readApp(records, stack, app)?.uid === appUid, ASSIGN_MS, signal)))
       throw new ShoalError('create-failed', msg('catalog.not-synced'));
     const mounts = [];
     for (const mount of mountsOf(this.#context, identity, imagePaths)) {
       const provide = () => this.#provide(identity, mount, signal);
       // Replicas that wait for a plugin must not wait one after another.
-      const isPlugin = readVolume(records, group, mount.volume)?.plugin !== undefined;
-      const name = await (isPlugin ? provide() : this.#copies.exclusively(group, [mount.volume], provide));
-      const volume = readVolume(records, group, mount.volume);
+      const isPlugin = readVolume(records, stack, mount.volume)?.plugin !== undefined;
+      const name = await (isPlugin ? provide() : this.#copies.exclusively(stack, [mount.volume], provide));
+      const volume = readVolume(records, stack, mount.volume);
       // Docker cannot copy the image's files to a share that is exported with root_squash.
       const noCopy = (mount.noCopy || isRemote(volume)) && { noCopy: true };
       mounts.push({
@@ -97,62 +97,62 @@ export class VolumeMounter {
   /** Returns the Docker name of a mount's volume. */
   async #provide(identity: ContainerIdentity, mount: NamedMount, signal: AbortSignal): Promise<string> {
     const { records } = this.#context;
-    const { group } = identity;
-    if (outsidePauseOf(records) && changesRemote(records, group, mount))
-      throw new ShoalError('create-failed', msg('recovery.volume-paused', { volume: `${group}/${mount.volume}` }));
-    if (!this.#isHere(group, mount.volume)) await this.#askSteward(identity, mount, signal);
-    const { nfs, plugin } = readVolume(records, group, mount.volume) ?? {};
-    if (plugin !== undefined) return this.#plugins.provide(group, mount.volume, plugin, signal);
-    if (nfs !== undefined) return createNfsVolume(this.#context, group, mount.volume, nfs, signal);
-    const copy = this.#arriving(group, mount.volume) ?? (await this.#copies.current(group, mount.volume, signal));
+    const { stack } = identity;
+    if (outsidePauseOf(records) && changesRemote(records, stack, mount))
+      throw new ShoalError('create-failed', msg('recovery.volume-paused', { volume: `${stack}/${mount.volume}` }));
+    if (!this.#isHere(stack, mount.volume)) await this.#askSteward(identity, mount, signal);
+    const { nfs, plugin } = readVolume(records, stack, mount.volume) ?? {};
+    if (plugin !== undefined) return this.#plugins.provide(stack, mount.volume, plugin, signal);
+    if (nfs !== undefined) return createNfsVolume(this.#context, stack, mount.volume, nfs, signal);
+    const copy = this.#arriving(stack, mount.volume) ?? (await this.#copies.current(stack, mount.volume, signal));
     this.#reconciler.reserve(copy, identity.containerId);
     return copy.dockerName;
   }
 
-  #isHere(group: string, name: string): boolean {
+  #isHere(stack: string, name: string): boolean {
     const { records, hostId } = this.#context;
-    if (isRemote(readVolume(records, group, name))) return true;
-    return (this.#arriving(group, name) ?? currentCopy(records, group, name))?.hostId === hostId;
+    if (isRemote(readVolume(records, stack, name))) return true;
+    return (this.#arriving(stack, name) ?? currentCopy(records, stack, name))?.hostId === hostId;
   }
 
   /** Returns the copy that a move to this host has filled. A container can be created on it, but starts only after the switch. */
-  #arriving(group: string, name: string): VolumeCopy | undefined {
+  #arriving(stack: string, name: string): VolumeCopy | undefined {
     const { records, hostId } = this.#context;
-    const move = runningOperationOf(records, readVolume(records, group, name));
+    const move = runningOperationOf(records, readVolume(records, stack, name));
     if (move?.toHostId !== hostId || move.phase !== 'starting') return undefined;
-    return copiesOf(records, group, name).find(({ operationId }) => operationId === move.id);
+    return copiesOf(records, stack, name).find(({ operationId }) => operationId === move.id);
   }
 
   /** Offers an empty copy until the steward accepts it or shows that the volume's data is elsewhere. */
   async #askSteward(identity: ContainerIdentity, mount: NamedMount, signal: AbortSignal): Promise<void> {
     const { records, engine, events, clock, waitUntil } = this.#context;
-    const { group, app } = identity;
+    const { stack, app } = identity;
     const { volume: name, sharing = 'shared', target: path } = mount;
     const image = mount.isFromImage && { image: { app, path } };
     const volume = {
-      group,
+      stack,
       name,
       sharing,
       ...image,
       isAutomatic: true,
       createdAt: timestamp({ nowMs: clock.nowMs() }),
     };
-    const copy = { ...(await this.#copies.create(group, name, signal)), sizeBytes: 0 };
+    const copy = { ...(await this.#copies.create(stack, name, signal)), sizeBytes: 0 };
     const isDecided = async () => {
       const assignment = { volume, copy, isJob: runsOnce({ identity }) };
       await this.#copyCatalog.offer(assignment, identity.containerId, signal).catch((error: unknown) => {
         if (!(error instanceof ShoalError)) throw error;
       });
-      if (this.#isHere(group, name)) return true;
-      const current = currentCopy(records, group, name);
-      const isBusy = runningOperationOf(records, readVolume(records, group, name)) !== undefined;
+      if (this.#isHere(stack, name)) return true;
+      const current = currentCopy(records, stack, name);
+      const isBusy = runningOperationOf(records, readVolume(records, stack, name)) !== undefined;
       return current !== undefined && !isBusy && !(image && current.isDisposable);
     };
     await waitUntil(isDecided, ASSIGN_MS, signal);
     if (records.get(copyKey(copy)) === undefined) await engine.removeVolume(copy.dockerName, signal);
     else if (image) {
-      const message = msg('volumes.event-from-image', { path, volume: `${group}/${name}` });
-      events.record({ kind: 'volume.created', message, group, app, operation: identity.operationId });
+      const message = msg('volumes.event-from-image', { path, volume: `${stack}/${name}` });
+      events.record({ kind: 'volume.created', message, stack, app, operation: identity.operationId });
     }
   }
 }

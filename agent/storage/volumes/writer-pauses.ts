@@ -34,7 +34,7 @@ export interface PauseSteps<T> {
 export class WriterPauses {
   readonly #context: VolumesContext;
   readonly #copies: LocalCopies;
-  /** A container mounts only volumes of its own group. So one pause per group at a time means one per container. */
+  /** A container mounts only volumes of its own stack. So one pause per stack at a time means one per container. */
   readonly #turns = new KeyedQueue(limits.containersPerHost);
 
   constructor(context: VolumesContext, copies: LocalCopies) {
@@ -49,8 +49,8 @@ export class WriterPauses {
     const turn = Promise.withResolvers<void>();
     let restMs = 0;
     try {
-      for (const group of [...new Set(copies.map((copy) => copy.group))].sort())
-        await this.#takeTurn(group, turn.promise, signal);
+      for (const stack of [...new Set(copies.map((copy) => copy.stack))].sort())
+        await this.#takeTurn(stack, turn.promise, signal);
       await steps.before?.(clock.monotonicMs() - askedAtMs);
       return await this.#withoutStarts(copies, async () => {
         this.#copies.requireCurrent(copies);
@@ -79,10 +79,10 @@ export class WriterPauses {
   }
 
   /** Resolves when it is the caller's turn, which lasts until `end`. */
-  #takeTurn(group: string, end: Promise<void>, signal: AbortSignal): Promise<void> {
+  #takeTurn(stack: string, end: Promise<void>, signal: AbortSignal): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     this.#turns
-      .run(group, () => {
+      .run(stack, () => {
         resolve();
         return end;
       })
@@ -91,11 +91,11 @@ export class WriterPauses {
   }
 
   #withoutStarts<T>(copies: readonly VolumeCopy[], work: () => Promise<T>): Promise<T> {
-    const [group] = copies.map((copy) => copy.group).sort();
-    if (group === undefined) return work();
-    const names = copies.flatMap((copy) => (copy.group === group ? copy.volume : []));
-    const others = copies.filter((copy) => copy.group !== group);
-    return this.#copies.exclusively(group, names, () => this.#withoutStarts(others, work));
+    const [stack] = copies.map((copy) => copy.stack).sort();
+    if (stack === undefined) return work();
+    const names = copies.flatMap((copy) => (copy.stack === stack ? copy.volume : []));
+    const others = copies.filter((copy) => copy.stack !== stack);
+    return this.#copies.exclusively(stack, names, () => this.#withoutStarts(others, work));
   }
 
   /** Lists the writers that need a pause. One that a user has paused stays as it is. */

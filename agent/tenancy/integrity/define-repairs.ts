@@ -12,11 +12,11 @@ import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Affected, Watch } from '../../foundation/lib/controllers/controller.ts';
 import { parseHistoryKey } from '../../foundation/mesh/core/records/keys.ts';
 import { manifestRecords } from '../../images/registry/records.ts';
-import { stackRecords } from '../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../stacks/deploys/records.ts';
 import { deletionRecords } from '../../storage/volumes/records.ts';
 import { networkRecords } from '../../traffic/network/records.ts';
 import { appOfKey } from '../../workloads/apps/controller/define-per-app.ts';
-import { appRecords, fileRecords, groupRecords, versionRecords } from '../../workloads/apps/records.ts';
+import { appRecords, fileRecords, stackRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { nextRepair } from './core/next-repair.ts';
 import { deletedValue, NO_REPAIR, type RepairView } from './core/repair.ts';
 
@@ -26,8 +26,8 @@ export type RepairsDeps = CatalogServices & EventsServices & HostsServices & { r
 const SETTLE_MS = 1_000;
 
 /** Returns the versions that an app's containers run. */
-export const runningVersions = ({ view }: HostsServices, group: string, app: string): number[] =>
-  view.containersOf(group, app).flatMap((each) => (isGone(each) || each.phase === 'completed' ? [] : each.version));
+export const runningVersions = ({ view }: HostsServices, stack: string, app: string): number[] =>
+  view.containersOf(stack, app).flatMap((each) => (isGone(each) || each.phase === 'completed' ? [] : each.version));
 
 /** Repairs the references and prunes the versions of each app. A version that a container still runs is pruned by a later resync. */
 export function defineRepairs(deps: RepairsDeps, records: RepairView): void {
@@ -43,7 +43,7 @@ export function defineRepairs(deps: RepairsDeps, records: RepairView): void {
   const affectedBy = (storedKey: string): Affected => {
     const key = keyBeforeDeletion(storedKey) ?? parseHistoryKey(storedKey)?.of ?? storedKey;
     if ([appRecords, versionRecords, fileRecords].some((kind) => kind.owns(key))) return [appOfKey(key)];
-    if ([deletionRecords, stackRecords, groupRecords].some((kind) => kind.owns(key)))
+    if ([deletionRecords, deployStateRecords, stackRecords].some((kind) => kind.owns(key)))
       return catalog.keys(appRecords.prefix(key.split('/')[1] ?? '')).map(appOfKey);
     if (deletedValue(records, key as RecordKey<unknown>) === undefined) return [];
     const term = (manifestRecords.owns(key) && deletedValue(records, key)?.repository) || key;
@@ -63,14 +63,14 @@ export function defineRepairs(deps: RepairsDeps, records: RepairView): void {
     // Several apps may restore the same record.
     concurrency: 1,
     async reconcile(app) {
-      const [group = '', name = ''] = app.split('/');
+      const [stack = '', name = ''] = app.split('/');
       let repair = NO_REPAIR;
-      await steward.change(appRecords.key(group, name), () => {
-        const running = runningVersions(deps, group, name);
-        repair = nextRepair(records, { group, name, running, nowMs: clock.nowMs() });
+      await steward.change(appRecords.key(stack, name), () => {
+        const running = runningVersions(deps, stack, name);
+        repair = nextRepair(records, { stack, name, running, nowMs: clock.nowMs() });
         return repair.writes;
       });
-      for (const event of repair.events) events.record({ ...event, group, app: name });
+      for (const event of repair.events) events.record({ ...event, stack, app: name });
       return { requeueAfterMs: repair.writes.length > 0 ? SETTLE_MS : undefined };
     },
   });

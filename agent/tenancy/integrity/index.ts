@@ -5,7 +5,7 @@ import { keepDeleted } from '../../foundation/catalog/core/deleted-records.ts';
 import { clusterRecords } from '../../foundation/hosts/records.ts';
 import { manifestRecords } from '../../images/registry/records.ts';
 import { networkRecords } from '../../traffic/network/records.ts';
-import { appRecords, fileRecords, groupRecords, versionRecords } from '../../workloads/apps/records.ts';
+import { appRecords, fileRecords, stackRecords, versionRecords } from '../../workloads/apps/records.ts';
 import type { IntegrityApi } from './api.ts';
 import { danglingReferences } from './core/references.ts';
 import type { RepairView } from './core/repair.ts';
@@ -16,7 +16,7 @@ import { integrityRoutes } from './routes.ts';
 export const integrityModule = {
   records: [
     ...[appRecords, versionRecords].map((kind) => keepDeleted(kind, 5_000)),
-    ...[fileRecords, manifestRecords, groupRecords, clusterRecords, networkRecords].map((kind) =>
+    ...[fileRecords, manifestRecords, stackRecords, clusterRecords, networkRecords].map((kind) =>
       keepDeleted(kind, 1_000),
     ),
   ],
@@ -28,10 +28,10 @@ export function createIntegrityModule(deps: RepairsDeps) {
   const { catalog, runner, clock } = deps;
   const records: RepairView = { ...catalogViewOf(catalog), record: (key) => catalog.record(key) };
   defineRepairs(deps, records);
-  runner.check('version.delete', ({ group, app, version }) => {
-    if (runningVersions(deps, group, app).includes(version))
-      throw new ShoalError('conflict', msg('integrity.version-in-use', { app: `${group}/${app}`, version }));
-    if (isStackBusy(records, group)) throw new ShoalError('in-progress', msg('integrity.stack-busy', { group }));
+  runner.check('version.delete', ({ stack, app, version }) => {
+    if (runningVersions(deps, stack, app).includes(version))
+      throw new ShoalError('conflict', msg('integrity.version-in-use', { app: `${stack}/${app}`, version }));
+    if (isStackBusy(records, stack)) throw new ShoalError('in-progress', msg('integrity.stack-busy', { stack }));
   });
   const api: IntegrityApi = { danglingReferences: () => danglingReferences(records, clock.nowMs()) };
   return { services: {}, api };

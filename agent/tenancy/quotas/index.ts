@@ -6,7 +6,7 @@ import { quotaRecords } from '../../workloads/apps/records.ts';
 import type { QuotasApi } from './api.ts';
 import { quotaCommands } from './commands.ts';
 import { namesByTeam } from './core/admission.ts';
-import { groupsDemand } from './core/demand.ts';
+import { stacksDemand } from './core/demand.ts';
 import { teamIn } from './core/report.ts';
 import { resourceUsage } from './core/resource-usage.ts';
 import { quotaDeletions } from './core/settings.ts';
@@ -58,12 +58,12 @@ function createApi(
   return {
     teams: () => view.list(teamRecords.prefix()).map(({ value }) => value.name),
     async statusOf(teams) {
-      const [groups, namespaces] = [namesByTeam(view, 'group'), namesByTeam(view, 'namespace')];
+      const [stacks, namespaces] = [namesByTeam(view, 'stack'), namesByTeam(view, 'namespace')];
       const statuses = [];
       for (const team of teams) {
         const imageBytes = await imageStorage(namespaces.get(team) ?? []);
-        const owned = groups.get(team) ?? [];
-        const used = { ...groupsDemand(view, owned), ...resourceUsage(view, owned), imageBytes };
+        const owned = stacks.get(team) ?? [];
+        const used = { ...stacksDemand(view, owned), ...resourceUsage(view, owned), imageBytes };
         statuses.push({ team, ...view.get(quotaRecords.key(team)), used });
       }
       return statuses;

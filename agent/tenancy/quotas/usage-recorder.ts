@@ -105,8 +105,8 @@ export class UsageRecorder {
     const running = record?.containers.filter(({ phase }) => phase === 'running' || phase === 'paused') ?? [];
     const costOf = record && host?.pricePerHour !== undefined && hostCosts(host.pricePerHour, record.capacity, running);
     for (const container of running) {
-      const { id, group, app, startedAt = '' } = container;
-      const team = ownerOf(catalogViewOf(catalog), 'group', group);
+      const { id, stack, app, startedAt = '' } = container;
+      const team = ownerOf(catalogViewOf(catalog), 'stack', stack);
       if (team === undefined) continue;
       const rates: Span['rates'] = [
         (container.memoryLimitBytes ?? container.memoryBytes) / MiB,
@@ -116,7 +116,7 @@ export class UsageRecorder {
       const fromMs = Date.parse(startedAt) || nowMs;
       spans.set(`${id} ${startedAt}`, {
         team,
-        app: `${group}/${app}`,
+        app: `${stack}/${app}`,
         rates,
         isPriced: Boolean(costOf),
         fromMs,
@@ -133,8 +133,8 @@ export class UsageRecorder {
 
   async #storageSpans(fromMs: number, toMs: number): Promise<Span[]> {
     const records = catalogViewOf(this.#deps.catalog);
-    const spans = [...namesByTeam(records, 'group')].flatMap(([team, groups]) =>
-      storageAndBuildSpans(records, groups, { team, fromMs, toMs }),
+    const spans = [...namesByTeam(records, 'stack')].flatMap(([team, stacks]) =>
+      storageAndBuildSpans(records, stacks, { team, fromMs, toMs }),
     );
     for (const [team, namespaces] of namesByTeam(records, 'namespace')) {
       const sizeBytes = await this.#deps.imageStorage(namespaces);

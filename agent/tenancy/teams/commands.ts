@@ -64,7 +64,7 @@ export const teamCommands = [
     references: ({ team, owner }) => [
       teamRecords.key(team),
       ...(owner ? [userRecords.key(owner), membershipRecords.key(owner, team)] : []),
-      ...keysOfName({ type: 'group', name: team }),
+      ...keysOfName({ type: 'stack', name: team }),
     ],
     decide: putTeam,
     event: ({ team }) => ({ kind: 'team.set', message: msg('teams.event-set', { team }) }),

@@ -22,8 +22,8 @@ export function checkHostIsVacant(
 ): void {
   const apps = (view.host(hostId)?.record?.containers ?? [])
     .filter((container) => (container.cluster === cluster) === (kind === 'cluster.remove-host'))
-    .filter(({ group, app }) => records.get(appRecords.key(group, app))?.mode !== 'global')
-    .map(({ group, app }) => `${group}/${app}`);
+    .filter(({ stack, app }) => records.get(appRecords.key(stack, app))?.mode !== 'global')
+    .map(({ stack, app }) => `${stack}/${app}`);
   if (apps.length > 0)
     throw new ShoalError('conflict', msg('teams.host-in-use', { names: [...new Set(apps)].slice(0, NAMED_MAX) }));
 }
@@ -31,10 +31,10 @@ export function checkHostIsVacant(
 /** Checks that a team may adopt a Docker volume: it has the grant in a cluster that contains the host. */
 export function checkAdoption(
   { records, view }: HostCheckDeps,
-  { group, hostId, adopt }: CommandOf<'volume.create'>,
+  { stack, hostId, adopt }: CommandOf<'volume.create'>,
 ): void {
   if (adopt === undefined || hostId === undefined) return;
-  const team = ownerOf(records, 'group', group) ?? '';
+  const team = ownerOf(records, 'stack', stack) ?? '';
   const labels = view.host(hostId)?.labels ?? {};
   const isGranted = grantedClusters(records, team, 'adopt-volumes').some((name) => {
     const cluster = name === 'default' ? { name, selector: [] } : records.get(clusterRecords.key(name));

@@ -78,7 +78,7 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
     teams: (isSelected) => listTeams(records, isSelected),
     teamInvitations: (team) => pendingInvitations(records, clock.nowMs(), team),
     grantUses: (revoked) =>
-      grantUses(records, revoked, ({ group, name }) => deps.hostsApi.containers({ group, app: name })),
+      grantUses(records, revoked, ({ stack, name }) => deps.hostsApi.containers({ stack, app: name })),
   };
   return {
     services: {

@@ -38,7 +38,7 @@ export const hostRequestRecords = defineRecordKind({
   topics: ['members'],
 });
 
-/** Kept for longer than anything that a deleted group leaves behind on the hosts. */
+/** Kept for longer than anything that a deleted stack leaves behind on the hosts. */
 export const usedNameRecords = defineRecordKind({
   name: 'usednames',
   schema: UsedName,

@@ -28,7 +28,7 @@ interface DomainCheckerDeps {
 }
 
 /** Checks the name of a route. @throws ShoalError not-found, rate-limited */
-export type CheckRouteDomain = (route: Readonly<Record<'group' | 'app' | 'route', string>>) => Promise<DomainCheck>;
+export type CheckRouteDomain = (route: Readonly<Record<'stack' | 'app' | 'route', string>>) => Promise<DomainCheck>;
 
 /** Creates the check. It looks up only the names of routes, with this host's resolvers. */
 export function createDomainChecker(deps: DomainCheckerDeps): CheckRouteDomain {
@@ -45,17 +45,17 @@ export function createDomainChecker(deps: DomainCheckerDeps): CheckRouteDomain {
     return { addresses: ipv4 && ipv6 && [...ipv4, ...ipv6], isApex: hasServers || name.split('.').length <= 2 };
   }
 
-  function lookUp(name: string, group: string): Promise<Lookup> {
+  function lookUp(name: string, stack: string): Promise<Lookup> {
     const lookup =
       recent.get(name) ??
-      limiter.run(() => resolve(name), group).finally(() => clock.after(REUSE_MS, () => recent.delete(name)));
+      limiter.run(() => resolve(name), stack).finally(() => clock.after(REUSE_MS, () => recent.delete(name)));
     recent.set(name, lookup);
     return lookup;
   }
 
-  return async ({ group, app, route: id }) => {
+  return async ({ stack, app, route: id }) => {
     const { served, settings } = deps.routeTable();
-    const route = served.find((each) => each.id === id && each.group === group && each.app === app);
+    const route = served.find((each) => each.id === id && each.stack === stack && each.app === app);
     const name = route && nameOf(route, settings.domain);
     if (route === undefined || name === undefined)
       throw new ShoalError('not-found', msg('dns.route-without-name', { route: id }));
@@ -66,7 +66,7 @@ export function createDomainChecker(deps: DomainCheckerDeps): CheckRouteDomain {
     const conflict = synced?.problems.find((problem) => problem.name === recordName);
     const delegated = zones.find((each) => lastCheckOf(catalog, each)?.problems.every(({ isWarning }) => isWarning));
     return checkDomain({
-      ...(await lookUp(name.replace(/^\*/, PROBE_LABEL), group)),
+      ...(await lookUp(name.replace(/^\*/, PROBE_LABEL), stack)),
       name,
       recordName,
       hosts: deps.hosts(),

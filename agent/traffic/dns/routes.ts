@@ -55,7 +55,7 @@ export const dnsRoutes: Routes<DnsPlatform> = (app, { platform }) => {
   );
 
   app.get(
-    '/v1/groups/:group/apps/:app/routes/:route/dns',
+    '/v1/stacks/:stack/apps/:app/routes/:route/dns',
     {
       config: requires('read', 'app'),
       schema: {
@@ -63,7 +63,7 @@ export const dnsRoutes: Routes<DnsPlatform> = (app, { platform }) => {
         summary: "Check a route's DNS name",
         description: 'Looks the name up, and returns the records that it should have. A lookup is reused for 3 s.',
         tags,
-        params: Type.Object({ group: Name, app: AppName, route: RouteId }),
+        params: Type.Object({ stack: Name, app: AppName, route: RouteId }),
         response: responses({ 200: ref(DomainCheck) }),
       },
     },

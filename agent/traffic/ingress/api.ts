@@ -12,19 +12,19 @@ import type { Actor } from '../../foundation/catalog/core/permission.ts';
 
 /** Reads routes and the state of the ingress. */
 export interface IngressReader {
-  routes(filter: { readonly group?: string; readonly app?: string; readonly isFailing?: boolean }): readonly Route[];
+  routes(filter: { readonly stack?: string; readonly app?: string; readonly isFailing?: boolean }): readonly Route[];
   /** Returns a stored route in the form that the API serves. */
   describe(record: RouteRecord): Route;
   /** Adds the recent traffic and the breaker states, from the hosts that respond. */
   withStats(routes: readonly Route[]): Promise<readonly Route[]>;
   /** Adds `portWarning` to each route whose app does not listen on its port. */
   withPortWarnings(routes: readonly Route[]): Promise<Route[]>;
-  listeningPortsOf(app: Pick<Route, 'group' | 'app'>): Promise<ListeningPorts>;
+  listeningPortsOf(app: Pick<Route, 'stack' | 'app'>): Promise<ListeningPorts>;
   /** Returns the routes as they would be added, and changes nothing. @throws ShoalError as the command would */
-  plan(group: string, app: string, request: RoutePlanRequest, actor: Actor): Promise<RoutePlan>;
+  plan(stack: string, app: string, request: RoutePlanRequest, actor: Actor): Promise<RoutePlan>;
   /** Returns the URL that signs a browser in to a route. @throws ShoalError not-found, forbidden */
   signInUrl(
-    route: Readonly<Record<'group' | 'app' | 'route', string>>,
+    route: Readonly<Record<'stack' | 'app' | 'route', string>>,
     request: RouteSignInRequest,
     actor: Actor,
   ): string;

@@ -3,7 +3,7 @@ import { formatRoute } from '../../../protocol/route-syntax.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { appResource, meshResource } from '../../foundation/catalog/core/permission.ts';
-import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { deleteRoute, putRoute, setIngress } from './core/route-decisions.ts';
 import { ingressSettingsRecord, routeRecords } from './records.ts';
 
@@ -15,31 +15,31 @@ export const ingressCommands = [
     action: 'route.put',
     resource: appResource,
     stewardKey,
-    references: ({ group, app, options }) => [
+    references: ({ stack, app, options }) => [
       stewardKey(),
-      groupRecords.key(group),
-      appRecords.key(group, app),
-      ...(options?.fallback && 'app' in options.fallback ? [appRecords.key(group, options.fallback.app)] : []),
+      stackRecords.key(stack),
+      appRecords.key(stack, app),
+      ...(options?.fallback && 'app' in options.fallback ? [appRecords.key(stack, options.fallback.app)] : []),
       ...(options?.policies ?? []).flatMap(({ forwardAuth: auth }) =>
-        auth ? [appRecords.key(auth.group ?? group, auth.app), ownerRecords.key('group', auth.group ?? group)] : [],
+        auth ? [appRecords.key(auth.stack ?? stack, auth.app), ownerRecords.key('stack', auth.stack ?? stack)] : [],
       ),
     ],
     decide: putRoute,
     event: (command) => {
-      const { group, app } = command;
-      const message = msg('ingress.route-set', { route: formatRoute(command), app: `${group}/${app}` });
-      return { kind: 'route.set', group, app, message };
+      const { stack, app } = command;
+      const message = msg('ingress.route-set', { route: formatRoute(command), app: `${stack}/${app}` });
+      return { kind: 'route.set', stack, app, message };
     },
   }),
   defineCommand('route.delete', {
     action: 'route.delete',
     resource: appResource,
     stewardKey,
-    references: ({ group, app, route }) => [routeRecords.key(group, app, route)],
+    references: ({ stack, app, route }) => [routeRecords.key(stack, app, route)],
     decide: deleteRoute,
-    event: ({ group, app, route }) => {
-      const message = msg('ingress.route-deleted', { route, app: `${group}/${app}` });
-      return { kind: 'route.deleted', group, app, message };
+    event: ({ stack, app, route }) => {
+      const message = msg('ingress.route-deleted', { route, app: `${stack}/${app}` });
+      return { kind: 'route.deleted', stack, app, message };
     },
   }),
   defineCommand('ingress.set', {

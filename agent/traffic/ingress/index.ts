@@ -109,7 +109,7 @@ export function createIngressModule(base: IngressModuleDeps) {
   tableChanged.on(() => network.wake());
   const hashPasswords = createPasswordHasher(base.cipher);
   runner.handle('route.put', async (command, context) => {
-    const [hashed = command] = await hashPasswords(command.group, [command]);
+    const [hashed = command] = await hashPasswords(command.stack, [command]);
     // The catalog stores a fast hash of the original request, against which a password could be guessed.
     const original = canonicalJson(hashed) === canonicalJson(command) ? {} : { originalRequest: hashed };
     return runner.submit({ ...hashed, usedPorts: await queries.usedPorts([command]) }, { ...context, ...original });
@@ -139,7 +139,7 @@ export function createIngressModule(base: IngressModuleDeps) {
       servedRoutes: () => table().served,
       routeTable: table,
       routeTableChanged: tableChanged,
-      /** Tells the proxy which apps sleep. `read` returns them by `group/app`. */
+      /** Tells the proxy which apps sleep. `read` returns them by `stack/app`. */
       followSleepers(read: typeof sleepers, changed: Emitter<[readonly string[]]>): void {
         sleepers = read;
         changed.on(() => network.wake());

@@ -101,7 +101,7 @@ export function createIngressReader({
   function describer(pending: readonly RouteRecord[] = []): (record: RouteRecord) => Route {
     const { settings, conflicts, served, holders } = table();
     const routes = [...served.filter(({ id }) => !pending.some((each) => each.id === id)), ...pending];
-    const bypasses = [...Map.groupBy(routes, ({ group }) => group).values()].flatMap((each) =>
+    const bypasses = [...Map.groupBy(routes, ({ stack }) => stack).values()].flatMap((each) =>
       findBypasses(each, catalog),
     );
     const hosts = view.members().flatMap(({ hostId, status, labels }) => {
@@ -145,10 +145,10 @@ export function createIngressReader({
   }
 
   return {
-    routes({ group, app, isFailing = false }) {
+    routes({ stack, app, isFailing = false }) {
       const { problemOf } = routeFindings(reportsOf(view.members()));
       const found = table()
-        .all.filter((route) => (group ?? route.group) === route.group && (app ?? route.app) === route.app)
+        .all.filter((route) => (stack ?? route.stack) === route.stack && (app ?? route.app) === route.app)
         .filter((route) => !isFailing || problemOf(route) !== undefined || followsUndeclaredRole(route));
       return found.length === 0 ? [] : found.map(describer());
     },
@@ -159,8 +159,8 @@ export function createIngressReader({
 
     describe: (record) => describer([record])(record),
 
-    signInUrl({ group, app, route: id }, request, actor) {
-      const route = table().served.find((each) => each.id === id && serviceOf(each) === serviceOf({ group, app }));
+    signInUrl({ stack, app, route: id }, request, actor) {
+      const route = table().served.find((each) => each.id === id && serviceOf(each) === serviceOf({ stack, app }));
       const key = cipher.derive(SIGN_IN_KEY_PURPOSE);
       if (key === undefined) throw new ShoalError('not-ready', msg('trust.key-missing'));
       return signInUrl(request, actor, route, { view: catalog, key, nowMs: clock.nowMs() });
@@ -189,9 +189,9 @@ export function createIngressReader({
       });
     },
 
-    async plan(group, app, request, actor) {
+    async plan(stack, app, request, actor) {
       for (const [index, route] of request.routes.entries()) {
-        const refused = commandTable.refusalOf({ kind: 'route.put', group, app, ...route }, catalog, actor);
+        const refused = commandTable.refusalOf({ kind: 'route.put', stack, app, ...route }, catalog, actor);
         if (refused === undefined) continue;
         const fieldErrors = refused.fieldErrors.map((error) => ({
           ...error,
@@ -201,10 +201,10 @@ export function createIngressReader({
       }
       const usedPorts = await queries.usedPorts(request.routes);
       const context = { nowMs: clock.nowMs(), rng: () => clock.random() };
-      const routes = await hashPasswords(group, request.routes);
-      const plan = planRoutes({ ...request, routes, group, app, usedPorts }, catalog, context);
+      const routes = await hashPasswords(stack, request.routes);
+      const plan = planRoutes({ ...request, routes, stack, app, usedPorts }, catalog, context);
       if (!plan.ok) throw new ShoalError(plan.code, plan.codedDetail, { fieldErrors: plan.fieldErrors });
-      const [current, ids] = [routesOfApp(catalog, group, app), plan.routes.map(({ id }) => id)];
+      const [current, ids] = [routesOfApp(catalog, stack, app), plan.routes.map(({ id }) => id)];
       const awaited = portsToAwait([...current.filter(({ id }) => !ids.includes(id)), ...plan.routes], ids);
       return { routes: plan.routes.map(describer(plan.routes)), ...awaitedPortsField(catalog, current, awaited) };
     },

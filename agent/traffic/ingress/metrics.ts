@@ -22,13 +22,13 @@ export function routeMetrics(monitor: Pick<TrafficMonitor, 'read'>, table: () =>
     type,
     name,
     help,
-    labels: ['group', 'app', 'route', 'id', ...labels],
+    labels: ['stack', 'app', 'route', 'id', ...labels],
     async read() {
       const stats = (await monitor.read()).at(-1)?.stats;
       const routes = new Map(table().served.map((route) => [route.id, route]));
       return (stats === undefined ? [] : samplesOf(stats)).flatMap(([id, more, value]): MetricSample[] => {
         const route = routes.get(id);
-        return route ? [[{ group: route.group, app: route.app, route: formatRoute(route), id, ...more }, value]] : [];
+        return route ? [[{ stack: route.stack, app: route.app, route: formatRoute(route), id, ...more }, value]] : [];
       });
     },
   });

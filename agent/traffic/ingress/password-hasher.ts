@@ -14,30 +14,30 @@ const PASSWORD_BYTES_MAX = 72;
 const PASSWORDS_MAX = 64;
 
 /**
- * Replaces the passwords in the policies of a group's routes with bcrypt hashes. The salt depends only on the mesh, the group and the
+ * Replaces the passwords in the policies of a stack's routes with bcrypt hashes. The salt depends only on the mesh, the stack and the
  * user, so deploying the same file again changes nothing.
  *
  * @throws ShoalError invalid-request if a password is too long or comes with a hash, or if there are too many
  */
 export type PasswordHasher = <R extends Pick<RouteRequest, 'options'>>(
-  group: string,
+  stack: string,
   routes: readonly R[],
 ) => Promise<R[]>;
 
 export function createPasswordHasher(cipher: Pick<SecretCipher, 'firstKey'>): PasswordHasher {
-  async function hash(group: string, { name, password = '', passwordHash }: BasicAuthUser): Promise<string> {
+  async function hash(stack: string, { name, password = '', passwordHash }: BasicAuthUser): Promise<string> {
     if (passwordHash !== undefined)
       throw new ShoalError('invalid-request', msg('policies.password-and-hash', { name }));
     if (Buffer.byteLength(password) > PASSWORD_BYTES_MAX || password.includes('\0'))
       throw new ShoalError('invalid-request', msg('policies.password-invalid', { name, max: PASSWORD_BYTES_MAX }));
     const bcrypt = await import('bcryptjs');
     const salt = createHmac('sha256', cipher.firstKey ?? '')
-      .update(`basic auth ${group} ${name}`)
+      .update(`basic auth ${stack} ${name}`)
       .digest();
     return bcrypt.hash(password, `$2b$0${BCRYPT_COST}$${bcrypt.encodeBase64(salt, SALT_BYTES)}`);
   }
 
-  return async (group, routes) => {
+  return async (stack, routes) => {
     const hashed = structuredClone([...routes]);
     const users = hashed
       .flatMap(({ options }) => options?.policies ?? [])
@@ -46,7 +46,7 @@ export function createPasswordHasher(cipher: Pick<SecretCipher, 'firstKey'>): Pa
     if (users.length > PASSWORDS_MAX)
       throw new ShoalError('invalid-request', msg('policies.too-many-passwords', { max: PASSWORDS_MAX }));
     for (const user of new Set(users)) {
-      user.passwordHash = await hash(group, user);
+      user.passwordHash = await hash(stack, user);
       delete user.password;
     }
     return hashed;

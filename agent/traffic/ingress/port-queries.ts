@@ -31,7 +31,7 @@ export interface PortQueriesDeps {
 export function createPortQueries({ calls, network, listeningPorts }: PortQueriesDeps) {
   calls.serve(listeningCall, (ids) => Promise.all(ids.map(async (id) => (await listeningPorts(id)) ?? null)));
 
-  /** Returns the ports of one ready replica of each `group/app`, of its newest version. Apps whose ports are unknown are absent. */
+  /** Returns the ports of one ready replica of each `stack/app`, of its newest version. Apps whose ports are unknown are absent. */
   async function ofServices(services: readonly string[]): Promise<ReadonlyMap<string, ListeningPorts>> {
     const samples = [...new Set(services)].flatMap((service) => {
       const [endpoint] =

@@ -79,7 +79,7 @@ export class ProxyHealth {
       return message === undefined ? [] : { ...item, route, message };
     });
     const teamOf = ({ route }: { route: RouteRecord | undefined }) =>
-      route && ownerOf(this.#deps.catalog, 'group', route.group);
+      route && ownerOf(this.#deps.catalog, 'stack', route.stack);
     const report: ProxyReport = {
       ...(own.state === 'failed' && { problem: toDetail(own.problem, detailLength) }),
       ...(failing.length > 0 && {
@@ -126,10 +126,10 @@ export class ProxyHealth {
   }
 
   /** Checks whether users have stopped an app or scaled it to zero, so that its errors are no surprise. */
-  #isStopped({ group, app }: RouteRecord): boolean {
-    const containers = this.#deps.view.containersOf(group, app);
+  #isStopped({ stack, app }: RouteRecord): boolean {
+    const containers = this.#deps.view.containersOf(stack, app);
     if (containers.length > 0) return containers.every(({ wanted }) => wanted === 'stopped');
-    return readApp(this.#deps.catalog, group, app)?.deployments.every(({ replicas }) => replicas === 0) ?? true;
+    return readApp(this.#deps.catalog, stack, app)?.deployments.every(({ replicas }) => replicas === 0) ?? true;
   }
 
   /** The result is published after the next poll. */

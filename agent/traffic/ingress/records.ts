@@ -5,8 +5,8 @@ import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 export const routeRecords = defineRecordKind({
   name: 'routes',
   schema: RouteRecord,
-  path: (group: string, app: string, id: string) => `${group}/${app}/${id}`,
-  idOf: (route) => [route.group, route.app, route.id] as const,
+  path: (stack: string, app: string, id: string) => `${stack}/${app}/${id}`,
+  idOf: (route) => [route.stack, route.app, route.id] as const,
   topics: ['apps'],
 });
 

@@ -40,13 +40,13 @@ function assignAddresses({ controllers, steward, table, tableChanged, events }: 
   // If two routes are given the same free port here, the next run settles that like any other conflict.
   const assignments = () => {
     const writes = table().all.flatMap((route) => {
-      const { group, app, id } = route;
+      const { stack, app, id } = route;
       const value = assignAddress(route, table()) ?? route;
       const isMoved = value.subdomain !== route.subdomain || value.assignedPort !== route.assignedPort;
       const conflict = table().conflicts.get(id);
       if (conflict !== undefined && !reported.has(id))
-        events.record({ kind: 'route.conflict', group, app, message: conflictMessage(conflict, isMoved) });
-      return isMoved ? { key: routeRecords.key(group, app, id), value } : [];
+        events.record({ kind: 'route.conflict', stack, app, message: conflictMessage(conflict, isMoved) });
+      return isMoved ? { key: routeRecords.key(stack, app, id), value } : [];
     });
     reported = table().conflicts;
     return writes.slice(0, WRITES_MAX);
@@ -72,14 +72,14 @@ function conflictMessage(conflict: Conflict, isMoved: boolean) {
 export function deleteOrphans<Id extends readonly unknown[]>(
   { controllers, catalog, steward, clock }: Pick<RouteMaintenanceDeps, 'controllers' | 'catalog' | 'steward' | 'clock'>,
   name: string,
-  records: RecordKind<Partial<Pick<RouteRecord, 'group' | 'app' | 'appUid'>>, Id>,
+  records: RecordKind<Partial<Pick<RouteRecord, 'stack' | 'app' | 'appUid'>>, Id>,
   keysOfApp: (key: string) => readonly string[],
 ): void {
   const deadlinesMs = new Map<string, number>();
   const isOrphan = (key: string): boolean => {
     const route = records.owns(key) ? catalog.get(key)?.value : undefined;
-    if (route?.group === undefined || route.app === undefined) return false;
-    const appKey = appRecords.key(route.group, route.app);
+    if (route?.stack === undefined || route.app === undefined) return false;
+    const appKey = appRecords.key(route.stack, route.app);
     // An app that is merely unknown may not have arrived yet.
     return (
       catalog.record(appKey)?.deleted === true || (catalog.get(appKey)?.value.uid ?? route.appUid) !== route.appUid

@@ -1,7 +1,7 @@
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
-import { appRecords, groupRecords } from '../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { type RouteTable, readServedTable } from './core/route-table.ts';
 import { ingressSettingsRecord, routeRecords, routesOfAppKey } from './records.ts';
 
@@ -16,7 +16,7 @@ export function routeTableCache(catalog: Catalog) {
           .list(routesOfAppKey(key))
           .some(({ value: { id, appUid } }) => ids.has(id) !== (catalog.get(key)?.value.uid === appUid))
       : [routeRecords, ingressSettingsRecord, ownerRecords].some((kind) => kind.owns(key)) ||
-        (groupRecords.owns(key) && cached?.all.some(({ isOfFork }) => isOfFork) === true);
+        (stackRecords.owns(key) && cached?.all.some(({ isOfFork }) => isOfFork) === true);
   catalog.onChange((keys) => {
     if (!keys.some(affectsTable)) return;
     cached = undefined;

@@ -17,13 +17,13 @@ import {
 import { ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
 import { actorOf, run } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
 import type { Routes } from '../../foundation/http/route-context.ts';
 import { flag, pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
 import type { IngressPlatform } from './api.ts';
 
-const path = '/v1/groups/:group/apps/:app/routes';
-const appParams = Type.Object({ group: Name, app: AppName });
+const path = '/v1/stacks/:stack/apps/:app/routes';
+const appParams = Type.Object({ stack: Name, app: AppName });
 const routeParams = Type.Object({ ...appParams.properties, route: RouteId });
 const tags = ['ingress'];
 const portsFlag = flag('Also check that a running replica listens on the port of each route. This takes up to 1.5 s.');
@@ -40,7 +40,7 @@ export const ingressRoutes: Routes<IngressPlatform> = (app, { platform }) => {
         tags,
         querystring: query({
           ...pageQuery,
-          group: Type.Optional(Name),
+          stack: Type.Optional(Name),
           app: Type.Optional(AppName),
           failing: flag('List only the routes that have a `problem`.'),
           ports: portsFlag,
@@ -51,11 +51,11 @@ export const ingressRoutes: Routes<IngressPlatform> = (app, { platform }) => {
     },
     async (request) => {
       const { failing, ports, stats } = request.query;
-      const routes = inReadableGroups(
+      const routes = inReadableStacks(
         request,
         platform.ingress.routes({ ...request.query, isFailing: failing === 'true' }),
       );
-      const page = pageOfItems(routes, (route) => `${route.group}/${route.app}/${route.id}`, request.query);
+      const page = pageOfItems(routes, (route) => `${route.stack}/${route.app}/${route.id}`, request.query);
       const items = ports === 'true' ? await platform.ingress.withPortWarnings(page.items) : page.items;
       return { ...page, items: [...(stats === 'true' ? await platform.ingress.withStats(items) : items)] };
     },
@@ -79,13 +79,13 @@ export const ingressRoutes: Routes<IngressPlatform> = (app, { platform }) => {
       if (route !== undefined) return route;
       throw new ShoalError(
         'not-found',
-        msg('ingress.route-not-found', { route: params.route, app: `${params.group}/${params.app}` }),
+        msg('ingress.route-not-found', { route: params.route, app: `${params.stack}/${params.app}` }),
       );
     },
   );
 
   app.get(
-    '/v1/groups/:group/apps/:app/listening-ports',
+    '/v1/stacks/:stack/apps/:app/listening-ports',
     {
       config: requires('read', 'app'),
       schema: {
@@ -139,7 +139,7 @@ export const ingressRoutes: Routes<IngressPlatform> = (app, { platform }) => {
     },
     async (request) => {
       const plan = await platform.ingress.plan(
-        request.params.group,
+        request.params.stack,
         request.params.app,
         request.body,
         actorOf(request),

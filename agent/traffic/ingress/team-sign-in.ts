@@ -28,7 +28,7 @@ export function signInUrl(
   const hasSignIn = route?.options?.policies?.some(({ teamOnly }) => teamOnly) === true;
   if (route === undefined || !hasSignIn || !isDnsName(host) || ![host, wildcardOf(host)].includes(route.host ?? ''))
     throw new ShoalError('not-found', msg('policies.no-sign-in', { host }));
-  const team = ownerOf(view, 'group', route.group) ?? '';
+  const team = ownerOf(view, 'stack', route.stack) ?? '';
   if (actor.role !== 'admin' && !actor.teams?.some((each) => each.team === team))
     throw new ShoalError('forbidden', msg('policies.not-in-team', { host, user: actor.id }));
   const payload = `${Math.floor((nowMs + TICKET_LIFE_MS) / 1_000)}.${Buffer.from(actor.id).toString('base64url')}.${team}`;

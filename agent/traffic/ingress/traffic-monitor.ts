@@ -82,7 +82,7 @@ export class TrafficMonitor {
     return this.#polling;
   }
 
-  /** Returns this host's recent requests per second for each `group/app` with an HTTP route. It is empty if they are unknown. */
+  /** Returns this host's recent requests per second for each `stack/app` with an HTTP route. It is empty if they are unknown. */
   requestRates(): ReadonlyMap<string, number> {
     const { hasRoutes, table, clock } = this.#deps;
     const isFresh = clock.monotonicMs() - (this.#window.at(-1)?.atMs ?? 0) <= 3 * POLL_MS;
@@ -133,7 +133,7 @@ export class TrafficMonitor {
       this.#skipped.add(keyOf(item));
       const route = table().served.find(({ id }) => id === item.id);
       const message = describeSkipped(item, route, name);
-      const app = route && { group: route.group, app: route.app };
+      const app = route && { stack: route.stack, app: route.app };
       if (message !== undefined) events.record({ kind: `ingress.${item.kind}-skipped`, message, host: hostId, ...app });
     }
     dropOldest(this.#skipped, SKIPPED_MAX);
@@ -151,7 +151,7 @@ export class TrafficMonitor {
     events.record({
       ...breakerEvents[state]({ host: name, route: formatRoute(route), app: service, address }),
       host: hostId,
-      group: route.group,
+      stack: route.stack,
       app: route.app,
       ...(endpoint && { container: endpoint.containerId }),
     });

@@ -3,11 +3,11 @@ import type { CatalogApi } from '../../foundation/catalog/api.ts';
 
 /** What routes use of the network module. */
 export interface NetworkApi {
-  /** Lists the named networks, then the default network of each group. */
+  /** Lists the named networks, then the default network of each stack. */
   networks(): readonly Network[];
-  /** Lists the services of all apps, or of those in one group. */
-  services(group?: string): readonly Service[];
-  service(group: string, app: string): Service | undefined;
+  /** Lists the services of all apps, or of those in one stack. */
+  services(stack?: string): readonly Service[];
+  service(stack: string, app: string): Service | undefined;
   /** Checks this host's network service, and probes every other host through the tunnel. It takes up to 20 seconds. */
   checkNetwork(): Promise<readonly NetworkCheck[]>;
 }

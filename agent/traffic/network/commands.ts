@@ -47,16 +47,16 @@ export const networkCommands = [
   defineCommand('network-exceptions.set', {
     action: 'network-exceptions.set',
     resource: appResource,
-    stewardKey: ({ group, app }) => appRecords.key(group, app),
-    references: ({ group, app }) => [appRecords.key(group, app), exceptionRecords.key(group, app)],
+    stewardKey: ({ stack, app }) => appRecords.key(stack, app),
+    references: ({ stack, app }) => [appRecords.key(stack, app), exceptionRecords.key(stack, app)],
     decide: setExceptions,
-    event: ({ kind: _kind, group, app, ...change }) => {
+    event: ({ kind: _kind, stack, app, ...change }) => {
       const changes = Object.entries(change).map((entry) => entry.join('='));
       return {
         kind: 'network.exceptions-set',
-        group,
+        stack,
         app,
-        message: msg('egress.event-exceptions-set', { group, app, changes }),
+        message: msg('egress.event-exceptions-set', { stack, app, changes }),
       };
     },
   }),

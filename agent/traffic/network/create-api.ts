@@ -18,11 +18,11 @@ export function createNetworkApi(
 ): NetworkApi {
   // Only the endpoints come from the controller, so that a host with the network turned off still reports the rest.
   const serviceOf = (app: App): Service => {
-    const { group, name } = app;
-    const allocation = catalog.get(serviceAddressRecords.key(group, name));
-    const routed = network.services().get(`${group}/${name}`);
+    const { stack, name } = app;
+    const allocation = catalog.get(serviceAddressRecords.key(stack, name));
+    const routed = network.services().get(`${stack}/${name}`);
     return {
-      group,
+      stack,
       app: name,
       ...(allocation?.appUid === app.uid ? { address: allocation.address } : {}),
       networks: [...deployedAttachments(catalog, app)],
@@ -31,17 +31,17 @@ export function createNetworkApi(
       ...(routed?.roles && {
         roles: routed.roles.map(({ isShared: _, ...role }) => ({ ...role, endpoints: [...role.endpoints] })),
       }),
-      ...exceptionsOf(catalog, { group, app: name, appUid: app.uid }),
+      ...exceptionsOf(catalog, { stack, app: name, appUid: app.uid }),
     };
   };
   return {
     networks: () => listNetworks(catalog),
-    services: (group) =>
+    services: (stack) =>
       catalog
-        .list(group === undefined ? appRecords.prefix() : appRecords.prefix(group))
+        .list(stack === undefined ? appRecords.prefix() : appRecords.prefix(stack))
         .map(({ value }) => serviceOf(value)),
-    service(group, name) {
-      const app = catalog.get(appRecords.key(group, name));
+    service(stack, name) {
+      const app = catalog.get(appRecords.key(stack, name));
       return app && serviceOf(app);
     },
     checkNetwork: () => diagnostics.run(),

@@ -15,7 +15,7 @@ import { MultiMap } from '../../foundation/lib/core/multi-map.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
 import { isOnReplacedCopy } from '../../storage/volumes/core/standby-copies.ts';
 import { copyRecords } from '../../storage/volumes/records.ts';
-import { appRecords, groupRecords, versionRecords } from '../../workloads/apps/records.ts';
+import { appRecords, stackRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { ClientHosts } from './core/client-hosts.ts';
 import { appsOf, databaseKeyOf, linkNetworksOf, storedLinksOf } from './core/database-links.ts';
 import {
@@ -49,7 +49,7 @@ export interface DesiredServicesDeps {
   readonly attachedLocally: () => readonly AttachedContainer[];
 }
 
-/** Computes the containers and endpoints of each service when they may have changed. All keys are `group/app`. */
+/** Computes the containers and endpoints of each service when they may have changed. All keys are `stack/app`. */
 export class DesiredServices {
   readonly changed = new Emitter();
   readonly states = new Map<string, ServiceState>();
@@ -76,14 +76,14 @@ export class DesiredServices {
   readonly #linksByDatabase: RecordIndex<DatabaseLinkRecord>;
   /** The services to which database links have added a network. */
   readonly #linked = new Set<string>();
-  /** The copies of volumes that a failover has replaced, by group. */
+  /** The copies of volumes that a failover has replaced, by stack. */
   readonly #failedOver: RecordIndex<VolumeCopy>;
   #controller: Controller | undefined;
 
   constructor(deps: DesiredServicesDeps) {
     this.#deps = deps;
     this.#failedOver = new RecordIndex(deps.catalog, copyRecords.prefix(), (copy) =>
-      copy.failedOverAt ? [copy.group] : [],
+      copy.failedOverAt ? [copy.stack] : [],
     );
     this.#linksByDatabase = new RecordIndex(deps.catalog, linkRecords.prefix(), (link) => [databaseKeyOf(link)]);
   }
@@ -116,20 +116,20 @@ export class DesiredServices {
           const isAttached = ({ networks }: NetworkContainer) => networks.includes(name);
           return [...this.states].flatMap(([service, { containers }]) => (containers.some(isAttached) ? service : []));
         }),
-        // The limits of a fork are in its group.
-        watchCatalog([groupRecords], (key) =>
-          catalog.keys(appRecords.prefix(key.slice(groupRecords.prefix().length))).map(serviceOfKey),
+        // The limits of a fork are in its stack.
+        watchCatalog([stackRecords], (key) =>
+          catalog.keys(appRecords.prefix(key.slice(stackRecords.prefix().length))).map(serviceOfKey),
         ),
         watchRecords(catalog, [copyRecords], (key) =>
-          this.#failedOver.get(key.split('/')[1] ?? '').flatMap(({ value: { group, hostId: old } }) =>
+          this.#failedOver.get(key.split('/')[1] ?? '').flatMap(({ value: { stack, hostId: old } }) =>
             this.#markStale(
               old,
-              this.#keysOn(old).filter((service) => service.startsWith(`${group}/`)),
+              this.#keysOn(old).filter((service) => service.startsWith(`${stack}/`)),
             ),
           ),
         ),
         watchCatalog([ownerRecords, teamRecords, allowListRecords], () => this.#keysOn(hostId)),
-        watchCatalog([linkRecords, ownerRecords, groupRecords], () => [
+        watchCatalog([linkRecords, ownerRecords, stackRecords], () => [
           ...this.#linked,
           ...this.#endsOf(catalog.list(linkRecords.prefix()).map(({ value }) => value)),
         ]),
@@ -233,7 +233,7 @@ export class DesiredServices {
     const catalog = catalogViewOf(this.#deps.catalog);
     return links.flatMap((link) => [
       databaseKeyOf(link),
-      ...appsOf(catalog, link).map(({ group, name }) => `${group}/${name}`),
+      ...appsOf(catalog, link).map(({ stack, name }) => `${stack}/${name}`),
     ]);
   }
 
@@ -259,16 +259,16 @@ export class DesiredServices {
   #compute(key: string): void {
     const [isCurrent, stale] = [this.#current.has(key), this.#staleHosts.get(key) ?? new Set<HostId>()];
     if (this.hosts.size === 0 || (isCurrent && !this.#staleHosts.has(key))) return;
-    const [group = '', name = ''] = key.split('/');
+    const [stack = '', name = ''] = key.split('/');
     const catalog = catalogViewOf(this.#deps.catalog);
-    const app = catalog.get(appRecords.key(group, name));
+    const app = catalog.get(appRecords.key(stack, name));
     const before = this.states.get(key) ?? NO_SERVICE;
     const linkNetworks = app ? linkNetworksOf(catalog, app, this.#linksTo(key)) : [];
     this.#linked[linkNetworks.length > 0 ? 'add' : 'delete'](key);
     if (!isCurrent) for (const { hostId } of before.containers) stale.add(hostId);
     const found = before.containers.filter(({ hostId }) => !stale.has(hostId));
     for (const hostId of stale) {
-      const [allocation, listed] = [this.hosts.get(hostId)?.allocation, this.#listedOn(hostId, group, name)];
+      const [allocation, listed] = [this.hosts.get(hostId)?.allocation, this.#listedOn(hostId, stack, name)];
       if (listed === undefined ? allocation === undefined : listed.length === 0)
         this.#servicesByHost.delete(hostId, key);
       if (allocation === undefined) continue;
@@ -277,7 +277,7 @@ export class DesiredServices {
         listed?.flatMap((each) => networkContainerOf(each, allocation, catalog, context) ?? []) ??
         before.containers.filter((each) => each.hostId === hostId);
       // The host may not know of the failover, and report its old writer as ready.
-      const failedOver = this.#failedOver.get(group).map(({ value }) => value);
+      const failedOver = this.#failedOver.get(stack).map(({ value }) => value);
       const isReplaced = (each: NetworkContainer) => failedOver.some((copy) => isOnReplacedCopy(catalog, copy, each));
       // After a host has lost its subnet to another, its old addresses belong to the other host's containers.
       found.push(...all.filter((each) => contains(allocation.subnet, each.address) && !isReplaced(each)));
@@ -303,8 +303,8 @@ export class DesiredServices {
   }
 
   /** Returns undefined if the host has not reported. */
-  #listedOn(hostId: HostId, group: string, app: string): readonly AttachedContainer[] | undefined {
-    const isOwn = (each: AttachedContainer) => each.app === app && each.group === group;
+  #listedOn(hostId: HostId, stack: string, app: string): readonly AttachedContainer[] | undefined {
+    const isOwn = (each: AttachedContainer) => each.app === app && each.stack === stack;
     const reported = this.#deps.view.recordOf(hostId)?.containers.filter(isOwn);
     if (reported === undefined || hostId !== this.#deps.hostId) return reported;
     const listed = new Set(reported.flatMap(({ id, address }) => (address === undefined ? [] : id)));

@@ -52,7 +52,7 @@ export const egressRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
   );
 
   app.put(
-    '/v1/groups/:group/apps/:app/network-exceptions',
+    '/v1/stacks/:stack/apps/:app/network-exceptions',
     {
       config: requires('network-exceptions.set', 'app'),
       schema: {
@@ -61,7 +61,7 @@ export const egressRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
         description:
           "Changes an app's exceptions without restarting it. They last until the app is deleted, and its service shows them.",
         tags: ['networks'],
-        params: Type.Object({ group: Name, app: AppName }),
+        params: Type.Object({ stack: Name, app: AppName }),
         body: ref(NetworkExceptions),
         response: responses({ 200: ref(NetworkExceptions) }),
       },

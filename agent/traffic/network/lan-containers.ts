@@ -155,9 +155,9 @@ export class LanContainers {
     for (const { containerId, network, address } of leases.lost()) {
       const container = view.recordOf(hostId)?.containers.find(({ id }) => id === containerId);
       if (container === undefined || container.phase === 'removing') continue;
-      const { group, app, name } = container;
+      const { stack, app, name } = container;
       const message = msg('network.lan-address-conflict', { container: name, network, address });
-      events.record({ kind: 'network.address-conflict', group, app, message });
+      events.record({ kind: 'network.address-conflict', stack, app, message });
       removeLocalContainer(containerId, 'address conflict');
     }
   }

@@ -7,7 +7,7 @@ import type { Engine } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
 import { pause } from '../../foundation/lib/pause.ts';
-import { groupRecords } from '../../workloads/apps/records.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import type { ContainerNetwork, NetworkSetup } from '../../workloads/runtime/container-network.ts';
 import type { ContainerAddresses, ContainerIdentity } from '../../workloads/runtime/core/container.ts';
 import { capacityOf, nextContainerAddress } from './core/address-plan.ts';
@@ -25,7 +25,7 @@ import type { Withdrawals } from './withdrawals.ts';
 /** How long a create or start waits for the network service, which may be restarting. */
 const NETWORK_WAIT_MS = 30_000;
 
-const GROUP_POLL_MS = 50;
+const STACK_POLL_MS = 50;
 
 const NOT_STARTED = { phase: 'creating', wanted: 'running', ready: false } as const;
 
@@ -67,11 +67,11 @@ export class LocalContainers implements ContainerNetwork {
   /** Returns the containers that have an address. Only the host record says whether they run. */
   attached(): readonly AttachedContainer[] {
     return [...this.#leases.values()].flatMap(({ address, identity }) => {
-      const { containerId: id, group, app, appUid, cluster, replica, version, spec } = identity;
+      const { containerId: id, stack, app, appUid, cluster, replica, version, spec } = identity;
       const { networks, hostname } = spec;
       if (address === undefined) return [];
       const names = { ...(networks && { networks }), ...(hostname && { hostname }) };
-      return { id, group, app, appUid, cluster, replica, version, address, ...names, ...NOT_STARTED };
+      return { id, stack, app, appUid, cluster, replica, version, address, ...names, ...NOT_STARTED };
     });
   }
 
@@ -107,7 +107,7 @@ export class LocalContainers implements ContainerNetwork {
 
   async attach(identity: ContainerIdentity, signal: AbortSignal): Promise<NetworkSetup> {
     if (identity.spec.networkMode === 'none') return {};
-    await this.#awaitGroup(identity.group, signal);
+    await this.#awaitStack(identity.stack, signal);
     const { state, status } = await this.#waitFor(({ state }) => this.stranded(state.subnet).length === 0);
     const { subnet } = state;
     const gateway = gatewayOf(subnet);
@@ -202,14 +202,14 @@ export class LocalContainers implements ContainerNetwork {
     return address;
   }
 
-  /** A host that was away can win an auction before it has the group, whose record may confine a fork. @throws ShoalError create-failed */
-  async #awaitGroup(group: string, signal: AbortSignal): Promise<void> {
+  /** A host that was away can win an auction before it has the stack, whose record may confine a fork. @throws ShoalError create-failed */
+  async #awaitStack(stack: string, signal: AbortSignal): Promise<void> {
     const { catalog, clock } = this.#deps;
     const deadlineMs = clock.monotonicMs() + NETWORK_WAIT_MS;
-    while (catalog.get(groupRecords.key(group)) === undefined) {
+    while (catalog.get(stackRecords.key(stack)) === undefined) {
       if (signal.aborted || clock.monotonicMs() >= deadlineMs)
         throw new ShoalError('create-failed', msg('catalog.not-synced'));
-      await pause(clock, GROUP_POLL_MS, signal);
+      await pause(clock, STACK_POLL_MS, signal);
     }
   }
 

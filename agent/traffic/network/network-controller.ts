@@ -63,7 +63,7 @@ export interface NetworkControllerDeps {
 /** A state that is in effect on this host. */
 export interface Applied {
   readonly state: HostSettings;
-  /** By `group/app`. */
+  /** By `stack/app`. */
   readonly services: ReadonlyMap<string, ServiceState>;
   readonly status: DataplaneStatus;
 }
@@ -172,7 +172,7 @@ export class NetworkController implements NetworkHandle {
     return view.liveHostIds().filter((hostId) => {
       const senders = view.recordOf(hostId)?.containers;
       if (hostId === self) return true;
-      // A worker serves no routes, and its containers in host mode reach only the default network of their group.
+      // A worker serves no routes, and its containers in host mode reach only the default network of their stack.
       if (view.isWorker(hostId))
         return senders?.some(
           ({ networkMode, ...sender }) => networkMode !== 'none' && canSendTo(sender, container.networks),
@@ -352,8 +352,8 @@ export class NetworkController implements NetworkHandle {
   #containerSettings(): Pick<HostSettings, 'dnsClients' | 'dnsTeams'> {
     const [catalog, dnsClients] = [catalogViewOf(this.#deps.catalog), this.#deps.dnsClients()];
     if (teamCountOf(catalog) < 2) return { dnsClients };
-    const teams = this.#deps.attachedLocally().flatMap(({ address, group }) => {
-      const team = ownerOf(catalog, 'group', group);
+    const teams = this.#deps.attachedLocally().flatMap(({ address, stack }) => {
+      const team = ownerOf(catalog, 'stack', stack);
       return address && team ? [[address, team] as const] : [];
     });
     return { dnsClients, dnsTeams: Object.fromEntries(teams.sort()) };

@@ -16,7 +16,7 @@ export interface NetworkExtension {
     floatingAtStart: NetworkState['floating'],
   ): Pick<NetworkState, 'portForwards' | 'proxyRedirects' | 'openPorts' | 'floating'>;
   /**
-   * Makes it use these services, by `group/app`. It is called in every round, whether or not something changed, and at least every
+   * Makes it use these services, by `stack/app`. It is called in every round, whether or not something changed, and at least every
    * 5 seconds. It is not called before the view of the mesh is good enough to act on.
    *
    * @param changed the services that may have changed since the last call
@@ -47,7 +47,7 @@ export interface NetworkHandle {
   publicDns(): { readonly served: PublicDns | undefined; readonly status: PublicDnsStatus | undefined };
   /** Starts a round soon. */
   wake(): void;
-  /** Returns the current services, by `group/app`. */
+  /** Returns the current services, by `stack/app`. */
   services(): ReadonlyMap<string, NetworkService>;
   /** Returns the zones of the hosts that get visitors, for `preferZone`. It is undefined if there is no zone to prefer. */
   localityOf(isSender: (hostId: HostId) => boolean): Locality | undefined;

@@ -4,7 +4,7 @@ import { NetworkExceptionsRecord } from '../../../protocol/schemas/traffic/egres
 import { LanLeaseRecord, NetworkRecord, ServiceAddressRecord } from '../../../protocol/schemas/traffic/network.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
-/** Named networks. The default network of a group has no record. */
+/** Named networks. The default network of a stack has no record. */
 export const networkRecords = defineRecordKind({
   name: 'networks',
   schema: NetworkRecord,
@@ -17,9 +17,9 @@ export const networkRecords = defineRecordKind({
 export const serviceAddressRecords = defineRecordKind({
   name: 'vips',
   schema: ServiceAddressRecord,
-  path: (group: string, app: string, role?: string | undefined) =>
-    `${group}/${app}${role === undefined ? '' : `/${role}`}`,
-  idOf: ({ group, app, role }): [string, string, (string | undefined)?] => [group, app, role],
+  path: (stack: string, app: string, role?: string | undefined) =>
+    `${stack}/${app}${role === undefined ? '' : `/${role}`}`,
+  idOf: ({ stack, app, role }): [string, string, (string | undefined)?] => [stack, app, role],
   topics: ['apps'],
 });
 
@@ -35,20 +35,20 @@ export const lanLeaseRecords = defineRecordKind({
 export const exceptionRecords = defineRecordKind({
   name: 'networkexceptions',
   schema: NetworkExceptionsRecord,
-  path: (group: string, app: string) => `${group}/${app}`,
-  idOf: ({ group, app }) => [group, app] as const,
+  path: (stack: string, app: string) => `${stack}/${app}`,
+  idOf: ({ stack, app }) => [stack, app] as const,
   topics: ['apps'],
 });
 
-/** The links of databases, by the group that uses them. The `links` module writes them, and the network and stacks read them. */
+/** The links of databases, by the stack that uses them. The `links` module writes them, and the network and stacks read them. */
 export const linkRecords = defineRecordKind({
   name: 'dblinks',
   schema: DatabaseLinkRecord,
-  path: ({ group, env, app }: Pick<DatabaseLinkRecord, 'group' | 'env' | 'app'>) =>
-    app === undefined ? `${group}/${env}` : `${group}/${env}/${app}`,
+  path: ({ stack, env, app }: Pick<DatabaseLinkRecord, 'stack' | 'env' | 'app'>) =>
+    app === undefined ? `${stack}/${env}` : `${stack}/${env}/${app}`,
   idOf: (link) => [link] as const,
   topics: ['apps'],
 });
 
-/** Returns `group/app` from the key of an app, or of its version, address or exceptions. */
+/** Returns `stack/app` from the key of an app, or of its version, address or exceptions. */
 export const serviceOfKey = (key: string): string => key.split('/', 3).slice(1).join('/');

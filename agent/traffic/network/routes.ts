@@ -12,13 +12,13 @@ import {
 } from '../../../protocol/schemas/traffic/network.ts';
 import { run } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
 import type { Routes } from '../../foundation/http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
 import type { NetworkPlatform } from './api.ts';
 
 const params = Type.Object({ network: Name });
-const groupQuery = { group: Type.Optional(Name) };
+const stackQuery = { stack: Type.Optional(Name) };
 const tags = ['networks'];
 
 /** Registers the routes that manage networks. */
@@ -26,10 +26,10 @@ export const networkRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
   app.get(
     '/v1/networks',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listNetworks',
-        description: 'Lists the named networks and the default network of each group.',
+        description: 'Lists the named networks and the default network of each stack.',
         tags,
         querystring: query(pageQuery),
         response: responses({ 200: pageOf(Network) }),
@@ -38,7 +38,7 @@ export const networkRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
     (request) =>
       pageOfItems(
         visibleNetworks(request, platform.networks()),
-        ({ name, group }) => (group === undefined ? name : `${group}/${name}`),
+        ({ name, stack }) => (stack === undefined ? name : `${stack}/${name}`),
         request.query,
       ),
   );
@@ -46,26 +46,26 @@ export const networkRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
   app.get(
     '/v1/networks/:network',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'getNetwork',
-        description: 'Returns a network. For the default network of a group, use the name `default` and set `group`.',
+        description: 'Returns a network. For the default network of a stack, use the name `default` and set `stack`.',
         tags,
         params,
-        querystring: query(groupQuery),
+        querystring: query(stackQuery),
         response: responses({ 200: ref(Network) }),
       },
     },
     (request) => {
-      const [{ network: name }, { group }] = [request.params, request.query];
+      const [{ network: name }, { stack }] = [request.params, request.query];
       const found = visibleNetworks(request, platform.networks()).find(
-        (network) => network.name === name && network.group === group,
+        (network) => network.name === name && network.stack === stack,
       );
       if (found !== undefined) return found;
-      if (group !== undefined)
-        throw new ShoalError('not-found', msg('network.not-found', { name: `${group}/${name}` }));
+      if (stack !== undefined)
+        throw new ShoalError('not-found', msg('network.not-found', { name: `${stack}/${name}` }));
       const message =
-        name === DEFAULT_NETWORK ? msg('network.default-needs-group') : msg('network.not-found', { name });
+        name === DEFAULT_NETWORK ? msg('network.default-needs-stack') : msg('network.not-found', { name });
       throw new ShoalError('not-found', message);
     },
   );
@@ -76,7 +76,7 @@ export const networkRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
       config: requires('network.create', 'network'),
       schema: {
         operationId: 'createNetwork',
-        description: 'Creates a network that apps of any group can join. It cannot be changed afterwards.',
+        description: 'Creates a network that apps of any stack can join. It cannot be changed afterwards.',
         tags,
         body: ref(NetworkRequest),
         response: responses({ 201: ref(Network) }),
@@ -129,25 +129,25 @@ export const serviceRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
   app.get(
     '/v1/services',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listServices',
         description: "Lists each app's service address, networks and endpoints.",
         tags,
-        querystring: query({ ...groupQuery, ...pageQuery }),
+        querystring: query({ ...stackQuery, ...pageQuery }),
         response: responses({ 200: pageOf(Service) }),
       },
     },
     (request) =>
       pageOfItems(
-        inReadableGroups(request, platform.services(request.query.group)),
-        ({ group, app }) => `${group}/${app}`,
+        inReadableStacks(request, platform.services(request.query.stack)),
+        ({ stack, app }) => `${stack}/${app}`,
         request.query,
       ),
   );
 
   app.get(
-    '/v1/groups/:group/apps/:app/service',
+    '/v1/stacks/:stack/apps/:app/service',
     {
       config: requires('read', 'app'),
       schema: {
@@ -156,12 +156,12 @@ export const serviceRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
         description:
           "Returns an app's service address, networks and endpoints. A host with the container network turned off reports no endpoints.",
         tags,
-        params: Type.Object({ group: Name, app: AppName }),
+        params: Type.Object({ stack: Name, app: AppName }),
         response: responses({ 200: ref(Service) }),
       },
     },
     ({ params: names }) => {
-      const service = platform.service(names.group, names.app);
+      const service = platform.service(names.stack, names.app);
       if (service === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', names));
       return service;
     },
@@ -170,10 +170,10 @@ export const serviceRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
 
 /** Returns the networks that the sender may see. A mesh admin can attach any app to one, so its apps are filtered too. */
 function visibleNetworks(request: FastifyRequest, networks: readonly Network[]): Network[] {
-  const mayRead = (group: string) => request.may('read', { type: 'group', group });
+  const mayRead = (stack: string) => request.may('read', { type: 'stack', stack });
   return networks
-    .filter(({ name, group }) =>
-      group === undefined ? request.may('read', { type: 'network', network: name }) : mayRead(group),
+    .filter(({ name, stack }) =>
+      stack === undefined ? request.may('read', { type: 'network', network: name }) : mayRead(stack),
     )
     .map((network) => ({ ...network, apps: network.apps.filter((app) => mayRead(app.split('/')[0] ?? '')) }));
 }

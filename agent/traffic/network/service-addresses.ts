@@ -52,14 +52,14 @@ export class ServiceAddresses {
   }
 
   /** Returns the allocation that holds the address of an app or of its role. After a partition, it may be another app's. */
-  winnerFor({ group, name, uid }: App, role?: string): ServiceAddressRecord | undefined {
-    const own = this.#deps.catalog.get(serviceAddressRecords.key(group, name, role))?.value;
+  winnerFor({ stack, name, uid }: App, role?: string): ServiceAddressRecord | undefined {
+    const own = this.#deps.catalog.get(serviceAddressRecords.key(stack, name, role))?.value;
     if (own?.appUid !== uid) return undefined;
     const allocations = this.#allocations.get(own.address).map(({ value }) => value);
     return winningAllocations(allocations, ({ address }) => address, ownerOf).get(own.address);
   }
 
-  /** Returns `group/app` of all apps that were allocated the same address as the record with this key. */
+  /** Returns `stack/app` of all apps that were allocated the same address as the record with this key. */
   rivalsOf(key: string): string[] {
     const allocation = serviceAddressRecords.owns(key) ? this.#deps.catalog.get(key)?.value : undefined;
     return allocation === undefined
@@ -69,17 +69,17 @@ export class ServiceAddresses {
 
   #writesFor(service: string): Write[] {
     const { catalog } = this.#deps;
-    const [group = '', app = ''] = service.split('/');
+    const [stack = '', app = ''] = service.split('/');
     const wasWaiting = this.#waiting.delete(service);
-    const ofRoles = catalog.list(serviceAddressRecords.prefix(group, app));
+    const ofRoles = catalog.list(serviceAddressRecords.prefix(stack, app));
     // An allocation can arrive before its app, so only a tombstone proves that the app is gone.
-    if (catalog.record(appRecords.key(group, app))?.deleted === true)
+    if (catalog.record(appRecords.key(stack, app))?.deleted === true)
       return [
-        catalog.get(serviceAddressRecords.key(group, app)),
-        catalog.get(exceptionRecords.key(group, app)),
+        catalog.get(serviceAddressRecords.key(stack, app)),
+        catalog.get(exceptionRecords.key(stack, app)),
         ...ofRoles,
       ].flatMap((stored) => (stored ? { key: stored.key, value: undefined } : []));
-    const record = catalog.get(appRecords.key(group, app))?.value;
+    const record = catalog.get(appRecords.key(stack, app))?.value;
     if (record === undefined) return [];
     const roles = deployedRoles(catalogViewOf(catalog), record)?.map(({ name }) => name);
     const unused = ofRoles.filter(({ value }) => roles?.includes(value.role ?? '') === false);
@@ -89,7 +89,7 @@ export class ServiceAddresses {
       const value = this.#allocate(record, role, chosen, wasWaiting);
       if (value === undefined) continue;
       chosen.add(value.address);
-      writes.push({ key: serviceAddressRecords.key(group, app, role), value });
+      writes.push({ key: serviceAddressRecords.key(stack, app, role), value });
     }
     return writes;
   }
@@ -102,8 +102,8 @@ export class ServiceAddresses {
     wasWaiting: boolean,
   ): ServiceAddressRecord | undefined {
     const { catalog, events, clock } = this.#deps;
-    const { group, name: app, uid: appUid } = record;
-    const [service, owner] = [`${group}/${app}`, { appUid, ...(role && { role }) }];
+    const { stack, name: app, uid: appUid } = record;
+    const [service, owner] = [`${stack}/${app}`, { appUid, ...(role && { role }) }];
     const winner = this.winnerFor(record, role);
     if (winner !== undefined && ownerOf(winner) === ownerOf(owner)) return undefined;
     const range = rangeOf(catalog);
@@ -112,16 +112,16 @@ export class ServiceAddresses {
     if (address === undefined) {
       const message = msg('network.service-addresses-exhausted', { app: service, range });
       if (!wasWaiting && !this.#waiting.has(service))
-        events.record({ kind: 'network.addresses-exhausted', group, app, message });
+        events.record({ kind: 'network.addresses-exhausted', stack, app, message });
       this.#waiting.add(service);
       return undefined;
     }
     if (winner !== undefined) {
-      const params = { app: service, winner: `${winner.group}/${winner.app}`, lost: winner.address, address };
+      const params = { app: service, winner: `${winner.stack}/${winner.app}`, lost: winner.address, address };
       const message = msg('network.service-address-conflict', params);
-      events.record({ kind: 'network.address-conflict', group, app, message });
+      events.record({ kind: 'network.address-conflict', stack, app, message });
     }
-    return { group, app, ...owner, address, claimedAt: new Date(clock.nowMs()).toISOString() };
+    return { stack, app, ...owner, address, claimedAt: new Date(clock.nowMs()).toISOString() };
   }
 }
 

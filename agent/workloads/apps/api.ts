@@ -3,8 +3,8 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Move } from '../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { CapacityRequest, CapacityResponse } from '../../../protocol/schemas/workloads/capacity.ts';
-import type { Group, GroupDefaults } from '../../../protocol/schemas/workloads/group.ts';
 import type { DeploymentPlan } from '../../../protocol/schemas/workloads/plan.ts';
+import type { StackDefaults, StackRecord } from '../../../protocol/schemas/workloads/stack.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import type { VersionDiff } from '../../../protocol/schemas/workloads/version-diff.ts';
 import type { Revisioned } from '../../foundation/catalog/api.ts';
@@ -20,16 +20,16 @@ export interface PlanContext {
 
 /** The functions of the apps module that routes call. */
 export interface AppsApi {
-  groups(): readonly Revisioned<Group>[];
-  group(name: string): Revisioned<Group> | undefined;
-  groupDefaults(): GroupDefaults;
-  apps(group?: string): readonly Revisioned<App>[];
-  app(group: string, name: string): Revisioned<App> | undefined;
-  versions(group: string, app: string): readonly Version[];
+  stackRecords(): readonly Revisioned<StackRecord>[];
+  stack(name: string): Revisioned<StackRecord> | undefined;
+  stackDefaults(): StackDefaults;
+  apps(stack?: string): readonly Revisioned<App>[];
+  app(stack: string, name: string): Revisioned<App> | undefined;
+  versions(stack: string, app: string): readonly Version[];
   /** Compares two versions. Returns undefined when either does not exist. */
-  diffVersions(group: string, app: string, from: number, to: number): VersionDiff | undefined;
+  diffVersions(stack: string, app: string, from: number, to: number): VersionDiff | undefined;
   /** Returns the content of a configuration file by its SHA-256. */
-  file(group: string, app: string, sha256: string): Uint8Array | undefined;
+  file(stack: string, app: string, sha256: string): Uint8Array | undefined;
   /** Computes what a deployment would do now, without changing or reserving anything. @throws ShoalError as the command would */
   plan(command: CommandOf<'app.deploy'>, context: PlanContext): Promise<DeploymentPlan>;
   /** Counts how many more replicas would fit. @throws ShoalError not-found, invalid-request */
@@ -50,8 +50,8 @@ export interface ResolvedImage {
 /** Says on whose behalf an image is resolved. */
 export interface ImageUser {
   readonly actor: Actor;
-  /** The group that will run the image. Its team decides which repositories and upstream logins apply. */
-  readonly group?: string;
+  /** The stack that will run the image. Its team decides which repositories and upstream logins apply. */
+  readonly stack?: string;
   readonly signal: AbortSignal;
 }
 

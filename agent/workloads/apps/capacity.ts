@@ -64,8 +64,8 @@ export function capacityOf(deps: CapacityDeps, request: CapacityRequest, version
 
 /** Returns the cluster of an app that is deployed to only one. */
 function clusterOf(catalog: CapacityDeps['catalog'], app = ''): string {
-  const [group, name] = app.split('/');
-  const [only, ...others] = (group && name && catalog.get(appRecords.key(group, name))?.value.deployments) || [];
+  const [stack, name] = app.split('/');
+  const [only, ...others] = (stack && name && catalog.get(appRecords.key(stack, name))?.value.deployments) || [];
   return only !== undefined && others.length === 0 ? only.cluster : ALL_HOSTS;
 }
 
@@ -76,13 +76,13 @@ function requirementFor(
   selector: Cluster['selector'],
   number: number | undefined,
 ): Requirement {
-  const [group, name] = request.app?.split('/') ?? [];
-  if (group !== undefined && name !== undefined) {
-    const app = catalog.get(appRecords.key(group, name))?.value;
-    const versions = catalog.list(versionRecords.prefix(group, name));
+  const [stack, name] = request.app?.split('/') ?? [];
+  if (stack !== undefined && name !== undefined) {
+    const app = catalog.get(appRecords.key(stack, name))?.value;
+    const versions = catalog.list(versionRecords.prefix(stack, name));
     const version = versions.findLast(({ value }) => (number ?? value.number) === value.number)?.value;
     if (app === undefined || version === undefined)
-      throw notFound(msg('apps.capacity-app-not-found', { group, app: name }), '/app');
+      throw notFound(msg('apps.capacity-app-not-found', { stack, app: name }), '/app');
     return requirementOf(app, { cluster }, version, selector, volumePlacement().pluginsOf(app, version));
   }
   if (request.memoryBytes === undefined) {
@@ -90,7 +90,7 @@ function requirementFor(
     throw new ShoalError('invalid-request', msg('apps.capacity-size-required'), { fieldErrors });
   }
   const { memoryBytes, cpuMilli = 0 } = request;
-  const anonymous = { group: '', app: '', appUid: '', image: '', ports: [] };
+  const anonymous = { stack: '', app: '', appUid: '', image: '', ports: [] };
   return { ...anonymous, cluster, memoryReservationBytes: memoryBytes, cpuMilli, constraints: [...selector] };
 }
 

@@ -10,8 +10,8 @@ import type { HostsApi } from '../../foundation/hosts/api.ts';
  * @throws ShoalError invalid-request
  */
 export function checkCanaries(hosts: Pick<HostsApi, 'containers'>, command: CommandOf<'app.deploy'>): void {
-  const { group, app, cluster, replicas = 0, canary } = command;
-  const running = hosts.containers({ group, app }).filter((container) => container.cluster === cluster);
+  const { stack, app, cluster, replicas = 0, canary } = command;
+  const running = hosts.containers({ stack, app }).filter((container) => container.cluster === cluster);
   const numbers = new Set(running.map(({ replica }) => replica));
   if (numbers.size === 0) return;
   // Replicas that this deployment adds take the lowest free numbers, and can be canaries too.
@@ -19,7 +19,7 @@ export function checkCanaries(hosts: Pick<HostsApi, 'containers'>, command: Comm
   const unknown = (canary?.replicas ?? []).filter((replica) => !numbers.has(replica));
   if (unknown.length === 0) return;
   const known = [...numbers].sort((a, b) => a - b);
-  throw new ShoalError('invalid-request', msg('apps.canary-not-found', { group, app, cluster, unknown, known }), {
+  throw new ShoalError('invalid-request', msg('apps.canary-not-found', { stack, app, cluster, unknown, known }), {
     fieldErrors: [{ pointer: '/canary/replicas', detail: msg('apps.field-no-replica') }],
   });
 }

@@ -15,36 +15,36 @@ import { deleteVersion } from './core/delete-versions.ts';
 import { deploy, scale, undeploy } from './core/deployments.ts';
 import { cancelDrain, drainHost } from './core/drains.ts';
 import { chunkKeysOf } from './core/file-chunks.ts';
-import { deleteGroup, putGroup, setGroupDefaults } from './core/groups.ts';
 import { cancelOperation } from './core/operations.ts';
 import { cancelRebalance, startRebalance } from './core/rebalances.ts';
 import { restart } from './core/restart.ts';
 import { actOnRollout, rollback, setTraffic } from './core/rollouts.ts';
+import { deleteStackRecord, putStack, setStackDefaults } from './core/stacks.ts';
 import { createVersion } from './core/versions.ts';
-import { appRecords, groupDefaultsRecord, groupRecords, versionRecords } from './records.ts';
+import { appRecords, stackDefaultsRecord, stackRecords, versionRecords } from './records.ts';
 
-interface OnGroup {
-  readonly group: string;
+interface OnStack {
+  readonly stack: string;
 }
 
-interface OnApp extends OnGroup {
+interface OnApp extends OnStack {
   readonly app: string;
 }
 
-const onGroup = {
-  resource: ({ group }: OnGroup): Resource => ({ type: 'group', group }),
-  stewardKey: ({ group }: OnGroup) => groupRecords.key(group),
-  references: ({ group }: OnGroup) => [groupRecords.key(group)],
+const onStack = {
+  resource: ({ stack }: OnStack): Resource => ({ type: 'stack', stack }),
+  stewardKey: ({ stack }: OnStack) => stackRecords.key(stack),
+  references: ({ stack }: OnStack) => [stackRecords.key(stack)],
 };
 
 /** All records of an app share one steward, so that its versions, deployments and operations change in one order. */
 const onApp = {
   resource: appResource,
-  stewardKey: ({ group, app }: OnApp) => appRecords.key(group, app),
-  references: ({ group, app }: OnApp) => [groupRecords.key(group), appRecords.key(group, app)],
+  stewardKey: ({ stack, app }: OnApp) => appRecords.key(stack, app),
+  references: ({ stack, app }: OnApp) => [stackRecords.key(stack), appRecords.key(stack, app)],
   responseKeys: ({ operation }: Accepted) =>
     operation !== undefined && isAppOperation(operation) && operation.version !== undefined
-      ? [versionRecords.key(operation.group, operation.app, operation.version)]
+      ? [versionRecords.key(operation.stack, operation.app, operation.version)]
       : [],
 };
 
@@ -56,26 +56,26 @@ export const onDeployment = {
   ],
 };
 
-const groupCommands = [
-  defineCommand('group.put', {
-    ...onGroup,
-    action: 'group.put',
-    decide: putGroup,
-    event: ({ group }) => ({ kind: 'group.set', message: msg('apps.event-group-set', { group }), group }),
+const stackRecordCommands = [
+  defineCommand('stack.put', {
+    ...onStack,
+    action: 'stack.put',
+    decide: putStack,
+    event: ({ stack }) => ({ kind: 'stack.set', message: msg('apps.event-stack-set', { stack }), stack }),
   }),
-  defineCommand('group.delete', {
-    ...onGroup,
-    action: 'group.delete',
-    decide: deleteGroup,
-    event: ({ group }) => ({ kind: 'group.deleted', message: msg('apps.event-group-deleted', { group }), group }),
+  defineCommand('stack.discard', {
+    ...onStack,
+    action: 'stack.discard',
+    decide: deleteStackRecord,
+    event: ({ stack }) => ({ kind: 'stack.deleted', message: msg('apps.event-stack-deleted', { stack }), stack }),
   }),
-  defineCommand('group-defaults.set', {
-    action: 'group-defaults.set',
+  defineCommand('stack-defaults.set', {
+    action: 'stack-defaults.set',
     resource: meshResource,
-    stewardKey: () => groupDefaultsRecord.key(),
-    references: () => [groupDefaultsRecord.key()],
-    decide: setGroupDefaults,
-    event: () => ({ kind: 'group-defaults.set', message: msg('apps.event-group-defaults-set') }),
+    stewardKey: () => stackDefaultsRecord.key(),
+    references: () => [stackDefaultsRecord.key()],
+    decide: setStackDefaults,
+    event: () => ({ kind: 'stack-defaults.set', message: msg('apps.event-stack-defaults-set') }),
   }),
   // Declared here and not in `hosts`, because a cluster with deployments cannot be deleted.
   defineCommand('cluster.delete', {
@@ -107,7 +107,7 @@ const deploymentCommands = [
   defineCommand('version.create', {
     ...onApp,
     action: 'version.create',
-    references: (command) => [...onApp.references(command), groupDefaultsRecord.key(), ...fileKeys(command)],
+    references: (command) => [...onApp.references(command), stackDefaultsRecord.key(), ...fileKeys(command)],
     decide: createVersion,
     event: (command) =>
       appEvent(
@@ -121,7 +121,7 @@ const deploymentCommands = [
     action: 'version.delete',
     references: (command) => [
       ...onApp.references(command),
-      versionRecords.key(command.group, command.app, command.version),
+      versionRecords.key(command.stack, command.app, command.version),
     ],
     decide: deleteVersion,
     event: (command) =>
@@ -136,8 +136,8 @@ const deploymentCommands = [
     action: 'app.deploy',
     references: (command) => [
       ...onDeployment.references(command),
-      ...(command.version === undefined ? [] : [versionRecords.key(command.group, command.app, command.version)]),
-      groupDefaultsRecord.key(),
+      ...(command.version === undefined ? [] : [versionRecords.key(command.stack, command.app, command.version)]),
+      stackDefaultsRecord.key(),
       ...fileKeys(command),
     ],
     decide: deploy,
@@ -251,9 +251,9 @@ const moveCommands = [
   }),
 ];
 
-export const appCommands = [...groupCommands, ...deploymentCommands, ...moveCommands];
+export const appCommands = [...stackRecordCommands, ...deploymentCommands, ...moveCommands];
 
-const nameOf = ({ group, app }: OnApp): string => `${group}/${app}`;
+const nameOf = ({ stack, app }: OnApp): string => `${stack}/${app}`;
 
 const namesOf = (command: OnApp & { readonly cluster: string }) => ({ app: nameOf(command), cluster: command.cluster });
 
@@ -264,19 +264,19 @@ const rolloutEvents = {
   abort: 'apps.event-rollout-abort',
 } as const;
 
-const appEvent = ({ group, app }: OnApp, kind: string, message: CommandEvent['message']): CommandEvent => ({
+const appEvent = ({ stack, app }: OnApp, kind: string, message: CommandEvent['message']): CommandEvent => ({
   kind,
   message,
-  group,
+  stack,
   app,
 });
 
 /** Returns the keys of the file contents that a spec refers to by digest. */
-function fileKeys({ group, app, spec }: CommandOf<'version.create'> | CommandOf<'app.deploy'>): string[] {
+function fileKeys({ stack, app, spec }: CommandOf<'version.create'> | CommandOf<'app.deploy'>): string[] {
   const digests = new Set(
     (spec === undefined ? [] : fromAllContainers(spec, ({ files }) => files)).flatMap(({ sha256 }) => sha256 ?? []),
   );
-  return [...digests].flatMap((sha256) => chunkKeysOf({ group, app, sha256 }, limits.fileBytes));
+  return [...digests].flatMap((sha256) => chunkKeysOf({ stack, app, sha256 }, limits.fileBytes));
 }
 
 function deployTarget({ replicas, version, spec, image }: CommandOf<'app.deploy'>): Message | string {

@@ -83,7 +83,7 @@ export class DeploymentPlanner {
     return {
       cluster: deployment.cluster,
       version: deployment.version,
-      isNewVersion: before.get(versionRecords.key(app.group, app.name, deployment.version)) === undefined,
+      isNewVersion: before.get(versionRecords.key(app.stack, app.name, deployment.version)) === undefined,
       ...predicted,
       ...this.#runningBefore(command, before, verdict),
       removals: removals.map(({ containerId, hostId, why }) => ({
@@ -167,19 +167,19 @@ export class DeploymentPlanner {
 
   #stateOf(command: CommandOf<'app.deploy'>, { operation }: Accepted, after: CatalogView): DeploymentState {
     const { view } = this.#deps;
-    const { group, app: name, cluster } = command;
-    const app = after.get(appRecords.key(group, name));
+    const { stack, app: name, cluster } = command;
+    const app = after.get(appRecords.key(stack, name));
     const deployment = app?.deployments.find((one) => one.cluster === cluster);
     if (app === undefined || deployment === undefined) throw new Error('an accepted deploy must write a deployment');
     const isRunning = operation !== undefined && isAppOperation(operation) && operation.state === 'running';
-    const version = after.get(versionRecords.key(group, name, deployment.version));
+    const version = after.get(versionRecords.key(stack, name, deployment.version));
     return {
       app,
       deployment,
       version,
       hasExclusiveVolumes: this.#deps.volumePlacement().ofVersion(app, cluster, version).isExclusive,
       operation: isRunning ? operation : undefined,
-      containers: view.containersOf(group, name).filter((c) => c.appUid === app.uid && c.cluster === cluster),
+      containers: view.containersOf(stack, name).filter((c) => c.appUid === app.uid && c.cluster === cluster),
       policy: deployment.rollout ?? resolvePolicy(rolloutPolicyOf(app), deployment.replicas),
     };
   }
@@ -187,7 +187,7 @@ export class DeploymentPlanner {
   #next(state: DeploymentState, after: CatalogView): Plan {
     const { app, deployment, operation } = state;
     const { rollout } = deployment;
-    const versionOf = (number: number) => after.get(versionRecords.key(app.group, app.name, number));
+    const versionOf = (number: number) => after.get(versionRecords.key(app.stack, app.name, number));
     return planStep(state, {
       volumesOf: (number) => this.#deps.volumePlacement().ofVersion(app, deployment.cluster, versionOf(number)),
       // Only the steward knows how long a container has been ready, so every ready container counts as proven.
@@ -228,12 +228,12 @@ export class DeploymentPlanner {
 
   /** Returns the running operation that the command would join or supersede, if there is one. */
   #runningBefore(
-    { group, app, cluster }: CommandOf<'app.deploy'>,
+    { stack, app, cluster }: CommandOf<'app.deploy'>,
     before: CatalogView,
     { writes, operation }: Accepted,
   ): Pick<DeploymentPlan, 'joins' | 'supersedes'> {
     if (operation !== undefined && 'runId' in operation) return writes.length === 0 ? { joins: operation.id } : {};
-    const current = before.get(appRecords.key(group, app))?.deployments.find((one) => one.cluster === cluster);
+    const current = before.get(appRecords.key(stack, app))?.deployments.find((one) => one.cluster === cluster);
     const running = current === undefined ? undefined : runningOperation(before, current);
     if (running === undefined) return {};
     return writes.length === 0 && operation?.id === running.id ? { joins: running.id } : { supersedes: running.id };
@@ -242,7 +242,7 @@ export class DeploymentPlanner {
 
 /** Reads a version and the selector of the deployment's cluster. @throws ShoalError not-found */
 function readInputs({ app, deployment: { cluster } }: DeploymentState, number: number, after: CatalogView) {
-  const version = after.get(versionRecords.key(app.group, app.name, number));
+  const version = after.get(versionRecords.key(app.stack, app.name, number));
   const selector = cluster === ALL_HOSTS ? [] : after.get(clusterRecords.key(cluster))?.selector;
   if (version === undefined) throw new ShoalError('not-found', msg('apps.version-unreadable', { version: number }));
   if (selector === undefined) throw new ShoalError('not-found', msg('apps.cluster-unreadable', { cluster }));

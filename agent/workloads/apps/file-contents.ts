@@ -22,7 +22,7 @@ const ROUNDS = 3;
 const PAUSE_MS = 1_000;
 
 /** Identifies a file content of an app. */
-const FileName = Type.Object({ group: Name, app: AppName, sha256: FileDigest });
+const FileName = Type.Object({ stack: Name, app: AppName, sha256: FileDigest });
 export type FileName = Type.Static<typeof FileName>;
 const getCall = defineCall('files.get', { request: FileName, response: rawBytes, timeoutMs: 2_000 });
 
@@ -75,7 +75,7 @@ export class FileContents {
   async #fromOthers(name: FileName, signal: AbortSignal): Promise<Uint8Array | undefined> {
     const { calls, aliveIds } = this.#deps;
     const others = aliveIds().filter((hostId) => hostId !== calls.hostId);
-    for (const hostId of rank(appRecords.key(name.group, name.app), others, MEMBERS_PER_ROUND)) {
+    for (const hostId of rank(appRecords.key(name.stack, name.app), others, MEMBERS_PER_ROUND)) {
       const content = await calls.tryCall(hostId, getCall, name, { signal });
       if (content !== undefined && hasDigest(content, name)) return content;
       if (signal.aborted) break;

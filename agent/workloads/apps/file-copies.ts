@@ -81,11 +81,11 @@ export class FileCopies {
     this.#contents = contents;
     const { calls, mountFiles, view } = deps;
     const allowWorker = ({ name }: { readonly name: string }, from: HostId) => {
-      const [group = '', app = ''] = name.split('+');
-      const isOwn = (each: { readonly hostId: HostId; readonly group: string; readonly app: string }) =>
-        each.hostId === from && each.group === group && each.app === app;
+      const [stack = '', app = ''] = name.split('+');
+      const isOwn = (each: { readonly hostId: HostId; readonly stack: string; readonly app: string }) =>
+        each.hostId === from && each.stack === stack && each.app === app;
       // A worker has no assignments of other workers.
-      return view.assignmentsOn(from).some(isOwn) || view.containersOf(group, app).some(isOwn);
+      return view.assignmentsOn(from).some(isOwn) || view.containersOf(stack, app).some(isOwn);
     };
     calls.serve(findCall, async ({ name }) => (await mountFiles.findCopy(name)) ?? null, { allowWorker });
     calls.serve(readCall, ({ name, offset }) => mountFiles.readCopy(name, offset, CHUNK_BYTES), { allowWorker });
@@ -118,7 +118,7 @@ export class FileCopies {
       const local = await mountFiles.findCopy(name);
       if (local === undefined)
         return mountFiles.putCopy(name, access, [
-          await this.#contents.fetch({ group: app.group, app: app.name, sha256 }, signal),
+          await this.#contents.fetch({ stack: app.stack, app: app.name, sha256 }, signal),
         ]);
       if (isNew && !keepsAccess) await mountFiles.setCopyAccess(name, access);
       return local.path;
@@ -128,7 +128,7 @@ export class FileCopies {
   /** Checks whether a copy differs from the user's content. It reads the copy only after a write that kept its size. */
   async isChanged(replica: ContainerIdentity, file: StoredFile, extra: string | undefined): Promise<boolean> {
     const { catalog, mountFiles } = this.#deps;
-    const app = readApp(catalogViewOf(catalog), replica.group, replica.app);
+    const app = readApp(catalogViewOf(catalog), replica.stack, replica.app);
     if (app?.uid !== replica.appUid) return false;
     const name = copyNameOf(app, replica, file, extra);
     const copy = await mountFiles.findCopy(name);
@@ -148,19 +148,19 @@ export class FileCopies {
   ): boolean {
     const { view, events } = this.#deps;
     if (sizeBytes <= limits.fileCopyBytes || view.conditions().takesContainers(hostId)) return false;
-    const { group, app, name, containerId: container } = identity;
+    const { stack, app, name, containerId: container } = identity;
     const params = { name, path, copy, host: view.nameOf(hostId), max: formatBytes(limits.fileCopyBytes) };
     const message = msg('apps.file-copy-left', params);
-    events.record({ kind: 'container.file-dropped', message, group, app, container, host: hostId });
+    events.record({ kind: 'container.file-dropped', message, stack, app, container, host: hostId });
     return true;
   }
 
   /** An award can arrive before the app's record. */
-  async #appOf({ group, app: name, appUid }: ContainerIdentity, signal: AbortSignal): Promise<App> {
+  async #appOf({ stack, app: name, appUid }: ContainerIdentity, signal: AbortSignal): Promise<App> {
     const { catalog, clock } = this.#deps;
     const deadlineMs = clock.monotonicMs() + APP_WAIT_MS;
     while (clock.monotonicMs() < deadlineMs && !signal.aborted) {
-      const app = readApp(catalogViewOf(catalog), group, name);
+      const app = readApp(catalogViewOf(catalog), stack, name);
       if (app?.uid === appUid) return app;
       await pause(clock, 50, signal);
     }
@@ -173,7 +173,7 @@ export class FileCopies {
     const newest = async (lookups: Promise<Source | undefined>[]) =>
       (await Promise.all(lookups)).flatMap((found) => found ?? []).sort((a, b) => b.changedAtMs - a.changedAtMs)[0];
     const predecessors = view
-      .containersOf(app.group, app.name)
+      .containersOf(app.stack, app.name)
       .filter((other) => other.id !== identity.containerId && slotOf(app, other) === slotOf(app, identity))
       .filter((other) => isReachable(other) && other.phase !== 'failed' && other.phase !== 'completed');
     // One faulty host must not stop the containers of all others.
@@ -233,7 +233,7 @@ export class FileCopies {
       name: 'file-copies',
       watches: [
         watchRecords(catalog, [appRecords, versionRecords], (key) => copiesOf([appOfKey(key)])),
-        runningOperations.watch(isStackOperation, ({ group }) => copiesOf([group])),
+        runningOperations.watch(isStackOperation, ({ stack }) => copiesOf([stack])),
         watch(hostChanges.record, (_record, apps) => copiesOf([...apps])),
         watch(hostChanges.status, (hostId) => copiesOf(view.appsOn(hostId))),
       ],
@@ -253,15 +253,15 @@ export class FileCopies {
   async #deleteIfUnused(name: string): Promise<void> {
     const { mountFiles, catalog, view, calls } = this.#deps;
     const records = catalogViewOf(catalog);
-    const containersOf = (group: string, app: string) => view.containersOf(group, app).filter(isReachable);
+    const containersOf = (stack: string, app: string) => view.containersOf(stack, app).filter(isReachable);
     const isMovable = ((await mountFiles.findCopy(name))?.sizeBytes ?? 0) <= limits.fileCopyBytes;
     if (isCopyNeeded(records, { name, isMovable }, calls.hostId, containersOf)) return;
     // An app leaves a worker's view with its last replica, but its next one may still need the copy.
-    const [group = '', app = ''] = name.split('+');
-    if (view.isWorker(calls.hostId) && !readApp(records, group, app) && view.hasRun(calls.hostId, { group, app }))
+    const [stack = '', app = ''] = name.split('+');
+    if (view.isWorker(calls.hostId) && !readApp(records, stack, app) && view.hasRun(calls.hostId, { stack, app }))
       return;
     // A stack that fails goes back to the old versions, even of the services that it had finished.
-    if (this.#deps.runningOperations.list(isStackOperation).some(({ group }) => name.startsWith(`${group}+`))) return;
+    if (this.#deps.runningOperations.list(isStackOperation).some(({ stack }) => name.startsWith(`${stack}+`))) return;
     await mountFiles.removeCopy(name);
     this.#intactAtMs.delete(name);
     this.#names.delete(name);

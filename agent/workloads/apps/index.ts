@@ -20,8 +20,8 @@ import { AppController } from './controller/app-controller.ts';
 import { appOfKey, definePerApp } from './controller/define-per-app.ts';
 import { OperationWriter } from './controller/operation-writer.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
-import { readGroupDefaults } from './core/groups.ts';
 import { isPausedByRestore } from './core/restore-pause.ts';
+import { readStackDefaults } from './core/stacks.ts';
 import { diffVersions } from './core/version-diff.ts';
 import { CronScheduler } from './cron/cron-scheduler.ts';
 import { TickVotes } from './cron/tick-votes.ts';
@@ -35,10 +35,10 @@ import { appOperationPresenter } from './present-operation.ts';
 import {
   appRecords,
   fileRecords,
-  groupDefaultsRecord,
-  groupRecords,
   lastTickRecords,
   runRecords,
+  stackDefaultsRecord,
+  stackRecords,
   stuckRecords,
   versionRecords,
 } from './records.ts';
@@ -47,16 +47,16 @@ import { capacityRoutes } from './routes/capacity.ts';
 import { deploymentRoutes } from './routes/deployments.ts';
 import { drainRoutes } from './routes/drains.ts';
 import { fileRoutes } from './routes/files.ts';
-import { groupRoutes } from './routes/groups.ts';
 import { rolloutRoutes } from './routes/rollouts.ts';
 import { selectionRoutes } from './routes/selection.ts';
+import { stackRecordRoutes } from './routes/stacks.ts';
 import { versionRoutes } from './routes/versions.ts';
-import { submitWithGroup } from './submit-with-group.ts';
+import { submitWithStack } from './submit-with-stack.ts';
 
 export const appsModule = {
   records: [
-    groupRecords,
-    groupDefaultsRecord,
+    stackRecords,
+    stackDefaultsRecord,
     appRecords,
     versionRecords,
     fileRecords,
@@ -66,7 +66,7 @@ export const appsModule = {
   ],
   commands: appCommands,
   routes: [
-    groupRoutes,
+    stackRecordRoutes,
     appRoutes,
     versionRoutes,
     fileRoutes,
@@ -100,28 +100,28 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
   const fileCopies = new FileCopies(deps, files);
   const auctioneer = new Auctioneer({ ...deps, hosts: hostCalls });
   const tickVotes = new TickVotes(deps);
-  /** Checks whether controllers must leave `group/app` alone. */
+  /** Checks whether controllers must leave `stack/app` alone. */
   const isAppPaused = (name: string): boolean =>
     isPausedByRestore(catalogViewOf(deps.catalog), () => {
-      const [group = '', app = ''] = name.split('/');
-      return view.containersOf(group, app);
+      const [stack = '', app = ''] = name.split('/');
+      return view.containersOf(stack, app);
     });
   const controllerDeps = {
     ...deps,
     isAppPaused,
     hosts: hostCalls,
     cron: new CronScheduler({ ...deps, votes: tickVotes }),
-    stuckByApp: new RecordIndex(deps.catalog, stuckRecords.prefix(), ({ group, app }) => [`${group}/${app}`]),
+    stuckByApp: new RecordIndex(deps.catalog, stuckRecords.prefix(), ({ stack, app }) => [`${stack}/${app}`]),
   };
   const operations = new OperationWriter(deps);
   const controller = definePerApp(controllerDeps, {
     name: 'apps',
-    create: (group, app, own) => new AppController(group, app, { ...controllerDeps, auctioneer, operations, ...own }),
+    create: (stack, app, own) => new AppController(stack, app, { ...controllerDeps, auctioneer, operations, ...own }),
   });
   const moves = new MoveController(controllerDeps);
   deps.presentOperations(appOperationPresenter(deps));
   runner.check('app.deploy', (command) => checkCanaries(hostsApi, command));
-  runner.handle('app.deploy', (command, context) => submitWithGroup(deps, command, context));
+  runner.handle('app.deploy', (command, context) => submitWithStack(deps, command, context));
 
   return {
     services: {
@@ -130,13 +130,13 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
       files,
       fileCopies,
       auctioneer,
-      specOfAsk({ group, app, revision = '' }: Requirement) {
-        const version = deps.catalog.get(versionRecords.key(group, app, Number.parseInt(revision, 10) || 0))?.value;
+      specOfAsk({ stack, app, revision = '' }: Requirement) {
+        const version = deps.catalog.get(versionRecords.key(stack, app, Number.parseInt(revision, 10) || 0))?.value;
         return version && resolvedSpec(version);
       },
-      /** Runs the controllers of a group's apps and of drains, because something that another module owns has changed. */
-      wakeGroup(group: string): void {
-        for (const key of deps.catalog.keys(appRecords.prefix(group))) controller.wake(appOfKey(key));
+      /** Runs the controllers of a stack's apps and of drains, because something that another module owns has changed. */
+      wakeStack(stack: string): void {
+        for (const key of deps.catalog.keys(appRecords.prefix(stack))) controller.wake(appOfKey(key));
         moves.wake();
       },
     },
@@ -150,23 +150,23 @@ export type AppsServices = ReturnType<typeof createAppsModule>['services'];
 function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: DeploymentPlanner): AppsApi {
   const { catalog, runner } = deps;
   return {
-    groups: () => catalog.list(groupRecords.prefix()).map(revisioned),
-    group(name) {
-      const stored = catalog.get(groupRecords.key(name));
+    stackRecords: () => catalog.list(stackRecords.prefix()).map(revisioned),
+    stack(name) {
+      const stored = catalog.get(stackRecords.key(name));
       return stored && revisioned(stored);
     },
-    groupDefaults: () => readGroupDefaults(catalogViewOf(catalog)),
-    apps: (group) => catalog.list(group === undefined ? appRecords.prefix() : appRecords.prefix(group)).map(revisioned),
-    app(group, name) {
-      const stored = catalog.get(appRecords.key(group, name));
+    stackDefaults: () => readStackDefaults(catalogViewOf(catalog)),
+    apps: (stack) => catalog.list(stack === undefined ? appRecords.prefix() : appRecords.prefix(stack)).map(revisioned),
+    app(stack, name) {
+      const stored = catalog.get(appRecords.key(stack, name));
       return stored && revisioned(stored);
     },
-    versions: (group, app) => catalog.list(versionRecords.prefix(group, app)).map(({ value }) => value),
-    diffVersions(group, app, from, to) {
-      const [before, after] = [from, to].map((number) => catalog.get(versionRecords.key(group, app, number))?.value);
+    versions: (stack, app) => catalog.list(versionRecords.prefix(stack, app)).map(({ value }) => value),
+    diffVersions(stack, app, from, to) {
+      const [before, after] = [from, to].map((number) => catalog.get(versionRecords.key(stack, app, number))?.value);
       return before && after && diffVersions(before, after);
     },
-    file: (group, app, sha256) => files.readLocal({ group, app, sha256 }),
+    file: (stack, app, sha256) => files.readLocal({ stack, app, sha256 }),
     async plan(command, context) {
       runner.authorize(command, context.actor);
       runner.validate(command);

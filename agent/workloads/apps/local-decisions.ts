@@ -8,7 +8,7 @@ import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { Accepted, CatalogView, DecideContext, Verdict } from '../../foundation/catalog/core/verdict.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
-import { readGroup } from './core/groups.ts';
+import { readStack } from './core/stacks.ts';
 
 export interface LocalDecisionDeps {
   readonly hostId: HostId;
@@ -39,14 +39,14 @@ export function predictVerdict(
 }
 
 /**
- * Decides a command on this member's catalog, as if its group existed. Nothing is written.
+ * Decides a command on this member's catalog, as if its stack existed. Nothing is written.
  *
  * @returns the verdict, and the catalog that it was decided on
  * @throws ShoalError as the command itself would
  */
 export function decideLocally(
   deps: LocalDecisionDeps,
-  command: AnyCommand & { readonly group: string },
+  command: AnyCommand & { readonly stack: string },
   actor: Actor,
 ): { readonly before: CatalogView; readonly verdict: Accepted } {
   const { catalog } = deps;
@@ -56,9 +56,9 @@ export function decideLocally(
     if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
     return verdict;
   };
-  const { group } = command;
+  const { stack } = command;
   const view = catalogViewOf(catalog);
   const before =
-    readGroup(view, group) === undefined ? overlay(view, decide({ kind: 'group.put', group }, view).writes) : view;
+    readStack(view, stack) === undefined ? overlay(view, decide({ kind: 'stack.put', stack }, view).writes) : view;
   return { before, verdict: decide(command, before) };
 }

@@ -32,8 +32,8 @@ export function appOperationPresenter(
       return volumeMoves.length === 0 ? operation : { ...operation, volumeMoves };
     }
     if (!isAppOperation(record)) return undefined;
-    const key = appRecords.key(record.group, record.app);
-    const containers = hasSteps ? view.containersOf(record.group, record.app) : [];
+    const key = appRecords.key(record.stack, record.app);
+    const containers = hasSteps ? view.containersOf(record.stack, record.app) : [];
     return composeOperation(
       record,
       containers.map((container) => ({ ...container, hostName: nameOf(container.hostId) })),

@@ -4,25 +4,25 @@ import { Quota } from '../../../protocol/schemas/tenancy/quota.ts';
 import { App } from '../../../protocol/schemas/workloads/app.ts';
 import { LastTick } from '../../../protocol/schemas/workloads/cron.ts';
 import { FileRecord } from '../../../protocol/schemas/workloads/file.ts';
-import { Group, GroupDefaults } from '../../../protocol/schemas/workloads/group.ts';
 import { StuckRecord } from '../../../protocol/schemas/workloads/move.ts';
 import { Run } from '../../../protocol/schemas/workloads/run.ts';
+import { StackDefaults, StackRecord } from '../../../protocol/schemas/workloads/stack.ts';
 import { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
-/** Groups of apps. */
-export const groupRecords = defineRecordKind({
-  name: 'groups',
-  schema: Group,
-  path: (group: string) => group,
-  idOf: (group) => [group.name] as const,
+/** Stacks of apps. */
+export const stackRecords = defineRecordKind({
+  name: 'stacks',
+  schema: StackRecord,
+  path: (stack: string) => stack,
+  idOf: (stack) => [stack.name] as const,
   topics: ['apps'],
 });
 
-/** The mesh-wide defaults for groups. */
-export const groupDefaultsRecord = defineRecordKind({
-  name: 'settings/group-defaults',
-  schema: GroupDefaults,
+/** The mesh-wide defaults for stacks. */
+export const stackDefaultsRecord = defineRecordKind({
+  name: 'settings/stack-defaults',
+  schema: StackDefaults,
   topics: ['apps'],
 });
 
@@ -30,8 +30,8 @@ export const groupDefaultsRecord = defineRecordKind({
 export const appRecords = defineRecordKind({
   name: 'apps',
   schema: App,
-  path: (group: string, app: string) => `${group}/${app}`,
-  idOf: (app) => [app.group, app.name] as const,
+  path: (stack: string, app: string) => `${stack}/${app}`,
+  idOf: (app) => [app.stack, app.name] as const,
   topics: ['apps', 'operations'],
 });
 
@@ -43,8 +43,8 @@ export const sortableVersion = (number: number): string =>
 export const versionRecords = defineRecordKind({
   name: 'versions',
   schema: Version,
-  path: (group: string, app: string, number: number) => `${group}/${app}/${sortableVersion(number)}`,
-  idOf: (version) => [version.group, version.app, version.number] as const,
+  path: (stack: string, app: string, number: number) => `${stack}/${app}/${sortableVersion(number)}`,
+  idOf: (version) => [version.stack, version.app, version.number] as const,
   topics: ['apps'],
   retention: { isBulk: true },
 });
@@ -53,10 +53,10 @@ export const versionRecords = defineRecordKind({
 export const fileRecords = defineRecordKind({
   name: 'files',
   schema: FileRecord,
-  path: (group: string, app: string, sha256: string, chunk?: number) =>
-    `${group}/${app}/${sha256}${chunk ? `.${chunk}` : ''}`,
-  idOf: ({ group, app, chunk, contentBase64 }, sha256OfBase64) =>
-    [group, app, chunk?.sha256 ?? sha256OfBase64(contentBase64), chunk?.index ?? 0] as const,
+  path: (stack: string, app: string, sha256: string, chunk?: number) =>
+    `${stack}/${app}/${sha256}${chunk ? `.${chunk}` : ''}`,
+  idOf: ({ stack, app, chunk, contentBase64 }, sha256OfBase64) =>
+    [stack, app, chunk?.sha256 ?? sha256OfBase64(contentBase64), chunk?.index ?? 0] as const,
   retention: { isBulk: true },
 });
 
@@ -64,8 +64,8 @@ export const fileRecords = defineRecordKind({
 export const runRecords = defineRecordKind({
   name: 'runs',
   schema: Run,
-  path: (group: string, app: string, id: string) => `${group}/${app}/${id}`,
-  idOf: (run) => [run.group, run.app, run.id] as const,
+  path: (stack: string, app: string, id: string) => `${stack}/${app}/${id}`,
+  idOf: (run) => [run.stack, run.app, run.id] as const,
   topics: ['apps'],
   retention: { isBulk: true },
 });
@@ -74,8 +74,8 @@ export const runRecords = defineRecordKind({
 export const lastTickRecords = defineRecordKind({
   name: 'ticks',
   schema: LastTick,
-  path: (group: string, app: string) => `${group}/${app}/last`,
-  idOf: (tick) => [tick.group, tick.app] as const,
+  path: (stack: string, app: string) => `${stack}/${app}/last`,
+  idOf: (tick) => [tick.stack, tick.app] as const,
 });
 
 /** Why a container that must leave its host cannot be moved. */

@@ -33,7 +33,7 @@ const shortText = Type.String({ minLength: 1, maxLength: 64 });
 const replicas = Type.Integer({ minimum: 0, maximum: limits.replicas });
 const count = Type.Integer({ minimum: 0, maximum: 0xffff_ffff });
 export const reservationId = id<ReservationId>('^rs_[0-9A-HJKMNP-TV-Z]{26}$', 'reservation id');
-const app = { group: Name, app: AppName, appUid: shortText, cluster: Name };
+const app = { stack: Name, app: AppName, appUid: shortText, cluster: Name };
 
 const Requirement = Type.Object({
   ...app,

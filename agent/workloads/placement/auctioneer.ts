@@ -76,7 +76,7 @@ export interface AuctioneerDeps {
   readonly view: Pick<MeshView, 'hosts' | 'zoneOf' | 'containersOf' | 'isWorker'>;
   readonly hosts: AuctionCalls;
   readonly requestMachines?: (need: MachineNeed) => Promise<MachineReply | undefined>;
-  readonly teamOf?: (group: string) => string | undefined;
+  readonly teamOf?: (stack: string) => string | undefined;
   readonly volumePlacement?: () => {
     pluginsOf(app: App, version: Version): readonly string[];
     whyHeldBack(app: App, cluster: string, version: Version, hostName: string): Message | undefined;
@@ -174,7 +174,7 @@ export class Auctioneer {
 
   async #runAll(request: PlacementRequest, hosts: Bidders<Award>, signal?: AbortSignal): Promise<AuctionOutcome> {
     if (request.volumeRefusal !== undefined) return refused(request, request.volumeRefusal);
-    const head = { ...headOf(request), team: this.#deps.teamOf?.(request.app.group) };
+    const head = { ...headOf(request), team: this.#deps.teamOf?.(request.app.stack) };
     const bidders = withAward(hosts, (hostId, award) => hosts.award(hostId, { ...head, ...award }));
     const plugins = this.#deps.volumePlacement?.().pluginsOf(request.app, request.version);
     const requirement = {
@@ -205,7 +205,7 @@ export class Auctioneer {
     const first = await this.#run(this.#open(request, requirement), bidders, signal);
     const replicas = first.missing.filter((replica) => request.displacing?.includes(replica));
     if (replicas.length === 0 || !lacksRoom(first, (hostId) => view.isWorker(hostId))) return first;
-    const rank = { priority: requirement.priority, team: teamOf(requirement.group) };
+    const rank = { priority: requirement.priority, team: teamOf(requirement.stack) };
     const withVictims = new Set(
       view
         .hosts()
@@ -227,7 +227,7 @@ export class Auctioneer {
     const { selector } = request;
     const allowed = view.hosts().filter((host) => request.hosts?.includes(host.hostId) ?? true);
     const hosts = allowed.map((host) => hostItem(host, hostId));
-    const near = requirement.near && nearZones(requirement.near, (app) => this.#zonesOf(app, requirement.group));
+    const near = requirement.near && nearZones(requirement.near, (app) => this.#zonesOf(app, requirement.stack));
     const limits = {
       volumeHost: request.volumeHost,
       avoid: request.avoid ?? [],
@@ -240,7 +240,7 @@ export class Auctioneer {
     );
     const leavingIds = new Set(request.leaving);
     const placed = view
-      .containersOf(requirement.group, requirement.app)
+      .containersOf(requirement.stack, requirement.app)
       .filter(({ id }) => !leavingIds.has(id))
       .map(({ hostId: at }) => hosts.find((host) => host.id === at));
     const countBy = (of: (host: Host | undefined) => string): ReadonlyMap<string, number> => {
@@ -271,13 +271,13 @@ export class Auctioneer {
   }
 
   /** Returns the zones of an app's replicas on live hosts. An app that now belongs to another team looks as if it did not exist. */
-  #zonesOf(app: string, askingGroup: string): string[] {
+  #zonesOf(app: string, askingStack: string): string[] {
     const { view, teamOf } = this.#deps;
-    const [group = '', name = ''] = app.split('/');
-    const team = teamOf?.(askingGroup);
-    if (team !== undefined && teamOf?.(group) !== team) return [];
+    const [stack = '', name = ''] = app.split('/');
+    const team = teamOf?.(askingStack);
+    if (team !== undefined && teamOf?.(stack) !== team) return [];
     return view
-      .containersOf(group, name)
+      .containersOf(stack, name)
       .filter(({ hostStatus, wanted }) => (hostStatus === 'alive' || hostStatus === 'suspect') && wanted === 'running')
       .map(({ hostId }) => view.zoneOf(hostId));
   }
@@ -372,7 +372,7 @@ type AwardHead = Omit<Award, 'reservationId' | 'assignments'>;
 
 const headOf = ({ app, deployment, version }: PlacementRequest): AwardHead => ({
   operationId: deployment.operationId as OperationId,
-  group: app.group,
+  stack: app.stack,
   app: app.name,
   appUid: app.uid,
   cluster: deployment.cluster,

@@ -204,13 +204,13 @@ export class Bidder {
 
   /** Adds claims for containers that already exist on the engine. */
   adopt(identities: readonly ContainerIdentity[]): void {
-    const claims = identities.map(({ containerId, group, app, appUid, cluster, spec, ports }) => {
+    const claims = identities.map(({ containerId, stack, app, appUid, cluster, spec, ports }) => {
       return {
         containerId,
-        app: `${group}/${app}`,
+        app: `${stack}/${app}`,
         appUid,
         ...replicaReservationOf(spec),
-        entryBytes: entryBytesOf({ group, app, cluster }, { ...spec, ports: [...ports] }),
+        entryBytes: entryBytesOf({ stack, app, cluster }, { ...spec, ports: [...ports] }),
         ports,
       };
     });

@@ -15,10 +15,10 @@ export const runtimeCommands = [
   defineDirectCommand('container.power', {
     action: 'container.power',
     resource: appResource,
-    event: ({ action, group, app, containerId }) => ({
+    event: ({ action, stack, app, containerId }) => ({
       kind: `container.${action}`,
-      message: msg(requestedCodes[action], { app: `${group}/${app}` }),
-      group,
+      message: msg(requestedCodes[action], { app: `${stack}/${app}` }),
+      stack,
       app,
       container: containerId,
     }),

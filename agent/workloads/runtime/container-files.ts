@@ -10,7 +10,7 @@ import type { MountFile, MountFiles } from './mount-files.ts';
 /** Timeout for fetching all of a container's files from other members. */
 const FETCH_MS = 30_000;
 
-type Owner = Pick<ContainerIdentity, 'group' | 'app'>;
+type Owner = Pick<ContainerIdentity, 'stack' | 'app'>;
 
 /** A container's configuration files, verified on disk and ready to mount. */
 export interface PreparedFiles {
@@ -24,7 +24,7 @@ export interface ContainerFilesDeps {
   readonly disk: MountFiles;
   /** Fetches a file's content from the local catalog or from other members. @throws ShoalError */
   readonly contentOf: (
-    file: { readonly group: string; readonly app: string; readonly sha256: string },
+    file: { readonly stack: string; readonly app: string; readonly sha256: string },
     signal: AbortSignal,
   ) => Promise<Uint8Array>;
   /** Returns the host path of the replica's copy of a writable file. A new container takes over that of its predecessor. */
@@ -51,7 +51,7 @@ export class ContainerFiles {
    * @throws ShoalError create-failed with the file and the reason
    */
   async prepare(identity: ContainerIdentity, signal: AbortSignal, isCreating = false): Promise<PreparedFiles> {
-    const { group, app, spec } = identity;
+    const { stack, app, spec } = identity;
     const { files = [] } = spec;
     if (files.length === 0) return { mounts: [], written: 0 };
     const { clock, copyOf } = this.#deps;
@@ -64,7 +64,7 @@ export class ContainerFiles {
       for (const { target, files: members } of fileMountsOf(files)) {
         let source = '';
         for (const file of members) {
-          const { path, isNew } = await this.#ensure({ group, app }, file, fetching);
+          const { path, isNew } = await this.#ensure({ stack, app }, file, fetching);
           source = path.slice(0, path.length - (file.inDirectory?.path.length ?? 0));
           if (isNew) written += 1;
         }

@@ -5,7 +5,7 @@ import type { CreateContainer } from '../../foundation/docker/engine.ts';
 /** A container and the secrets that it refers to. */
 export interface SecretsOwner {
   readonly containerId: ContainerId;
-  readonly group: string;
+  readonly stack: string;
   readonly spec: Pick<VersionSpec, 'secrets'>;
 }
 

@@ -50,9 +50,9 @@ export function defineAssignments(deps: AssignmentsDeps, hostCalls: HostCalls): 
       const remove = (ended: readonly WorkerAssignment[]) =>
         steward.change(assignmentRecords.prefix(hostId), () => [
           ...ended.map(({ containerId }) => ({ key: assignmentRecords.key(hostId, containerId), value: undefined })),
-          ...[...new Map(ended.map((each) => [each.appUid, each])).values()].map(({ group, app, appUid }) => ({
+          ...[...new Map(ended.map((each) => [each.appUid, each])).values()].map(({ stack, app, appUid }) => ({
             key: pastAssignmentRecords.key(hostId, appUid),
-            value: { hostId, group, app, appUid },
+            value: { hostId, stack, app, appUid },
           })),
         ]);
       if (view.isEvicted(hostId)) return remove(assignments);

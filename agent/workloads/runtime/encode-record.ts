@@ -12,7 +12,7 @@ const excessOf = (json: string): number => Buffer.byteLength(json) - limits.host
  * Encodes a host record for gossip. Members reject a record over the size limit, so its containers are then shortened, starting
  * with the team that has the most text. If that is not enough, the host's optional lists and reports are omitted too.
  */
-export function encodeRecord(record: HostRecord, teamOf?: (group: string) => string | undefined): string {
+export function encodeRecord(record: HostRecord, teamOf?: (stack: string) => string | undefined): string {
   const whole = canonicalJson(record);
   if (excessOf(whole) <= 0) return whole;
   const entries = record.containers.map((full) => {
@@ -23,7 +23,7 @@ export function encodeRecord(record: HostRecord, teamOf?: (group: string) => str
     fairEvictions(
       entries,
       excessOf(whole),
-      ({ full }) => teamOf?.(full.group),
+      ({ full }) => teamOf?.(full.stack),
       ({ savedBytes }) => savedBytes,
     ),
   );

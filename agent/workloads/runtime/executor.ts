@@ -48,7 +48,7 @@ const LAST_OUTPUT_LINES = 20;
 export type EngineEffect = Exclude<Effect, { type: 'free' | 'timeline' | 'check' }>;
 
 export interface ExecutorDeps {
-  readonly teamOf?: ((group: string) => string | undefined) | undefined;
+  readonly teamOf?: ((stack: string) => string | undefined) | undefined;
   readonly clock: Clock;
   readonly engine: Engine;
   readonly images: ImageFetcher;
@@ -131,7 +131,7 @@ export class Executor {
       case 'remove':
         return this.#afterWithdrawal(identity, effect.graceMs, () => this.#remove(identity, effect));
       case 'discard':
-        return this.#stopsAndRemovals.run(() => this.#discard(identity, effect), this.#deps.teamOf?.(identity.group));
+        return this.#stopsAndRemovals.run(() => this.#discard(identity, effect), this.#deps.teamOf?.(identity.stack));
     }
   }
 
@@ -139,7 +139,7 @@ export class Executor {
   async #afterWithdrawal(identity: ContainerIdentity, graceMs: number, stop: () => Promise<Result>): Promise<Result> {
     const drainMs = this.#deps.isShuttingDown() ? Math.min(graceMs, SHUTDOWN_DRAIN_MS) : graceMs;
     await this.#deps.network()?.beforeStop(identity, drainMs);
-    return this.#stopsAndRemovals.run(stop, this.#deps.teamOf?.(identity.group));
+    return this.#stopsAndRemovals.run(stop, this.#deps.teamOf?.(identity.stack));
   }
 
   async #create(identity: ContainerIdentity): Promise<Result> {
@@ -155,7 +155,7 @@ export class Executor {
     const wanted = await extraCreator.create(identity, alone, (extra) => this.#requestOf(extra), signal);
     return this.#createsAndStarts.run(
       async () => ({ engineId: await engine.create(wanted, signal) }),
-      this.#deps.teamOf?.(identity.group),
+      this.#deps.teamOf?.(identity.stack),
     );
   }
 
@@ -211,7 +211,7 @@ export class Executor {
     await network?.beforeStart(identity, engineId, signal);
     const onEngine = () => engine.start(engineId, signal);
     const onNetwork = () => network?.guardStart(identity, onEngine) ?? onEngine();
-    const team = this.#deps.teamOf?.(identity.group);
+    const team = this.#deps.teamOf?.(identity.stack);
     const start = () => this.#withStartSlot(() => this.#createsAndStarts.run(onNetwork, team), team);
     await (this.#deps.volumes()?.guardStart(identity, engineId, start, signal) ?? start());
     this.#deps.logs()?.afterStart(identity);

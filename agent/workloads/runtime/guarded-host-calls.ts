@@ -27,7 +27,7 @@ const REMOVAL_MS = 15 * 60_000;
 const UPLINK_MS = 500;
 
 /** A replica that is offered to a host. Its spec is unknown in a dry run of a new version, and for a build. */
-export interface OfferedReplica extends Pick<Award, 'group' | 'cluster'> {
+export interface OfferedReplica extends Pick<Award, 'stack' | 'cluster'> {
   readonly spec: ResolvedSpec | undefined;
 }
 
@@ -125,11 +125,11 @@ export class GuardedHostCalls extends HostCalls {
   }
 
   #assignmentOf(hostId: HostId, award: Award, { containerId, replica }: Assignment): WorkerAssignment {
-    const { group, app, appUid, cluster, version, specHash, operationId, spec } = award;
+    const { stack, app, appUid, cluster, version, specHash, operationId, spec } = award;
     return {
       hostId,
       containerId,
-      group,
+      stack,
       app,
       appUid,
       cluster,
@@ -137,7 +137,7 @@ export class GuardedHostCalls extends HostCalls {
       specHash,
       replica,
       operationId,
-      name: engineName(group, app, replica, containerId),
+      name: engineName(stack, app, replica, containerId),
       image: spec.image,
       ...(spec.resolvedImage && { resolvedImage: spec.resolvedImage }),
       ...(spec.allowWorkers && { allowWorkers: true }),

@@ -18,7 +18,7 @@ const CHECKS_MAX = 64;
 const LOOPBACK = '127.0.0.1';
 
 export interface HealthCheckerDeps {
-  readonly teamOf?: ((group: string) => string | undefined) | undefined;
+  readonly teamOf?: ((stack: string) => string | undefined) | undefined;
   readonly engine: Pick<Engine, 'inspect' | 'exec'>;
   readonly clock: Clock;
   readonly prober: Prober;
@@ -73,12 +73,12 @@ export class HealthChecker {
 
   /** A check does not count if a copy of a volume has paused one of the replica's containers meanwhile. */
   #run<T>(
-    { group, containerId }: ContainerIdentity,
+    { stack, containerId }: ContainerIdentity,
     check: () => Promise<T>,
     isPass: (result: T) => boolean,
   ): Promise<T> {
     const { briefPauses, teamOf } = this.#deps;
-    const limited = () => this.#limiter.run(check, teamOf?.(group));
+    const limited = () => this.#limiter.run(check, teamOf?.(stack));
     return (
       briefPauses?.undisturbed(({ labels }) => labels[labelKeys.container] === containerId, limited, isPass) ??
       limited()

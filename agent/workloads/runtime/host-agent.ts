@@ -355,7 +355,7 @@ export class HostAgent implements HostService {
     if (lifecycle.phase === 'failed')
       throw new ShoalError('conflict', msg('runtime.container-failed', { name: identity.name }));
     if ((runsOnce({ identity }) || lifecycle.phase === 'completed') && (action === 'start' || action === 'restart')) {
-      const params = { name: identity.name, app: `${identity.group}/${identity.app}` };
+      const params = { name: identity.name, app: `${identity.stack}/${identity.app}` };
       throw new ShoalError(
         'conflict',
         msg(runsOnce({ identity }) ? 'runtime.job-runs-once' : 'runtime.has-ended', params),
@@ -555,8 +555,8 @@ export class HostAgent implements HostService {
 
   #emitTimelineEvent(container: ContainerIdentity, kind: TimelineKind, message: Message): void {
     if (kind === 'container.failed') this.#bidder.failed(container);
-    const { containerId, group, app, operationId } = container;
-    this.#options.onEvent?.({ kind, message, container: containerId, group, app, operation: operationId });
+    const { containerId, stack, app, operationId } = container;
+    this.#options.onEvent?.({ kind, message, container: containerId, stack, app, operation: operationId });
   }
 
   /** Deletes unused configuration files and secrets. A failure is retried after the next full resync. */

@@ -123,9 +123,9 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       teamOf: deps.teamOf,
       addressCount: deps.containerNetwork()?.addressCount(),
     }),
-    siblingsOf: ({ group, app, appUid }) =>
+    siblingsOf: ({ stack, app, appUid }) =>
       view
-        .containersOf(group, app)
+        .containersOf(stack, app)
         .flatMap((each) => (each.appUid === appUid ? { ...each, isReachable: isReachable(each) } : [])),
     onEvent: (event) => events.record({ ...event, host: hostId }),
     beforeRemove: async (...args) => void (await Promise.all(preRemoveHooks.map((hook) => hook(...args)))),
@@ -209,10 +209,10 @@ async function powerContainer(
   signal: AbortSignal,
 ): Promise<CommandResult> {
   const container = hostsApi.container(command.containerId);
-  if (container === undefined || container.group !== command.group || container.app !== command.app) {
+  if (container === undefined || container.stack !== command.stack || container.app !== command.app) {
     throw new ShoalError(
       'not-found',
-      msg('runtime.container-not-in-app', { app: `${command.group}/${command.app}`, container: command.containerId }),
+      msg('runtime.container-not-in-app', { app: `${command.stack}/${command.app}`, container: command.containerId }),
     );
   }
   if (container.hostStatus === 'dead' || container.hostStatus === 'left') {

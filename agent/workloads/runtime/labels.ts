@@ -16,7 +16,7 @@ import { engineName } from './core/engine-name.ts';
 export const labelKeys = {
   mesh: 'shoal.mesh',
   container: 'shoal.container',
-  group: 'shoal.group',
+  stack: 'shoal.stack',
   app: 'shoal.app',
   appUid: 'shoal.app-uid',
   cluster: 'shoal.cluster',
@@ -43,7 +43,7 @@ const NAME_MAX = 200;
 /** Validates labels read from the engine, because any user with Docker access can set them. */
 const OwnLabels = Type.Object({
   [labelKeys.container]: ContainerIdSchema,
-  [labelKeys.group]: Name,
+  [labelKeys.stack]: Name,
   [labelKeys.app]: AppName,
   [labelKeys.appUid]: Type.String({ minLength: 1, maxLength: 64 }),
   [labelKeys.cluster]: Name,
@@ -62,8 +62,8 @@ const StoredSpec = Type.Object({
 export function identityOf(award: Award, claim: Claim, replica: number, nowMs: number): ContainerIdentity {
   return {
     containerId: claim.containerId,
-    name: engineName(award.group, award.app, replica, claim.containerId),
-    group: award.group,
+    name: engineName(award.stack, award.app, replica, claim.containerId),
+    stack: award.stack,
     app: award.app,
     appUid: award.appUid,
     cluster: award.cluster,
@@ -89,7 +89,7 @@ export function encodeLabels(
     ...UNSET_LABELS,
     [labelKeys.mesh]: meshId,
     [labelKeys.container]: identity.containerId,
-    [labelKeys.group]: identity.group,
+    [labelKeys.stack]: identity.stack,
     [labelKeys.app]: identity.app,
     [labelKeys.appUid]: identity.appUid,
     [labelKeys.cluster]: identity.cluster,
@@ -208,19 +208,19 @@ export function decodeLabels(
   const { labels } = container;
   if (labels[labelKeys.mesh] !== meshId || !Check(OwnLabels, labels)) return undefined;
   const containerId = labels[labelKeys.container];
-  const group = labels[labelKeys.group];
+  const stack = labels[labelKeys.stack];
   const app = labels[labelKeys.app];
   const replica = Number(labels[labelKeys.replica]);
   const spec = parseSpec(labels[labelKeys.spec]);
   const known = engineIdOf(containerId);
-  const originalName = engineName(group, app, replica, containerId);
+  const originalName = engineName(stack, app, replica, containerId);
   const isOriginal = known === undefined ? container.name === originalName : known === container.engineId;
   if (spec === undefined || !isOriginal) return undefined;
   return {
     containerId,
     // The names of extra containers derive from this one, so it does not follow `docker rename` if there are any.
     name: extrasOf(spec).length > 0 ? originalName : container.name.slice(0, NAME_MAX),
-    group,
+    stack,
     app,
     appUid: labels[labelKeys.appUid],
     cluster: labels[labelKeys.cluster],

@@ -35,7 +35,7 @@ export interface HostEvent {
   readonly kind: TimelineKind | 'engine.lost' | 'engine.back' | 'host.disk-low';
   readonly message: Message;
   readonly container?: ContainerId;
-  readonly group?: string;
+  readonly stack?: string;
   readonly app?: string;
   readonly operation?: string;
 }
@@ -99,7 +99,7 @@ export interface HostAgentOptions {
   /** Returns the host ports that routes occupy. Not called before `start`. */
   readonly routePorts?: () => readonly PortKey[];
   readonly teams?: () => HostTeams;
-  readonly teamOf?: (group: string) => string | undefined;
+  readonly teamOf?: (stack: string) => string | undefined;
   readonly siblingsOf?: RoleWatcherDeps['siblingsOf'];
   readonly awaitedPorts?: PortWaiterDeps['awaitedPorts'];
   readonly isWaking?: PortWaiterDeps['isWaking'];

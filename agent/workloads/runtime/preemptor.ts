@@ -34,8 +34,8 @@ export class Preemptor {
       const { identity, lifecycle } = container;
       const isLeaving = lifecycle.phase === 'removing' || container.displacement !== undefined;
       if (!isLeaving && (!canBeDisplaced(container) || containerVolumes?.().hasLocalData(identity))) return [];
-      const { containerId, group, spec } = identity;
-      return { containerId, isLeaving, priority: spec.priority, team: teamOf?.(group) };
+      const { containerId, stack, spec } = identity;
+      return { containerId, isLeaving, priority: spec.priority, team: teamOf?.(stack) };
     });
   }
 
@@ -71,8 +71,8 @@ export class Preemptor {
       .filter(({ lifecycle, displacement }) => lifecycle.phase !== 'removing' && displacement === undefined)
       .map(({ identity }) => identity);
     if (victims.length === 0) return;
-    const { group, app, spec } = successor;
-    const own = victims.filter((victim) => teamOf?.(victim.group) === teamOf?.(group));
+    const { stack, app, spec } = successor;
+    const own = victims.filter((victim) => teamOf?.(victim.stack) === teamOf?.(stack));
     const count = victims.length - own.length;
     const names = [
       ...own.slice(0, VICTIMS_NAMED_MAX).map(({ name }) => name),
@@ -86,7 +86,7 @@ export class Preemptor {
     );
     for (const victim of victims) {
       const by = own.includes(victim)
-        ? msg('priorities.replica-of', { priority: spec.priority ?? 'normal', app: `${group}/${app}` })
+        ? msg('priorities.replica-of', { priority: spec.priority ?? 'normal', app: `${stack}/${app}` })
         : msg('priorities.critical-of-other-team');
       const why = msg('priorities.displaced', { name: victim.name, host, by });
       supervisor().apply(victim.containerId, { type: 'displace', why });

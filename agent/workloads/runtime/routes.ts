@@ -10,7 +10,7 @@ import type { HostsPlatform } from '../../foundation/hosts/api.ts';
 import { run } from '../../foundation/http/command.ts';
 import { ListChanges } from '../../foundation/http/list-changes.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
 import type { RouteContext, Routes } from '../../foundation/http/route-context.ts';
 import {
   pageOrChangesOf,
@@ -23,7 +23,7 @@ import {
 } from '../../foundation/http/schemas.ts';
 
 const filters = {
-  group: Type.Optional(Name),
+  stack: Type.Optional(Name),
   app: Type.Optional(AppName),
   host: Type.Optional(Type.String({ pattern: '^[a-zA-Z0-9-]+$', maxLength: 80, description: 'host id or name' })),
 };
@@ -53,10 +53,10 @@ export const containerRoutes: Routes<HostsPlatform> = (app, context) => {
     },
     (request) => {
       const { limit: _limit, cursor: _cursor, since, ...filter } = request.query;
-      const isVisible = ({ group }: Container) => request.may('read', { type: 'group', group });
+      const isVisible = ({ stack }: Container) => request.may('read', { type: 'stack', stack });
       if (since !== undefined)
         return changes.since(since, request.may('read', { type: 'mesh' }) ? undefined : isVisible);
-      return pageOfItems(inReadableGroups(request, platform.containers(filter)), ({ id }) => id, request.query);
+      return pageOfItems(inReadableStacks(request, platform.containers(filter)), ({ id }) => id, request.query);
     },
   );
 
@@ -119,9 +119,9 @@ function find({ platform }: RouteContext<HostsPlatform>, idOrName: string): Cont
 
 type PowerCommand = CommandOf<'container.power'>;
 
-const power = ({ group, app, id }: Container, action: PowerCommand['action'], signal?: string): PowerCommand => ({
+const power = ({ stack, app, id }: Container, action: PowerCommand['action'], signal?: string): PowerCommand => ({
   kind: 'container.power',
-  group,
+  stack,
   app,
   containerId: id,
   action,

@@ -31,7 +31,7 @@ const isStartingUp = (lifecycle: Lifecycle): boolean =>
 
 export interface SupervisorDeps {
   readonly clock: Clock;
-  readonly teamOf?: ((group: string) => string | undefined) | undefined;
+  readonly teamOf?: ((stack: string) => string | undefined) | undefined;
   readonly perform: (identity: ContainerIdentity, effect: Exclude<Effect, { type: 'free' | 'timeline' }>) => void;
   /** Called after each event, before its effects are performed. */
   readonly onStep: (container: ManagedContainer) => void;
@@ -212,7 +212,7 @@ export class Supervisor {
 
   /** Returns the entries beyond `max`: the oldest of the team that has the most. */
   #surplusOf(oldestFirst: readonly Entry[], max: number): Entry[] {
-    const teamOf = ({ container }: Entry) => this.#deps.teamOf?.(container.identity.group);
+    const teamOf = ({ container }: Entry) => this.#deps.teamOf?.(container.identity.stack);
     return fairEvictions(oldestFirst, oldestFirst.length - max, teamOf, () => 1);
   }
 

@@ -5,10 +5,10 @@ import type { AppsApi } from '../apps/api.ts';
 /** What routes use of the secrets module. It has no way to read a value. */
 export interface SecretsApi {
   readonly secrets: {
-    /** Lists the secrets of one group, or of all groups. */
-    list(group?: string): readonly Secret[];
+    /** Lists the secrets of one stack, or of all stacks. */
+    list(stack?: string): readonly Secret[];
     /** Encrypts a value for the command `secret.set`. @throws ShoalError not-ready if this host has no mesh key */
-    encrypt(group: string, name: string, value: Buffer): string;
+    encrypt(stack: string, name: string, value: Buffer): string;
   };
 }
 

@@ -1,19 +1,19 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
-import { groupRecords } from '../apps/records.ts';
+import { stackRecords } from '../apps/records.ts';
 import { deleteSecret, setSecret } from './core/secrets.ts';
 import { secretRecords, stewardKeyOf } from './records.ts';
 
 interface OnSecret {
-  readonly group: string;
+  readonly stack: string;
   readonly secret: string;
 }
 
 const onSecret = {
-  resource: ({ group }: OnSecret): Resource => ({ type: 'group', group }),
-  stewardKey: ({ group }: OnSecret) => stewardKeyOf(group),
-  references: ({ group, secret }: OnSecret) => [groupRecords.key(group), secretRecords.key(group, secret)],
+  resource: ({ stack }: OnSecret): Resource => ({ type: 'stack', stack }),
+  stewardKey: ({ stack }: OnSecret) => stewardKeyOf(stack),
+  references: ({ stack, secret }: OnSecret) => [stackRecords.key(stack), secretRecords.key(stack, secret)],
 };
 
 export const secretCommands = [
@@ -21,23 +21,23 @@ export const secretCommands = [
     ...onSecret,
     action: 'secret.set',
     decide: setSecret,
-    event: ({ group, secret: name, fromVersion: version }) => {
-      const secret = `${group}/${name}`;
+    event: ({ stack, secret: name, fromVersion: version }) => {
+      const secret = `${stack}/${name}`;
       const message =
         version === undefined
           ? msg('secrets.event-set', { secret })
           : msg('secrets.event-reverted', { secret, version });
-      return { kind: 'secret.set', message, group };
+      return { kind: 'secret.set', message, stack };
     },
   }),
   defineCommand('secret.delete', {
     ...onSecret,
     action: 'secret.delete',
     decide: deleteSecret,
-    event: ({ group, secret }) => ({
+    event: ({ stack, secret }) => ({
       kind: 'secret.deleted',
-      message: msg('secrets.event-deleted', { secret: `${group}/${secret}` }),
-      group,
+      message: msg('secrets.event-deleted', { secret: `${stack}/${secret}` }),
+      stack,
     }),
   }),
 ];

@@ -48,15 +48,15 @@ export function createSecretsModule(deps: SecretsModuleDeps) {
   defineDeletedSecrets(deps);
 
   for (const kind of specCommands)
-    runner.check(kind, (command) => checkSecretsExist(catalogView, command.group, specOfCommand(command, catalogView)));
+    runner.check(kind, (command) => checkSecretsExist(catalogView, command.stack, specOfCommand(command, catalogView)));
   runner.check('secret.set', (command) => checkFitsVariables(catalogView, command, (value) => values.decrypt(value)));
-  runner.check('group.delete', ({ group }) => checkHasNoSecrets(catalogView, group));
+  runner.check('stack.discard', ({ stack }) => checkHasNoSecrets(catalogView, stack));
 
   const containerSecrets: ContainerSecrets = new LocalSecrets(values, deps.secretFiles);
   const api: SecretsApi = {
     secrets: {
-      list: (group) => listSecrets(catalogView, group),
-      encrypt: (group, name, value) => values.encrypt(group, name, value),
+      list: (stack) => listSecrets(catalogView, stack),
+      encrypt: (stack, name, value) => values.encrypt(stack, name, value),
     },
   };
   return { services: { containerSecrets, secretValues: values }, api };
@@ -66,10 +66,10 @@ export type SecretsServices = ReturnType<typeof createSecretsModule>['services']
 
 /** Restores or purges each deleted secret. A purge is not urgent, so it waits for the next resync. */
 function defineDeletedSecrets({ controllers, catalog, steward, events, clock }: SecretsModuleDeps): void {
-  const deleted = new RecordIndex(catalog, secretRecords.prefix(), ({ group, deletedAt }) =>
-    deletedAt === undefined ? [] : [group],
+  const deleted = new RecordIndex(catalog, secretRecords.prefix(), ({ stack, deletedAt }) =>
+    deletedAt === undefined ? [] : [stack],
   );
-  const deletedIn = (group = '') => deleted.get(group).map(({ value }) => `${group}/${value.name}`);
+  const deletedIn = (stack = '') => deleted.get(stack).map(({ value }) => `${stack}/${value.name}`);
   const kinds = [secretRecords, appRecords, versionRecords, runRecords];
   controllers.define({
     name: 'deleted-secrets',
@@ -79,12 +79,12 @@ function defineDeletedSecrets({ controllers, catalog, steward, events, clock }: 
     requires: ['synced'],
     debounceMs: 500,
     reconcile(secret) {
-      const [group = '', name = ''] = secret.split('/');
-      return steward.change(stewardKeyOf(group), () => {
-        const nowMs = nowSinceMs(clock, catalog.get(secretRecords.key(group, name))?.value.deletedAt ?? '');
-        const { writes, apps } = settleDeleted(catalogViewOf(catalog), group, name, nowMs);
+      const [stack = '', name = ''] = secret.split('/');
+      return steward.change(stewardKeyOf(stack), () => {
+        const nowMs = nowSinceMs(clock, catalog.get(secretRecords.key(stack, name))?.value.deletedAt ?? '');
+        const { writes, apps } = settleDeleted(catalogViewOf(catalog), stack, name, nowMs);
         const message = msg('secrets.event-restored', { secret, apps });
-        if (apps.length > 0) events.record({ kind: 'secret.restored', message, group });
+        if (apps.length > 0) events.record({ kind: 'secret.restored', message, stack });
         return writes;
       });
     },

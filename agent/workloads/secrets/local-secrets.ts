@@ -49,7 +49,7 @@ export class LocalSecrets implements ContainerSecrets {
 
   /** Calls `use` with the value of each secret. */
   async #map<R extends SecretRef, T>(
-    { group }: SecretsOwner,
+    { stack }: SecretsOwner,
     refs: readonly R[],
     signal: AbortSignal,
     use: (ref: R, value: Buffer) => Promise<T>,
@@ -57,12 +57,12 @@ export class LocalSecrets implements ContainerSecrets {
     if (refs.length === 0) return [];
     const byName = Map.groupBy(refs, ({ name }) => name);
     const results: T[] = [];
-    for (const [name, version] of await this.#values.current(group, [...byName.keys()], signal)) {
+    for (const [name, version] of await this.#values.current(stack, [...byName.keys()], signal)) {
       try {
         for (const ref of byName.get(name) ?? []) results.push(await use(ref, this.#values.decrypt(version)));
       } catch (cause) {
         if (!(cause instanceof ShoalError)) throw cause;
-        const message = msg('secrets.failed', { secret: `${group}/${name}`, reason: cause.codedMessage });
+        const message = msg('secrets.failed', { secret: `${stack}/${name}`, reason: cause.codedMessage });
         throw new ShoalError('create-failed', message, { cause });
       }
     }

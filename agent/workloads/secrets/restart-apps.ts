@@ -16,18 +16,18 @@ const COMMANDS_AT_ONCE = 8;
  */
 export function restartApps(
   platform: SecretsPlatform,
-  { group, apps }: Pick<Secret, 'group' | 'apps'>,
+  { stack, apps }: Pick<Secret, 'stack' | 'apps'>,
   actor: Actor,
 ): Promise<SecretRestart[]> {
   const targets = apps.flatMap((name) => {
-    const app = platform.app(group, name)?.item;
+    const app = platform.app(stack, name)?.item;
     if (app === undefined || isJob(app)) return [];
     return app.deployments.map(({ cluster }) => ({ app: name, cluster }));
   });
   const signal = deadlineAfter(limits.apiCommandMs);
   const restart = async (target: SecretRestart): Promise<SecretRestart> => {
     try {
-      const { operationId } = await platform.run({ kind: 'app.restart', group, ...target }, { actor, signal });
+      const { operationId } = await platform.run({ kind: 'app.restart', stack, ...target }, { actor, signal });
       return operationId === undefined ? target : { ...target, operationId };
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;

@@ -7,33 +7,33 @@ import { Secret, SecretChange, SecretUpdate } from '../../../protocol/schemas/wo
 import { SecretName } from '../../../protocol/schemas/workloads/secret-ref.ts';
 import { actorOf, run } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
 import type { Routes } from '../../foundation/http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
 import type { SecretsPlatform } from './api.ts';
 import { restartApps } from './restart-apps.ts';
 
 const tags = ['secrets'];
-const path = '/v1/groups/:group/secrets/:secret';
-const params = Type.Object({ group: Name, secret: SecretName });
+const path = '/v1/stacks/:stack/secrets/:secret';
+const params = Type.Object({ stack: Name, secret: SecretName });
 
 /** Registers the routes for secrets. No response contains a value. */
 export const secretRoutes: Routes<SecretsPlatform> = (app, { platform }) => {
   app.get(
     '/v1/secrets',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listSecrets',
         tags,
-        querystring: query({ ...pageQuery, group: Type.Optional(Name) }),
+        querystring: query({ ...pageQuery, stack: Type.Optional(Name) }),
         response: responses({ 200: pageOf(Secret) }),
       },
     },
     (request) =>
       pageOfItems(
-        inReadableGroups(request, platform.secrets.list(request.query.group)),
-        ({ group, name }) => `${group}/${name}`,
+        inReadableStacks(request, platform.secrets.list(request.query.stack)),
+        ({ stack, name }) => `${stack}/${name}`,
         request.query,
       ),
   );
@@ -41,24 +41,24 @@ export const secretRoutes: Routes<SecretsPlatform> = (app, { platform }) => {
   app.get(
     path,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: { operationId: 'getSecret', tags, params, response: responses({ 200: ref(Secret) }) },
     },
-    ({ params: { group, secret } }) => {
-      const found = platform.secrets.list(group).find(({ name }) => name === secret);
+    ({ params: { stack, secret } }) => {
+      const found = platform.secrets.list(stack).find(({ name }) => name === secret);
       if (found !== undefined) return found;
-      throw new ShoalError('not-found', msg('secrets.not-found', { secret: `${group}/${secret}` }));
+      throw new ShoalError('not-found', msg('secrets.not-found', { secret: `${stack}/${secret}` }));
     },
   );
 
   app.put(
     path,
     {
-      config: requires('secret.set', 'group'),
+      config: requires('secret.set', 'stack'),
       schema: {
         operationId: 'setSecret',
         description:
-          'Adds a version to a secret, and creates the secret and its group if needed. Running containers keep their value until they restart.',
+          'Adds a version to a secret, and creates the secret and its stack if needed. Running containers keep their value until they restart.',
         tags,
         params,
         body: ref(SecretChange),
@@ -66,13 +66,13 @@ export const secretRoutes: Routes<SecretsPlatform> = (app, { platform }) => {
       },
     },
     async (request, reply) => {
-      const { group, secret } = request.params;
+      const { stack, secret } = request.params;
       const value = sourceOf(request.body);
       const source =
         typeof value === 'number'
           ? { fromVersion: value }
-          : { encrypted: platform.secrets.encrypt(group, secret, value) };
-      const { body } = await run(platform, request, reply, { kind: 'secret.set', group, secret, ...source });
+          : { encrypted: platform.secrets.encrypt(stack, secret, value) };
+      const { body } = await run(platform, request, reply, { kind: 'secret.set', stack, secret, ...source });
       const changed = body as Secret;
       const restarts = request.body.restart === true && (await restartApps(platform, changed, actorOf(request)));
       return reply.code(changed.version === 1 ? 201 : 200).send({ ...changed, ...(restarts && { restarts }) });
@@ -82,7 +82,7 @@ export const secretRoutes: Routes<SecretsPlatform> = (app, { platform }) => {
   app.delete(
     path,
     {
-      config: requires('secret.delete', 'group'),
+      config: requires('secret.delete', 'stack'),
       schema: {
         operationId: 'deleteSecret',
         description: 'Deletes a secret with all its versions. It fails with 409 while an app uses the secret.',

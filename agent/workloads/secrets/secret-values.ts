@@ -20,7 +20,7 @@ const PAUSE_MS = 1_000;
 
 /** Asks for the current versions that are newer than the caller's. `id` is empty if the caller has none. */
 const NewerRequest = Type.Object({
-  group: Name,
+  stack: Name,
   known: Type.Array(Type.Object({ name: SecretName, id: Type.String({ maxLength: 26 }) }), {
     maxItems: limits.secrets,
   }),
@@ -54,69 +54,69 @@ export class SecretValues {
   constructor(deps: SecretValuesDeps) {
     this.#deps = deps;
     const { calls, view } = deps;
-    calls.serve(newerCall, ({ group, known }) =>
-      known.flatMap(({ name, id }) => this.#local(group, name).filter((current) => current.id > id)),
+    calls.serve(newerCall, ({ stack, known }) =>
+      known.flatMap(({ name, id }) => this.#local(stack, name).filter((current) => current.id > id)),
     );
     calls.serve(
       isCurrentCall,
       async (request, { signal }) => {
-        const { group, known } = request;
-        const isNewer = ({ name, id }: (typeof known)[number]) => this.#local(group, name).some((one) => one.id > id);
+        const { stack, known } = request;
+        const isNewer = ({ name, id }: (typeof known)[number]) => this.#local(stack, name).some((one) => one.id > id);
         return !known.some(isNewer) && (await this.#askSteward(request, signal)).length === 0;
       },
-      { allowWorker: ({ group }, from) => view.assignmentsOn(from).some((each) => each.group === group) },
+      { allowWorker: ({ stack }, from) => view.assignmentsOn(from).some((each) => each.stack === stack) },
     );
   }
 
-  encrypt(group: string, name: string, value: Buffer): string {
-    return this.#deps.cipher.encrypt(value.toString('base64'), secretPurposeOf(group, name));
+  encrypt(stack: string, name: string, value: Buffer): string {
+    return this.#deps.cipher.encrypt(value.toString('base64'), secretPurposeOf(stack, name));
   }
 
   /** @throws ShoalError not-ready if this host has no mesh key, or another one */
-  decrypt({ group, name, encrypted }: Pick<SecretVersionRecord, 'group' | 'name' | 'encrypted'>): Buffer {
-    return Buffer.from(this.#deps.cipher.decrypt(encrypted, secretPurposeOf(group, name)), 'base64');
+  decrypt({ stack, name, encrypted }: Pick<SecretVersionRecord, 'stack' | 'name' | 'encrypted'>): Buffer {
+    return Buffer.from(this.#deps.cipher.decrypt(encrypted, secretPurposeOf(stack, name)), 'base64');
   }
 
   /** Returns the current version of each secret, by name. @throws ShoalError create-failed if one is missing */
   async current(
-    group: string,
+    stack: string,
     names: readonly string[],
     signal: AbortSignal,
   ): Promise<ReadonlyMap<string, SecretVersionRecord>> {
     for (let round = 1; ; round++) {
-      const local = new Map(names.flatMap((name) => this.#local(group, name).map((one) => [name, one] as const)));
+      const local = new Map(names.flatMap((name) => this.#local(stack, name).map((one) => [name, one] as const)));
       const known = names.map((name) => ({ name, id: local.get(name)?.id ?? '' }));
       // A returning steward may still have a version that was deleted.
-      const newer = (await this.#askSteward({ group, known }, signal)).filter(
-        ({ name, id }) => this.#deps.catalog.record(secretVersionRecords.key(group, name, id))?.deleted !== true,
+      const newer = (await this.#askSteward({ stack, known }, signal)).filter(
+        ({ name, id }) => this.#deps.catalog.record(secretVersionRecords.key(stack, name, id))?.deleted !== true,
       );
       const found = new Map([...local, ...newer.map((one) => [one.name, one] as const)]);
       const missing = names.find(
         (name) => !found.has(name) || this.#deps.cipher.lacksKeyFor(found.get(name)?.encrypted ?? ''),
       );
       const isLast = round === ROUNDS || signal.aborted;
-      if (missing === undefined && (isLast || !(await this.#isViewBehind({ group, known }, signal)))) return found;
-      if (isLast) throw new ShoalError('create-failed', msg('secrets.unavailable', { secret: `${group}/${missing}` }));
+      if (missing === undefined && (isLast || !(await this.#isViewBehind({ stack, known }, signal)))) return found;
+      if (isLast) throw new ShoalError('create-failed', msg('secrets.unavailable', { secret: `${stack}/${missing}` }));
       await pause(this.#deps.clock, PAUSE_MS, signal);
     }
   }
 
   /** Returns this member's newest version of a secret, in a list that is empty if it has none. */
-  #local(group: string, name: string): readonly SecretVersionRecord[] {
-    const versions = this.#deps.catalog.list(secretVersionRecords.prefix(group, name));
+  #local(stack: string, name: string): readonly SecretVersionRecord[] {
+    const versions = this.#deps.catalog.list(secretVersionRecords.prefix(stack, name));
     return versions.slice(-1).map(({ value }) => value);
   }
 
   async #isViewBehind(request: NewerRequest, signal: AbortSignal): Promise<boolean> {
     const { calls, view } = this.#deps;
-    const uplink = view.isWorker(calls.hostId) ? view.stewardOf(stewardKeyOf(request.group)) : undefined;
+    const uplink = view.isWorker(calls.hostId) ? view.stewardOf(stewardKeyOf(request.stack)) : undefined;
     return uplink !== undefined && (await calls.tryCall(uplink, isCurrentCall, request, { signal })) === false;
   }
 
   /** Returns nothing if the steward does not respond, so that containers can start on an isolated host. */
   async #askSteward(request: NewerRequest, signal: AbortSignal): Promise<readonly SecretVersionRecord[]> {
     const { calls, view } = this.#deps;
-    const steward = view.stewardOf(stewardKeyOf(request.group));
+    const steward = view.stewardOf(stewardKeyOf(request.stack));
     if (steward === undefined || steward === calls.hostId || view.isWorker(calls.hostId)) return [];
     return (await calls.tryCall(steward, newerCall, request, { signal })) ?? [];
   }

@@ -14,13 +14,13 @@ export const fitsVariable = (value: Uint8Array): boolean => isUtf8(value) && !va
 export function checkFitsVariables(
   view: CatalogView,
   command: CommandOf<'secret.set'>,
-  decrypt: (value: Pick<SecretVersionRecord, 'group' | 'name' | 'encrypted'>) => Uint8Array,
+  decrypt: (value: Pick<SecretVersionRecord, 'stack' | 'name' | 'encrypted'>) => Uint8Array,
 ): void {
-  const { group, secret: name } = command;
-  const apps = appsBySecret(view, group, ({ env }) => env !== undefined).get(name);
+  const { stack, secret: name } = command;
+  const apps = appsBySecret(view, stack, ({ env }) => env !== undefined).get(name);
   if (apps === undefined) return;
-  const encrypted = encryptedValueOf(command, versionsOf(view, group, name));
-  if (encrypted === undefined || fitsVariable(decrypt({ group, name, encrypted }))) return;
-  const params = { secret: `${group}/${name}`, count: apps.length, apps: apps.slice(0, NAMES_LISTED_MAX) };
+  const encrypted = encryptedValueOf(command, versionsOf(view, stack, name));
+  if (encrypted === undefined || fitsVariable(decrypt({ stack, name, encrypted }))) return;
+  const params = { secret: `${stack}/${name}`, count: apps.length, apps: apps.slice(0, NAMES_LISTED_MAX) };
   throw new ShoalError('conflict', msg('secrets.used-as-variable', params));
 }

@@ -12,7 +12,7 @@ const RESULTS_MAX = 30;
 
 /**
  * Returns the targets that contain every word of the query. Exact names come first, then prefixes, then the rest.
- * A name also counts without its group, and ties keep their order.
+ * A name also counts without its stack, and ties keep their order.
  */
 export function findTargets(targets: readonly Target[], query: string): readonly Target[] {
   const text = query.trim().toLowerCase();

@@ -10,7 +10,7 @@ import { linkToPage, sectionsFor } from '../sections.ts';
 import type { Target } from './find-targets.ts';
 
 const nameOf = ({ name }: { readonly name: string }): string => name;
-const fullNameOf = ({ group, name }: { readonly group: string; readonly name: string }): string => `${group}/${name}`;
+const fullNameOf = ({ stack, name }: { readonly stack: string; readonly name: string }): string => `${stack}/${name}`;
 
 const pages = (): readonly Target[] => [
   ...sectionsFor(me.value).flatMap(({ id, pages }) =>
@@ -43,7 +43,7 @@ export function useTargets() {
     ({ name }: { readonly name: string }) => ({ name, href: linkTo([screen, name]) });
   const grouped = (screen: string) => (item: Parameters<typeof fullNameOf>[0]) => ({
     name: fullNameOf(item),
-    href: linkTo([screen, item.group, item.name]),
+    href: linkTo([screen, item.stack, item.name]),
   });
   const users = useEach('listUsers', canReadMesh() ? [{ query: { limit: limits.pageItems } }] : [], {
     topics: ['members'],
@@ -57,9 +57,9 @@ export function useTargets() {
       href: linkTo(['hosts', id]),
       keywords: addresses.join(' '),
     })),
-    source('network.tab.routes', useRoutes(), ({ id, group, app, urls }) => ({
-      name: urls[0] ?? `${group}/${app}`,
-      href: linkTo(['network', group, app, id]),
+    source('network.tab.routes', useRoutes(), ({ id, stack, app, urls }) => ({
+      name: urls[0] ?? `${stack}/${app}`,
+      href: linkTo(['network', stack, app, id]),
     })),
     source('nav.volumes', useVolumes(), grouped('volumes')),
     source('nav.images', useList('listRepositories', { topics: ['images'], keyOf: nameOf }), named('images')),

@@ -25,7 +25,7 @@ export const zhTeams: Readonly<Record<keyof typeof enTeams, string>> = {
   kind: '类型',
   'kind.cluster': '私有集群',
   'kind.domain': '域名',
-  'kind.group': '组',
+  'kind.stack': '堆栈',
   'kind.namespace': '镜像命名空间',
   'kind.network': '网络',
   members: '成员',

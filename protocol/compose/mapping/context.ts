@@ -9,7 +9,7 @@ export interface MapOptions {
   readonly searchedFiles?: ProjectFiles;
   /** Additional routes, as `SERVICE=NAME:PORT`. */
   readonly routes?: readonly string[] | undefined;
-  /** Checks whether the stack's group has a secret. */
+  /** Checks whether the stack's stack has a secret. */
   readonly hasSecret?: (name: string) => boolean;
 }
 

@@ -84,13 +84,13 @@ function contentOf(context: Context, definition: Field, purpose?: 'secret'): str
   return definition.error(name ? msg('mapping.variable-unset', { name }) : msg('mapping.no-content'));
 }
 
-/** A repository or a promotion has no secret files, so a secret that the group has already stands in for a missing one. */
+/** A repository or a promotion has no secret files, so a secret that the stack has already stands in for a missing one. */
 function secretValueOf(context: Context, definition: Field, name: string): string | undefined {
   const { files, hasSecret, stack } = context;
   const file = definition.get('file').text();
   if (!hasSecret || !file || files.stat(file) !== undefined) return contentOf(context, definition, 'secret');
   const names = { path: projectPathOf(context, file), secret: `${stack}/${name}` };
-  if (hasSecret(name)) definition.note(msg('sources.secret-of-group', names));
+  if (hasSecret(name)) definition.note(msg('sources.secret-of-stack', names));
   else definition.get('file').error(msg('sources.secret-missing', names));
   return undefined;
 }

@@ -31,7 +31,7 @@ export function mapNetworks(
     const aliases = [...new Set([...common, ...attachment.get('aliases').texts()])]
       .filter((alias) => alias !== '' && alias !== appNameOf(main.key))
       .sort();
-    // The group's own network has a route out, which would defeat `internal`.
+    // The stack's own network has a route out, which would defeat `internal`.
     const names =
       attachment.key === DEFAULT_NETWORK && !network.internal ? [DEFAULT_NETWORK, network.name] : [network.name];
     return { network, attached: names.map((name) => ({ name, aliases })) };

@@ -9,7 +9,7 @@ import { ResticId } from './backup-target.ts';
 export const MANIFEST_VERSION = 1;
 export const BACKUP_DETAIL_MAX = 1_024;
 
-/** The team that owned a group. A later team with the same name has another `createdAt`. */
+/** The team that owned a stack. A later team with the same name has another `createdAt`. */
 export const BackupOwner = Type.Object({ team: Name, createdAt: Timestamp });
 export type BackupOwner = Type.Static<typeof BackupOwner>;
 
@@ -27,8 +27,8 @@ const stored = {
 };
 
 export const BackedUpVolume = Type.Object({
-  /** A stack has the name of its group. */
-  group: Name,
+  /** A stack has the name of its stack. */
+  stack: Name,
   name: VolumeName,
   ...stored,
   isEmpty: Type.Boolean(),
@@ -39,7 +39,7 @@ export const BackedUpVolume = Type.Object({
   /** The copy from which it was taken. It changes when the volume is reset, restored or moved. */
   copyId: Type.String({ maxLength: 26 }),
   settings: Type.Pick(VolumeRecord, ['sharing', 'multiWriter', 'image', 'createdAt']),
-  /** Absent if the group belonged to the mesh admins. */
+  /** Absent if the stack belonged to the mesh admins. */
   owner: Type.Optional(BackupOwner),
 });
 export type BackedUpVolume = Type.Static<typeof BackedUpVolume>;
@@ -64,7 +64,7 @@ export const LeftOut = Type.Object({
     Type.Literal('plugin'),
     Type.Literal('host-path'),
   ]),
-  group: Name,
+  stack: Name,
   name: Type.String({ maxLength: 2_048 }),
 });
 export type LeftOut = Type.Static<typeof LeftOut>;
@@ -72,7 +72,7 @@ export type LeftOut = Type.Static<typeof LeftOut>;
 /** Data that should have been backed up, and why it was not. */
 export const BackupFailure = Type.Object({
   kind: Type.Union([Type.Literal('volume'), Type.Literal('host-path'), Type.Literal('images')]),
-  group: Type.Optional(Name),
+  stack: Type.Optional(Name),
   owner: Type.Optional(BackupOwner),
   name: Type.String({ maxLength: 2_048 }),
   ...detailOf(BACKUP_DETAIL_MAX).properties,
@@ -80,7 +80,7 @@ export const BackupFailure = Type.Object({
 export type BackupFailure = Type.Static<typeof BackupFailure>;
 
 /** A stack whose definition is in the catalog of a backup. */
-export const BackedUpStack = Type.Object({ group: Name, owner: Type.Optional(BackupOwner) });
+export const BackedUpStack = Type.Object({ stack: Name, owner: Type.Optional(BackupOwner) });
 export type BackedUpStack = Type.Static<typeof BackedUpStack>;
 
 /** Describes one backup. It is written last, so a backup without one does not exist. It is partial if anything `failed`. */

@@ -7,7 +7,7 @@ const fields = {
   target: Name,
   backupId: OperationIdSchema,
   /** The volume that was backed up. */
-  group: Name,
+  stack: Name,
   volume: VolumeName,
   /** The restic snapshot. */
   snapshotId: ResticId,

@@ -69,7 +69,7 @@ export const RestoreStatus = Type.Object(
         id: ContainerIdSchema,
         name: Type.String(),
         hostName: Type.String(),
-        group: Name,
+        stack: Name,
         app: AppName,
         reason: Mismatch,
         isAppPaused: Type.Boolean(),

@@ -12,15 +12,15 @@ const env = Type.String({
   description: 'The variable that gets the connection string.',
 });
 const target = {
-  group: Name,
+  stack: Name,
   app: Type.Optional(
-    Type.String({ ...AppName, description: 'Absent if the link is for the whole stack of the group.' }),
+    Type.String({ ...AppName, description: 'Absent if the link is for the whole stack of the stack.' }),
   ),
 };
 const link = {
   ...target,
   env,
-  database: Type.Object({ group: Name, name: DatabaseName }, { additionalProperties: false }),
+  database: Type.Object({ stack: Name, name: DatabaseName }, { additionalProperties: false }),
 };
 const created = { createdAt: Timestamp, createdBy: Type.String({ maxLength: 128 }) };
 

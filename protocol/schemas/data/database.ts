@@ -39,7 +39,7 @@ export type DatabaseData = Type.Static<typeof DatabaseData>;
 /** Marks the app of the same name as a database. The record outlives the app, until the data is deleted too. */
 export const DatabaseRecord = Type.Object(
   {
-    group: Name,
+    stack: Name,
     name: DatabaseName,
     engine: DatabaseEngine,
     ...DatabaseData.properties,
@@ -72,7 +72,7 @@ export const Database = Type.Object(
         description: '`busy`: the operation `operationId` is running. `removed`: only the data and the password exist.',
       },
     ),
-    host: Type.String({ description: 'The DNS name for the apps of its group.' }),
+    host: Type.String({ description: 'The DNS name for the apps of its stack.' }),
     port: Type.Integer(),
     containerId: Type.Optional(ContainerIdSchema),
     shellCommand: Type.Array(Type.String(), {
@@ -122,7 +122,7 @@ export const databaseImagePin = {
 };
 
 const databaseCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) => {
-  const schema = command(kind, { group: Name, database: DatabaseName, ...properties });
+  const schema = command(kind, { stack: Name, database: DatabaseName, ...properties });
   return Type.Object(schema.properties, { additionalProperties: false, ...requiresFeature(DATABASES) });
 };
 

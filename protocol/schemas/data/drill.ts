@@ -32,14 +32,14 @@ export type DrillRequest = Type.Static<typeof DrillRequest>;
 export const DrillScheduleRequest = requestBody('DrillScheduleRequest', { schedule: Schedule, ...options });
 
 export const DrillSchedule = Type.Object(
-  { group: Name, schedule: Schedule, ...options, updatedAt: Timestamp },
+  { stack: Name, schedule: Schedule, ...options, updatedAt: Timestamp },
   feature,
 );
 export type DrillSchedule = Type.Static<typeof DrillSchedule>;
 
 export const Drill = Type.Object(
   {
-    group: Name,
+    stack: Name,
     number: Type.Integer({ minimum: 1 }),
     owner: Type.Optional(BackupOwner),
     copy: Type.String({ ...Name, description: 'The name of the fork that it creates and removes.' }),
@@ -67,7 +67,7 @@ export type Drill = Type.Static<typeof Drill>;
 
 export const StackDrills = Type.Object(
   {
-    group: Name,
+    stack: Name,
     schedule: Type.Optional(Type.Object(DrillSchedule.properties)),
     nextAt: Type.Optional(Timestamp),
     drills: Type.Array(Type.Object(Drill.properties), { description: 'Newest first. A list has only the newest.' }),
@@ -78,8 +78,8 @@ export const StackDrills = Type.Object(
 export type StackDrills = Type.Static<typeof StackDrills>;
 
 export const drillCommands = [
-  Object.assign(command('drill.start', { group: Name, ...options }), feature),
-  Object.assign(command('drill.cancel', { group: Name }), feature),
-  Object.assign(command('drill.schedule', { group: Name, ...DrillScheduleRequest.properties }), feature),
-  Object.assign(command('drill.unschedule', { group: Name }), feature),
+  Object.assign(command('drill.start', { stack: Name, ...options }), feature),
+  Object.assign(command('drill.cancel', { stack: Name }), feature),
+  Object.assign(command('drill.schedule', { stack: Name, ...DrillScheduleRequest.properties }), feature),
+  Object.assign(command('drill.unschedule', { stack: Name }), feature),
 ] as const;

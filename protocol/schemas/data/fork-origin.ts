@@ -9,7 +9,7 @@ export const forkLimitList = (description: string) =>
 export const forkNameList = (description: string) =>
   Type.Array(Type.String({ minLength: 1, maxLength: 256 }), { maxItems: FORK_NAMES_MAX, description });
 
-/** What a fork was copied from, and what it may not do. It is part of the fork's group. */
+/** What a fork was copied from, and what it may not do. It is part of the fork's stack. */
 export const ForkOrigin = Type.Object(
   {
     source: Name,

@@ -34,8 +34,8 @@ const since = requiresFeature(STACK_FORKS);
 
 export const forkCommands = [
   Object.assign(
-    command('stack.fork', { ...stackDeployFields, group: ForkName, origin: ForkOrigin, team: Type.Optional(Name) }),
+    command('stack.fork', { ...stackDeployFields, stack: ForkName, origin: ForkOrigin, team: Type.Optional(Name) }),
     since,
   ),
-  Object.assign(command('fork.set-limits', { group: Name, ...ForkLimitsChange.properties }), since),
+  Object.assign(command('fork.set-limits', { stack: Name, ...ForkLimitsChange.properties }), since),
 ] as const;

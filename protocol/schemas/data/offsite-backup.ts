@@ -115,7 +115,7 @@ export const BackupTask = Type.Object(
     setId: Type.String({ pattern: '^[0-9a-f]+$', maxLength: 64 }),
     hostId: HostIdSchema,
     hostIds: Type.Array(HostIdSchema, { maxItems: limits.members }),
-    wanted: page(Type.Object({ group: Name, name: VolumeName })),
+    wanted: page(Type.Object({ stack: Name, name: VolumeName })),
     hostPath: Type.Optional(HostPath),
     /** True if volumes that belong with these are copied at another time. */
     isSeparate: Type.Boolean(),

@@ -5,8 +5,8 @@ import { Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { codedDetail, detailOf } from '../foundation/message.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
 import { GitCommit } from '../stacks/build.ts';
-import { PreviewOrigin } from '../workloads/group.ts';
 import { SecretName } from '../workloads/secret-ref.ts';
+import { PreviewOrigin } from '../workloads/stack.ts';
 
 const since = requiresFeature(STACK_SOURCES);
 const DAY_MS = 86_400_000;
@@ -37,7 +37,7 @@ const forgeFields = {
   url: httpUrl("The forge's web address. Default: the repository's server."),
   tokenSecret: Type.String({
     ...SecretName,
-    description: "The group's secret with an API token. Default: the token that reads the repository.",
+    description: "The stack's secret with an API token. Default: the token that reads the repository.",
   }),
   statuses: Type.Boolean({ description: 'Whether to send commit statuses. Default: true.' }),
 };
@@ -63,7 +63,7 @@ export const ForgeWebhookRequest = requestBody('ForgeWebhookRequest', {
 });
 
 /** Only users write it. `server` is the repository's host when it was saved, so that its token never goes to another. */
-export const ForgeRecord = Type.Object({ group: Name, server: Type.String(), ...ForgeSettings.properties }, since);
+export const ForgeRecord = Type.Object({ stack: Name, server: Type.String(), ...ForgeSettings.properties }, since);
 export type ForgeRecord = Type.Static<typeof ForgeRecord>;
 
 const settingFields = {
@@ -159,7 +159,7 @@ export type TrackedPullRequest = Type.Static<typeof TrackedPullRequest>;
 
 export const PreviewSettingsRecord = Type.Object(
   {
-    group: Name,
+    stack: Name,
     ...settingFields,
     /** Each value is encrypted. */
     variables: variablesOf(Type.String()),
@@ -176,7 +176,7 @@ export type PreviewSettingsRecord = Type.Static<typeof PreviewSettingsRecord>;
 
 export const PullRequestsRecord = Type.Object(
   {
-    group: Name,
+    stack: Name,
     /** The repository that the pull requests belong to. */
     gitUrl: Type.Optional(Type.String()),
     repository: Type.Optional(Type.Object({ type: ForgeType, webUrl: Type.String() })),
@@ -192,14 +192,14 @@ export type PullRequestsRecord = Type.Static<typeof PullRequestsRecord>;
 /** Both records of a stack's previews. */
 export type PreviewsRecord = PreviewSettingsRecord & PullRequestsRecord;
 
-const inGroup = <Kind extends string, Fields extends Type.TProperties>(kind: Kind, fields: Fields) =>
-  Object.assign(command(kind, { group: Name, ...fields }), since);
+const inStack = <Kind extends string, Fields extends Type.TProperties>(kind: Kind, fields: Fields) =>
+  Object.assign(command(kind, { stack: Name, ...fields }), since);
 
 export const previewCommands = [
-  inGroup('stack-forge.set', StackForgeChange.properties),
-  inGroup('previews.set', { ...settingChanges, encrypted: variablesOf(orNull(Type.String())) }),
-  inGroup('previews.refresh', {}),
-  inGroup('preview.approve', { number: PullRequestNumber, commit: GitCommit }),
-  inGroup('preview.create', { number: PullRequestNumber }),
-  inGroup('preview.release', {}),
+  inStack('stack-forge.set', StackForgeChange.properties),
+  inStack('previews.set', { ...settingChanges, encrypted: variablesOf(orNull(Type.String())) }),
+  inStack('previews.refresh', {}),
+  inStack('preview.approve', { number: PullRequestNumber, commit: GitCommit }),
+  inStack('preview.create', { number: PullRequestNumber }),
+  inStack('preview.release', {}),
 ] as const;

@@ -72,7 +72,7 @@ export const BackupRestoreRequest = requestBody('BackupRestoreRequest', {
     }),
   ),
   target: Type.Optional(Type.String({ ...Name, description: 'Default: all backup targets.' })),
-  fromGroup: Type.Optional(Type.String({ ...Name, description: 'Needs the permission `snapshot.export` there.' })),
+  fromStack: Type.Optional(Type.String({ ...Name, description: 'Needs the permission `snapshot.export` there.' })),
   fromVolume: Type.Optional(Type.String({ ...VolumeName, description: 'The volume that was backed up.' })),
   to: Type.Optional(
     Type.String({
@@ -86,7 +86,7 @@ export const BackupRestoreRequest = requestBody('BackupRestoreRequest', {
 export const recoveryCommands = [
   Object.assign(
     command('volume.restore-backup', {
-      group: Name,
+      stack: Name,
       volume: VolumeName,
       toHostId: HostIdSchema,
       source: BackupSource,

@@ -63,7 +63,7 @@ const plan = {
   steps: Type.Array(RebootStep, { maxItems: limits.members }),
   outages: Type.Array(
     Type.Object({
-      app: Type.String({ maxLength: 256, description: 'GROUP/APP' }),
+      app: Type.String({ maxLength: 256, description: 'STACK/APP' }),
       hostName: HostName,
       cause: Type.Enum(['volume', 'no-host', 'move'], {
         description:

@@ -12,8 +12,8 @@ export const LossFinding = Type.Object(
         '`critical`: an outage that may last until the host returns, replicas that may not fit, or data without another copy. ' +
         '`warning`: an interruption that ends by itself, or a partial one.',
     }),
-    group: Name,
-    subject: Type.String({ description: "The app or volume, as GROUP/NAME, or the route's name." }),
+    stack: Name,
+    subject: Type.String({ description: "The app or volume, as STACK/NAME, or the route's name." }),
     until: Type.Optional(
       Type.Enum(['replaced', 'failover', 'uncertain', 'host-returns'], {
         description: 'What ends the outage. `uncertain`: the replicas might not fit.',

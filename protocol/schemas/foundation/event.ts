@@ -22,7 +22,7 @@ export const Event = Type.Object(
     source: Type.String({ maxLength: 128 }),
     actor: Type.Optional(Type.String({ maxLength: 128 })),
     host: Type.Optional(Type.String({ maxLength: 128 })),
-    group: Type.Optional(Type.String({ maxLength: 63 })),
+    stack: Type.Optional(Type.String({ maxLength: 63 })),
     app: Type.Optional(Type.String({ maxLength: 63 })),
     container: Type.Optional(Type.String({ maxLength: 64 })),
     build: Type.Optional(Type.String({ maxLength: 64 })),

@@ -92,9 +92,9 @@ export const ContainerState = Type.Object(
     id: ContainerIdSchema,
     /** The Docker container id. Absent until the container is created. */
     engineId: Type.Optional(Type.String({ maxLength: 64 })),
-    /** `group-app-replica-xxxx`. This is also the container's name in Docker. */
+    /** `stack-app-replica-xxxx`. This is also the container's name in Docker. */
     name: Type.String({ maxLength: 200 }),
-    group: Name,
+    stack: Name,
     app: AppName,
     appUid: Type.String({ maxLength: 64 }),
     cluster: Name,

@@ -185,7 +185,7 @@ const common = {
 export const AppOperationRecord = Type.Object({
   ...common,
   kind: AppOperationKind,
-  group: Name,
+  stack: Name,
   app: AppName,
   appUid: Type.String({ maxLength: 64 }),
   cluster: Type.Optional(Name),
@@ -261,7 +261,7 @@ export type ImageOperationRecord = Type.Static<typeof ImageOperationRecord>;
 export const Move = Type.Object(
   {
     containerId: ContainerIdSchema,
-    group: Name,
+    stack: Name,
     app: AppName,
     cluster: Name,
     replica: Type.Integer({ minimum: 0 }),
@@ -320,7 +320,7 @@ const VolumeOperationKind = Type.Union([
 export const VolumeOperationRecord = Type.Object({
   ...common,
   kind: VolumeOperationKind,
-  group: Name,
+  stack: Name,
   /** The requested volume. A move adds those that are mounted together with it. */
   volumes: Type.Array(VolumeName, { minItems: 1, maxItems: limits.volumesPerMove }),
   /** The host that performs the operation. For a move, this is the source. */
@@ -398,7 +398,7 @@ export type ServiceStep = Type.Static<typeof ServiceStep>;
 export const StackOperationRecord = Type.Object({
   ...common,
   kind: StackOperationKind,
-  group: Name,
+  stack: Name,
   /** The role of `actor`, on whose behalf the services are deployed. */
   actorRole: Role,
   phase: Type.Union([
@@ -429,7 +429,7 @@ export const DatabaseOperationRecord = Type.Object(
   {
     ...common,
     kind: DatabaseOperationKind,
-    group: Name,
+    stack: Name,
     database: DatabaseName,
     actorRole: Role,
     /** After `preparing`, an import is `waiting` for its dump, and an upgrade is `stopping` the database. Both then go on to `loading`. */
@@ -465,12 +465,12 @@ export const StackDataOperationRecord = Type.Object(
   {
     ...common,
     kind: StackDataOperationKind,
-    group: Name,
+    stack: Name,
     /** The stack snapshot that is taken or restored. */
     snapshot: Type.Optional(StackSnapshotId),
     /** A restore is `copying` while the apps run. Once it is `starting`, all volumes are switched and it cannot fail. */
     phase: Type.Union([Type.Literal('copying'), Type.Literal('stopping'), Type.Literal('starting')]),
-    /** One volume operation for each host and group. */
+    /** One volume operation for each host and stack. */
     parts: Type.Array(Type.Object({ id: OperationIdSchema, hostId: HostIdSchema }), {
       maxItems: limits.stackSnapshotVolumes,
     }),
@@ -700,7 +700,7 @@ export type ImageOperation = Type.Static<typeof ImageOperation>;
 export const MoveStep = Type.Object({
   containerId: ContainerIdSchema,
   name: Type.String(),
-  group: Name,
+  stack: Name,
   app: AppName,
   hostId: HostIdSchema,
   hostName: Type.String(),

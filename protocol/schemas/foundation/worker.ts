@@ -22,7 +22,7 @@ export type WorkerRole = Type.Static<typeof WorkerRole>;
 export const WorkerAssignment = Type.Object({
   hostId: HostIdSchema,
   containerId: ContainerIdSchema,
-  group: Name,
+  stack: Name,
   app: AppName,
   appUid: Type.String({ maxLength: 64 }),
   cluster: Name,
@@ -51,5 +51,5 @@ export const WorkerAssignment = Type.Object({
 export type WorkerAssignment = Type.Static<typeof WorkerAssignment>;
 
 /** Records that a worker has run an app, so that its logs and metrics of that app are still read. */
-export const PastAssignment = Type.Pick(WorkerAssignment, ['hostId', 'group', 'app', 'appUid']);
+export const PastAssignment = Type.Pick(WorkerAssignment, ['hostId', 'stack', 'app', 'appUid']);
 export type PastAssignment = Type.Static<typeof PastAssignment>;

@@ -49,7 +49,7 @@ export const HostAlert = Type.Object({
   subject: Type.String({ maxLength: 200 }),
   app: Type.Optional(
     Type.Object({
-      group: Name,
+      stack: Name,
       name: AppName,
       uid: Type.String({ maxLength: 64 }),
       /** The alert ends when this version is no longer deployed. */
@@ -77,7 +77,7 @@ export const Alert = Type.Object(
     kind: Kind,
     message: Type.String(),
     codedMessage: Type.Optional(CodedMessage),
-    group: Type.Optional(Name),
+    stack: Type.Optional(Name),
     app: Type.Optional(AppName),
     hostId: Type.Optional(HostIdSchema),
     hostName: Type.Optional(Type.String()),

@@ -12,7 +12,7 @@ const StoredIncident = Type.Object({
   kind: Text,
   message: Text,
   at: Type.Optional(Text),
-  group: Type.Optional(Text),
+  stack: Type.Optional(Text),
   app: Type.Optional(Text),
   hostId: Type.Optional(Text),
 });
@@ -28,7 +28,7 @@ const TrackedAlert = Type.Object({
   endedMs: Type.Optional(EpochMs),
   /** The id of the message about lost hosts to which it belongs. */
   outage: Type.Optional(Text),
-  /** Present for a host that is down: its name, and `GROUP/APP` of what it ran. */
+  /** Present for a host that is down: its name, and `STACK/APP` of what it ran. */
   host: Type.Optional(Type.Object({ name: Text, apps: Type.Array(Text) })),
 });
 export type TrackedAlert = Type.Static<typeof TrackedAlert>;

@@ -12,8 +12,8 @@ const team = Type.Optional(
 );
 const scope = {
   team,
-  group: Type.Optional(Type.String({ ...Name, description: 'Only the alerts of this stack or group.' })),
-  app: Type.Optional(Type.String({ ...AppName, description: 'Only the alerts of this app. Requires `group`.' })),
+  stack: Type.Optional(Type.String({ ...Name, description: 'Only the alerts of this stack or stack.' })),
+  app: Type.Optional(Type.String({ ...AppName, description: 'Only the alerts of this app. Requires `stack`.' })),
   alertKind: Type.Optional(
     Type.String({ pattern: '^[a-z]+\\.[a-z-]+$', maxLength: 64, description: 'Only this kind, such as `app.down`.' }),
   ),

@@ -89,7 +89,7 @@ export type AccessLogCursor = Type.Static<typeof AccessLogCursor>;
 /** A request to a host for its part of an app's access log. */
 export const AccessLogRequest = Type.Object({
   ...filters,
-  group: Name,
+  stack: Name,
   appUid: Type.String({ maxLength: 64 }),
   /** A negative time is relative to now, which the host takes from its own clock, the clock of its lines. */
   sinceMs: Type.Optional(Type.Number()),

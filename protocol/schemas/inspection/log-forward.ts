@@ -23,9 +23,9 @@ const HeaderName = Type.String({ pattern: '^[A-Za-z0-9!#$%&*+.^_|~-]{1,64}$', ma
 /** PEM certificates to trust in addition to the host's own CA certificates. */
 const CaPem = Type.String({ pattern: '^\\s*-----BEGIN CERTIFICATE-----[\\s\\S]*$', maxLength: 65_536 });
 
-/** Selects the logs to forward: those of one app, of one group, or (if empty) of all containers. */
+/** Selects the logs to forward: those of one app, of one stack, or (if empty) of all containers. */
 export const ForwardScope = Type.Object(
-  { group: Type.Optional(Name), app: Type.Optional(AppName) },
+  { stack: Type.Optional(Name), app: Type.Optional(AppName) },
   { additionalProperties: false },
 );
 export type ForwardScope = Type.Static<typeof ForwardScope>;

@@ -13,7 +13,7 @@ const { since, until, tail, stream, grep, isGuest, tenant } = LogRequest.propert
 /** A request to a host for its part of an app's log history. */
 export const HistoryRequest = Type.Object({
   ...appLogQuery,
-  group: Name,
+  stack: Name,
   app: AppName,
   scope: LogScope,
   container: logQuery.container,

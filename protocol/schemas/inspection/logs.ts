@@ -168,7 +168,7 @@ export const LastOutput = Type.Object({
   extra: Type.Optional(ExtraName),
   /** The name of the container. */
   container: Type.String({ maxLength: 200 }),
-  group: Name,
+  stack: Name,
   app: AppName,
   replica: Type.Integer({ minimum: 0 }),
   removedAt: Timestamp,
@@ -180,7 +180,7 @@ export type LastOutput = Type.Static<typeof LastOutput>;
 /** Selects removed containers: one by id or name, or those of an app. */
 export const LastOutputFilter = Type.Object({
   containerId: Type.Optional(Type.String({ maxLength: 200 })),
-  group: Type.Optional(Name),
+  stack: Type.Optional(Name),
   app: Type.Optional(AppName),
   replica: Type.Optional(Type.Integer({ minimum: 0 })),
   scope: Type.Optional(LogScope),

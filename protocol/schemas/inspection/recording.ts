@@ -6,7 +6,7 @@ import { ShellIdSchema } from './shell.ts';
 export const OnOff = Type.Union([Type.Literal('on'), Type.Literal('off')]);
 export type OnOff = Type.Static<typeof OnOff>;
 
-/** The mesh-wide shell settings. A group can override them. */
+/** The mesh-wide shell settings. A stack can override them. */
 export const ShellSettings = Type.Object(
   {
     /** Whether shell output is recorded. */
@@ -24,7 +24,7 @@ export const Recording = Type.Object(
     id: ShellIdSchema,
     containerId: ContainerIdSchema,
     container: Type.String({ maxLength: 200 }),
-    group: Name,
+    stack: Name,
     app: AppName,
     hostId: HostIdSchema,
     hostName: Name,

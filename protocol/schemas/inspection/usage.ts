@@ -71,7 +71,7 @@ export const ContainerUsage = Type.Object(
     ...UsagePoint.properties,
     containerId: ContainerIdSchema,
     container: Type.String(),
-    group: Name,
+    stack: Name,
     app: AppName,
     hostId: HostIdSchema,
     hostName: Name,

@@ -71,7 +71,7 @@ export const AutoscaleStatus = Type.Object({
 });
 export type AutoscaleStatus = Type.Static<typeof AutoscaleStatus>;
 
-const deployment = { group: Name, app: AppName, cluster: Name };
+const deployment = { stack: Name, app: AppName, cluster: Name };
 
 /** The autoscaling policy of one deployment. */
 export const Autoscaler = Type.Object(

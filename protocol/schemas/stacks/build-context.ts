@@ -6,7 +6,7 @@ import { buildSettingFields } from './build-definition.ts';
 
 const ticket = Type.String({
   maxLength: 1_024,
-  description: 'Names an uploaded context in its group, for 10 minutes.',
+  description: 'Names an uploaded context in its stack, for 10 minutes.',
 });
 
 export const BuildContext = Type.Object({ ticket }, { $id: 'BuildContext' });

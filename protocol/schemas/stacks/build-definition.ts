@@ -19,7 +19,7 @@ export const gitRefName = (description: string) =>
 const relativePath = (description: string, options = {}) =>
   Type.Optional(Type.String({ pattern: RELATIVE_PATH_PATTERN, maxLength: 512, description, ...options }));
 
-/** The login for a private repository. `secret` names a secret of the group. */
+/** The login for a private repository. `secret` names a secret of the stack. */
 export const GitAuth = Type.Union([
   Type.Object(
     {
@@ -67,7 +67,7 @@ const recipeFields = {
   secrets: Type.Optional(
     Type.Array(SecretName, {
       maxItems: 16,
-      description: 'Secrets of the group that the build may read. They are not stored in the image.',
+      description: 'Secrets of the stack that the build may read. They are not stored in the image.',
     }),
   ),
 };
@@ -187,7 +187,7 @@ export const BuildDefinitionSpec = requestBody('BuildDefinitionSpec', {
       },
       {
         ...strict,
-        description: 'The app or stack service of the group that gets each image. A missing app is created.',
+        description: 'The app or stack service of the stack that gets each image. A missing app is created.',
       },
     ),
   ),
@@ -196,8 +196,8 @@ export type BuildDefinitionSpec = Type.Static<typeof BuildDefinitionSpec>;
 
 export const BuildDefinition = Type.Object(
   {
-    group: Name,
-    team: Type.Optional(Type.String({ ...Name, description: 'The owner of the group when the settings were saved.' })),
+    stack: Name,
+    team: Type.Optional(Type.String({ ...Name, description: 'The owner of the stack when the settings were saved.' })),
     name: Name,
     uid: Type.String({ maxLength: 32, description: 'Differs from that of an earlier definition with the same name.' }),
     revision: Type.Integer({ minimum: 1, description: 'Increases with each change that affects the image.' }),
@@ -211,6 +211,6 @@ export const BuildDefinition = Type.Object(
 export type BuildDefinition = Type.Static<typeof BuildDefinition>;
 
 export const buildDefinitionCommands = [
-  command('build-definition.put', { group: Name, name: Name, spec: BuildDefinitionSpec }),
-  command('build-definition.delete', { group: Name, name: Name }),
+  command('build-definition.put', { stack: Name, name: Name, spec: BuildDefinitionSpec }),
+  command('build-definition.delete', { stack: Name, name: Name }),
 ] as const;

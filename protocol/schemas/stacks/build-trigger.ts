@@ -43,7 +43,7 @@ export const WebhookReceipt = Type.Object({
 });
 export type WebhookReceipt = Type.Static<typeof WebhookReceipt>;
 
-const onDefinition = { group: Name, name: Name };
+const onDefinition = { stack: Name, name: Name };
 
 export const buildWebhookCommands = [
   command('build-webhook.set', { ...onDefinition, encrypted: Type.String({ maxLength: 512 }) }),

@@ -49,10 +49,10 @@ const gitSourceFields = {
   ...gitRemoteFields,
   ref: GitRef,
   commit: GitCommit,
-  parentGroup: Type.Optional(
+  parentStack: Type.Optional(
     Type.String({
       ...Name,
-      description: 'For a preview, the group that has the secret of `auth`.',
+      description: 'For a preview, the stack that has the secret of `auth`.',
       ...requiresFeature(STACK_SOURCES),
     }),
   ),
@@ -117,11 +117,11 @@ export type BuildDeploy = Type.Static<typeof BuildDeploy>;
 export const Build = Type.Object(
   {
     id: BuildIdSchema,
-    group: Name,
-    team: Type.Optional(Type.String({ ...Name, description: 'The owner of the group when the settings were saved.' })),
+    stack: Name,
+    team: Type.Optional(Type.String({ ...Name, description: 'The owner of the stack when the settings were saved.' })),
     definition: Type.Optional(Type.String({ ...Name, description: 'Absent for a build of an upload or a stack.' })),
     revision: Type.Optional(Type.Integer({ minimum: 1, description: 'The revision of the definition.' })),
-    number: Type.Integer({ minimum: 1, description: "Counts the builds of the definition, or the group's uploads." }),
+    number: Type.Integer({ minimum: 1, description: "Counts the builds of the definition, or the stack's uploads." }),
     trigger: BuildTrigger,
     source: BuildSource,
     recipe: BuildRecipe,
@@ -186,21 +186,21 @@ export const BuildLog = Type.Object(
 );
 export type BuildLog = Type.Static<typeof BuildLog>;
 
-const onBuild = { group: Name, definition: Type.Optional(Name), id: BuildIdSchema };
+const onBuild = { stack: Name, definition: Type.Optional(Name), id: BuildIdSchema };
 
 export const buildCommands = [
   command('build.start', {
-    group: Name,
+    stack: Name,
     definition: Name,
     trigger: BuildTrigger,
     ref: GitRef,
     commit: GitCommit,
     noCache,
   }),
-  command('build.upload', { group: Name, ...uploadFields, ...buildSettingFields, tag: Type.Optional(TagName) }),
+  command('build.upload', { stack: Name, ...uploadFields, ...buildSettingFields, tag: Type.Optional(TagName) }),
   Object.assign(
     command('build.commit', {
-      group: Name,
+      stack: Name,
       trigger: BuildTrigger,
       source: Type.Object(gitSourceFields, { additionalProperties: false }),
       ...buildSettingFields,

@@ -146,7 +146,7 @@ export const GitSummary = Type.Object({
 export const GitPin = Type.Object({ parent: Name, ...GitHead.properties });
 
 const onStack = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
-  Object.assign(command(kind, { group: Name, ...properties }), requiresFeature(STACK_SOURCES));
+  Object.assign(command(kind, { stack: Name, ...properties }), requiresFeature(STACK_SOURCES));
 
 export const gitStackCommands = [
   onStack('git-stack.put', {

@@ -9,14 +9,14 @@ import { command, requestBody } from '../foundation/request.ts';
 import { DataLoss, SnapshotRecord, StackSnapshotId } from '../storage/snapshot.ts';
 
 const feature = requiresFeature(POINT_IN_TIME);
-const volume = { group: Name, volume: VolumeName };
+const volume = { stack: Name, volume: VolumeName };
 const perVolume = <Item extends Type.TSchema>(item: Item) =>
   Type.Array(item, { minItems: 1, maxItems: limits.stackSnapshotVolumes });
 
 /** What a snapshot leaves out, or what a restore does not change. */
 export const DataNotices = Type.Array(detailOf(1_024), { maxItems: 64 });
 
-/** One volume of a stack snapshot. Its data is an ordinary snapshot in the volume's group. */
+/** One volume of a stack snapshot. Its data is an ordinary snapshot in the volume's stack. */
 export const StackSnapshotMember = Type.Object({
   ...volume,
   snapshot: SnapshotRecord.properties.id,
@@ -32,7 +32,7 @@ export const StackSnapshotRecord = Type.Object(
   {
     id: StackSnapshotId,
     /** Also the name of the stack. */
-    group: Name,
+    stack: Name,
     createdAt: Timestamp,
     createdBy: Type.String({ maxLength: 128 }),
     /** Present if it was taken before the release command of this service. */
@@ -63,7 +63,7 @@ export type StackSnapshot = Type.Static<typeof StackSnapshot>;
 
 /** Where the data of a restored volume comes from. Each type has a `RestoreFiller` on every host. */
 export const RestoreSource = Type.Union([
-  Type.Object({ type: Type.Literal('snapshot'), group: Name, id: SnapshotRecord.properties.id }),
+  Type.Object({ type: Type.Literal('snapshot'), stack: Name, id: SnapshotRecord.properties.id }),
   Type.Object({ type: Type.Literal('backup'), backup: BackupSource }),
 ]);
 export type RestoreSource = Type.Static<typeof RestoreSource>;
@@ -89,13 +89,13 @@ export const snapshotOptions = { stop, keep: Type.Optional(keep) };
 
 const databases = (description: string) =>
   Type.Optional(
-    Type.Array(Type.String({ maxLength: 128, description: '`GROUP/NAME`' }), {
-      maxItems: limits.linksPerGroup,
+    Type.Array(Type.String({ maxLength: 128, description: '`STACK/NAME`' }), {
+      maxItems: limits.linksPerStack,
       description,
     }),
   );
 
-export const StackSnapshotParams = Type.Object({ group: Name, snapshot: StackSnapshotId });
+export const StackSnapshotParams = Type.Object({ stack: Name, snapshot: StackSnapshotId });
 export const StackSnapshotRequest = requestBody('StackSnapshotRequest', { stop });
 export const StackRestoreRequest = requestBody('StackRestoreRequest', {
   includeDatabases: databases('Restore these databases although other stacks or apps use them.'),
@@ -116,7 +116,7 @@ export type StackRestorePlan = Type.Static<typeof StackRestorePlan>;
 export const stackSnapshotCommands = [
   Object.assign(
     command('stack-snapshot.create', {
-      group: Name,
+      stack: Name,
       stop,
       release: Type.Optional(Type.Object({ service: AppName, keep })),
     }),
@@ -124,7 +124,7 @@ export const stackSnapshotCommands = [
   ),
   Object.assign(
     command('stack-snapshot.restore', {
-      group: Name,
+      stack: Name,
       snapshot: Type.Optional(StackSnapshotId),
       targets: RestoreTargets,
       notices: Type.Optional(DataNotices),
@@ -132,5 +132,5 @@ export const stackSnapshotCommands = [
     feature,
   ),
   Object.assign(command('stack-snapshot.delete', StackSnapshotParams.properties), feature),
-  Object.assign(command('stack-snapshot.cancel', { group: Name, operationId: OperationIdSchema }), feature),
+  Object.assign(command('stack-snapshot.cancel', { stack: Name, operationId: OperationIdSchema }), feature),
 ] as const;

@@ -6,7 +6,7 @@ import { AppName, Name, OperationIdSchema, Timestamp } from '../foundation/commo
 import { ServiceChange } from '../foundation/operation.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { AppMode } from '../workloads/app.ts';
-import { PreviewOrigin } from '../workloads/group.ts';
+import { PreviewOrigin } from '../workloads/stack.ts';
 import { GitSummary, PushIdSchema } from './git-stack.ts';
 import { StackDocument, StackNotice } from './stack-document.ts';
 import { deployOptions } from './stack-options.ts';
@@ -89,7 +89,7 @@ const StackRevision = Type.Object({
 });
 
 const stackFields = {
-  /** Also the name of its group. */
+  /** Also the name of its stack. */
   name: Name,
   /** The latest revisions, oldest first. */
   revisions: Type.Array(StackRevision, { maxItems: limits.stackRevisions }),
@@ -160,7 +160,7 @@ export const StackInventory = Type.Object({
 });
 export type StackInventory = Type.Static<typeof StackInventory>;
 
-export const StackRecord = Type.Object({
+export const DeployState = Type.Object({
   ...stackFields,
   inventory: StackInventory,
   /** Identifies the source that the next deploy starts from. It is absent if that has no files. */
@@ -176,7 +176,7 @@ export const StackRecord = Type.Object({
   /** A removed stack is remembered while it has volumes or data paths. */
   isRemoved: Type.Optional(Type.Boolean()),
 });
-export type StackRecord = Type.Static<typeof StackRecord>;
+export type DeployState = Type.Static<typeof DeployState>;
 
 /** Encrypted variables and options that wait for the stack's next deploy. */
 export const StackSettingsRecord = Type.Object(
@@ -186,7 +186,7 @@ export const StackSettingsRecord = Type.Object(
 
 /** The fields of every command that starts a planned deploy. */
 export const stackDeployFields = {
-  group: Name,
+  stack: Name,
   /** The encrypted changes, as planned by the member that received the request. */
   content: Type.String(),
   /** Identifies the request, so that a repeated one joins the running operation. */
@@ -198,7 +198,7 @@ export const stackDeployFields = {
 };
 
 export const stackCommands = [
-  Object.assign(command('stack.save', { group: Name, ...StackSettingsRecord.properties, basedOn: hash }), withSources),
+  Object.assign(command('stack.save', { stack: Name, ...StackSettingsRecord.properties, basedOn: hash }), withSources),
   command('stack.deploy', {
     ...stackDeployFields,
     /** The stack's latest operation when the changes were planned. */
@@ -208,9 +208,9 @@ export const stackCommands = [
     pushId: Type.Optional(Type.String({ ...PushIdSchema, ...requiresFeature(STACK_SOURCES) })),
   }),
   command('stack.delete', {
-    group: Name,
+    stack: Name,
     volumes: Type.Optional(Type.Boolean()),
     isExpiry: Type.Optional(Type.Boolean()),
   }),
-  command('stack-operation.cancel', { group: Name, operationId: OperationIdSchema }),
+  command('stack-operation.cancel', { stack: Name, operationId: OperationIdSchema }),
 ] as const;

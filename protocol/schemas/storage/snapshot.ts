@@ -10,9 +10,9 @@ import { VolumeRecord } from './volume.ts';
 
 const SnapshotId = Type.String({ pattern: '^sn_[0-9A-Z]{26}$' });
 export const StackSnapshotId = Type.String({ pattern: '^ss_[0-9A-Z]{26}$' });
-const volume = { group: Name, volume: VolumeName };
+const volume = { stack: Name, volume: VolumeName };
 export const VolumeParams = Type.Object(volume);
-export const SnapshotParams = Type.Object({ group: Name, snapshot: SnapshotId });
+export const SnapshotParams = Type.Object({ stack: Name, snapshot: SnapshotId });
 
 const isNew = requiresFeature(POINT_IN_TIME);
 
@@ -75,8 +75,8 @@ export const Snapshot = Type.Object(
     sizeBytes: Bytes,
     /** The size of each replica, after compression. */
     storedBytes: Bytes,
-    /** The stack snapshot for which it was taken. `group` is the stack. */
-    partOf: Type.Optional(Type.Object({ group: Name, id: StackSnapshotId }, requiresFeature(POINT_IN_TIME))),
+    /** The stack snapshot for which it was taken. `stack` is the stack. */
+    partOf: Type.Optional(Type.Object({ stack: Name, id: StackSnapshotId }, requiresFeature(POINT_IN_TIME))),
     /** How long the app was paused or stopped. Absent if the files were read while it ran, or if that is unknown. */
     pausedMs: Type.Optional(Type.Integer({ minimum: 0, ...isNew })),
     /** Set on the last snapshot before a loss of data. Retention keeps it. It is computed, and never stored. */
@@ -125,7 +125,7 @@ const source = {
   snapshot: Type.Optional(
     Type.String({
       ...SnapshotId,
-      description: "Any snapshot in the group. Default: the volume's latest, unless an earlier one has `lastBefore`.",
+      description: "Any snapshot in the stack. Default: the volume's latest, unless an earlier one has `lastBefore`.",
     }),
   ),
 };
@@ -145,7 +145,7 @@ export const RestoreRequest = requestBody('RestoreRequest', {
 
 export const snapshotCommands = [
   command('snapshot.create', { ...volume, ...preparation, tickAt: Type.Optional(Timestamp) }),
-  command('snapshot.add', { group: Name, record: SnapshotRecord }),
+  command('snapshot.add', { stack: Name, record: SnapshotRecord }),
   command('snapshot.restore', { ...volume, ...source, toHostId: HostIdSchema, seed }),
   command('snapshot.delete', SnapshotParams.properties),
   command('snapshot.schedule', { ...volume, ...policy }),

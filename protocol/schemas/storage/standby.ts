@@ -5,11 +5,11 @@ import { command, requestBody } from '../foundation/request.ts';
 import { CopyId } from './volume.ts';
 
 export const OldCopyRecovery = requestBody('OldCopyRecovery', {
-  name: Type.String({ ...AppName, description: 'The name of the new volume, in the same group.' }),
+  name: Type.String({ ...AppName, description: 'The name of the new volume, in the same stack.' }),
 });
 
 const standbyCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) => {
-  const schema = command(kind, { group: Name, volume: VolumeName, ...properties });
+  const schema = command(kind, { stack: Name, volume: VolumeName, ...properties });
   return Type.Object(schema.properties, { additionalProperties: false, ...requiresFeature(STANDBY_VOLUMES) });
 };
 

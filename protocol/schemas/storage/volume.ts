@@ -74,7 +74,7 @@ const settings = {
 
 /** A volume's settings, as stored in the catalog. Its location is in its copies. */
 export const VolumeRecord = Type.Object({
-  group: Name,
+  stack: Name,
   name: VolumeName,
   sharing: VolumeSharing,
   nfs: Type.Optional(NfsShare),
@@ -94,7 +94,7 @@ export type VolumeRecord = Type.Static<typeof VolumeRecord>;
 
 /** One Docker volume that holds, or held, the data of a volume. */
 export const VolumeCopy = Type.Object({
-  group: Name,
+  stack: Name,
   volume: VolumeName,
   /** A ULID. The Docker volume carries it as a label, unless it was adopted. */
   id: CopyId,
@@ -156,7 +156,7 @@ export const VolumeDeletion = Type.Object({
   volume: VolumeRecord,
   copy: Type.Optional(VolumeCopy),
   /** The uids of the apps that began to use the name after they saw the deletion, and therefore expect a new volume. */
-  seenBy: Type.Array(Type.String({ maxLength: 64 }), { maxItems: limits.appsPerGroup }),
+  seenBy: Type.Array(Type.String({ maxLength: 64 }), { maxItems: limits.appsPerStack }),
 });
 export type VolumeDeletion = Type.Static<typeof VolumeDeletion>;
 
@@ -233,7 +233,7 @@ export const VolumeResetRequest = requestBody('VolumeResetRequest', {
   to: Type.Optional(hostChoice("Default: the volume's host if it is alive, otherwise a host that can run its apps.")),
 });
 
-const volume = { group: Name, volume: VolumeName };
+const volume = { stack: Name, volume: VolumeName };
 
 export const volumeCommands = [
   command('volume.create', {
@@ -247,5 +247,5 @@ export const volumeCommands = [
   command('volume.delete', volume),
   command('volume.move', { ...volume, toHostId: HostIdSchema, drainId: Type.Optional(OperationIdSchema) }),
   command('volume.reset', { ...volume, toHostId: HostIdSchema }),
-  command('volume-operation.cancel', { group: Name, operationId: OperationIdSchema }),
+  command('volume-operation.cancel', { stack: Name, operationId: OperationIdSchema }),
 ] as const;

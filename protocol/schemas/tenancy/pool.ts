@@ -10,7 +10,7 @@ export const poolNames = [
   'deletions',
   'deleted-values',
   'events',
-  'groups',
+  'stacks',
   'clusters',
   'networks',
   'routes',

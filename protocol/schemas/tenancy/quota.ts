@@ -106,7 +106,7 @@ export const UsageDay = Type.Object({
   shard: Type.Integer({ minimum: 0 }),
   /** The time up to which usage is included, since the Unix epoch. */
   untilMs: Type.Integer({ minimum: 0 }),
-  /** By `team/group/app` or `team`: MiB-seconds of memory, millicore-seconds, and MiB-seconds of image storage. For the last shard, see `STORAGE_AND_BUILDS_SHARD`. */
+  /** By `team/stack/app` or `team`: MiB-seconds of memory, millicore-seconds, and MiB-seconds of image storage. For the last shard, see `STORAGE_AND_BUILDS_SHARD`. */
   rows: Type.Record(Type.String({ maxLength: 191 }), Type.Tuple([Bytes, Bytes, Bytes])),
 });
 export type UsageDay = Type.Static<typeof UsageDay>;
@@ -115,7 +115,7 @@ export const UsageRow = Type.Object(
   {
     day: Type.Optional(Day),
     team: Name,
-    group: Type.Optional(Name),
+    stack: Type.Optional(Name),
     app: Type.Optional(AppName),
     memoryGibHours: Amount,
     cpuHours: Amount,

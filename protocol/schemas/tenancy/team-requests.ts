@@ -17,7 +17,7 @@ export const teamLimits = {
   membersPerTeam: 1_000,
   teamsPerUser: 100,
   /** A team that owns this many names of a kind cannot claim another. */
-  claims: { group: 200, namespace: 200, network: 200, cluster: 16 },
+  claims: { stack: 200, namespace: 200, network: 200, cluster: 16 },
   /** The names of all kinds that a team can own, including those that were transferred to it. */
   namesPerTeam: 1_000,
 } as const;
@@ -50,7 +50,7 @@ export type GrantRecord = Type.Static<typeof GrantRecord>;
 export const GrantUse = Type.Object(
   {
     kind: Type.Enum(['app', 'run', 'route', 'build']),
-    group: Name,
+    stack: Name,
     name: Type.Optional(Type.String({ ...AppName, description: 'The app, or the build definition.' })),
     id: Type.Optional(Type.String({ description: 'The id of the run, route or build.' })),
     privileges: Type.Array(Type.String()),

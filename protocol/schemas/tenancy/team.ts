@@ -35,7 +35,7 @@ export type Membership = Type.Static<typeof Membership>;
 
 /** The kinds of things that a team can own. */
 export const OwnedKind = Type.Union([
-  Type.Literal('group'),
+  Type.Literal('stack'),
   Type.Literal('namespace'),
   Type.Literal('cluster'),
   Type.Literal('network'),

@@ -38,7 +38,7 @@ export const NetworkExceptions = requestBody(
 );
 export type NetworkExceptions = Type.Static<typeof NetworkExceptions>;
 
-const appExceptions = { group: Name, app: AppName, ...NetworkExceptions.properties };
+const appExceptions = { stack: Name, app: AppName, ...NetworkExceptions.properties };
 
 /** What a mesh admin has allowed or denied one app. */
 export const NetworkExceptionsRecord = Type.Object(

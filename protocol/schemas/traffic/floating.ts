@@ -29,7 +29,7 @@ export type FloatingPort = Type.Static<typeof FloatingPort>;
 const claimFields = {
   address: Ipv4,
   /** Absent for the address of the ingress. */
-  group: Type.Optional(Name),
+  stack: Type.Optional(Name),
   app: Type.Optional(AppName),
   ports: Type.Array(FloatingPort, { maxItems: PORTS_MAX }),
   /** If two records have the same address, the older one is served. */
@@ -62,7 +62,7 @@ export type FloatingAddress = Type.Static<typeof FloatingAddress>;
 export const FloatingFailure = Type.Object(
   {
     address: Ipv4,
-    group: claimFields.group,
+    stack: claimFields.stack,
     app: claimFields.app,
     state: Type.Enum(['unheld', 'duplicate', 'conflict']),
     problem: detailOf(1_024),
@@ -97,7 +97,7 @@ export const AppAddressRequest = requestBody('AppAddressRequest', {
 const floatingCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
   Type.Object(command(kind, properties).properties, { additionalProperties: false, ...since });
 
-const app = { group: Name, app: AppName };
+const app = { stack: Name, app: AppName };
 export const floatingCommands = [
   floatingCommand('floating-pool.put', FloatingPoolRequest.properties),
   floatingCommand('floating-pool.delete', {}),

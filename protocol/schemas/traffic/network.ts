@@ -17,7 +17,7 @@ export const networkLimits = {
   aliases: 16,
 } as const;
 
-/** The name by which a spec refers to the network that every group has. */
+/** The name by which a spec refers to the network that every stack has. */
 export const DEFAULT_NETWORK = 'default';
 /** The address range of a mesh, unless another is chosen when the mesh is created. */
 export const DEFAULT_NETWORK_RANGE = '10.208.0.0/12';
@@ -58,7 +58,7 @@ export const networkSpecFields = {
     Type.Array(NetworkAttachment, {
       minItems: 1,
       maxItems: networkLimits.networksPerContainer,
-      description: "The networks to join. `default` is the group's own network. Default: only that one.",
+      description: "The networks to join. `default` is the stack's own network. Default: only that one.",
     }),
   ),
 };
@@ -100,17 +100,17 @@ const networkOptions = {
   macvlan: Type.Optional(Macvlan),
 };
 
-/** A named network, which apps of any group can join. */
+/** A named network, which apps of any stack can join. */
 export const NetworkRecord = Type.Object({ name: Name, ...networkOptions, createdAt: Timestamp });
 export type NetworkRecord = Type.Static<typeof NetworkRecord>;
 
-/** A network as returned by the API. The default network of a group is named `default` and has `group` set. */
+/** A network as returned by the API. The default network of a stack is named `default` and has `stack` set. */
 export const Network = Type.Object(
   {
     ...NetworkRecord.properties,
-    group: Type.Optional(Name),
+    stack: Type.Optional(Name),
     allowList: Type.Optional(Destinations),
-    apps: Type.Array(Type.String(), { description: 'The deployed apps on this network, as GROUP/APP.' }),
+    apps: Type.Array(Type.String(), { description: 'The deployed apps on this network, as STACK/APP.' }),
   },
   { $id: 'Network' },
 );
@@ -137,7 +137,7 @@ export type SubnetRecord = Type.Static<typeof SubnetRecord>;
 
 /** The virtual IP address allocated to an app, or to one of its roles. */
 export const ServiceAddressRecord = Type.Object({
-  group: Name,
+  stack: Name,
   app: AppName,
   appUid: Type.String({ maxLength: 64 }),
   role: Type.Optional(Type.String({ ...RoleName, ...requiresFeature(REPLICA_ROLES) })),
@@ -183,7 +183,7 @@ export type ServiceEndpoint = Type.Static<typeof ServiceEndpoint>;
 /** An app as other containers see it. */
 export const Service = Type.Object(
   {
-    group: Name,
+    stack: Name,
     app: AppName,
     /** The virtual IP address. Absent for a moment after the app is created, and when the range is exhausted. */
     address: Type.Optional(Ipv4),

@@ -51,7 +51,7 @@ export type BasicAuthUser = Type.Static<typeof BasicAuthUser>;
 
 export const ForwardAuth = Type.Object(
   {
-    group: Type.Optional(Type.String({ ...Name, description: "Default: the route's group." })),
+    stack: Type.Optional(Type.String({ ...Name, description: "Default: the route's stack." })),
     app: AppName,
     port: Port,
     path: Type.Optional(

@@ -32,7 +32,7 @@ export const RouteId = Type.String({ pattern: '^[0-9a-f]{12}$', description: 'Ro
 
 /** Serves a route's requests when its app has no ready replica, or all their circuit breakers are open. */
 export const RouteFallback = Type.Union([
-  Type.Object({ app: AppName, port: Port }, { ...closed, description: 'Another app of the same group.' }),
+  Type.Object({ app: AppName, port: Port }, { ...closed, description: 'Another app of the same stack.' }),
   Type.Object(
     {
       status: Type.Integer({ minimum: 200, maximum: 599 }),
@@ -186,14 +186,14 @@ export const RouteRequest = requestBody(
       }),
     ),
   },
-  '`protocol` defaults to `http`. An HTTP route without `host` is served as APP-GROUP.DOMAIN or, while the ingress has no domain, ' +
+  '`protocol` defaults to `http`. An HTTP route without `host` is served as APP-STACK.DOMAIN or, while the ingress has no domain, ' +
     'on a port that Shoal assigns. If the app already has a route with this address, that route is updated.',
 );
 export type RouteRequest = Type.Static<typeof RouteRequest>;
 
 const routeFields = {
   id: RouteId,
-  group: Name,
+  stack: Name,
   app: AppName,
   protocol: RouteProtocol,
   ...addressFields,
@@ -306,7 +306,7 @@ export const RouteSignIn = Type.Object(
   { $id: 'RouteSignIn' },
 );
 
-const Domain = Type.String({ maxLength: 189, description: 'Routes without a name are served as APP-GROUP.DOMAIN.' });
+const Domain = Type.String({ maxLength: 189, description: 'Routes without a name are served as APP-STACK.DOMAIN.' });
 const Selector = Type.Array(Constraint, {
   maxItems: 16,
   description: 'The hosts that serve HTTP routes. An empty list selects all hosts.',
@@ -376,12 +376,12 @@ export const HostPortKey = Type.String({ pattern: '^(tcp|udp)/[0-9]{1,5}$' });
 
 export const routeCommands = [
   command('route.put', {
-    group: Name,
+    stack: Name,
     app: AppName,
     ...RouteRequest.properties,
     /** The ports that the route might need and that are in use, each with a host that uses it. The receiving member looks them up. */
     usedPorts: Type.Optional(Type.Record(HostPortKey, Name, { maxProperties: 4_096 })),
   }),
-  command('route.delete', { group: Name, app: AppName, route: RouteId }),
+  command('route.delete', { stack: Name, app: AppName, route: RouteId }),
   command('ingress.set', IngressChange.properties),
 ] as const;

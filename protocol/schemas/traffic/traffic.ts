@@ -66,7 +66,7 @@ export type HourlyCounts = Type.Static<typeof HourlyCounts>;
 export const RecentTraffic = Type.Object(
   {
     sinceMs: Type.Number({ description: 'The start of the first hour. The last hour is the current one.' }),
-    items: Type.Array(Type.Object({ group: Name, app: AppName, ...HourlyCounts.properties })),
+    items: Type.Array(Type.Object({ stack: Name, app: AppName, ...HourlyCounts.properties })),
     missing: TrafficHistory.properties.missing,
   },
   { $id: 'RecentTraffic' },

@@ -8,7 +8,7 @@ export type BulkAction = Type.Static<typeof BulkAction>;
 /** An app that a label selector matches, and what an action would do to it. */
 export const SelectedApp = Type.Object(
   {
-    group: Name,
+    stack: Name,
     app: AppName,
     version: Type.Integer(),
     image: Type.String(),

@@ -123,7 +123,7 @@ const revokedGrants = Type.Optional(
 
 export const App = Type.Object(
   {
-    group: Name,
+    stack: Name,
     name: AppName,
     /** Never reused, even if an app with the same name is created later. */
     uid: Type.String({ maxLength: 64 }),
@@ -257,7 +257,7 @@ export const ScaleRequest = requestBody('ScaleRequest', { replicas });
 
 export const KillRequest = requestBody('KillRequest', { signal: Type.Optional(signal('Default: SIGKILL.')) });
 
-const app = { group: Name, app: AppName };
+const app = { stack: Name, app: AppName };
 /** What the spec's image resolved to, on the member that received the request. */
 const resolved = {
   resolvedImage: Type.Optional(ResolvedImageName),

@@ -15,7 +15,7 @@ export const CapacityRequest = Type.Object(
       Type.String({
         pattern: `^[a-z0-9][a-z0-9-]{0,62}/${APP_NAME}$`,
         description:
-          "GROUP/APP. Uses the size and placement rules of the app's latest version instead of `memoryBytes` and `cpuMilli`.",
+          "STACK/APP. Uses the size and placement rules of the app's latest version instead of `memoryBytes` and `cpuMilli`.",
       }),
     ),
   },

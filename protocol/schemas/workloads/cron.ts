@@ -34,7 +34,7 @@ export type CronPolicy = Type.Static<typeof CronPolicy>;
 
 /** The last tick of a cron job that was run, skipped or missed. It is kept apart from the runs, which are pruned. */
 export const LastTick = Type.Object({
-  group: Name,
+  stack: Name,
   app: AppName,
   tickMs: Type.Integer({ minimum: 0, maximum: 8.64e15 }),
 });

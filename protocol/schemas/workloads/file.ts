@@ -86,7 +86,7 @@ const CHUNKS_MAX = limits.fileBytes / limits.fileChunkBytes;
 
 /** The content of a configuration file, or one chunk of it. It is stored once for all versions of an app. */
 export const FileRecord = Type.Object({
-  group: Name,
+  stack: Name,
   app: AppName,
   sizeBytes: Type.Integer({ minimum: 0, maximum: limits.fileChunkBytes }),
   contentBase64: Type.String({ pattern: BASE64, maxLength: base64Length(limits.fileChunkBytes) }),

@@ -16,7 +16,7 @@ export type RebalanceRecord = Type.Static<typeof RebalanceRecord>;
 export const StuckRecord = Type.Object({
   containerId: ContainerIdSchema,
   hostId: HostIdSchema,
-  group: Name,
+  stack: Name,
   app: AppName,
   /** A placement rule, `volume`, or `no-room` if every host refuses the container. */
   rule: Type.String({ maxLength: 64 }),

@@ -16,10 +16,10 @@ export const RunRequest = requestBody(
     ),
     from: Type.Optional(AppName),
   },
-  '`from` names an app of the same group. The run borrows its image, environment, secrets and networks, and `spec` adds to them. ' +
+  '`from` names an app of the same stack. The run borrows its image, environment, secrets and networks, and `spec` adds to them. ' +
     "Without `from`, `spec` needs an `image`. With neither, the job's current version runs again. `cluster` defaults to the job's " +
     'current cluster.',
 );
 export type RunRequest = Type.Static<typeof RunRequest>;
 
-export const runCommands = [command('job.stop', { group: Name, app: AppName, run: RunId })] as const;
+export const runCommands = [command('job.stop', { stack: Name, app: AppName, run: RunId })] as const;

@@ -57,7 +57,7 @@ const RunState = Type.Union(
 export const Run = Type.Object(
   {
     id: RunId,
-    group: Name,
+    stack: Name,
     app: AppName,
     appUid: Type.String({ maxLength: 64 }),
     cluster: Name,

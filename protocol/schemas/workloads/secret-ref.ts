@@ -6,7 +6,7 @@ export const SecretName = Type.String({ pattern: SECRET_NAME_PATTERN, maxLength:
 
 const { mode, uid, gid } = FileSpec.properties;
 
-/** Gives a container a secret of its group, as a file or as an environment variable. */
+/** Gives a container a secret of its stack, as a file or as an environment variable. */
 export const SecretRef = Type.Object(
   {
     name: SecretName,

@@ -9,7 +9,7 @@ const VALUE_BASE64_LENGTH = base64Length(limits.secretBytes);
 /** The value in base64, encrypted with the mesh key. Encryption adds a nonce and a tag of 28 bytes, and a header of 100 characters. */
 const encrypted = Type.String({ minLength: 1, maxLength: base64Length(VALUE_BASE64_LENGTH + 28) + 100 });
 const number = Type.Integer({ minimum: 1, maximum: 1_000_000_000 });
-const named = { group: Name, name: SecretName };
+const named = { stack: Name, name: SecretName };
 const versionFields = { number, createdAt: Timestamp, createdBy: Type.String({ maxLength: 128 }) };
 
 /** States that a secret exists. Its values are in `SecretVersionRecord`s. */
@@ -35,7 +35,7 @@ export const Secret = Type.Object(
     ...named,
     version: Type.Integer({ description: 'The number of the current version.' }),
     versions: Type.Array(Type.Object(versionFields), { description: 'The versions that are kept, newest first.' }),
-    apps: Type.Array(AppName, { description: "The group's apps that use the secret." }),
+    apps: Type.Array(AppName, { description: "The stack's apps that use the secret." }),
     createdAt: Timestamp,
     updatedAt: Timestamp,
   },
@@ -73,7 +73,7 @@ export const SecretChange = requestBody(
 );
 export type SecretChange = Type.Static<typeof SecretChange>;
 
-const secret = { group: Name, secret: SecretName };
+const secret = { stack: Name, secret: SecretName };
 
 export const secretCommands = [
   // The member that takes the request encrypts the value, so no command contains it.

@@ -15,7 +15,7 @@ export type VersionChange = Type.Static<typeof VersionChange>;
 /** The differences between two versions of an app. */
 export const VersionDiff = Type.Object(
   {
-    group: Name,
+    stack: Name,
     app: AppName,
     from: Type.Integer({ minimum: 1 }),
     to: Type.Integer({ minimum: 1 }),

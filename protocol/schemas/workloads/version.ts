@@ -189,7 +189,7 @@ const ImageHealth = Type.Object(
 
 /**
  * An affinity (`with`) or anti-affinity (`apart`) to the hosts of another app, or an affinity to its zones (`near`). The app is named
- * as `group/name`, or as `name` within the same group.
+ * as `stack/name`, or as `name` within the same stack.
  */
 export const Affinity = Type.Object(
   {
@@ -301,10 +301,10 @@ const MainSpec = Type.Object(
         description: 'The app is a Compose service. Its containers see what they would under Docker Compose.',
       }),
     ),
-    memoryBytes: Type.Optional(memoryLimit("A hard memory limit in bytes. Default: the group's default, or no limit.")),
+    memoryBytes: Type.Optional(memoryLimit("A hard memory limit in bytes. Default: the stack's default, or no limit.")),
     memoryReservationBytes: Type.Optional(
       memoryLimit(
-        'The memory in bytes that a host reserves for the container. Default: `memoryBytes`, or the default of the group or the mesh.',
+        'The memory in bytes that a host reserves for the container. Default: `memoryBytes`, or the default of the stack or the mesh.',
       ),
     ),
     cpuMilli: Type.Optional(CpuMilli),
@@ -512,7 +512,7 @@ export type ResolvedSpec = Type.Static<typeof ResolvedSpec>;
 /** One immutable, numbered version of an app. */
 export const Version = Type.Object(
   {
-    group: Name,
+    stack: Name,
     app: AppName,
     appUid: Type.String({ maxLength: 64 }),
     number: Type.Integer({ minimum: 1 }),
@@ -521,7 +521,7 @@ export const Version = Type.Object(
     spec: StoredSpec,
     /** The memory reservation: the spec's, or the default when the version was created. */
     memoryBytes: Bytes,
-    /** The memory limit: the spec's, or the group's default when the version was created. Absent if there is none. */
+    /** The memory limit: the spec's, or the stack's default when the version was created. Absent if there is none. */
     memoryLimitBytes: Type.Optional(Bytes),
     resolvedImage,
     platforms: Type.Optional(Platforms),

@@ -13,7 +13,7 @@ const APP = 'date > /data/index.html; exec httpd -f -p 80 -h /data';
 async function nextUpdate(cluster: RealCluster): Promise<{ source: RealHost; client: RealHost }> {
   const sinceMs = Date.now();
   const hasUpdate = async () => {
-    const { hostName, standby } = (await cluster.host(1).api<Volume>('GET', '/v1/groups/bench/volumes/data')).body;
+    const { hostName, standby } = (await cluster.host(1).api<Volume>('GET', '/v1/stacks/bench/volumes/data')).body;
     const source = cluster.hosts.find(({ name }) => name === hostName);
     const client = cluster.hosts.find(({ name }) => name !== hostName && name !== standby?.hostName);
     return Date.parse(standby?.takenAt ?? '') > sinceMs && source && client && { source, client };

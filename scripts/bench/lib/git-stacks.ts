@@ -64,7 +64,7 @@ export async function measurePush() {
     limits,
     deploy: { app: 'web' },
   });
-  const containers = () => itemsOf<{ id: string; group: string; app: string }>(host, '/v1/containers');
+  const containers = () => itemsOf<{ id: string; stack: string; app: string }>(host, '/v1/containers');
 
   async function measure(page: string) {
     const before = new Set((await containers()).map(({ id }) => id));
@@ -74,7 +74,7 @@ export async function measurePush() {
     await deliverPush(host, stackHook);
     const { builds } = await pushEnded(host, 'five', ofStack);
     const stackMs = performance.now() - startMs;
-    const replaced = (await containers()).filter(({ id, group }) => group === 'five' && !before.has(id));
+    const replaced = (await containers()).filter(({ id, stack }) => stack === 'five' && !before.has(id));
 
     const alone = forge.repository('one').commit({ Dockerfile, page: `alone ${page}` });
     await waitForIdle();
@@ -121,8 +121,8 @@ export async function measurePreview() {
       .join(''),
   });
   await host.exec('shoal', 'ingress', 'set', '--domain', 'apps.test');
-  await put(host, '/v1/groups/voting', {});
-  await put(host, '/v1/groups/voting/secrets/git', { value: gitea.token });
+  await put(host, '/v1/stack-records/voting', {});
+  await put(host, '/v1/stacks/voting/secrets/git', { value: gitea.token });
   const auth = { type: 'token', secret: 'git' };
   await put(host, '/v1/stacks/voting/git', { url: repository.url, auth, pollIntervalMs: 0, buildLimits: limits });
   await put(host, '/v1/stacks/voting/forge/webhook', { origin: 'http://127.0.0.1:7420' });
@@ -139,7 +139,7 @@ export async function measurePreview() {
     await repository.setPullRequest(number, 'closed');
     await timeUntil(
       performance.now(),
-      async () => (await host.api('GET', `/v1/groups/voting-pr-${number}`)).status === 404,
+      async () => (await host.api('GET', `/v1/stack-records/voting-pr-${number}`)).status === 404,
     );
   }
   const [coldMs] = servedMs.splice(0, 1);

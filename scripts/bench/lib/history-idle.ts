@@ -20,7 +20,7 @@ const SCRIPT = 'while true; do echo "GET /healthz 200"; sleep 30; done';
 async function measureHost() {
   const cluster = await RealCluster.up({ purpose: 'b', hosts: 1 });
   try {
-    await cluster.host(1).api('PUT', '/v1/groups/bench', { body: {} });
+    await cluster.host(1).api('PUT', '/v1/stack-records/bench', { body: {} });
     const spec = { entrypoint: ['sh', '-c'], command: [SCRIPT], memoryBytes: 8 * 1024 ** 2 };
     for (let app = 0; app < APPS; app++)
       await deployed(cluster.host(1), `bench/app${app}`, { replicas: REPLICAS, spec });

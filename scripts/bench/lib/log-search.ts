@@ -51,7 +51,7 @@ async function seed(directory: string, { id, name, replica, ...app }: Container,
 async function search(cluster: RealCluster) {
   const socketPath = await cluster.host(1).tunnel(7420);
   const headers = { authorization: `Bearer ${await cluster.host(1).token()}` };
-  const path = `/v1/groups/bench/apps/search/logs?since=3d&grep=${encodeURIComponent(NEEDLE)}`;
+  const path = `/v1/stacks/bench/apps/search/logs?since=3d&grep=${encodeURIComponent(NEEDLE)}`;
   const startMs = performance.now();
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     request({ socketPath, path, headers }, resolve).on('error', reject).end();
@@ -76,7 +76,7 @@ export async function measureLogSearch(): Promise<void> {
   const cluster = await RealCluster.up({ purpose: 'b', hosts: 3 });
   try {
     await waitUntilAllAlive(cluster.hosts);
-    await cluster.host(1).api('PUT', '/v1/groups/bench', { body: {} });
+    await cluster.host(1).api('PUT', '/v1/stack-records/bench', { body: {} });
     const spec = { entrypoint: ['sh', '-c'], command: ['exec sleep 100000'], memoryBytes: 8 * 1024 ** 2 };
     await deployed(cluster.host(1), 'bench/search', { spec });
     const [container] = await containersOf(cluster.host(1), 'bench/search');

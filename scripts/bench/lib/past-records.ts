@@ -4,7 +4,7 @@ import { eventRecords } from '../../../agent/foundation/events/records.ts';
 import { formatHlc } from '../../../agent/foundation/mesh/core/records/hlc.ts';
 import type { CatalogRecord } from '../../../agent/foundation/mesh/core/records/record.ts';
 import { manifestRecords } from '../../../agent/images/registry/records.ts';
-import { appRecords, groupRecords } from '../../../agent/workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../../agent/workloads/apps/records.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { type HostId, newId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
@@ -42,16 +42,16 @@ export const pastEvents = (nowMs: number): readonly CatalogRecord[] =>
     };
   });
 
-/** Returns teams that each own a group with one app. */
+/** Returns teams that each own a stack with one app. */
 export const pastTeams = (nowMs: number, count: number): readonly CatalogRecord[] =>
   momentsBefore(nowMs, count).flatMap((ms, index) => {
     const name = `other${index}`;
     const createdAt = new Date(ms).toISOString();
-    const app = { group: name, name: 'web', uid: name, state: 'active', latestVersion: 0, deployments: [] };
+    const app = { stack: name, name: 'web', uid: name, state: 'active', latestVersion: 0, deployments: [] };
     return Object.entries({
       [teamRecords.key(name)]: { name, createdAt },
-      [groupRecords.key(name)]: { name, createdAt },
-      [ownerRecords.key('group', name)]: { kind: 'group', name, team: name, createdAt },
+      [stackRecords.key(name)]: { name, createdAt },
+      [ownerRecords.key('stack', name)]: { kind: 'stack', name, team: name, createdAt },
       [appRecords.key(name, app.name)]: { ...app, createdAt, updatedAt: createdAt },
     }).map(([key, value]) => ({
       key,

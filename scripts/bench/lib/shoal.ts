@@ -17,7 +17,7 @@ export class Shoal implements Contender {
   }
 
   async prepare(): Promise<void> {
-    await this.#send('PUT', '/v1/groups/bench', {});
+    await this.#send('PUT', '/v1/stack-records/bench', {});
   }
 
   /** Resumes the paused agents, which then reconnect and catch up on Docker events. */
@@ -32,26 +32,26 @@ export class Shoal implements Contender {
 
   async deploy(app: string, replicas: number): Promise<void> {
     const spec = { image: IMAGE, command: COMMAND, memoryBytes: MEMORY_BYTES };
-    await this.#begin('POST', `/v1/groups/bench/apps/${app}/deployments`, { spec, replicas });
+    await this.#begin('POST', `/v1/stacks/bench/apps/${app}/deployments`, { spec, replicas });
   }
 
   async scale(app: string, replicas: number): Promise<void> {
-    await this.#begin('PATCH', `/v1/groups/bench/apps/${app}/deployments/default`, { replicas });
+    await this.#begin('PATCH', `/v1/stacks/bench/apps/${app}/deployments/default`, { replicas });
   }
 
   async remove(app: string): Promise<void> {
-    await this.#begin('DELETE', `/v1/groups/bench/apps/${app}`);
+    await this.#begin('DELETE', `/v1/stacks/bench/apps/${app}`);
   }
 
   /** Returns the time until the operation succeeded, and the total CPU time of all agents until then. */
   async settled(app: string): Promise<{ readonly succeededMs: number; readonly agentsCpuMs: number }> {
     const last = await waitFor(`the operation of ${app} to end`, async () => {
-      const [newest] = await this.#items<Operation>(`/v1/operations?group=bench&app=${app}`);
+      const [newest] = await this.#items<Operation>(`/v1/operations?stack=bench&app=${app}`);
       return newest?.state !== 'running' && newest;
     });
     if (last.state !== 'succeeded') throw new Error(`${last.kind} of ${app} ${last.state}: ${last.problem?.detail}`);
     await waitFor(`all containers of ${app} to be ready`, async () =>
-      (await this.#items<{ ready: boolean }>(`/v1/containers?group=bench&app=${app}`)).every(({ ready }) => ready),
+      (await this.#items<{ ready: boolean }>(`/v1/containers?stack=bench&app=${app}`)).every(({ ready }) => ready),
     );
     const succeededMs = Date.parse(last.finishedAt ?? '') - this.#askedAtMs;
     return { succeededMs, agentsCpuMs: this.#cpuMs() - this.#cpuBeforeMs };
@@ -60,7 +60,7 @@ export class Shoal implements Contender {
   async gone(app: string): Promise<void> {
     await waitFor(
       `${app} to be gone`,
-      async () => (await this.#cluster.host(1).api('GET', `/v1/groups/bench/apps/${app}`)).status === 404,
+      async () => (await this.#cluster.host(1).api('GET', `/v1/stacks/bench/apps/${app}`)).status === 404,
     );
   }
 

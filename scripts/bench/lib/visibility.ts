@@ -13,7 +13,7 @@ const PERIODS = 50;
 
 /**
  * Measures how long a change takes to appear in every host's API. `engineMs` starts at the Docker event for an unmanaged container
- * that starts or exits. `catalogMs` starts at the response to a request that creates a group.
+ * that starts or exits. `catalogMs` starts at the response to a request that creates a stack.
  */
 export async function measureVisibility(cluster: RealCluster, changes: number) {
   const observers = await Observer.all(cluster.hosts);
@@ -78,17 +78,17 @@ async function catalogChanges(
   return times;
 }
 
-/** Creates a group through one host, and returns the milliseconds from the response until every host shows the group. */
+/** Creates a stack through one host, and returns the milliseconds from the response until every host shows the stack. */
 export async function writeSeenMs(
   writer: RealHost | undefined,
   observers: readonly Observer[],
-  group: string,
+  stack: string,
 ): Promise<number> {
-  const path = `/v1/groups/${group}`;
+  const path = `/v1/stack-records/${stack}`;
   const seen = everywhere(observers, path, ({ status }) => status === 200);
   const response = await writer?.api('PUT', path, { body: {} });
   const respondedMs = performance.now();
   if (response?.status !== 201) throw new Error(`PUT ${path} returned ${response?.status}`);
-  // The group can be visible everywhere before the response arrives.
+  // The stack can be visible everywhere before the response arrives.
   return Math.max(0, (await seen) - respondedMs);
 }

@@ -27,25 +27,25 @@ export async function measurePauses() {
   }
 }
 
-async function measure(host: RealHost, group: string) {
+async function measure(host: RealHost, stack: string) {
   const shoal = (line: string, ...more: string[]) => host.exec('shoal', ...line.split(' '), ...more);
   const flags = '-v data:/var/lib/postgresql/data --health-tcp 5432 --health-start-period 2m';
-  await shoal(`deploy ${group}/db --image test/postgres:1 ${flags} -- serve -c max_wal_size=128MB`);
-  await shoal(`exec ${group}/db -- pgbench -iq -s ${SCALE}`);
-  await shoal(`exec ${group}/db -- sh -c`, `setsid pgbench -R ${TRANSACTIONS_PER_S} -T 86400 >/dev/null 2>&1 &`);
+  await shoal(`deploy ${stack}/db --image test/postgres:1 ${flags} -- serve -c max_wal_size=128MB`);
+  await shoal(`exec ${stack}/db -- pgbench -iq -s ${SCALE}`);
+  await shoal(`exec ${stack}/db -- sh -c`, `setsid pgbench -R ${TRANSACTIONS_PER_S} -T 86400 >/dev/null 2>&1 &`);
   const hasWrites = async () =>
-    (await shoal(`exec ${group}/db -- psql -Atc`, 'SELECT count(*) > 20 FROM pgbench_history')).trim() === 't';
+    (await shoal(`exec ${stack}/db -- psql -Atc`, 'SELECT count(*) > 20 FROM pgbench_history')).trim() === 't';
   await waitFor('the first writes', hasWrites);
   const samples: Snapshot[] = [];
   for (let run = 0; run < runs(3); run++) {
     await waitForIdle();
-    await shoal(`volume snapshot ${group}/data`);
-    const { items } = (await host.api<{ items: Snapshot[] }>('GET', `/v1/snapshots?group=${group}`)).body;
+    await shoal(`volume snapshot ${stack}/data`);
+    const { items } = (await host.api<{ items: Snapshot[] }>('GET', `/v1/snapshots?stack=${stack}`)).body;
     samples.push(...items);
-    for (const { id } of items) await shoal(`volume rm-snapshot ${group}/data ${id} --yes`);
+    for (const { id } of items) await shoal(`volume rm-snapshot ${stack}/data ${id} --yes`);
   }
-  await shoal(`app rm ${group}/db --yes`);
-  await shoal(`volume rm ${group}/data --yes`);
+  await shoal(`app rm ${stack}/db --yes`);
+  await shoal(`volume rm ${stack}/data --yes`);
   await waitFor('the volume to be deleted', async () => (await host.docker.listVolumes()).Volumes.length === 0);
   const pausesMs = samples.map(({ pausedMs = Number.NaN }) => pausedMs);
   return {

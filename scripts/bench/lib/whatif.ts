@@ -45,12 +45,12 @@ async function largeMesh(freeMiB: number) {
     value: { ...member.value, hostId: id, name },
   }));
   for (let index = 0, placed = 0; placed < CONTAINERS; index++) {
-    const [group, name, replicas] = [`group${Math.floor(index / 10)}`, `app${index}`, cycle(REPLICAS, index)];
-    const own = { group, app: name, appUid: name, memoryBytes: (cycle(SIZES_MIB, index) + 8 * (index % 7)) * MiB };
+    const [stack, name, replicas] = [`stack${Math.floor(index / 10)}`, `app${index}`, cycle(REPLICAS, index)];
+    const own = { stack, app: name, appUid: name, memoryBytes: (cycle(SIZES_MIB, index) + 8 * (index % 7)) * MiB };
     const deployments = app.item.deployments.map((each) => ({ ...each, replicas }));
     const { versionIds: _ids, ...rest } = app.item;
-    writes.push({ key: appRecords.key(group, name), value: { ...rest, group, name, uid: name, deployments } });
-    writes.push({ key: versionRecords.key(group, name, 1), value: { ...version, ...own } });
+    writes.push({ key: appRecords.key(stack, name), value: { ...rest, stack, name, uid: name, deployments } });
+    writes.push({ key: versionRecords.key(stack, name, 1), value: { ...version, ...own } });
     for (let replica = 0; replica < replicas; replica++, placed++)
       cycle(hosts, placed).containers.push({ ...container, ...own, replica, id: `c${placed}` as ContainerId });
   }

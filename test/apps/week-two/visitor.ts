@@ -38,11 +38,11 @@ export async function signIn(site: Site, origin: string): Promise<string[]> {
   const file = site.fileOf('cookies');
   const cookies = ['--cookie', file, '--cookie-jar', file];
   const { location } = await site.visit(origin, '-H', 'Accept: text/html', ...cookies);
-  const [, api, group, app, route, query] =
+  const [, api, stack, app, route, query] =
     /^(.*)\/#\/route-sign-in\/(.+)\/(.+)\/(.+)\?(.*)/.exec(location) ?? assert.fail(`not a sign-in page: ${location}`);
   const token = (await site.inspect('cat /var/lib/shoal/admin.token')).trim();
   const body = JSON.stringify(Object.fromEntries(new URLSearchParams(query)));
-  const path = `${api}/v1/groups/${group}/apps/${app}/routes/${route}/sign-in`;
+  const path = `${api}/v1/stacks/${stack}/apps/${app}/routes/${route}/sign-in`;
   const { url } = await page<{ url: string }>(site, path, '--insecure', '--oauth2-bearer', token, '--json', body);
   await site.visit(url, ...cookies);
   return cookies;

@@ -58,7 +58,7 @@ async function check(where: string): Promise<void> {
 it('creates a database, says why it does not start, and shows its connection string only on request', async () => {
   await open('new/database');
   await page.getByText('More options').click();
-  await page.getByLabel('Group').fill('shop');
+  await page.getByLabel('Stack').fill('shop');
   await page.getByLabel('Version').fill('9');
   await button('Create database').click();
   await shows('Use version 12 or later');

@@ -11,7 +11,7 @@ it('sets the weekly window, and starts a rolling reboot after it has shown the o
   const { page, errors } = await openPage(browser);
   const { platform } = served.mesh.host(1);
   await signIn(page, served.url, served.tokens.admin);
-  await served.mesh.begin(1, { kind: 'group.put', group: 'team' });
+  await served.mesh.begin(1, { kind: 'stack.put', stack: 'team' });
   await served.mesh.begin(1, deployOf('db', 1, { volumes: [{ name: 'data', target: '/data' }] }));
   await expect.poll(() => platform.containers().filter(({ ready }) => ready).length).toBe(1);
   const dialog = page.getByRole('dialog');

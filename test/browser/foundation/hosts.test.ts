@@ -45,14 +45,14 @@ it('rejects a wrong token with a reason, and signs in with the right one', async
 
 it('deploys an app with the form, showing validation errors, the plan and each step', async () => {
   await page.goto(`${proxy.url}/#/deploy`);
-  await page.getByLabel('Group', { exact: true }).fill('Shop');
+  await page.getByLabel('Stack', { exact: true }).fill('Shop');
   await page.getByText('Use 1 to 63 lowercase letters').waitFor();
-  await page.getByLabel('Group', { exact: true }).fill('shop');
+  await page.getByLabel('Stack', { exact: true }).fill('shop');
   await page.getByLabel('App', { exact: true }).fill('web');
   await page.getByLabel('Image').fill('shoal-test:1');
   await page.getByLabel('Replicas', { exact: true }).fill('2');
   await page.getByLabel('Memory limit').fill('64m');
-  await page.getByText('This group will be created').waitFor();
+  await page.getByText('This stack will be created').waitFor();
   await page.getByText('Replicas to place: 2. All of them fit.').waitFor();
   await page.getByText('Placement', { exact: true }).click();
   await fillRows(page, 'Constraints', { 'Host label': 'zone', Value: 'moon' });
@@ -62,10 +62,10 @@ it('deploys an app with the form, showing validation errors, the plan and each s
   await page.getByLabel('Image').fill('127.0.0.1:5000/shop/none:1');
   await page.getByRole('alert').getByText('image-not-found').waitFor();
   expect(await page.getByLabel('Image').getAttribute('aria-invalid')).toBe('true');
-  // A rejected deployment must not leave an empty group behind.
+  // A rejected deployment must not leave an empty stack behind.
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
   await page.getByRole('alert').nth(1).waitFor();
-  expect((await cluster.host(1).api('GET', '/v1/groups')).body).toMatchObject({ items: [] });
+  expect((await cluster.host(1).api('GET', '/v1/stack-records')).body).toMatchObject({ items: [] });
   await page.getByLabel('Image').fill('shoal-test:1');
   await page.getByText('Replicas to place: 2. All of them fit.').waitFor();
   await page.getByRole('button', { name: 'YAML' }).click();
@@ -94,7 +94,7 @@ it("signs in to a team's route through the proxy, and returns to the page that w
   const server = `127.0.0.1:${(gateway.address() as AddressInfo).port}`;
   const visitor = cleanup.use(await browser.newPage({ proxy: { server }, ignoreHTTPSErrors: true, locale: 'en' }));
   const body = { host: 'wiki.example.com', targetPort: 80, options: { policies: [{ teamOnly: true }] } };
-  await host.api('POST', '/v1/groups/shop/apps/web/routes', { body });
+  await host.api('POST', '/v1/stacks/shop/apps/web/routes', { body });
   const site = 'https://wiki.example.com/?a=b%20c&d=e+f';
   await expect.poll(() => visitor.goto(site).then(() => visitor.url(), String)).toContain('/#/route-sign-in/');
   await visitor.getByText('Use an API token').click();
@@ -152,7 +152,7 @@ it('adds a container from the topology, and shows one added by another client wi
   await page.getByRole('button', { name: 'Add', exact: true }).click();
   await page.getByRole('status').getByText('succeeded').waitFor();
   await card.getByText('healthy 3/3').waitFor();
-  await cluster.host(2).api('PATCH', '/v1/groups/shop/apps/web/deployments/default', { body: { replicas: 4 } });
+  await cluster.host(2).api('PATCH', '/v1/stacks/shop/apps/web/deployments/default', { body: { replicas: 4 } });
   await card.getByText('healthy 4/4').waitFor();
   expect(await card.getByRole('button', { name: /^.*#\d/ }).count()).toBe(4);
 });
@@ -207,12 +207,12 @@ it("measures what uses a host's disks", async () => {
 });
 
 it('saves a version without deploying it', async () => {
-  await page.goto(`${proxy.url}/#/deploy?group=shop&app=web`);
+  await page.goto(`${proxy.url}/#/deploy?stack=shop&app=web`);
   await page.getByLabel('Image').fill('shoal-test:2');
   await page.getByRole('button', { name: 'Save without deploying' }).click();
   await page.waitForURL(/tab=versions&version=2/);
   await page.getByRole('link', { name: 'v2' }).waitFor();
-  const { body } = await cluster.host(1).api<App>('GET', '/v1/groups/shop/apps/web');
+  const { body } = await cluster.host(1).api<App>('GET', '/v1/stacks/shop/apps/web');
   expect(body).toMatchObject({ latestVersion: 2, deployments: [{ version: 1, replicas: 4 }] });
 });
 
@@ -233,9 +233,9 @@ it('creates a guest token that can watch but not change anything, and signs the 
   expect(await wall.getByRole('button', { name: 'Scale' }).count()).toBe(0);
   await page.goto(`${proxy.url}/#/apps/shop/web`);
   await page.getByRole('button', { name: 'Scale' }).waitFor();
-  await cluster.host(2).api('PATCH', '/v1/groups/shop/apps/web/deployments/default', { body: { replicas: 3 } });
+  await cluster.host(2).api('PATCH', '/v1/stacks/shop/apps/web/deployments/default', { body: { replicas: 3 } });
   await wall.getByRole('heading', { level: 1 }).getByText('healthy 3/3').waitFor();
-  const refused = await fetch(`${proxy.url}/v1/groups/mine`, {
+  const refused = await fetch(`${proxy.url}/v1/stack-records/mine`, {
     method: 'PUT',
     headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
     body: '{}',

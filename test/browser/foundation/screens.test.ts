@@ -28,13 +28,13 @@ const screens = [
   'apps/shop/web/metrics',
   'apps/shop/web?tab=versions',
   'apps/shop/web?tab=operations',
-  'apps?tab=groups',
+  'apps?tab=stacks',
   'apps?tab=secrets',
   'settings?tab=forwarding',
   'settings?tab=recordings',
   `settings?tab=recordings&recording=sh_${'0'.repeat(26)}`,
   'deploy',
-  'deploy?group=shop&app=web',
+  'deploy?stack=shop&app=web',
   'hosts',
   'hosts?tab=clusters',
   'hosts?tab=capacity',
@@ -112,7 +112,7 @@ const opened: readonly { readonly at: string; readonly button: string | RegExp; 
   [
     { at: 'topology', button: /default/, opens: 'menu' },
     { at: 'topology', button: /#0/, opens: 'menu' },
-    { at: 'apps?tab=groups', button: 'New group', opens: 'dialog' },
+    { at: 'apps?tab=stacks', button: 'New stack', opens: 'dialog' },
     { at: 'settings?tab=forwarding', button: 'Forward logs', opens: 'dialog' },
     { at: 'settings?tab=forwarding', button: 'Edit', opens: 'dialog' },
     { at: 'settings?tab=recordings', button: 'Edit', opens: 'dialog' },
@@ -183,7 +183,7 @@ it.each<Theme>(['light', 'dark'])(
       await page.keyboard.press('Escape');
       await page.getByRole(opens).waitFor({ state: 'hidden' });
     }
-    await visit('deploy?group=shop&app=web');
+    await visit('deploy?stack=shop&app=web');
     for (const fold of await page.locator('details.fold summary').all()) await fold.click();
     await page.getByRole('button', { name: 'Add a file' }).click();
     await page.getByRole('combobox', { name: 'Health check' }).selectOption('http');
@@ -209,7 +209,7 @@ it('deploys an app with the keyboard only', async () => {
     throw new Error(`the Tab key never comes to ${what}`);
   };
   for (const [field, text] of [
-    ['group', 'shop'],
+    ['stack', 'shop'],
     ['app', 'by-keys'],
     ['image', 'nginx:1.28'],
     ['memory', '64m'],
@@ -246,11 +246,11 @@ it('handles shortcuts that are pressed before the permissions are loaded', async
 it('keeps the replica count and links to the deployed version when the new-app form names an existing app', async () => {
   const { page, visit } = await openSignedIn();
   await visit('deploy');
-  await page.getByLabel('Group', { exact: true }).fill('shop');
+  await page.getByLabel('Stack', { exact: true }).fill('shop');
   await page.getByLabel('App', { exact: true }).fill('web');
   await page.getByLabel('Image').fill('nginx:1.29');
   await expect.poll(() => mesh.plans.at(-1)?.command.spec?.image).toBe('nginx:1.29');
-  expect(mesh.plans.at(-1)?.command).toMatchObject({ group: 'shop', app: 'web' });
+  expect(mesh.plans.at(-1)?.command).toMatchObject({ stack: 'shop', app: 'web' });
   expect(mesh.plans.at(-1)?.command.replicas).toBeUndefined();
   await page.getByRole('link', { name: 'Start from the deployed version' }).click();
   await page.getByRole('heading', { name: 'Deploy from v1' }).waitFor();
@@ -555,7 +555,7 @@ it('filters events by user, time and app, and sends the selected signal to a con
   await expect.poll(() => page.url()).toMatch(/actor=admin.*since=1h/);
   await page.getByRole('button', { name: 'Clear user filter: admin' }).click();
   await expect.poll(() => page.url()).not.toContain('actor');
-  const ofApp = page.waitForRequest(/\/v1\/events\?.*group=shop&app=web/);
+  const ofApp = page.waitForRequest(/\/v1\/events\?.*stack=shop&app=web/);
   await page.getByRole('combobox', { name: 'App' }).selectOption('shop/web');
   await ofApp;
   await visit('containers/CONTAINER/events');
@@ -652,24 +652,24 @@ it("shows a tag's history, names the tags that deleting an image removes, and re
   await page.close();
 });
 
-it("removes a group's default memory limit when the field is cleared", async () => {
-  mesh.world.do({ kind: 'group.put', group: 'media', defaultMemoryBytes: 256 * 1024 ** 2 });
+it("removes a stack's default memory limit when the field is cleared", async () => {
+  mesh.world.do({ kind: 'stack.put', stack: 'media', defaultMemoryBytes: 256 * 1024 ** 2 });
   const { page, visit } = await openSignedIn();
-  await visit('apps?tab=groups');
+  await visit('apps?tab=stacks');
   const row = page.getByRole('row').filter({ hasText: 'media' });
   await row.getByText('256 MiB').waitFor();
   await row.getByRole('button', { name: 'Edit' }).click();
   await page.getByLabel('Default memory limit').fill('');
   await page.getByRole('button', { name: 'Save' }).click();
   await row.getByText('256 MiB').waitFor({ state: 'detached' });
-  expect(mesh.group('media')?.item.defaultMemoryBytes).toBeUndefined();
+  expect(mesh.stack('media')?.item.defaultMemoryBytes).toBeUndefined();
   await page.close();
 });
 
 it('deploys a job, lists its runs, starts another and stops it', async () => {
   const { page, visit } = await openSignedIn();
   await visit('deploy');
-  await page.locator('[name=group]').fill('shop');
+  await page.locator('[name=stack]').fill('shop');
   await page.locator('[name=app]').fill('migrate');
   await page.locator('[name=image]').fill('test:1');
   await page.getByLabel('App mode').selectOption('job');
@@ -691,7 +691,7 @@ it('deploys a job, lists its runs, starts another and stops it', async () => {
 it('deploys a cron job, edits its schedule and suspends it', async () => {
   const { page, visit } = await openSignedIn();
   await visit('deploy');
-  await page.locator('[name=group]').fill('shop');
+  await page.locator('[name=stack]').fill('shop');
   await page.locator('[name=app]').fill('report');
   await page.locator('[name=image]').fill('test:1');
   await page.getByRole('heading', { name: 'Schedule' }).click();
@@ -718,7 +718,7 @@ it('creates a secret, changes it and deletes it', async () => {
   await visit('apps?tab=secrets');
   const dialog = page.getByRole('dialog');
   await page.getByRole('button', { name: 'New secret' }).click();
-  await dialog.getByLabel('Group').fill('shop');
+  await dialog.getByLabel('Stack').fill('shop');
   await dialog.getByLabel('Name').fill('db_password');
   await dialog.getByLabel('Value').fill('hunter2');
   await dialog.getByRole('button', { name: 'Save' }).click();
@@ -734,10 +734,10 @@ it('creates a secret, changes it and deletes it', async () => {
   await page.close();
 });
 
-it('sets the default memory reservation of the mesh and of a group', async () => {
-  mesh.world.do({ kind: 'group.put', group: 'modest' });
+it('sets the default memory reservation of the mesh and of a stack', async () => {
+  mesh.world.do({ kind: 'stack.put', stack: 'modest' });
   const { page, visit } = await openSignedIn();
-  await visit('apps?tab=groups');
+  await visit('apps?tab=stacks');
   for (const [place, sizeMiB] of [
     [page.getByRole('region', { name: 'Mesh-wide defaults' }), 96],
     [page.getByRole('row').filter({ hasText: 'modest' }), 24],
@@ -774,7 +774,7 @@ it('does not overwrite concurrent changes when saving an edit', async () => {
 });
 
 it('masks variables on the app page until the user asks for them', async () => {
-  const app = { group: 'shop', app: 'masked' } as const;
+  const app = { stack: 'shop', app: 'masked' } as const;
   mesh.world.do({ kind: 'app.deploy', ...app, cluster: 'default', spec: { image: 'nginx:1', env: { KEY: 'hush' } } });
   mesh.world.do({ kind: 'version.create', ...app, spec: { image: 'nginx:1', env: { KEY: 'hush2' } } });
   const { page, visit } = await openSignedIn();
@@ -800,7 +800,7 @@ it('masks variables on the app page until the user asks for them', async () => {
 });
 
 it("collects an app's edits into one deploy, which keeps the rest of another user's deploy", async () => {
-  const app = { group: 'shop', app: 'edited' } as const;
+  const app = { stack: 'shop', app: 'edited' } as const;
   const deploy = (spec: { image: string; env: Record<string, string> }) =>
     mesh.world.do({ kind: 'app.deploy', ...app, cluster: 'default', spec });
   deploy({ image: 'nginx:1', env: { KEY: 'a' } });
@@ -849,7 +849,7 @@ it('shows the cause and the last log lines on the app page until a failing conta
     reason,
   });
   const { page, visit } = await openSignedIn();
-  await visit(`apps/${first.group}/${first.app}`);
+  await visit(`apps/${first.stack}/${first.app}`);
   const problem = page.getByRole('region', { name: /^crasher on/ });
   await problem.getByText(reason.detail).waitFor();
   expect((await problem.getByTitle('Last log lines').innerText()).split('\n')).toHaveLength(8);
@@ -863,7 +863,7 @@ it('shows the cause and the last log lines on the app page until a failing conta
 it("opens a shell with one click on an app's page, and in another replica with the picker", async () => {
   const [first] = mesh.allContainers;
   const { page, visit, errors } = await openSignedIn();
-  await visit(`apps/${first?.group}/${first?.app}`);
+  await visit(`apps/${first?.stack}/${first?.app}`);
   await page.getByRole('link', { name: 'Shell' }).click();
   await page.getByText('open', { exact: true }).waitFor();
   expect(await brokenRules(page, 'shell')).toEqual([]);
@@ -877,7 +877,7 @@ it("opens a shell with one click on an app's page, and in another replica with t
 });
 
 it('deletes a version that is not deployed', async () => {
-  const app = { group: 'shop', app: 'tidy' } as const;
+  const app = { stack: 'shop', app: 'tidy' } as const;
   mesh.world.do({ kind: 'app.deploy', ...app, cluster: 'default', spec: { image: 'nginx:1' } });
   mesh.world.do({ kind: 'version.create', ...app, spec: { image: 'nginx:2' } });
   const { page, visit } = await openSignedIn();
@@ -890,12 +890,12 @@ it('deletes a version that is not deployed', async () => {
 });
 
 it('starts the form from the deployed version, and warns when another user changes the deployment', async () => {
-  const app = { group: 'shop', app: 'steady' } as const;
+  const app = { stack: 'shop', app: 'steady' } as const;
   const spec = { image: 'nginx:1', memoryBytes: 64 * 1024 ** 2, ports: [{ container: 80, protocol: 'tcp' as const }] };
   mesh.world.do({ kind: 'app.deploy', ...app, cluster: 'default', spec, replicas: 2 });
   mesh.world.do({ kind: 'version.create', ...app, spec: { ...spec, image: 'nginx:2' } });
   const { page, visit } = await openSignedIn();
-  await visit('deploy?group=shop&app=steady');
+  await visit('deploy?stack=shop&app=steady');
   await page.getByRole('heading', { name: 'Deploy from v1' }).waitFor();
   const asked = () => mesh.plans.findLast(({ command }) => command.app === 'steady')?.command;
   await expect.poll(() => asked()?.version).toBe(1);
@@ -910,7 +910,7 @@ it('starts the form from the deployed version, and warns when another user chang
 
 it("restores the deploy form's draft after navigation, until it is discarded or the user signs out", async () => {
   const { page, visit } = await openSignedIn();
-  await visit('deploy?group=shop&app=web');
+  await visit('deploy?stack=shop&app=web');
   const memory = page.locator('[name=memory]');
   const before = await memory.inputValue();
   await memory.fill('77m');
@@ -932,7 +932,7 @@ it("restores the deploy form's draft after navigation, until it is discarded or 
 
 it('shows and focuses an invalid field on submit, even in a collapsed section', async () => {
   const { page, visit } = await openSignedIn();
-  await visit('deploy?group=shop&app=web');
+  await visit('deploy?stack=shop&app=web');
   const fold = page.locator('summary').filter({ hasText: 'Placement' });
   await fold.click();
   await page.locator('[name=maxPerHost]').fill('many');
@@ -967,10 +967,10 @@ it('reconnects and catches up after the browser slept for an hour', async () => 
   const { page, errors } = await openPage(browser);
   await page.clock.install();
   await signIn(page, url, ADMIN_TOKEN);
-  await page.goto(`${url}/#/apps?tab=groups`);
+  await page.goto(`${url}/#/apps?tab=stacks`);
   await page.getByRole('row').filter({ hasText: 'shop' }).waitFor();
   await page.context().setOffline(true);
-  mesh.world.do({ kind: 'group.put', group: 'overnight' });
+  mesh.world.do({ kind: 'stack.put', stack: 'overnight' });
   await page.clock.fastForward('01:00:00');
   await page.getByText('live', { exact: true }).waitFor({ state: 'hidden' });
   await page.context().setOffline(false);

@@ -126,7 +126,7 @@ it('accepts an invitation to a team, revokes a grant, and stops the app that use
   await submit({ 'Read-only host paths': '/srv/models' }, 'Save');
   await page.getByText('path:/srv/models').waitFor();
   const spec = { image: 'test:1', binds: ['/srv/models:/models:ro'] };
-  await mesh.begin(1, { kind: 'app.deploy', group: team, app: 'web', cluster: 'default', spec }, { actor });
+  await mesh.begin(1, { kind: 'app.deploy', stack: team, app: 'web', cluster: 'default', spec }, { actor });
   await click('Add grant');
   await submit({ 'Read-only host paths': '' }, 'Save');
   await page.getByRole('dialog').getByText('lab/web').waitFor();
@@ -150,7 +150,7 @@ it('defines a build of a private repository, follows its log, and finds it again
   await page.getByLabel('Login').selectOption('token');
   await page.getByRole('heading', { name: 'Limits' }).click();
   await submit(
-    { Group: 'shop', Name: 'web', 'Git URL': gitUrl, 'Access token': 'forge-token', Memory: '64m', Branch: '-x' },
+    { Stack: 'shop', Name: 'web', 'Git URL': gitUrl, 'Access token': 'forge-token', Memory: '64m', Branch: '-x' },
     'Save',
   );
   await page.getByText('must be a branch or tag name').waitFor();
@@ -177,7 +177,7 @@ it('shows the Dockerfile that it generates for a repository, and builds the edit
   await openTab(page, 'Images', 'Builds');
   await visit('New build definition');
   await page.getByRole('heading', { name: 'Limits' }).click();
-  await submit({ Group: 'shop', Name: 'api', 'Git URL': gitUrl, Memory: '64m' }, 'Show generated Dockerfile');
+  await submit({ Stack: 'shop', Name: 'api', 'Git URL': gitUrl, Memory: '64m' }, 'Show generated Dockerfile');
   await page.getByText('no command that starts the app').waitFor();
   await click('Detect');
   await submit({ 'Start script': 'node api.js' }, 'Show generated Dockerfile');
@@ -223,12 +223,12 @@ it('identifies a user of the provider by subject, and never by e-mail address', 
 });
 
 it("signs in to a team's route after single sign-on or a password, refuses an outsider, and ends a redirect loop", async () => {
-  const [group, app, host] = ['team', 'wiki', 'wiki.example.com'];
+  const [stack, app, host] = ['team', 'wiki', 'wiki.example.com'];
   await mesh.begin(1, deployOf(app, 1));
   const options = { policies: [{ teamOnly: true }] };
-  const { body } = await mesh.begin(1, { kind: 'route.put', group, app, host, targetPort: 80, options });
+  const { body } = await mesh.begin(1, { kind: 'route.put', stack, app, host, targetPort: 80, options });
   const query = new URLSearchParams({ host, nonce: 'a'.repeat(32), path: '/a?b=c&d' });
-  const link = `${url}/#/route-sign-in/${group}/${app}/${(body as RouteRecord).id}?${query}`;
+  const link = `${url}/#/route-sign-in/${stack}/${app}/${(body as RouteRecord).id}?${query}`;
   // Like a proxy whose cookie the browser blocks, the site sends every visitor back.
   const visits: URL[] = [];
   await page.route(`https://${host}/**`, (request) => {

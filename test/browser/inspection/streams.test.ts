@@ -26,7 +26,7 @@ const url = (host: number): string => proxies[host - 1]?.url ?? '';
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'v', hosts: 2, memory: '2g', cpu: '4' });
   const first = cluster.host(1);
-  await first.api('PUT', '/v1/groups/team', { body: {} });
+  await first.api('PUT', '/v1/stack-records/team', { body: {} });
   await first.api('PATCH', '/v1/shell-settings', { body: { recordShells: 'on' } });
   await deployed(first, 'team/talk', { replicas: 2, spec: sh(talk) });
   const found = (await containersOf(first, 'team/talk')).find(({ hostName }) => hostName === 'h2');
@@ -131,7 +131,7 @@ it('reports skipped lines and stays responsive when a container floods its log',
   const { page: tab } = await openPage(browser);
   onTestFinished(async () => {
     await tab.close();
-    await first.api('DELETE', '/v1/groups/team/apps/loud');
+    await first.api('DELETE', '/v1/stacks/team/apps/loud');
   });
   await tab.addInitScript(LOG_IN_A_BURST);
   await signIn(tab, url(1), await first.token());
@@ -216,7 +216,7 @@ it('plays back the recording of that shell', async () => {
   await page.getByRole('button', { name: 'Back to sessions' }).click();
 });
 
-it('deletes a recording after confirmation, and sets the recording policy of the mesh and a group', async () => {
+it('deletes a recording after confirmation, and sets the recording policy of the mesh and a stack', async () => {
   const first = cluster.host(1);
   await page.goto(`${url(1)}/#/settings?tab=recordings`);
   const recordings = page.getByRole('region', { name: 'Recordings' });
@@ -229,14 +229,14 @@ it('deletes a recording after confirmation, and sets the recording policy of the
   await page.getByRole('button', { name: 'Save' }).click();
   await page.getByRole('dialog').waitFor({ state: 'hidden' });
   expect((await first.api('GET', '/v1/shell-settings')).body).toMatchObject({ recordShells: 'off' });
-  await page.goto(`${url(1)}/#/apps?tab=groups`);
+  await page.goto(`${url(1)}/#/apps?tab=stacks`);
   const team = page.getByRole('row').filter({ hasText: 'team' });
   await team.getByText('Mesh default: off').waitFor();
   await team.getByRole('button', { name: 'Edit' }).click();
   await page.getByRole('combobox', { name: 'Shell recording' }).selectOption('on');
   await page.getByRole('button', { name: 'Save' }).click();
   await team.getByText('on', { exact: true }).waitFor();
-  expect((await first.api('GET', '/v1/groups/team')).body).toMatchObject({ recordShells: 'on' });
+  expect((await first.api('GET', '/v1/stack-records/team')).body).toMatchObject({ recordShells: 'on' });
 });
 
 it('creates, edits and deletes a log forward, and shows its errors per host', async () => {
@@ -260,7 +260,7 @@ it('creates, edits and deletes a log forward, and shows its errors per host', as
       .getByText('ECONNREFUSED')
       .waitFor();
   const made = await first.api<LogForward>('GET', '/v1/log-forwards/siem');
-  expect(made.body).toMatchObject({ scope: { group: 'team', app: 'talk' }, hasSecret: true });
+  expect(made.body).toMatchObject({ scope: { stack: 'team', app: 'talk' }, hasSecret: true });
   await page.getByRole('button', { name: 'Edit' }).click();
   await dialog.getByRole('combobox', { name: 'Logs' }).selectOption('');
   await dialog.getByRole('button', { name: 'Save' }).click();

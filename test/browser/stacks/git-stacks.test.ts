@@ -164,7 +164,7 @@ it('lists pushes and revisions as one history with their changes, and merges the
   await check('deploys');
   await link('Logs').click();
   const { engine, platform } = served.mesh.host(1);
-  engine.write(platform.containers({ group: 'shop' })[0]?.engineId ?? '', ['listening']);
+  engine.write(platform.containers({ stack: 'shop' })[0]?.engineId ?? '', ['listening']);
   await page
     .getByRole('log')
     .getByText(/^web #0/)

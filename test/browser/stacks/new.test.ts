@@ -22,7 +22,7 @@ afterAll(() => cleanup.disposeAsync());
 const open = (place: string) => page.goto(`${served.url}/#/${place}`);
 const deploy = () => page.getByRole('button', { name: 'Deploy', exact: true }).click();
 const field = (name: string) => page.getByRole('textbox', { name, exact: true });
-const routesOf = (group: string) => served.mesh.host(1).platform.ingress.routes({ group });
+const routesOf = (stack: string) => served.mesh.host(1).platform.ingress.routes({ stack });
 
 it('needs at most 4 clicks and 1 field for a repository, 3 and 0 for a template, and 5 and 0 for a linked database', async () => {
   const { git, template, database } = await countFlows(page, served.url);

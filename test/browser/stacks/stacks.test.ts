@@ -38,7 +38,7 @@ function report(web: ServiceStep['state'], change: Partial<StackOperationRecord>
     actor: 'admin',
     actorRole: 'admin',
     acceptedBy: mesh.hostId,
-    group: 'shop',
+    stack: 'shop',
     phase: 'deploying',
     services: [
       { name: 'db', change: 'unchanged', state: 'done', attempts: 0 },
@@ -52,7 +52,7 @@ function report(web: ServiceStep['state'], change: Partial<StackOperationRecord>
 
 beforeAll(async () => {
   addSampleStack(mesh);
-  mesh.world.do({ kind: 'route.put', group: 'shop', app: 'web', host: 'shop.example.com', targetPort: 80 });
+  mesh.world.do({ kind: 'route.put', stack: 'shop', app: 'web', host: 'shop.example.com', targetPort: 80 });
   mesh.gitStacks.get = (stack) => {
     throw new ShoalError('not-found', msg('pushes.not-connected', { stack }));
   };
@@ -186,7 +186,7 @@ it('shows the services of a stack, rolls it back, and deletes volumes only on re
     if (volumes) await page.getByLabel('Also delete its volumes').check();
     await field('Type shop to confirm').fill('shop');
     await confirm('Remove stack');
-    expect(mesh.commands.at(-1)?.command).toEqual({ kind: 'stack.delete', group: 'shop', volumes });
+    expect(mesh.commands.at(-1)?.command).toEqual({ kind: 'stack.delete', stack: 'shop', volumes });
   }
 });
 
@@ -264,14 +264,14 @@ it('finds a template, asks for its host name and variables, and installs it afte
 it('restores a snapshot without a shared database, and takes and deletes one', async () => {
   const id = `ss_${'0'.repeat(26)}`;
   const createdAt = new Date().toISOString();
-  const member = { group: 'data', volume: 'db-data-1', snapshot: `sn_${'0'.repeat(26)}`, hostId: mesh.hostId };
+  const member = { stack: 'data', volume: 'db-data-1', snapshot: `sn_${'0'.repeat(26)}`, hostId: mesh.hostId };
   const members = [{ ...member, database: { name: 'db', engine: 'postgres' as const, version: '18', createdAt } }];
   const sizes = { sizeBytes: 1, storedBytes: 1 };
   mesh.stackSnapshots.list = () => [
-    { id, group: 'shop', createdAt, createdBy: 'admin', members, notices: [], missing: [], ...sizes },
+    { id, stack: 'shop', createdAt, createdBy: 'admin', members, notices: [], missing: [], ...sizes },
   ];
   mesh.stackSnapshots.planRestore = (_stack, _id, { skipDatabases = [] }) => ({
-    volumes: [{ group: 'shop', volume: 'files' }],
+    volumes: [{ stack: 'shop', volume: 'files' }],
     notices: [],
     errors: skipDatabases.length > 0 ? [] : [{ detail: 'blog uses it too' }],
   });
@@ -295,7 +295,7 @@ it('restores a snapshot without a shared database, and takes and deletes one', a
   expect(await submit('Restore stack')).toMatchObject({ kind: 'stack-snapshot.restore', snapshot: id });
   expect(restore.mock.lastCall?.[2]).toMatchObject({ skipDatabases: ['data/db'] });
   await open('Take snapshot');
-  expect(await submit('Take snapshot')).toMatchObject({ kind: 'stack-snapshot.create', group: 'shop' });
+  expect(await submit('Take snapshot')).toMatchObject({ kind: 'stack-snapshot.create', stack: 'shop' });
   await open('Delete snapshot');
   await page.getByLabel('to confirm').fill('shop');
   expect(await submit('Delete snapshot')).toMatchObject({ kind: 'stack-snapshot.delete', snapshot: id });
@@ -304,9 +304,9 @@ it('restores a snapshot without a shared database, and takes and deletes one', a
 it('shows a failed drill, schedules drills, and restores a backup as a fork', async () => {
   const [id, at] = [`op_${'0'.repeat(26)}` as OperationId, new Date().toISOString()];
   const problem = { detail: 'web is unhealthy' };
-  const drill = { group: 'shop', number: 1, copy: 'copy', createdAt: at, notices: [], problem };
-  mesh.drills.of = (group) => ({
-    group,
+  const drill = { stack: 'shop', number: 1, copy: 'copy', createdAt: at, notices: [], problem };
+  mesh.drills.of = (stack) => ({
+    stack,
     drills: [{ ...drill, phase: 'done', result: 'failed' }],
     problems: [{ kind: 'drill.failed', detail: 'The last drill failed' }],
   });
@@ -319,7 +319,7 @@ it('shows a failed drill, schedules drills, and restores a backup as a fork', as
     errors: [],
     notices: [],
   });
-  const restore = vi.spyOn(mesh.stackBackups, 'command').mockResolvedValue({ kind: 'stack.delete', group: 'shop' });
+  const restore = vi.spyOn(mesh.stackBackups, 'command').mockResolvedValue({ kind: 'stack.delete', stack: 'shop' });
   const dialog = page.getByRole('dialog');
   const submit = async (name: string) => {
     await dialog.getByRole('button', { name, exact: true }).click();
@@ -338,7 +338,7 @@ it('shows a failed drill, schedules drills, and restores a backup as a fork', as
     healthyDeadlineMs: 600_000,
   });
   await button('Run a drill').click();
-  expect(await submit('Run a drill')).toMatchObject({ kind: 'drill.start', group: 'shop' });
+  expect(await submit('Run a drill')).toMatchObject({ kind: 'drill.start', stack: 'shop' });
   await button('Restore from a backup').click();
   await dialog.getByLabel('Restore as').fill('old');
   await dialog.locator('button[type=submit]').click();

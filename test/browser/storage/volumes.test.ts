@@ -38,7 +38,7 @@ function reportProgress(bytes: number): void {
     createdAt: new Date().toISOString(),
     actor: 'admin',
     acceptedBy: mesh.hostId,
-    group: 'shop',
+    stack: 'shop',
     volumes: ['uploads'],
     hostId: idOf('h001'),
     toHostId: idOf('h003'),
@@ -104,7 +104,7 @@ it("names an image's volume after a deploy, and leads from the waiting app to a 
   await chooseAction(page, 'Reset');
   expect(await button('Reset', dialog()).isDisabled()).toBe(true);
   await field('to confirm').fill('web_var-lib-db');
-  expect(await submit('Reset')).toMatchObject({ kind: 'volume.reset', group: 'data', volume: 'web_var-lib-db' });
+  expect(await submit('Reset')).toMatchObject({ kind: 'volume.reset', stack: 'data', volume: 'web_var-lib-db' });
 });
 
 it('schedules, takes and restores a snapshot', async () => {
@@ -126,7 +126,7 @@ it('restores an off-site backup under another name, and resumes a restored mesh'
   const source = {
     target: 'main',
     backupId: operationId,
-    group: 'shop',
+    stack: 'shop',
     volume: 'gone',
     snapshotId: '0'.repeat(64),
     takenAt: at,
@@ -149,7 +149,7 @@ it('restores an off-site backup under another name, and resumes a restored mesh'
   mesh.restoreStatus = () => ({ state: 'none', hasReport: true, missingHosts: [], adopted: 0, unmatched: [] });
   await visit('volumes');
   await button('Restore a backup').click();
-  await fillRows(page, 'Volume that was backed up', { Group: 'shop', Volume: 'gone' });
+  await fillRows(page, 'Volume that was backed up', { Stack: 'shop', Volume: 'gone' });
   await button('Find backups', dialog()).click();
   await fillRows(page, 'Restore as', { Volume: 'copy' });
   await field('to confirm').fill('copy');
@@ -162,10 +162,10 @@ it('restores an off-site backup under another name, and resumes a restored mesh'
 });
 
 it('adds, changes and deletes an NFS share', async () => {
-  const volume = { group: 'media', volume: 'archive' };
+  const volume = { stack: 'media', volume: 'archive' };
   await visit('volumes');
   await button('New volume').click();
-  await field('Group').fill('media');
+  await field('Stack').fill('media');
   await field('Name').fill('archive');
   await field('Source').selectOption('nfs');
   await fillRows(page, 'NFS share', { Server: 'nas', Path: '/archive' });
@@ -191,7 +191,7 @@ it('allows a plugin, creates a volume with its options, and disallows it', async
   await button('Disallow').click();
   expect(await submit('Disallow')).toEqual({ kind: 'volume-plugin.disallow', driver: 'rclone' });
   await button('New volume').click();
-  await field('Group').fill('media');
+  await field('Stack').fill('media');
   await field('Name').fill('archive');
   await field('Source').selectOption('plugin');
   await page.getByRole('combobox', { name: 'Driver' }).selectOption('rclone');
@@ -206,7 +206,7 @@ it('allows a plugin, creates a volume with its options, and disallows it', async
 it('shows that a standby has become stale although nothing was reloaded, and fails over to it', async () => {
   const takenAt = new Date(Date.now() - 3_600_000).toISOString();
   mesh.allVolumes.push({
-    group: 'shop',
+    stack: 'shop',
     name: 'orders',
     sharing: 'shared',
     status: 'unreachable',
@@ -226,5 +226,5 @@ it('shows that a standby has become stale although nothing was reloaded, and fai
   await page.getByRole('region', { name: 'Standby' }).getByText('Stale').waitFor();
   await button('Fail over').click();
   await field('to confirm').fill('orders');
-  expect(await submit('Fail over')).toMatchObject({ kind: 'volume.failover', group: 'shop', volume: 'orders' });
+  expect(await submit('Fail over')).toMatchObject({ kind: 'volume.failover', stack: 'shop', volume: 'orders' });
 });

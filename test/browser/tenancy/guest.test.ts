@@ -52,7 +52,7 @@ const buttons = (page: Page) => page.locator('main').locator('button, a.button')
 it.each([
   { place: 'overview', hides: [], keeps: [] },
   { place: 'apps', hides: [], keeps: [] },
-  { place: 'apps?tab=groups', hides: ['New group', 'Edit', 'Delete'], keeps: [] },
+  { place: 'apps?tab=stacks', hides: ['New stack', 'Edit', 'Delete'], keeps: [] },
   { place: 'settings?tab=forwarding', hides: ['Forward logs', 'Edit', 'Delete'], keeps: [] },
   { place: 'apps/shop/web', hides: ['Add domain', 'Scale', 'Deploy a version'], keeps: [] },
   { place: 'apps/shop/web?tab=configuration', hides: ['Edit policies', 'Delete app'], keeps: [] },
@@ -102,7 +102,7 @@ it.each([
 });
 
 it('hides the deploy form, shells and recordings from a guest', async () => {
-  for (const place of ['deploy', 'deploy?group=shop&app=web']) {
+  for (const place of ['deploy', 'deploy?stack=shop&app=web']) {
     await visit(guest, place);
     await guest.getByText('Page not found').waitFor();
   }

@@ -185,7 +185,7 @@ it('adds, edits and deletes a route, and keeps a concurrent change', async () =>
   await addNamedRoute();
 
   await choose('Edit', row('tv.example.com'));
-  const route = { group: 'media', app: 'web', host: 'tv.example.com', targetPort: 80 };
+  const route = { stack: 'media', app: 'web', host: 'tv.example.com', targetPort: 80 };
   mesh.world.do({ kind: 'route.put', ...route, options: { timeoutMs: 7_000 } });
   await dialog().getByLabel('Keep each client').check();
   await submit('Save');
@@ -213,7 +213,7 @@ it('adds a TLS route, and turns its PROXY protocol off', async () => {
 });
 
 it("adds, edits and deletes a policy, warns about a bypass, and never overwrites another user's change", async () => {
-  const address = { group: 'shop', app: 'web', host: 'shop.example.com', targetPort: 8080 };
+  const address = { stack: 'shop', app: 'web', host: 'shop.example.com', targetPort: 8080 };
   const policies = () => routeOf(address.host)?.options?.policies ?? [];
   const put = (list: RoutePolicy[]) => mesh.world.do({ kind: 'route.put', ...address, options: { policies: list } });
   const admin = page.getByRole('listitem', { name: '/admin' });
@@ -377,7 +377,7 @@ it('sets a pool of floating addresses, and takes and releases one for an app', a
 
 async function startDeploy(app: string): Promise<void> {
   await visit('deploy');
-  await page.locator('[name=group]').fill('shop');
+  await page.locator('[name=stack]').fill('shop');
   await page.locator('[name=app]').fill(app);
 }
 
@@ -426,14 +426,14 @@ it('validates routes with the plan, and adds them after the deploy', async () =>
 });
 
 it('adds a route through the deploy form without creating a version', async () => {
-  await visit('deploy?group=data&app=web');
+  await visit('deploy?stack=data&app=web');
   await page.getByRole('heading', { name: 'Routes and networks' }).click();
   await page.getByText('Existing routes are kept: tcp/5432:5432').waitFor();
   await fillRows(page, 'Routes to add', { Domain: 'data.example.com', 'Container port': '80' });
   await page.getByText('The replicas stay as they are').waitFor();
   await button('Deploy').click();
   await page.waitForURL(/operations\/op_/);
-  expect([mesh.ingress.routes({ group: 'data' }).length, mesh.versions('data', 'web').length]).toEqual([2, 1]);
+  expect([mesh.ingress.routes({ stack: 'data' }).length, mesh.versions('data', 'web').length]).toEqual([2, 1]);
 });
 
 it("reads a spec file's routes as YAML, and reports one that is refused after the deploy", async () => {
@@ -446,7 +446,7 @@ it("reads a spec file's routes as YAML, and reports one that is refused after th
   await page.route(
     '**/deployments',
     (request) => {
-      mesh.world.do({ kind: 'route.put', group: 'pay', app: 'web', host: 'late.example.com', targetPort: 80 });
+      mesh.world.do({ kind: 'route.put', stack: 'pay', app: 'web', host: 'late.example.com', targetPort: 80 });
       return request.continue();
     },
     { times: 1 },
@@ -459,7 +459,7 @@ it("reads a spec file's routes as YAML, and reports one that is refused after th
 });
 
 it("deploys a canary with its traffic, and changes that in the rollout's panel", async () => {
-  await visit('deploy?group=pay&app=web');
+  await visit('deploy?stack=pay&app=web');
   await field('Image').fill('nginx:2');
   await page.getByRole('heading', { name: 'Rollout' }).click();
   await field('Canaries').fill('1');
@@ -478,8 +478,8 @@ it("deploys a canary with its traffic, and changes that in the rollout's panel",
 });
 
 it('sets, edits and removes an autoscaling policy', async () => {
-  const [{ group, name } = { group: '', name: '' }] = mesh.apps().map(({ item }) => item);
-  await visit(`apps/${group}/${name}`);
+  const [{ stack, name } = { stack: '', name: '' }] = mesh.apps().map(({ item }) => item);
+  await visit(`apps/${stack}/${name}`);
   await button('Autoscaling').first().click();
   await field('CPU per replica').fill('lots');
   await dialog().getByText('Invalid value').waitFor();
@@ -502,15 +502,15 @@ it('sets, edits and removes an autoscaling policy', async () => {
 });
 
 it("shows an alert once in the overview, and changes the app's thresholds", async () => {
-  const [{ group, name: app } = { group: '', name: '' }] = mesh.apps().map(({ item }) => item);
+  const [{ stack, name: app } = { stack: '', name: '' }] = mesh.apps().map(({ item }) => item);
   mesh.alerts = () => [
-    { id: 'a', kind: 'app.crash-loop', message: 'It keeps crashing', group, app },
-    { id: 'b', kind: 'app.down', message: 'It has no ready replicas', group, app },
+    { id: 'a', kind: 'app.crash-loop', message: 'It keeps crashing', stack, app },
+    { id: 'b', kind: 'app.down', message: 'It has no ready replicas', stack, app },
   ];
   await visit('');
   const rows = page.getByRole('region', { name: 'Needs attention' }).getByRole('listitem');
   await rows.getByText('It keeps crashing').waitFor();
-  await rows.getByRole('link', { name: `${group}/${app}`, exact: true }).click();
+  await rows.getByRole('link', { name: `${stack}/${app}`, exact: true }).click();
   await page.getByRole('main').getByRole('link', { name: 'Settings' }).click();
   await button('Edit policies').click();
   await field('Alert at crashes in 10 minutes').fill('21');
@@ -518,7 +518,7 @@ it("shows an alert once in the overview, and changes the app's thresholds", asyn
   await field('Alert at crashes in 10 minutes').fill('off');
   await field('Alert at % of failed requests').fill('10');
   await submit('Save');
-  expect(mesh.app(group, app)?.item.alerts).toEqual({ crashes: 'off', errorPercent: 10 });
+  expect(mesh.app(stack, app)?.item.alerts).toEqual({ crashes: 'off', errorPercent: 10 });
 });
 
 it('shows the screens and the route errors in Chinese', async () => {

@@ -11,7 +11,7 @@ it('sets and removes a priority, a CPU reservation, an idle time and an overcomm
   const { page, errors } = await openPage(browser);
   const { platform } = served.mesh.host(1);
   await signIn(page, served.url, served.tokens.admin);
-  await served.mesh.begin(1, { kind: 'group.put', group: 'team' });
+  await served.mesh.begin(1, { kind: 'stack.put', stack: 'team' });
   await served.mesh.begin(1, deployOf('web', 1));
   await expect.poll(() => platform.containers().filter(({ ready }) => ready).length).toBe(1);
   const button = (name: string) => page.getByRole('button', { name, exact: true });
@@ -24,7 +24,7 @@ it('sets and removes a priority, a CPU reservation, an idle time and an overcomm
     ['Batch', '0.25', ['batch', 250]],
     ['Normal', '', [undefined, 0]],
   ] as const) {
-    await page.goto(`${served.url}/#/deploy?group=team&app=web`);
+    await page.goto(`${served.url}/#/deploy?stack=team&app=web`);
     await page.getByLabel('CPU reservation').fill(cores);
     await page.getByRole('heading', { name: 'Placement' }).first().click();
     await page.getByLabel('Priority').selectOption({ label: priority });

@@ -23,9 +23,9 @@ beforeAll(async () => {
   proxy = await openApiProxy(cluster.host(1));
   browser = await openBrowser();
   ({ page, errors } = await openPage(browser));
-  await cluster.host(1).api('PUT', '/v1/groups/shop', { body: {} });
+  await cluster.host(1).api('PUT', '/v1/stack-records/shop', { body: {} });
   await deployed(cluster.host(1), 'shop/web', { replicas: 4 });
-  await cluster.host(1).api('PUT', '/v1/groups/shop/apps/web', { body: { rollout: { minHealthyMs: 300 } } });
+  await cluster.host(1).api('PUT', '/v1/stacks/shop/apps/web', { body: { rollout: { minHealthyMs: 300 } } });
   await signIn(page, proxy.url, await cluster.host(1).token());
 });
 
@@ -70,7 +70,7 @@ it('deploys a canary, waits for approval, then updates the other replicas', asyn
 });
 
 it('pauses and aborts a rollout, which restores the previous version', async () => {
-  await page.goto(`${proxy.url}/#/deploy?group=shop&app=web`);
+  await page.goto(`${proxy.url}/#/deploy?stack=shop&app=web`);
   await page.getByLabel('Image').fill('shoal-test:3');
   await page.getByText('Rollout', { exact: true }).click();
   await page.getByLabel('Batch size').fill('1');
@@ -187,7 +187,7 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
     .first()
     .waitFor();
   await page.goto(`${proxy.url}/#/deploy`);
-  await page.getByLabel('Group', { exact: true }).fill('shop');
+  await page.getByLabel('Stack', { exact: true }).fill('shop');
   await page.getByLabel('App', { exact: true }).fill('cache');
   await page.getByLabel('Image').fill('shoal-test:1');
   await page.getByLabel('Memory limit').fill('32m');
@@ -255,7 +255,7 @@ it("prefills the next version with the app's cluster and configuration files", a
 
 it('deploys a global app, which has no replica count', async () => {
   await page.goto(`${proxy.url}/#/deploy`);
-  await page.getByLabel('Group', { exact: true }).fill('shop');
+  await page.getByLabel('Stack', { exact: true }).fill('shop');
   await page.getByLabel('App', { exact: true }).fill('agent');
   await page.getByLabel('Image').fill('shoal-test:1');
   await page.getByLabel('App mode').selectOption('global');

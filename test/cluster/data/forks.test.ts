@@ -36,9 +36,9 @@ describe('a fork of a stack with files and a linked PostgreSQL database', { tags
     run(
       `curl -sk --noproxy '*' --resolve ${name}:443:${cluster.host(1).ip} -o /dev/null -w '%{http_code}' https://${name}/ || true`,
     );
-  const runsOf = async (group: string): Promise<string[]> =>
+  const runsOf = async (stack: string): Promise<string[]> =>
     (
-      await cluster.host(1).api<{ items: { state: string }[] }>('GET', `/v1/runs?group=${group}&app=mail`)
+      await cluster.host(1).api<{ items: { state: string }[] }>('GET', `/v1/runs?stack=${stack}&app=mail`)
     ).body.items.map(({ state }) => state);
 
   /** Lists what an app can reach. It connects by address, so that only the firewall decides. */
@@ -122,7 +122,7 @@ describe('a fork of a stack with files and a linked PostgreSQL database', { tags
     await expect.poll(() => statusOf('site-copy.apps.test')).toBe('200');
     await waitFor('a route out', async () => (await reachedFrom('copy/web')).join() === 'ingress,outside');
     await run('shoal stack rm copy --yes');
-    expect(await run('shoal volume ls; shoal db ls; shoal app group ls; shoal volume snapshots')).not.toMatch(
+    expect(await run('shoal volume ls; shoal db ls; shoal app stack ls; shoal volume snapshots')).not.toMatch(
       /copy|sn_/,
     );
     expect(await inside('shop/web', 'cat /files/photo')).toBe('uploaded');

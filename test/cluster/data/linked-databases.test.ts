@@ -28,8 +28,8 @@ describe('a linked PostgreSQL database', { tags: 'long' }, () => {
     return out.trim();
   }
   const up = (note: string) => run('mkdir -p shop; cd shop; cat >compose.yaml; shoal up shop --yes', composeOf(note));
-  const notesOf = (group: string) =>
-    run(`shoal exec -i ${group}/web -- sh`, `psql -At "$DATABASE_URL" -c 'SELECT v FROM notes'`);
+  const notesOf = (stack: string) =>
+    run(`shoal exec -i ${stack}/web -- sh`, `psql -At "$DATABASE_URL" -c 'SELECT v FROM notes'`);
   /** Connects by address, so that only the firewall decides. */
   async function canReach(from: string, to: string): Promise<boolean> {
     const address = await run(`shoal exec ${to} -- hostname -i`);
@@ -95,7 +95,7 @@ describe('a linked PostgreSQL database', { tags: 'long' }, () => {
     await run('shoal db ls; shoal stack preview disable shop --yes');
     await waitFor(
       'the preview to go',
-      async () => !(await run('shoal app group ls; shoal volume ls')).includes('pr-1'),
+      async () => !(await run('shoal app stack ls; shoal volume ls')).includes('pr-1'),
       60_000,
     );
   });

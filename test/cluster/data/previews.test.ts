@@ -61,11 +61,11 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
     const files = { 'compose.yaml': compose, 'web/Dockerfile': 'FROM team/base:1\nCOPY page /www/\n' };
     const commit = await repository.push('main', { ...files, 'web/page': 'production' });
     await shoal('ingress set --domain apps.test');
-    await send('PUT', '/v1/groups/shop', {});
+    await send('PUT', '/v1/stack-records/shop', {});
     await shoal('team create red');
-    for (const name of ['group shop', 'namespace team', 'domain shop.test']) await shoal(`team transfer ${name} red`);
+    for (const name of ['stack shop', 'namespace team', 'domain shop.test']) await shoal(`team transfer ${name} red`);
     await shoal('team grant red host-access');
-    await send('PUT', '/v1/groups/shop/secrets/git', { value: gitea.token });
+    await send('PUT', '/v1/stacks/shop/secrets/git', { value: gitea.token });
     await send('PUT', '/v1/stacks/shop/git', {
       url: repository.url,
       auth: { type: 'token', secret: 'git' },
@@ -93,8 +93,8 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
   });
 
   it("has neither production's variables nor its data, and cannot connect to it", async () => {
-    const inWeb = (group: string, script: string) =>
-      cluster.host(1).exec('shoal', 'exec', `${group}/web`, '--', 'sh', '-c', script);
+    const inWeb = (stack: string, script: string) =>
+      cluster.host(1).exec('shoal', 'exec', `${stack}/web`, '--', 'sh', '-c', script);
     const address = (await inWeb('shop', 'touch /www/data/orders; hostname -i')).trim();
     const script = `echo $MODE $SHOAL_PULL_REQUEST $(ls /www/data) $(timeout 2 wget -qO- http://${address}/page)`;
     await waitFor(
@@ -106,7 +106,7 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
 
   it('asks for a password as soon as production does', async () => {
     const options = { policies: [{ basicAuth: [{ name: 'al', password: 'secret' }] }] };
-    await send('POST', '/v1/groups/shop/apps/web/routes', { host: 'shop.test', targetPort: 80, options });
+    await send('POST', '/v1/stacks/shop/apps/web/routes', { host: 'shop.test', targetPort: 80, options });
     await waitFor('a refusal', async () => (await curl('shop-pr-1.apps.test')).includes('401'));
     await serves('shop-pr-1.apps.test', 'first');
   });
@@ -151,7 +151,7 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
     for (const { number } of await previews()) await repository.setPullRequest(number, 'closed');
     const host = cluster.host(1);
     const leftovers = async () => {
-      const lists = ['groups', 'stacks', 'networks', 'builds', 'repositories'].map((kind) =>
+      const lists = ['stacks', 'stacks', 'networks', 'builds', 'repositories'].map((kind) =>
         itemsOf(host, `/v1/${kind}`),
       );
       const all = await Promise.all([...lists, host.containers(), host.docker.listVolumes()]);

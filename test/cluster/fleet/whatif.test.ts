@@ -4,13 +4,13 @@ import type { WhatIf } from '../../../protocol/schemas/fleet/whatif.ts';
 import { deployed } from '../../framework/deploys.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { allSee, makeGroup, replicasOn, waitForReplicas } from '../foundation/fleet.ts';
+import { allSee, makeStack, replicasOn, waitForReplicas } from '../foundation/fleet.ts';
 
 let cluster: RealCluster;
 
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'wi', hosts: 3 });
-  await makeGroup(cluster.host(1));
+  await makeStack(cluster.host(1));
 });
 afterAll(() => cluster?.down());
 

@@ -9,7 +9,7 @@ import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 
-const APP = '/v1/groups/team/apps/still';
+const APP = '/v1/stacks/team/apps/still';
 
 describe('an API token in a mesh of three hosts', () => {
   let cluster: RealCluster;
@@ -17,7 +17,7 @@ describe('an API token in a mesh of three hosts', () => {
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'x', hosts: 3 });
     hosts = cluster.hosts;
-    await cluster.host(1).api('PUT', '/v1/groups/team', { body: {} });
+    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
     const spec = { entrypoint: ['sleep'], command: ['1000'], memoryBytes: 32 * 1024 ** 2 };
     await deployed(cluster.host(1), 'team/still', { replicas: 3, spec });
   });
@@ -45,7 +45,7 @@ describe('an API token in a mesh of three hosts', () => {
       expect((await host.api('GET', APP, { token })).status).toBe(200);
       const [container] = await containersOf(host, 'team/still');
       for (const [method, path, body] of [
-        ['PUT', '/v1/groups/mine', {}],
+        ['PUT', '/v1/stack-records/mine', {}],
         ['DELETE', APP, undefined],
         ['POST', '/v1/credentials', { id: 'me-too', role: 'admin' }],
         ['POST', `/v1/containers/${container?.id}/shells`, {}],
@@ -113,7 +113,7 @@ describe('an API token in a mesh of three hosts', () => {
       return result.out;
     };
     await shoal('team create red');
-    await shoal('team transfer group team red');
+    await shoal('team transfer stack team red');
     const [, secret] = /^https:.*#\/invite\/(\S+)/.exec(await shoal('user invite --team red')) ?? [];
     const body = { secret, user: 'eve@example.com', password: 'correct horse' };
     const { token } = (await cluster.host(2).api<UserSession>('POST', '/v1/sessions/invitation', { body })).body;

@@ -6,8 +6,8 @@ import { itemsOf } from '../../framework/deploys.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 
-/** The group of every app in these tests. */
-const GROUP = 'team';
+/** The stack of every app in these tests. */
+const STACK = 'team';
 /** A generous timeout for a busy machine. It only ends a failing test and is not a speed assertion. */
 export const DEADLINE_MS = 60_000;
 
@@ -34,13 +34,13 @@ export async function request<T>(
   return response.body;
 }
 
-export const makeGroup = (host: RealHost) => request(host, 'PUT', `/v1/groups/${GROUP}`, 201, {});
+export const makeStack = (host: RealHost) => request(host, 'PUT', `/v1/stack-records/${STACK}`, 201, {});
 
 /** Lists an app's containers directly from these hosts' Docker engines, independently of the agents. */
 export async function replicasOn(hosts: readonly RealHost[], app: string): Promise<readonly Replica[]> {
   const found = await Promise.all(
     hosts.map(async ({ name, docker }) => {
-      const filters = JSON.stringify({ label: [`${labelKeys.group}=${GROUP}`, `${labelKeys.app}=${app}`] });
+      const filters = JSON.stringify({ label: [`${labelKeys.stack}=${STACK}`, `${labelKeys.app}=${app}`] });
       const containers = await docker.listContainers({ all: true, filters });
       return Promise.all(
         containers.map(async ({ Id, Labels }): Promise<Replica[]> => {
@@ -113,7 +113,7 @@ export const eventsAfter = async (host: RealHost, id: string): Promise<readonly 
 
 /** Returns the lists that all members must agree on, without the fields that depend on the observer. */
 async function viewOf(host: RealHost): Promise<ReadonlyMap<string, string>> {
-  const lists = ['hosts', 'groups', 'apps', 'operations', 'containers', 'members'];
+  const lists = ['hosts', 'stacks', 'apps', 'operations', 'containers', 'members'];
   const views = lists.map(async (name) => {
     const items = await itemsOf<Partial<Host>>(host, `/v1/${name}`);
     return [name, canonicalJson(items.map(({ since: _since, isSelf: _isSelf, ...shared }) => shared))] as const;
@@ -121,7 +121,7 @@ async function viewOf(host: RealHost): Promise<ReadonlyMap<string, string>> {
   return new Map(await Promise.all(views));
 }
 
-/** Waits until every host shows the very same hosts, groups, apps, operations, containers and members. */
+/** Waits until every host shows the very same hosts, stacks, apps, operations, containers and members. */
 export async function waitForConvergence(hosts: readonly RealHost[]): Promise<void> {
   let differing: readonly string[] = [];
   const areEqual = async () => {

@@ -7,7 +7,7 @@ import { RealCluster, spawnInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 import type { BadMessage } from './bad-messages.ts';
-import { allSee, makeGroup, metric, request, statuses, waitForConvergence, waitForReplicas } from './fleet.ts';
+import { allSee, makeStack, metric, request, statuses, waitForConvergence, waitForReplicas } from './fleet.ts';
 import type { Attack, AttackResult } from './intruder.ts';
 import { bareHosts } from './joiner.ts';
 
@@ -26,7 +26,7 @@ beforeAll(async () => {
   target = cluster.host(1);
   const mesh = await request<{ hostId: HostId; meshId: MeshId }>(target, 'GET', '/v1', 200);
   agent = { ip: target.ip, hostId: mesh.hostId, meshId: mesh.meshId };
-  await makeGroup(target);
+  await makeStack(target);
 });
 afterAll(async () => {
   nonMember?.close();
@@ -113,6 +113,6 @@ describe('a malicious member', () => {
     await allSee(cluster.hosts, 'h3', 'alive');
     await stillWorks('after-attacks');
     await waitForConvergence(cluster.hosts);
-    expect((await target.api('GET', '/v1/groups/team/apps/forged')).status).toBe(404);
+    expect((await target.api('GET', '/v1/stacks/team/apps/forged')).status).toBe(404);
   });
 });

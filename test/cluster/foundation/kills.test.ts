@@ -4,7 +4,7 @@ import { accepted, containersOf, deployed, ended, itemsOf, requestDeploy } from 
 import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { allSee, event, lastEventId, makeGroup, replicasOn, request, waitForReplicas } from './fleet.ts';
+import { allSee, event, lastEventId, makeStack, replicasOn, request, waitForReplicas } from './fleet.ts';
 
 let cluster: RealCluster;
 let all: readonly RealHost[];
@@ -12,7 +12,7 @@ let all: readonly RealHost[];
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'k', hosts: 4 });
   all = cluster.hosts;
-  await makeGroup(cluster.host(1));
+  await makeStack(cluster.host(1));
 });
 afterAll(() => cluster?.down());
 

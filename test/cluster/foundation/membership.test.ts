@@ -9,7 +9,7 @@ import { deployed, itemsOf } from '../../framework/deploys.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { allSee, DEADLINE_MS, makeGroup, request, statuses, waitForReplicas } from './fleet.ts';
+import { allSee, DEADLINE_MS, makeStack, request, statuses, waitForReplicas } from './fleet.ts';
 import { altered, bareHosts, createToken, joinWith, startJoined, through } from './joiner.ts';
 
 let cluster: RealCluster;
@@ -20,7 +20,7 @@ beforeAll(async () => {
   scratch = await mkdtemp(join(tmpdir(), 'shoal-membership-'));
   cluster = await RealCluster.up({ purpose: 'm', hosts: 3 });
   bare = await bareHosts(cluster, 3);
-  await makeGroup(cluster.host(1));
+  await makeStack(cluster.host(1));
 });
 afterAll(async () => {
   for (const host of bare ?? []) host.close();

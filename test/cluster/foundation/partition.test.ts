@@ -13,7 +13,7 @@ import {
   event,
   eventsAfter,
   lastEventId,
-  makeGroup,
+  makeStack,
   replicasOn,
   report,
   statuses,
@@ -27,13 +27,13 @@ let all: readonly RealHost[];
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'p', hosts: 5 });
   all = cluster.hosts;
-  await makeGroup(cluster.host(1));
+  await makeStack(cluster.host(1));
 });
 afterAll(() => cluster?.down());
 
 const scale = (via: RealHost, app: string, replicas: number): Promise<AppOperation> =>
   via
-    .api<AppOperation>('PATCH', `/v1/groups/team/apps/${app}/deployments/default`, { body: { replicas } })
+    .api<AppOperation>('PATCH', `/v1/stacks/team/apps/${app}/deployments/default`, { body: { replicas } })
     .then(accepted);
 
 /** Waits until two hosts have a TCP connection, or until they have none if `isWanted` is false. */

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { deployed } from '../../framework/deploys.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
-import { allSee, makeGroup, replicasOn, report, waitForConvergence, waitForReplicas } from './fleet.ts';
+import { allSee, makeStack, replicasOn, report, waitForConvergence, waitForReplicas } from './fleet.ts';
 
 let cluster: RealCluster;
 let all: readonly RealHost[];
@@ -11,7 +11,7 @@ let all: readonly RealHost[];
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'o', hosts: 5 });
   all = cluster.hosts;
-  await makeGroup(cluster.host(1));
+  await makeStack(cluster.host(1));
 });
 afterAll(() => cluster?.down());
 

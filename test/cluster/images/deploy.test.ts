@@ -19,7 +19,7 @@ import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { runnableImage, Upstream } from '../../framework/upstream.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { makeGroup, replicasOn, request, waitForReplicas } from '../foundation/fleet.ts';
+import { makeStack, replicasOn, request, waitForReplicas } from '../foundation/fleet.ts';
 import { MB, MESH_REGISTRY, reachable } from './engines.ts';
 
 let cluster: RealCluster;
@@ -36,7 +36,7 @@ beforeAll(async () => {
   for (const name of [...all.map(({ name }) => name), 'registry']) await cluster.script('limit', name, '100mbit');
   await upstream.introduceTo(h1);
   await reachable(all, 'registry.test');
-  await makeGroup(h1);
+  await makeStack(h1);
 });
 afterAll(async () => {
   await upstream?.machine.close();

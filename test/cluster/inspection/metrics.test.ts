@@ -28,7 +28,7 @@ describe('metrics', { tags: 'long' }, () => {
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'm', hosts: 2 });
     await cluster.pushImages('python');
-    await cluster.host(1).api('PUT', '/v1/groups/shop', { body: {} });
+    await cluster.host(1).api('PUT', '/v1/stack-records/shop', { body: {} });
     await deployed(cluster.host(1), 'shop/web', { replicas: 2, spec: server(1) });
   });
   afterAll(() => cluster?.down());
@@ -47,7 +47,7 @@ describe('metrics', { tags: 'long' }, () => {
       return isComplete && failing.some(({ path, errors }) => path === '/pay' && errors === 2) && history;
     };
     const usage = async () =>
-      (await cluster.host(1).api<AppUsageHistory>('GET', '/v1/groups/shop/apps/web/metrics')).body.history;
+      (await cluster.host(1).api<AppUsageHistory>('GET', '/v1/stacks/shop/apps/web/metrics')).body.history;
     const before = await waitFor('the paths', read);
     const [firstAtMs] = await waitFor('usage', async () => (await usage()).atMs.length > 0 && (await usage()).atMs);
     expect(before.total.p99Ms).toBeGreaterThan(250);

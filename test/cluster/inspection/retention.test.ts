@@ -27,7 +27,7 @@ describe('shell sessions, recordings and log retention', () => {
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'k', hosts: 3 });
     proxy = await openApiProxy(cluster.host(1));
-    await cluster.host(1).api('PUT', '/v1/groups/team', { body: {} });
+    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
     await deployed(cluster.host(1), 'team/shell', { replicas: 3, spec: sh('exec sleep 1000') });
   });
   afterAll(async () => {
@@ -56,8 +56,8 @@ describe('shell sessions, recordings and log retention', () => {
     return Number(await cluster.host(host).exec('sh', '-c', count));
   };
 
-  it("records shells when the group's policy is on, warns the user, and serves recordings from any member", async () => {
-    await cluster.host(1).exec('shoal', 'audit', 'recording', 'policy', 'on', '--group', 'team');
+  it("records shells when the stack's policy is on, warns the user, and serves recordings from any member", async () => {
+    await cluster.host(1).exec('shoal', 'audit', 'recording', 'policy', 'on', '--stack', 'team');
     const container = await on('h2');
     const shell = await waitFor('a recorded shell', async () => {
       const ticket = await openShell(container, ['sh', '-c', 'echo "caf\u00e9 \u2713"; exit 7']);
@@ -92,7 +92,7 @@ describe('shell sessions, recordings and log retention', () => {
     expect(kinds).toContain('shell.opened');
     const missing = await cluster.host(1).api('GET', `/v1/recordings/${shell.sessionId}`);
     expect(missing).toMatchObject({ status: 404, body: { code: 'not-found' } });
-    await cluster.host(1).exec('shoal', 'audit', 'recording', 'policy', 'off', '--group', 'team');
+    await cluster.host(1).exec('shoal', 'audit', 'recording', 'policy', 'off', '--stack', 'team');
   });
 
   it('runs 100 concurrent shells in one container through another member, and rejects the 129th on a host', async () => {
@@ -184,17 +184,17 @@ describe('shell sessions, recordings and log retention', () => {
     const { out, exitCode } = await runInCluster(cluster, 'h3', ['shoal', 'logs', '--previous', 'team/past']);
     expect(exitCode).toBe(0);
     expect(out.match(/last words/g)).toHaveLength(2);
-    const entries = String((await cluster.host(2).api('GET', '/v1/groups/team/apps/past/logs?previous=true')).body);
+    const entries = String((await cluster.host(2).api('GET', '/v1/stacks/team/apps/past/logs?previous=true')).body);
     const [entry] = entries.split('\n').map((line): LogEntry => JSON.parse(line || '{}'));
     expect(entry).toMatchObject({ type: 'line', text: expect.stringContaining('last words') });
-    const none = await cluster.host(2).api('GET', '/v1/groups/team/apps/never/logs?previous=true');
+    const none = await cluster.host(2).api('GET', '/v1/stacks/team/apps/never/logs?previous=true');
     expect(none).toMatchObject({ status: 404, body: { code: 'not-found' } });
   });
 
   it('forwards logs without loss while the collector is down and the agent restarts', async () => {
     const target = cluster.host(1).ip;
     const put = (name: string, body: object) => cluster.host(2).api('PUT', `/v1/log-forwards/${name}`, { body });
-    const scope = { group: 'team', app: 'count' };
+    const scope = { stack: 'team', app: 'count' };
     expect(await put('wrong', { url: 'ftp://x' })).toMatchObject({ status: 400 });
     const secret = { headerName: 'Authorization', headerValue: 'Bearer abc' };
     const made = await put('http', { url: `http://${target}:5580/in`, scope, ...secret });

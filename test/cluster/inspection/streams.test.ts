@@ -19,7 +19,7 @@ describe('logs, shells and usage', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 's', hosts: 3 });
-    await cluster.host(1).api('PUT', '/v1/groups/team', { body: {} });
+    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
   });
   afterAll(() => cluster?.down());
 
@@ -71,7 +71,7 @@ describe('logs, shells and usage', () => {
       replicas: 2,
       spec: { ...sh('i=0; while true; do echo "line $i"; echo "error $i" >&2; i=$((i+1)); sleep 0.2; done') },
     });
-    const path = '/v1/groups/team/apps/talk/logs';
+    const path = '/v1/stacks/team/apps/talk/logs';
     const both = await waitFor('lines of both', async () => {
       const found = await logs(3, `${path}?tail=20&stream=stdout`);
       return new Set(found.map((entry) => entry.hostName)).size === 2 && found.length > 8 && found;
@@ -93,7 +93,7 @@ describe('logs, shells and usage', () => {
     const script = 'head -c 1000000 /dev/zero | tr "\\0" x; echo; printf "\\377<b>\\033[31m\\n"; exec sleep 1000';
     await deployed(cluster.host(1), 'team/odd', { spec: sh(script) });
     const found = await waitFor('its lines', async () => {
-      const lines = await logs(2, '/v1/groups/team/apps/odd/logs');
+      const lines = await logs(2, '/v1/stacks/team/apps/odd/logs');
       return lines.length === 2 && lines;
     });
     expect(found[0]).toMatchObject({ isCut: true });
@@ -116,7 +116,7 @@ describe('logs, shells and usage', () => {
     expect(ended).toMatchObject({ exitCode: 42, out: 'typed\n' });
     expect(ended.err).toContain('oops');
     const kinds = await waitFor('its events', async () => {
-      const events = await itemsOf<Event>(cluster.host(2), '/v1/events?group=team&app=shell');
+      const events = await itemsOf<Event>(cluster.host(2), '/v1/events?stack=team&app=shell');
       const shells = events.filter(({ kind }) => kind.startsWith('shell.'));
       return shells.length === 2 && shells;
     });
@@ -267,7 +267,7 @@ describe('logs, shells and usage', () => {
     expect(existsSync(`${LogPath}.2`)).toBe(false);
     expect(kept).toBeGreaterThan(MiB);
     expect(kept).toBeLessThan(11 * MiB);
-    await cluster.host(1).api('DELETE', '/v1/groups/team/apps/flood');
+    await cluster.host(1).api('DELETE', '/v1/stacks/team/apps/flood');
   });
 
   it('reports current and past usage of hosts and containers from any member', async () => {

@@ -43,8 +43,8 @@ describe('a push to a private repository', () => {
     await deployed(host, 'team/web', {
       spec: { health: { http: { port: 80, path: '/cgi-bin/version' }, intervalMs: 200 } },
     });
-    await host.api('POST', '/v1/groups/team/apps/web/routes', { body: { host: 'web.test', targetPort: 80 } });
-    await host.api('PUT', '/v1/groups/team/secrets/git', { body: { value: 'forge-token' } });
+    await host.api('POST', '/v1/stacks/team/apps/web/routes', { body: { host: 'web.test', targetPort: 80 } });
+    await host.api('PUT', '/v1/stacks/team/secrets/git', { body: { value: 'forge-token' } });
     webhook = await defineBuild(cluster, 'team/web', {
       git: { url: `${forward.baseUrl}/web.git`, auth: { type: 'token', secret: 'git' } },
       recipe: { type: 'dockerfile' },
@@ -140,7 +140,7 @@ services:
 
     repository.token = 'shop-token';
     await pushBaseImage(host, 'shop/base');
-    await host.api('PUT', '/v1/groups/shop/secrets/git', { body: { value: repository.token } });
+    await host.api('PUT', '/v1/stacks/shop/secrets/git', { body: { value: repository.token } });
     const body = {
       url: `${forward.baseUrl}/shop.git`,
       auth: { type: 'token', secret: 'git' },
@@ -193,7 +193,7 @@ describe('a build step', () => {
 
   it('gets its secret and its memory limit', async () => {
     const host = cluster.host(1);
-    await host.api('PUT', '/v1/groups/team/secrets/npm', { body: { value: 'npm-token' } });
+    await host.api('PUT', '/v1/stacks/team/secrets/npm', { body: { value: 'npm-token' } });
     const buildScript = `echo "token: $(cat /run/secrets/npm)"
       cd /sys/fs/cgroup
       until grep -qsx ${limits.memoryBytes} memory.max memory/memory.limit_in_bytes; do sleep 0.1; done

@@ -50,43 +50,43 @@ async function call<T>(host: RealHost, method: string, path: string, body?: unkn
   return response.body;
 }
 
-async function build(host: RealHost, group: string): Promise<void> {
+async function build(host: RealHost, stack: string): Promise<void> {
   const files = {
-    Dockerfile: `FROM cycles/base:1\nCOPY payload /\nRUN echo ${group} >/www/name\n`,
+    Dockerfile: `FROM cycles/base:1\nCOPY payload /\nRUN echo ${stack} >/www/name\n`,
     payload: randomBytes(PAYLOAD_BYTES / 2).toString('hex'),
   };
   const tar = await buffer(packContext(new Map(Object.entries(files).map(([path, text]) => [path, memoryFile(text)]))));
-  const path = `/v1/groups/${group}`;
+  const path = `/v1/stack-records/${stack}`;
   const { ticket } = await call<{ ticket: string }>(host, 'POST', `${path}/build-contexts`, gzipSync(tar));
   const contextHash = createHash('sha256').update(tar).digest('hex');
-  const settings = { recipe: { type: 'dockerfile' }, repository: `cycles/${group}`, tag: '1', limits };
+  const settings = { recipe: { type: 'dockerfile' }, repository: `cycles/${stack}`, tag: '1', limits };
   const { id } = await call<Build>(host, 'POST', `${path}/builds`, { ticket, contextHash, ...settings });
   const poll = async () => {
     const found = await call<Build>(host, 'GET', `${path}/builds/${id}`);
     return found.finishedAt !== undefined && found;
   };
-  const { state, detail } = await waitFor(`the build of ${group}`, poll, 180_000);
+  const { state, detail } = await waitFor(`the build of ${stack}`, poll, 180_000);
   expect(state, detail).toBe('succeeded');
 }
 
 /** Every cycle has its own names, so that state that is kept by name adds up. */
 async function cycle(number: number): Promise<void> {
-  const [host, group] = [cluster.host(1 + (number % 2)), `c${number}`];
-  const app = `${group}/web`;
-  await build(host, group);
+  const [host, stack] = [cluster.host(1 + (number % 2)), `c${number}`];
+  const app = `${stack}/web`;
+  await build(host, stack);
   const command = ['cp /payload /data/ && exec httpd -f -h /www'];
   const volumes = [{ name: 'data', target: '/data' }];
   await deployed(host, app, {
-    spec: { image: `cycles/${group}:1`, entrypoint: ['sh', '-c'], command, volumes, stopGraceMs: 0 },
+    spec: { image: `cycles/${stack}:1`, entrypoint: ['sh', '-c'], command, volumes, stopGraceMs: 0 },
   });
-  await call(host, 'POST', `${pathOf(app)}/routes`, { host: `${group}.test`, targetPort: 80 });
-  const request = ['curl', '-sm3', `-HHost: ${group}.test`, `http://${host.ip}/name`];
+  await call(host, 'POST', `${pathOf(app)}/routes`, { host: `${stack}.test`, targetPort: 80 });
+  const request = ['curl', '-sm3', `-HHost: ${stack}.test`, `http://${host.ip}/name`];
   const get = async () => String(await buffer((await host.spawnInNetwork(...request)).stdout));
-  await waitFor(`the route of ${group}`, async () => (await get()) === `${group}\n`);
+  await waitFor(`the route of ${stack}`, async () => (await get()) === `${stack}\n`);
   await deleteApp(host, app);
-  await call(host, 'DELETE', `/v1/groups/${group}/volumes/data`);
-  await call(host, 'DELETE', `/v1/repositories/cycles%2F${group}`);
-  await waitFor(`${group} to be empty`, () => call(host, 'DELETE', `/v1/groups/${group}`).then(() => true));
+  await call(host, 'DELETE', `/v1/stacks/${stack}/volumes/data`);
+  await call(host, 'DELETE', `/v1/repositories/cycles%2F${stack}`);
+  await waitFor(`${stack} to be empty`, () => call(host, 'DELETE', `/v1/stack-records/${stack}`).then(() => true));
 }
 
 async function runCycles(first: number, count: number): Promise<void> {

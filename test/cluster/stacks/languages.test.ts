@@ -50,7 +50,7 @@ for (const [name, { images, files, responses }] of Object.entries(languageProjec
         .poll(() => host.exec('curl', '-s', '-w', ' status %{http_code}', `${url}${path}`), { message: path })
         .toContain(typeof expected === 'number' ? ` status ${expected}` : expected);
 
-    const containers = await host.docker.listContainers({ filters: { label: [`${labelKeys.group}=${name}`] } });
+    const containers = await host.docker.listContainers({ filters: { label: [`${labelKeys.stack}=${name}`] } });
     expect(containers).toHaveLength(name === 'node' ? 2 : 1);
     for (const { Id } of containers) {
       expect((await host.exec('docker', 'exec', Id, 'id', '-u')).trim()).toBe('1000');
@@ -84,7 +84,7 @@ it('the git project follows its pushes, its variables and an edited Dockerfile',
   const serves = (page: string) =>
     expect.poll(() => host.exec('curl', '-s', `${url}`), { timeout: 240_000, interval: 1_000 }).toBe(page);
   const running = async () =>
-    (await host.docker.listContainers({ filters: { label: [`${labelKeys.group}=app`] } })).map(({ Id }) => Id).sort();
+    (await host.docker.listContainers({ filters: { label: [`${labelKeys.stack}=app`] } })).map(({ Id }) => Id).sort();
   await serves('one,,,');
 
   const before = await running();

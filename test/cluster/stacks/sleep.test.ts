@@ -55,7 +55,7 @@ describe('apps that sleep', { tags: 'long', timeout: 180_000 }, () => {
     expect(await h2.exec('shoal', 'status')).toMatch(/\d sleeping/);
     const statuses = await Promise.all([h1, h2].map((host) => host.exec(process.execPath, '-e', CROWD)));
     expect(statuses.map((text) => text.trim())).toEqual(['200', '200']);
-    expect(await itemsOf<Event>(h1, '/v1/events?group=shop&app=web&kind=app.waking')).toHaveLength(1);
+    expect(await itemsOf<Event>(h1, '/v1/events?stack=shop&app=web&kind=app.waking')).toHaveLength(1);
     expect(await containersOf(h1, 'shop/web')).toHaveLength(1);
   });
 

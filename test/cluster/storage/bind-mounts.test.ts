@@ -45,7 +45,7 @@ async function shoal(line: string, expected = 0): Promise<string> {
 const deploy = (flags = '', expected = 0) => shoal(`stack deploy shop -f ${local('compose.yaml')}${flags}`, expected);
 const containerOf = (app: string) =>
   waitFor(`a container of ${app}`, async () => {
-    const { body } = await cluster.host(1).api<{ items: Container[] }>('GET', `/v1/containers?group=shop&app=${app}`);
+    const { body } = await cluster.host(1).api<{ items: Container[] }>('GET', `/v1/containers?stack=shop&app=${app}`);
     return body.items.find(({ ready }) => ready);
   });
 async function inside(app: string, script: string): Promise<string> {

@@ -45,7 +45,7 @@ const replicas = () =>
   waitFor(
     'a ready replica on each host',
     async () => {
-      const { body } = await cluster.host(1).api<{ items: Container[] }>('GET', '/v1/containers?group=shop&app=web');
+      const { body } = await cluster.host(1).api<{ items: Container[] }>('GET', '/v1/containers?stack=shop&app=web');
       const ready = body.items.filter(({ ready, hostStatus }) => ready && hostStatus === 'alive');
       return ready.length === 3 ? ready : undefined;
     },

@@ -37,32 +37,32 @@ const expectNoLeftovers = (host: RealHost) => expect.poll(() => leftovers(host),
 it.each([
   ['ext4', 'h1', '--health-interval 1s --health-retries 2 --health-cmd pg_isready'],
   ['xfs', 'h2', '--health-tcp 5432'],
-])('restores PostgreSQL from a snapshot that was taken under inserts on %s', async (group, host, health) => {
+])('restores PostgreSQL from a snapshot that was taken under inserts on %s', async (stack, host, health) => {
   const deploy = (app: string) =>
     shoal(
-      `deploy ${group}/${app} --image test/postgres:1 -v ${app}:/var/lib/postgresql/data --constraint host==${host} ${health} --health-start-period 2m`,
+      `deploy ${stack}/${app} --image test/postgres:1 -v ${app}:/var/lib/postgresql/data --constraint host==${host} ${health} --health-start-period 2m`,
     );
   await deploy('db');
-  await using writer = await PostgresWriter.start({ hosts: cluster.hosts, app: `${group}/db` });
+  await using writer = await PostgresWriter.start({ hosts: cluster.hosts, app: `${stack}/db` });
   const events = async () => {
-    const { body } = await cluster.host(1).api<{ items: Event[] }>('GET', `/v1/events?group=${group}&app=db`);
+    const { body } = await cluster.host(1).api<{ items: Event[] }>('GET', `/v1/events?stack=${stack}&app=db`);
     return body.items.map(({ kind }) => kind).filter((kind) => kind.startsWith('container.'));
   };
   const before = await events();
   expect(before).toContain('container.healthy');
   const beganMs = Date.now();
-  expect(await shoal(`volume snapshot ${group}/db`)).toMatch(/paused for [\d.]+ s/);
+  expect(await shoal(`volume snapshot ${stack}/db`)).toMatch(/paused for [\d.]+ s/);
   await writer.waitForRows(200);
   await writer.stop();
   expect(await events()).toEqual(before);
 
-  const [snapshot] = (await cluster.host(1).api<{ items: Snapshot[] }>('GET', `/v1/snapshots?group=${group}`)).body
+  const [snapshot] = (await cluster.host(1).api<{ items: Snapshot[] }>('GET', `/v1/snapshots?stack=${stack}`)).body
     .items;
-  await shoal(`volume restore ${group}/copy ${snapshot?.id} --to ${host}`);
+  await shoal(`volume restore ${stack}/copy ${snapshot?.id} --to ${host}`);
   await deploy('copy');
-  await writer.verify({ hosts: cluster.hosts, app: `${group}/copy` }, beganMs);
+  await writer.verify({ hosts: cluster.hosts, app: `${stack}/copy` }, beganMs);
   for (const each of cluster.hosts) await expectNoLeftovers(each);
-  for (const app of ['db', 'copy']) await shoal(`app rm ${group}/${app} --yes`);
+  for (const app of ['db', 'copy']) await shoal(`app rm ${stack}/${app} --yes`);
 });
 
 it('needs no space for a copy with reflinks, and refuses one if the disk is low', async () => {
@@ -86,21 +86,21 @@ it('needs no space for a copy with reflinks, and refuses one if the disk is low'
 
 it.each(['STOP', 'KILL'])('resumes the app if the agent gets SIG%s during the pause', async (signal) => {
   const h1 = cluster.host(1);
-  const group = signal.toLowerCase();
+  const stack = signal.toLowerCase();
   // The last pass must copy all of these files again, which leaves time to hit the pause.
   const script = 'cd /data; seq 8000 | xargs touch; touch /tmp/ready; while :; do touch *; sleep 0.2; done';
   const health = '--health-interval 10s --health-cmd';
   await shoal(
-    `deploy ${group}/app --image shoal-test:1 -v data:/data --constraint host==h1 ${health}`,
+    `deploy ${stack}/app --image shoal-test:1 -v data:/data --constraint host==h1 ${health}`,
     'test -e /tmp/ready',
     '--',
     'sh',
     '-c',
     script,
   );
-  const stateOf = async () => (await h1.containers()).find(({ labels }) => labels['shoal.group'] === group)?.state;
+  const stateOf = async () => (await h1.containers()).find(({ labels }) => labels['shoal.stack'] === stack)?.state;
   const pid = agentPid(h1);
-  const id = (await shoal(`volume snapshot ${group}/data --detach`)).trim();
+  const id = (await shoal(`volume snapshot ${stack}/data --detach`)).trim();
   await waitFor('the pause', async () => (await stateOf()) === 'paused', 120_000);
   process.kill(pid, 'SIGSTOP');
   if (signal === 'KILL') await h1.stop('agent', 'KILL');
@@ -108,9 +108,9 @@ it.each(['STOP', 'KILL'])('resumes the app if the agent gets SIG%s during the pa
   await waitFor('the end of the pause', async () => (await stateOf()) === 'running');
   if (signal === 'KILL') await h1.start('agent');
   else process.kill(pid, 'SIGCONT');
-  expect(await shoal(`ps ${group} --json`)).toContain('"ready": true');
+  expect(await shoal(`ps ${stack} --json`)).toContain('"ready": true');
   expect((await attempt(`op watch ${id}`)).exitCode).not.toBe(0);
-  expect(await shoal(`volume snapshots ${group}/data`)).not.toContain('sn_');
+  expect(await shoal(`volume snapshots ${stack}/data`)).not.toContain('sn_');
   await expectNoLeftovers(h1);
-  await shoal(`app rm ${group}/app --yes`);
+  await shoal(`app rm ${stack}/app --yes`);
 });

@@ -20,7 +20,7 @@ describe('a standby of PostgreSQL under inserts', { tags: 'long', timeout: 480_0
     expect(exitCode, `${command}\n${out}${err}`).toBe(0);
     return out + err;
   }
-  const volumeOn = async (host: RealHost) => (await host.api<Volume>('GET', '/v1/groups/shop/volumes/db-data-1')).body;
+  const volumeOn = async (host: RealHost) => (await host.api<Volume>('GET', '/v1/stacks/shop/volumes/db-data-1')).body;
   const containersOn = (host: RealHost, all = false) =>
     host.docker.listContainers({ all, filters: { label: ['shoal.app=db'] } });
 

@@ -29,7 +29,7 @@ const volumeOf = async (name: string): Promise<Volume> =>
 /** Returns an app's container. A dead host's last report still lists the one that it ran. */
 const containerOf = (app: string) =>
   waitFor(`a container of ${app}`, async () => {
-    const { body } = await cluster.host(1).api<{ items: Container[] }>('GET', `/v1/containers?group=shop&app=${app}`);
+    const { body } = await cluster.host(1).api<{ items: Container[] }>('GET', `/v1/containers?stack=shop&app=${app}`);
     return body.items.find(({ ready, hostStatus }) => ready && hostStatus !== 'dead');
   });
 

@@ -18,7 +18,7 @@ beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'n', hosts: 3 });
   [h1, h2, h3] = [cluster.host(1), cluster.host(2), cluster.host(3)];
   await cluster.pushImages('python', 'redis', 'postgres', 'nginx', 'musl');
-  for (const group of ['shop', 'other']) await h1.api('PUT', `/v1/groups/${group}`, { body: {} });
+  for (const stack of ['shop', 'other']) await h1.api('PUT', `/v1/stack-records/${stack}`, { body: {} });
 }, 600_000);
 afterAll(() => cluster?.down());
 
@@ -131,7 +131,7 @@ describe('the services of examples/voting', () => {
 });
 
 describe('isolation', () => {
-  it('keeps other groups out, by name, by address and by spoofing, until they share a network', async () => {
+  it('keeps other stacks out, by name, by address and by spoofing, until they share a network', async () => {
     await h1.api('POST', '/v1/networks', { body: { name: 'shared' } });
     const both = [{ name: 'default' }, { name: 'shared', aliases: ['partner'] }];
     await Promise.all([

@@ -14,9 +14,9 @@ describe('HTTPS on real hosts', () => {
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'h', hosts: 2 });
     const h1 = cluster.host(1);
-    await h1.api('PUT', '/v1/groups/team', { body: {} });
+    await h1.api('PUT', '/v1/stack-records/team', { body: {} });
     await deployed(h1, 'team/web');
-    const route = await h1.api('POST', '/v1/groups/team/apps/web/routes', { body: { host: NAME, targetPort: 80 } });
+    const route = await h1.api('POST', '/v1/stacks/team/apps/web/routes', { body: { host: NAME, targetPort: 80 } });
     expect(route.status).toBe(201);
   });
   afterAll(() => cluster?.down());

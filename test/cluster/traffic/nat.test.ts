@@ -35,7 +35,7 @@ const reachesWeb = (host: string) =>
 beforeAll(async () => {
   const nat = { h2: 'one-to-one', h3: 'preserve', h4: 'random' };
   cluster = await RealCluster.up({ purpose: 'n', hosts: 4, nat });
-  await cluster.host(1).api('PUT', '/v1/groups/team', { body: {} });
+  await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
 }, 600_000);
 
 afterAll(() => cluster?.down());
@@ -93,7 +93,7 @@ describe('hosts behind NAT', { timeout: 300_000 }, () => {
   it('move a volume in, between them and out, and keep its standby', async () => {
     await deployed(cluster.host(1), 'team/db', { spec: { volumes: [{ name: 'data', target: '/data' }] } });
     await shoal('h1', 'exec team/db/0 -- sh -c', 'echo rows >/data/file');
-    const volume = async () => (await cluster.host(1).api<Volume>('GET', '/v1/groups/team/volumes/data')).body;
+    const volume = async () => (await cluster.host(1).api<Volume>('GET', '/v1/stacks/team/volumes/data')).body;
     for (const host of ['h2', 'h3', 'h4'])
       if ((await volume()).hostName !== host) await shoal('h1', `volume move team/data --to ${host}`);
     expect(await containersOf(cluster.host(1), 'team/db')).toMatchObject([{ hostName: 'h4' }]);

@@ -8,7 +8,7 @@ import type { ApiOptions } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 const MiB = 1024 ** 2;
-const deployments = '/v1/groups/team/apps/web/deployments';
+const deployments = '/v1/stacks/team/apps/web/deployments';
 const spec = { image: 'shoal-test:1', memoryBytes: 32 * MiB };
 
 interface BadRequest extends ApiOptions {
@@ -108,35 +108,35 @@ const others: readonly BadRequest[] = [
   { name: 'no token', token: '', body: { replicas: 1, spec }, code: 'unauthenticated' },
   { name: 'a wrong token', token: 'wrong', body: { replicas: 1, spec }, code: 'unauthenticated' },
   {
-    name: 'a group with path traversal',
-    path: `/v1/groups/${encodeURIComponent('../../etc')}/apps/web/deployments`,
+    name: 'a stack with path traversal',
+    path: `/v1/stack-records/${encodeURIComponent('../../etc')}/apps/web/deployments`,
     body: { replicas: 1, spec },
     code: 'invalid-request',
-    pointer: '/group',
+    pointer: '/stack',
   },
   {
     name: 'an app with path traversal',
-    path: `/v1/groups/team/apps/${encodeURIComponent('../web')}/deployments`,
+    path: `/v1/stacks/team/apps/${encodeURIComponent('../web')}/deployments`,
     body: { replicas: 1, spec },
     code: 'invalid-request',
     pointer: '/app',
   },
   {
     name: 'an app with capitals',
-    path: '/v1/groups/team/apps/-web/deployments',
+    path: '/v1/stacks/team/apps/-web/deployments',
     body: { replicas: 1, spec },
     code: 'invalid-request',
     pointer: '/app',
   },
   {
     name: 'a path with path traversal',
-    path: '/v1/groups/team/apps/../../../../etc/passwd',
+    path: '/v1/stacks/team/apps/../../../../etc/passwd',
     body: { replicas: 1, spec },
     code: 'not-found',
   },
   {
-    name: 'an invalid first deploy to a new group',
-    path: '/v1/groups/missing/apps/web/deployments',
+    name: 'an invalid first deploy to a new stack',
+    path: '/v1/stacks/missing/apps/web/deployments',
     body: { replicas: 1, spec: { ...spec, memoryReservationBytes: 64 * MiB } },
     code: 'invalid-request',
     pointer: '/spec/memoryReservationBytes',
@@ -153,16 +153,16 @@ const others: readonly BadRequest[] = [
   {
     name: 'an If-Match without quotes',
     method: 'PUT',
-    path: '/v1/groups/team',
+    path: '/v1/stack-records/team',
     body: {},
     headers: { 'if-match': 'abc' },
     code: 'invalid-request',
     pointer: '/if-match',
   },
   {
-    name: 'a group with an unknown field',
+    name: 'a stack with an unknown field',
     method: 'PUT',
-    path: '/v1/groups/team2',
+    path: '/v1/stack-records/team2',
     body: { memory: 1 },
     code: 'invalid-request',
     pointer: '/memory',
@@ -194,7 +194,7 @@ describe('bad input', () => {
   let turn = 0;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'i', hosts: 3 });
-    await cluster.host(1).api('PUT', '/v1/groups/team', { body: {} });
+    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
   });
   afterAll(() => cluster?.down());
 
@@ -208,12 +208,12 @@ describe('bad input', () => {
     if (pointer !== undefined) expect(body.errors?.map((error) => error.pointer)).toContain(pointer);
   });
 
-  it('leaves nothing behind: no container, reservation, app, version, operation or group', async () => {
+  it('leaves nothing behind: no container, reservation, app, version, operation or stack', async () => {
     const nothing = { engines: [], containers: [], apps: [], operations: 0, promisedBytes: 0, heldBytes: 0 };
     for (const traces of await tracesOf(cluster)) expect(traces).toEqual({ ...nothing, promisedCpuMilli: 0 });
     for (const host of cluster.hosts) {
-      expect(await itemsOf<{ name: string }>(host, '/v1/groups')).toMatchObject([{ name: 'team' }]);
-      expect((await host.api('GET', '/v1/groups/team/apps/web/versions')).status).toBe(404);
+      expect(await itemsOf<{ name: string }>(host, '/v1/stack-records')).toMatchObject([{ name: 'team' }]);
+      expect((await host.api('GET', '/v1/stacks/team/apps/web/versions')).status).toBe(404);
     }
   });
 

@@ -12,7 +12,7 @@ describe('the command line client on a host', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'k', hosts: 3, memory: '512m' });
-    expect(await shoal('app', 'group', 'create', 'team')).toMatchObject({ exitCode: 0 });
+    expect(await shoal('app', 'stack', 'create', 'team')).toMatchObject({ exitCode: 0 });
   });
   afterAll(async () => {
     rmSync(home, { recursive: true, force: true });
@@ -143,8 +143,8 @@ describe('the command line client on a host', () => {
     { name: 'a flag that does not exist', args: ['ps', '--hots', 'h1'], exitCode: 2, err: /--hots/ },
     { name: 'an invalid replica count', args: ['app', 'scale', 'team/web', 'many'], exitCode: 2, err: /many/ },
     { name: 'an app that does not exist', args: ['app', 'show', 'team/none'], exitCode: 3, err: /team\/none/ },
-    { name: 'a group that does not exist', args: ['app', 'group', 'show', 'none'], exitCode: 3, err: /none/ },
-    { name: 'a group in use', args: ['app', 'group', 'rm', 'team', '--yes'], exitCode: 4, err: /Conflict/ },
+    { name: 'a stack that does not exist', args: ['app', 'stack', 'show', 'none'], exitCode: 3, err: /none/ },
+    { name: 'a stack in use', args: ['app', 'stack', 'rm', 'team', '--yes'], exitCode: 4, err: /Conflict/ },
     { name: 'an unreachable agent', args: ['--api', 'http://127.0.0.1:1', 'ps'], exitCode: 5, err: /127\.0\.0\.1:1/ },
     {
       name: 'a token that is wrong',

@@ -58,8 +58,8 @@ describe('deploys through several hosts at once', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'm', hosts: HOSTS, memory: '256m', cpu: '64' });
-    await cluster.host(1).api('PUT', '/v1/groups/team', { body: {} });
-    await shownByAll(cluster.hosts, '/v1/groups/team', ({ status }) => status === 200);
+    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
+    await shownByAll(cluster.hosts, '/v1/stack-records/team', ({ status }) => status === 200);
   });
   afterAll(() => cluster?.down());
   afterEach(clear);
@@ -102,11 +102,11 @@ describe('deploys through several hosts at once', () => {
 
   /** Deletes all apps and waits for empty engines and ledgers. */
   async function clear(): Promise<void> {
-    const apps = await itemsOf<{ group: string; name: string }>(cluster.host(1), '/v1/apps');
+    const apps = await itemsOf<{ stack: string; name: string }>(cluster.host(1), '/v1/apps');
     await Promise.all(
-      apps.map(async ({ group, name }) => {
+      apps.map(async ({ stack, name }) => {
         // A failed first deploy deletes its app, and h1 may still list it.
-        const response = await cluster.host(2).api<AppOperation>('DELETE', pathOf(`${group}/${name}`));
+        const response = await cluster.host(2).api<AppOperation>('DELETE', pathOf(`${stack}/${name}`));
         if (response.status !== 404) succeeded(await ended(cluster.host(2), accepted(response)));
       }),
     );

@@ -26,7 +26,7 @@ describe('a container', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'c', hosts: 3 });
-    await cluster.host(1).api('PUT', '/v1/groups/team', { body: {} });
+    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
   });
   afterAll(() => cluster?.down());
 
@@ -72,7 +72,7 @@ describe('a container', () => {
       Entrypoint: ['sh', '-c'],
       Cmd: ['echo "$GREETING" >/tmp/greeting; exec serve'],
       Env: expect.arrayContaining(['GREETING=good day = "1"', 'EMPTY=']),
-      Labels: { 'org.example/team': 'red', 'shoal.group': 'team', 'shoal.app': 'whole', 'shoal.version': '1' },
+      Labels: { 'org.example/team': 'red', 'shoal.stack': 'team', 'shoal.app': 'whole', 'shoal.version': '1' },
       StopSignal: 'SIGINT',
       StopTimeout: 3,
       Healthcheck: { Test: ['CMD', 'grep', '-q', 'good day = "1"', '/tmp/greeting'], Interval: 300 * 1e6 },
@@ -202,7 +202,7 @@ describe('a container', () => {
     expect(run.exitCode).not.toBe(0);
     expect(run.err).toContain('--ulimit: "files=9" is invalid; expected NAME=SOFT[:HARD]');
     expect(run.err).toContain('--add-host: "legacy" is invalid; expected NAME:IP');
-    expect((await cluster.host(1).api('GET', '/v1/groups/team/apps/typo')).status).toBe(404);
+    expect((await cluster.host(1).api('GET', '/v1/stacks/team/apps/typo')).status).toBe(404);
   });
 
   it('is reachable from other hosts through an automatically assigned port per replica', async () => {
@@ -241,8 +241,8 @@ describe('a container', () => {
     await deleteApp(cluster.host(1), 'team/fixed');
   });
 
-  it('shares its volume with later containers on the host, but not with other groups', async () => {
-    await cluster.host(1).api('PUT', '/v1/groups/others', { body: {} });
+  it('shares its volume with later containers on the host, but not with other stacks', async () => {
+    await cluster.host(1).api('PUT', '/v1/stack-records/others', { body: {} });
     const spec = {
       command: ['sh', '-c', 'echo started >>/www/data/log; exec serve'],
       volumes: [{ name: 'data', target: '/www/data' }],
@@ -272,7 +272,7 @@ describe('a container', () => {
     const same = await until(name, 'ready', ({ ready }) => ready);
     expect(same).toMatchObject({ id: first.id, engineId: first.engineId });
     const pauses = await waitFor('the events', async () => {
-      const events = await itemsOf<Event>(cluster.host(3), '/v1/events?group=team&app=phoenix');
+      const events = await itemsOf<Event>(cluster.host(3), '/v1/events?stack=team&app=phoenix');
       const words = events.filter(({ kind }) => kind === 'container.restarting').map(({ message }) => message);
       return words.length === 3 && words.map((message) => Number(/in ([\d.]+) s/.exec(message)?.[1]));
     });
@@ -347,7 +347,7 @@ describe('a container', () => {
     expect(await now('team/neighbor')).toMatchObject({ ready: true, restarts: 0 });
     // Nothing restarts a killed agent on a test host, so a response proves that it survived.
     await waitFor('the event of the kill', async () => {
-      const events = await itemsOf<Event>(host, '/v1/events?group=team&app=greedy');
+      const events = await itemsOf<Event>(host, '/v1/events?stack=team&app=greedy');
       return events.some(({ kind, message }) => kind === 'container.oom' || message.includes('code 137'));
     });
     await deleteApp(host, 'team/neighbor');
@@ -363,7 +363,7 @@ describe('a container', () => {
     );
     await shoal('team create lab');
     await shoal('team grant lab path:/media/models path:/media/alias device:/dev/zero');
-    await host.api('PUT', '/v1/groups/lab', { body: {} });
+    await host.api('PUT', '/v1/stack-records/lab', { body: {} });
     const spec = { constraints: [onHost('h1')], binds: ['/media/models:/models:ro'], devices: ['/dev/zero:/dev/mine'] };
     const container = await one('lab/web', spec);
     const script = 'cat /models/file /models/link; touch /models/new; ls /dev/mine; echo $NVIDIA_VISIBLE_DEVICES';

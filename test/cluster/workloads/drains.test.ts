@@ -15,7 +15,7 @@ let two: RealHost;
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'd', hosts: 4 });
   [one, two] = [cluster.host(1), cluster.host(2)];
-  await one.api('PUT', '/v1/groups/team', { body: {} });
+  await one.api('PUT', '/v1/stack-records/team', { body: {} });
 });
 afterAll(() => cluster?.down());
 
@@ -71,7 +71,7 @@ describe('a drain', () => {
     await waitFor('it to be back at its volume', async () =>
       (await containersOf(one, 'team/db')).some(({ ready, hostName }) => ready && hostName === home),
     );
-    await one.api('DELETE', '/v1/groups/team/apps/db');
+    await one.api('DELETE', '/v1/stacks/team/apps/db');
   });
 
   it('continues when the agent of the drained host is killed', async () => {
@@ -107,7 +107,7 @@ describe('a rebalance', () => {
     expect(await watched()).toBe(4);
     expect((await hostsOf()).size).toBe(4);
     await shownByAll<{ moves: readonly object[] }>([two], '/v1/rebalance', ({ body }) => body.moves.length === 0);
-    await one.api('DELETE', '/v1/groups/team/apps/heap');
+    await one.api('DELETE', '/v1/stacks/team/apps/heap');
   });
 });
 

@@ -19,7 +19,7 @@ describe('configuration files on real hosts', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'g', hosts: 3 });
-    await cluster.host(1).api('PUT', '/v1/groups/team', { body: {} });
+    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
   });
   afterAll(() => cluster?.down());
 
@@ -70,7 +70,7 @@ describe('configuration files on real hosts', () => {
     await deployed(cluster.host(2), 'team/web', { replicas: 2, spec: spec('two\n') });
     const contents = (await running(cluster.host(1))).map((container) => inContainer(container, `cat ${path}`));
     expect(await Promise.all(contents)).toEqual(['two\n', 'two\n']);
-    const { body } = await cluster.host(3).api<Version>('GET', '/v1/groups/team/apps/web/versions/2');
+    const { body } = await cluster.host(3).api<Version>('GET', '/v1/stacks/team/apps/web/versions/2');
     expect(body.spec.files).toEqual([{ path, sha256: sha256('two\n'), sizeBytes: 4, mode: '0440', gid: 7 }]);
     const show = (...args: string[]) => runInCluster(cluster, 'h3', ['shoal', 'app', 'version', ...args]);
     expect(await show('diff', 'team/web', '1', '2')).toMatchObject({
@@ -105,7 +105,7 @@ describe('configuration files on real hosts', () => {
     const mounts = Mounts.filter(({ Destination }) => Destination.startsWith('/etc/app'));
     expect(mounts).toMatchObject([{ Destination: '/etc/app', RW: false }]);
     expect(large.equals(readFileSync(`${mounts[0]?.Source}/large`))).toBe(true);
-    await cluster.host(1).api('DELETE', '/v1/groups/team/apps/tree');
+    await cluster.host(1).api('DELETE', '/v1/stacks/team/apps/tree');
   });
 
   it('can be secrets, which are mounted from memory and roll their app when they change', async () => {
@@ -160,7 +160,7 @@ describe('configuration files on real hosts', () => {
 
   it('are shared through scratch volumes with sidecars and init containers, which also share the network', async () => {
     const { image } = await onHost(2);
-    await cluster.host(1).api('PUT', '/v1/groups/team/secrets/key', { body: { value: 'hunter2' } });
+    await cluster.host(1).api('PUT', '/v1/stacks/team/secrets/key', { body: { value: 'hunter2' } });
     const result = await shoal(
       'deploy',
       'team/side',
@@ -198,8 +198,8 @@ describe('configuration files on real hosts', () => {
     const sources = [await sourceOf(second), await sourceOf(third)];
     // Disable replacement, so that the containers stay on their hosts even if those boot slowly.
     const waits = { onHostLoss: { replace: 'never', afterMs: 0 } };
-    expect((await cluster.host(1).api('PUT', '/v1/groups/team/apps/web', { body: waits })).status).toBe(200);
-    expect((await cluster.host(1).api('PUT', '/v1/groups/team/apps/side', { body: waits })).status).toBe(200);
+    expect((await cluster.host(1).api('PUT', '/v1/stacks/team/apps/web', { body: waits })).status).toBe(200);
+    expect((await cluster.host(1).api('PUT', '/v1/stacks/team/apps/side', { body: waits })).status).toBe(200);
     await cluster.script('off', 'h2');
     await cluster.script('off', 'h3');
     rmSync(sources[1] ?? '');
@@ -218,7 +218,7 @@ describe('configuration files on real hosts', () => {
   it('stay in scratch volumes after the power cut, which reruns init containers, and go with the replica', async () => {
     const isBack = async () => /^(run\n){2,}hunter2$/.test((await inSidecar(fromSidecar)).out);
     await waitFor('the replica to start again', isBack, DEADLINE_MS);
-    await cluster.host(1).api('DELETE', '/v1/groups/team/apps/side');
+    await cluster.host(1).api('DELETE', '/v1/stacks/team/apps/side');
     const isGone = async () => (await cluster.host(2).docker.listVolumes()).Volumes.length === 0;
     await waitFor('the scratch volumes to be removed', isGone, DEADLINE_MS);
   });
@@ -232,7 +232,7 @@ describe('configuration files on real hosts', () => {
 
   it('are deleted everywhere after a failed first deploy, but kept with the version of a failed upgrade', async () => {
     const bad = (content: string) => ({ ...spec(content), command: ['sh', '-c', 'exit 1'] });
-    const contentOf = (app: string, content: string) => `/v1/groups/team/apps/${app}/files/${sha256(content)}`;
+    const contentOf = (app: string, content: string) => `/v1/stacks/team/apps/${app}/files/${sha256(content)}`;
     expect((await deploy(cluster.host(1), 'team/never', { spec: bad('never\n') })).state).toBe('failed');
     expect((await deploy(cluster.host(1), 'team/web', { replicas: 2, spec: bad('bad\n') })).state).toBe('failed');
     for (const host of cluster.hosts) {
@@ -246,7 +246,7 @@ describe('configuration files on real hosts', () => {
     await running(cluster.host(1));
     const source = await sourceOf(await onHost(2));
     expect(existsSync(source)).toBe(true);
-    expect((await cluster.host(1).api('DELETE', '/v1/groups/team/apps/web')).status).toBe(202);
+    expect((await cluster.host(1).api('DELETE', '/v1/stacks/team/apps/web')).status).toBe(202);
     await waitFor('the file to be gone', async () => !existsSync(source), DEADLINE_MS);
   });
 });

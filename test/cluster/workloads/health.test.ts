@@ -12,7 +12,7 @@ let two: RealHost;
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'e', hosts: 3 });
   [one, two] = [cluster.host(1), cluster.host(2)];
-  await one.api('PUT', '/v1/groups/team', { body: {} });
+  await one.api('PUT', '/v1/stack-records/team', { body: {} });
 });
 afterAll(() => cluster?.down());
 

@@ -4,7 +4,7 @@ import type { Event } from '../../../protocol/schemas/foundation/event.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import type { AppOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
-import type { Group } from '../../../protocol/schemas/workloads/group.ts';
+import type { StackRecord } from '../../../protocol/schemas/workloads/stack.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import {
   accepted,
@@ -34,7 +34,7 @@ describe('an app', () => {
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'l', hosts: 3, memory: '1g' });
     [h1, h2, h3] = [cluster.host(1), cluster.host(2), cluster.host(3)];
-    await h1.api('PUT', '/v1/groups/team', { body: {} });
+    await h1.api('PUT', '/v1/stack-records/team', { body: {} });
   });
   afterAll(() => cluster?.down());
 
@@ -79,8 +79,8 @@ describe('an app', () => {
   }
 
   const eventsOf = async (host: RealHost, name: string): Promise<readonly Event[]> => {
-    const [group, app] = name.split('/');
-    return itemsOf(host, `/v1/events?group=${group}&app=${app}`);
+    const [stack, app] = name.split('/');
+    return itemsOf(host, `/v1/events?stack=${stack}&app=${app}`);
   };
 
   it('deployed through one host is visible on all, and its replicas are spread evenly', async () => {
@@ -215,7 +215,7 @@ describe('an app', () => {
     expect(responses.filter(({ headers }) => headers['idempotency-replayed'] === 'true')).toHaveLength(2);
     succeeded(await ended(h3, accepted(responses[0] as (typeof responses)[number])));
     await settled(name, 2);
-    expect(await itemsOf(h2, '/v1/operations?group=team&app=once')).toHaveLength(1);
+    expect(await itemsOf(h2, '/v1/operations?stack=team&app=once')).toHaveLength(1);
     const other = await requestDeploy(h3, name, { replicas: 3 }, 'key-1');
     expect(other).toMatchObject({ status: 422, body: { code: 'idempotency-mismatch' } });
     await deleteApp(h1, name);
@@ -237,7 +237,7 @@ describe('an app', () => {
 
   it('streams its operation and its events through any host', async () => {
     const name = 'team/watched';
-    const messages = h3.watch('/v1/events/stream?group=team&app=watched');
+    const messages = h3.watch('/v1/events/stream?stack=team&app=watched');
     const received = (async () => {
       const kinds: string[] = [];
       for await (const { event, data, id } of messages) {
@@ -266,20 +266,22 @@ describe('an app', () => {
     await deleteApp(h1, name);
   });
 
-  it("uses the group's default memory when its version sets none", async () => {
-    const group = await h1.api<Group>('PUT', '/v1/groups/modest', { body: { defaultMemoryBytes: 24 * MiB } });
-    expect(group.status).toBe(201);
-    await shownByAll(cluster.hosts, '/v1/groups/modest', ({ status }) => status === 200);
+  it("uses the stack's default memory when its version sets none", async () => {
+    const stack = await h1.api<StackRecord>('PUT', '/v1/stack-records/modest', {
+      body: { defaultMemoryBytes: 24 * MiB },
+    });
+    expect(stack.status).toBe(201);
+    await shownByAll(cluster.hosts, '/v1/stack-records/modest', ({ status }) => status === 200);
     const name = 'modest/web';
     await deployed(h2, name, { spec: { memoryBytes: undefined } });
     const [container] = await settled(name, 1);
     if (container === undefined) throw new Error('no container');
     expect((await inspect(container)).HostConfig.Memory).toBe(24 * MiB);
-    expect((await h3.api('DELETE', '/v1/groups/modest')).status).toBe(409);
+    expect((await h3.api('DELETE', '/v1/stack-records/modest')).status).toBe(409);
     await deleteApp(h1, name);
     await waitFor(
-      'the group to be empty for its steward',
-      async () => (await h3.api('DELETE', '/v1/groups/modest')).status === 204,
+      'the stack to be empty for its steward',
+      async () => (await h3.api('DELETE', '/v1/stack-records/modest')).status === 204,
     );
   });
 

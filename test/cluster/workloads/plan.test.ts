@@ -13,11 +13,11 @@ describe('a deployment plan', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'q', hosts: 3, memory: '512m' });
-    await cluster.host(1).api('PUT', '/v1/groups/team', { body: {} });
+    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
   });
   afterAll(() => cluster?.down());
 
-  const path = '/v1/groups/team/apps/web/deployments';
+  const path = '/v1/stacks/team/apps/web/deployments';
   const planOf = async (host: number, body: object): Promise<DeploymentPlan> => {
     const response = await cluster.host(host).api<DeploymentPlan>('POST', `${path}/plan`, { body });
     expect(response.status).toBe(200);
@@ -43,7 +43,7 @@ describe('a deployment plan', () => {
       const { capacity } = (await host.api<{ capacity: object }>('GET', `/v1/hosts/${host.name}`)).body;
       expect(capacity).toMatchObject({ heldBytes: 0, promisedBytes: 0 });
     }
-    expect((await cluster.host(1).api('GET', '/v1/groups/team/apps/web')).status).toBe(404);
+    expect((await cluster.host(1).api('GET', '/v1/stacks/team/apps/web')).status).toBe(404);
 
     const operation = accepted(await cluster.host(2).api('POST', path, { body }));
     succeeded(await ended(cluster.host(2), operation));

@@ -68,7 +68,7 @@ beforeAll(async () => {
   await joinMesh(configOf('b', 2), token);
   await cp(join(root, 'b'), join(root, 'clone'), { recursive: true });
   await start('b', 2);
-  await call(1, 'groups/precious', 'PUT');
+  await call(1, 'stacks/precious', 'PUT');
 }, TEST_MS);
 
 afterAll(async () => {
@@ -82,7 +82,7 @@ it('a damaged database is set aside, and restored before the agent starts', { ti
   await writeFile(join(root, 'b/store/CURRENT'), 'garbage');
   await start('b', 2);
   expect(agents.get('b')?.hostId).toBe(hostId);
-  expect(await call(2, 'groups')).toContain('precious');
+  expect(await call(2, 'stacks')).toContain('precious');
   expect(await readFile(join(root, 'b/store.damaged/CURRENT'), 'utf8')).toBe('garbage');
 });
 
@@ -103,7 +103,7 @@ it('a corrupt write-ahead log stops every start until a peer can restore it', { 
       ),
     TEST_MS,
   );
-  expect(await call(2, 'groups')).toContain('precious');
+  expect(await call(2, 'stacks')).toContain('precious');
 });
 
 it('SHOAL_PEERS reunites hosts whose addresses have all changed', { timeout: TEST_MS }, async () => {
@@ -125,7 +125,7 @@ it('a clone is reported and does not start, even after the original stops', { ti
 
 it('a response warns if no second member could store the change', { timeout: TEST_MS }, async () => {
   await waitFor('the other host to be dead', async () => (await call(11, 'hosts')).includes('"dead"'), TEST_MS);
-  expect((await send(11, 'groups/lonely', 'PUT')).headers.get('x-shoal-warning')).toBe('single-copy');
+  expect((await send(11, 'stacks/lonely', 'PUT')).headers.get('x-shoal-warning')).toBe('single-copy');
 });
 
 it('without a reachable peer, a damaged database stops the agent and stays in place', async () => {

@@ -17,11 +17,11 @@ export function seeds(count: number): number[] {
   return Array.from({ length: Number(SIM_SEEDS ?? seedCount(count)) }, (_, index) => index + 1);
 }
 
-/** Runs a scenario on a new mesh that has the group `team`, and always stops the mesh afterwards. */
+/** Runs a scenario on a new mesh that has the stack `team`, and always stops the mesh afterwards. */
 export async function onMesh(options: MemoryMeshOptions, play: (mesh: MemoryMesh) => Promise<void>): Promise<void> {
   const mesh = await MemoryMesh.start(options);
   try {
-    await mesh.run(1, { kind: 'group.put', group: 'team' });
+    await mesh.run(1, { kind: 'stack.put', stack: 'team' });
     await mesh.advance(500);
     await play(mesh);
   } finally {
@@ -29,14 +29,14 @@ export async function onMesh(options: MemoryMeshOptions, play: (mesh: MemoryMesh
   }
 }
 
-/** Builds a deploy command for an app in the group `team`. The default image is already on every engine. */
+/** Builds a deploy command for an app in the stack `team`. The default image is already on every engine. */
 export const deployOf = (
   app: string,
   replicas: number,
   change: Partial<VersionSpec> = {},
 ): CommandOf<'app.deploy'> => ({
   kind: 'app.deploy',
-  group: 'team',
+  stack: 'team',
   app,
   cluster: 'default',
   replicas,
@@ -45,7 +45,7 @@ export const deployOf = (
 
 export const scaleOf = (app: string, replicas: number): Command => ({
   kind: 'app.scale',
-  group: 'team',
+  stack: 'team',
   app,
   cluster: 'default',
   replicas,
@@ -104,7 +104,7 @@ function movesOff(mesh: MemoryMesh, hostId: HostId): Move[] {
   return mesh
     .host(1)
     .platform.containers({ host: hostId })
-    .map((c) => ({ containerId: c.id, group: c.group, app: c.app, cluster: c.cluster, replica: c.replica, hostId }));
+    .map((c) => ({ containerId: c.id, stack: c.stack, app: c.app, cluster: c.cluster, replica: c.replica, hostId }));
 }
 
 export const drain = (mesh: MemoryMesh, via: number, number: number, deadlineMs?: number) => {

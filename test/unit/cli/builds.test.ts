@@ -10,7 +10,7 @@ beforeEach(async () => {
 afterEach(() => api.stop());
 
 const build = (...args: string[]) => shoal(api.url, ['build', ...args]);
-const path = '/v1/groups/shop/build-definitions/web';
+const path = '/v1/stacks/shop/build-definitions/web';
 
 describe('build definitions', () => {
   const spec: BuildDefinitionSpec = {
@@ -37,7 +37,7 @@ describe('build definitions', () => {
     rebuildOnBaseChange: true,
     deploy: { app: 'web', cluster: 'prod', canary: { count: 2 }, traffic: { weight: 0, header: { name: 'X-Canary' } } },
   };
-  const definition = { group: 'shop', name: 'web', revision: 1, spec };
+  const definition = { stack: 'shop', name: 'web', revision: 1, spec };
   beforeEach(() => void api.json(`GET ${path}`, definition, 200, { etag: '"7"' }).json(`PUT ${path}`, definition));
 
   test('create fills in the defaults and prints the generated key', async () => {
@@ -95,7 +95,7 @@ describe('build definitions', () => {
 });
 
 describe('builds', () => {
-  const queued = { id: 'bd_2', group: 'shop', definition: 'web', number: 2, repository: 'shop/web', state: 'queued' };
+  const queued = { id: 'bd_2', stack: 'shop', definition: 'web', number: 2, repository: 'shop/web', state: 'queued' };
   const built = { ...queued, state: 'succeeded', finishedAt: '2030-01-01T00:00:00.000Z', result: { tag: 'v1' } };
 
   test.each([
@@ -113,8 +113,8 @@ describe('builds', () => {
   ])('run shows the log without escapes, and reports %j', async (outcome, exitCode, reason) => {
     api
       .json(`POST ${path}/builds`, queued, 201)
-      .json('GET /v1/groups/shop/builds/bd_2', { ...built, ...outcome })
-      .json('GET /v1/groups/shop/builds/bd_2/log', { text: 'one\n\u001b[2Jtwo', next: '1-11', isComplete: true });
+      .json('GET /v1/stacks/shop/builds/bd_2', { ...built, ...outcome })
+      .json('GET /v1/stacks/shop/builds/bd_2/log', { text: 'one\n\u001b[2Jtwo', next: '1-11', isComplete: true });
     const result = await build('run', 'shop/web');
     expect(result).toMatchObject({
       exitCode,
@@ -131,8 +131,8 @@ describe('builds', () => {
     ['bd_1', 'bd_1'],
   ])('cancel %s selects %s', async (name, id) => {
     api
-      .list('GET /v1/builds', [queued, { ...queued, id: 'bd_1', number: 1 }, { id: 'bd_0', group: 'shop', number: 1 }])
-      .json(`POST /v1/groups/shop/builds/${id}/cancel`, { ...queued, state: 'cancelled' });
+      .list('GET /v1/builds', [queued, { ...queued, id: 'bd_1', number: 1 }, { id: 'bd_0', stack: 'shop', number: 1 }])
+      .json(`POST /v1/stacks/shop/builds/${id}/cancel`, { ...queued, state: 'cancelled' });
     expect(await build('cancel', ...name.split(' '))).toMatchObject({ exitCode: 0 });
   });
 });

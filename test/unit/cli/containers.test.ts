@@ -10,7 +10,7 @@ afterEach(() => api.stop());
 
 const of = (id: string, replica: number, phase = 'running') => ({ id, name: `shop-web-${id}`, replica, phase });
 
-test('a container can be identified as GROUP/APP/REPLICA', async () => {
+test('a container can be identified as STACK/APP/REPLICA', async () => {
   api.list('GET /v1/containers', [of('a', 0), of('b', 1), of('c', 1, 'failed')]);
   api.json('POST /v1/containers/b/restart', {});
   expect((await shoal(api.url, ['container', 'restart', 'shop/web/1'])).exitCode).toBe(0);

@@ -17,7 +17,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-const DUMP = 'GET /v1/groups/shop/databases/db/dump';
+const DUMP = 'GET /v1/stacks/shop/databases/db/dump';
 const run = (line: string) => shoal(api.url, line.split(' '));
 
 test('db dump keeps the earlier file if the response ends cleanly but without the gzip trailer', async () => {
@@ -39,5 +39,5 @@ test('db import starts nothing for a file that is missing or empty', async () =>
   await writeFile(join(folder, 'empty'), '');
   for (const name of ['missing', 'empty'])
     expect((await run(`db import shop/db ${join(folder, name)} --yes`)).exitCode).toBe(2);
-  expect(api.asked('POST /v1/groups/shop/databases/db/imports')).toEqual([]);
+  expect(api.asked('POST /v1/stacks/shop/databases/db/imports')).toEqual([]);
 });

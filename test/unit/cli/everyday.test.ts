@@ -9,14 +9,14 @@ beforeEach(async () => {
   api = await FakeApi.start();
   const image = `docker.io/library/nginx:1.27@sha256:${'a'.repeat(64)}`;
   api
-    .list('GET /v1/groups', [{ name: 'shop' }])
+    .list('GET /v1/stack-records', [{ name: 'shop' }])
     .list('GET /v1/hosts', [{ name: 'berlin' }])
-    .list('GET /v1/apps', [{ uid: 'u', group: 'shop', name: 'web', deployments: [], latestVersion: 1 }])
+    .list('GET /v1/apps', [{ uid: 'u', stack: 'shop', name: 'web', deployments: [], latestVersion: 1 }])
     .list('GET /v1/containers', [{ name: 'shop-web-0', appUid: 'u', image, ports: [], memoryBytes: 0 }])
-    .list('GET /v1/routes', [{ group: 'shop', app: 'web', state: 'active', urls: ['https://shop.test'] }])
+    .list('GET /v1/routes', [{ stack: 'shop', app: 'web', state: 'active', urls: ['https://shop.test'] }])
     .list('GET /v1/repositories', [{ name: 'docker.io/library/nginx' }])
     .list('GET /v1/repositories/docker.io%2Flibrary%2Fnginx/images', [{ tags: ['alpine'] }])
-    .problem('POST /v1/groups/shop/apps/web/deployments', 422, 'image-not-found', 'no such image');
+    .problem('POST /v1/stacks/shop/apps/web/deployments', 422, 'image-not-found', 'no such image');
 });
 afterEach(() => api.stop());
 
@@ -48,8 +48,8 @@ test.each(['ls', 'app list'])('%s shows the image and the URL', async (line) => 
 });
 
 test.each([
-  ['shop/web', { group: 'shop', app: 'web' }],
-  ['shop', { group: 'shop' }],
+  ['shop/web', { stack: 'shop', app: 'web' }],
+  ['shop', { stack: 'shop' }],
   ['web', { app: 'web' }],
 ])('ps %s filters the containers', async (name, query) => {
   expect((await run(`ps ${name}`)).stdout).toContain(' nginx:1.27');
@@ -74,8 +74,8 @@ test.each([
 });
 
 test('a field error that repeats the message is not printed again', async () => {
-  api.problem('GET /v1/groups/shp/apps/web', 404, 'not-found', 'Group "shp" does not exist.', [
-    { pointer: '/group', detail: 'group "shp" does not exist' },
+  api.problem('GET /v1/stacks/shp/apps/web', 404, 'not-found', 'Stack "shp" does not exist.', [
+    { pointer: '/stack', detail: 'stack "shp" does not exist' },
   ]);
   expect((await run('app rm shp/web --yes')).stderr.match(/"shp" does not exist/g)).toHaveLength(1);
 });
@@ -115,6 +115,6 @@ test('lists invalid ports and variables together with other invalid flags', asyn
 });
 
 test('ls shows the image of an app without containers', async () => {
-  api.list('GET /v1/containers', []).json('GET /v1/groups/shop/apps/web/versions/1', { spec: { image: 'redis:7' } });
+  api.list('GET /v1/containers', []).json('GET /v1/stacks/shop/apps/web/versions/1', { spec: { image: 'redis:7' } });
   expect((await run('ls')).stdout).toContain(' redis:7');
 });

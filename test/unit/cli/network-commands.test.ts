@@ -16,7 +16,7 @@ afterEach(() => api.stop());
 const run = (line: string) => shoal(api.url, line.split(' '));
 const CREATE_LAN = 'network create lan -d macvlan --parent eth0 --subnet 192.168.1.0/24 --ip-range 192.168.1.192/27';
 const macvlan = { parent: 'eth0', subnet: '192.168.1.0/24', range: '192.168.1.192/27' };
-const shopDefault = { name: 'default', group: 'shop', apps: ['shop/db', 'shop/web'], createdAt: '' };
+const shopDefault = { name: 'default', stack: 'shop', apps: ['shop/db', 'shop/web'], createdAt: '' };
 
 test("network create takes Docker's flags", async () => {
   api.json('POST /v1/networks', {}, 201);
@@ -44,20 +44,20 @@ test('an error in a macvlan field names its flag', async () => {
   expect((await run(CREATE_LAN)).stderr).toContain('--ip-range: outside');
 });
 
-test("a group's default network is listed and shown as GROUP/default", async () => {
+test("a stack's default network is listed and shown as STACK/default", async () => {
   api.list('GET /v1/networks', [{ name: 'lan', macvlan, apps: [] }, shopDefault]);
   api.json('GET /v1/networks/default', shopDefault);
   expect((await run('network ls')).stdout).toMatch(/lan +macvlan +192\.168\.1\.192\/27 +0\nshop\/default +bridge +2/);
   expect((await run('network show shop/default')).stdout).toMatch(/apps +shop\/db shop\/web/);
-  expect(api.asked('GET /v1/networks/default')[0]?.query.get('group')).toBe('shop');
+  expect(api.asked('GET /v1/networks/default')[0]?.query.get('stack')).toBe('shop');
 });
 
 test('app show tells how other containers reach the app', async () => {
   api
-    .json('GET /v1/groups/shop/apps/db', { group: 'shop', name: 'db', deployments: [] })
+    .json('GET /v1/stacks/shop/apps/db', { stack: 'shop', name: 'db', deployments: [] })
     .list('GET /v1/containers', []);
-  api.list('GET /v1/routes', []).json('GET /v1/groups/shop/apps/db/service', {
-    group: 'shop',
+  api.list('GET /v1/routes', []).json('GET /v1/stacks/shop/apps/db/service', {
+    stack: 'shop',
     app: 'db',
     address: '10.216.0.7',
     networks: [{ name: 'default', aliases: ['postgres'] }],
@@ -72,7 +72,7 @@ test('doctor fails if a controller or a network check fails, or an app refers to
   api.json('GET /readyz', {}).json('GET /v1', {}).list('GET /v1/hosts', []).list('GET /v1/image-usage', []);
   api.json('GET /v1/ingress', { hosts: [] });
   api.list('GET /v1/volumes', []);
-  api.json('GET /v1/reference-checks', { dangling: [{ group: 'shop', app: 'web', kind: 'network', name: 'lan' }] });
+  api.json('GET /v1/reference-checks', { dangling: [{ stack: 'shop', app: 'web', kind: 'network', name: 'lan' }] });
   api.json('GET /v1/controller-checks', { failures: [{ hostName: 'h2', detail: 'apps keeps failing' }] });
   api.json('GET /v1/network-checks', { checks: [{ ok: false, detail: 'Allow UDP port 7423 to h2' }] });
   expect(await run('doctor')).toMatchObject({

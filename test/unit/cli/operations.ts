@@ -16,7 +16,7 @@ export function deployOf(steps: readonly OperationStep[], change: Partial<AppOpe
     id: OP,
     kind: 'deploy',
     state: 'running',
-    group: 'shop',
+    stack: 'shop',
     app: 'web',
     appUid: 'ap_1',
     cluster: 'default',

@@ -3,8 +3,8 @@ import { accessLine } from '../../framework/synthetic-access-log.ts';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';
 
-const LOG = 'GET /v1/groups/shop/apps/web/access-log';
-const route = { id: '0123456789ab', group: 'shop', app: 'web', protocol: 'http', host: 'shop.test', targetPort: 80 };
+const LOG = 'GET /v1/stacks/shop/apps/web/access-log';
+const route = { id: '0123456789ab', stack: 'shop', app: 'web', protocol: 'http', host: 'shop.test', targetPort: 80 };
 const failed = accessLine({ path: '/\u001b[2Jcart', status: 502, failure: 'refused', durationMs: 1_250 });
 const notice = { type: 'notice', kind: 'missing', hostName: 'h2', detail: 'The lines of h2 are missing' };
 
@@ -30,7 +30,7 @@ it('prints one line per request without escapes, and notices on stderr', async (
 });
 
 it("prints a command that shows the container's lines around a request", async () => {
-  const APP_LOG = 'GET /v1/groups/shop/apps/web/logs';
+  const APP_LOG = 'GET /v1/stacks/shop/apps/web/logs';
   const line = { type: 'line', container: failed.container, at: failed.at, source: '/log/\u001b[2Ja', text: 'oops' };
   api.on(APP_LOG, (response) => void response.end(`${JSON.stringify(line)}\n`));
   const command = /: shoal (logs .*)/.exec((await logs('shop/web')).stderr)?.[1]?.split(' ') ?? [];
@@ -53,7 +53,7 @@ it("orders the lines of a stack's services by time", async () => {
   for (const [container, seconds] of Object.entries(times)) {
     const lines = seconds.map((text) => ({ type: 'line', container, at: `2026-01-31T12:00:${text}Z`, text }));
     const body = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
-    api.on(`GET /v1/groups/shop/apps/${container}/logs`, (response) => void response.end(body));
+    api.on(`GET /v1/stacks/shop/apps/${container}/logs`, (response) => void response.end(body));
   }
   expect((await shoal(api.url, ['stack', 'logs', 'shop'])).stdout).toBe('db 00\nweb 00.5\ndb 01.25\nweb 02\n');
 });

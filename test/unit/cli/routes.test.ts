@@ -11,8 +11,8 @@ beforeEach(async () => {
 });
 afterEach(() => api.stop());
 
-const app = '/v1/groups/shop/apps/web';
-const base = { group: 'shop', app: 'web', protocol: 'http', state: 'active', endpoints: [] };
+const app = '/v1/stacks/shop/apps/web';
+const base = { stack: 'shop', app: 'web', protocol: 'http', state: 'active', endpoints: [] };
 const named = {
   ...base,
   id: '0123456789ab',
@@ -180,7 +180,7 @@ describe('route policies', () => {
       '--no-rate-limit --no-response-header --forward-auth ops/sso:81/v --forward-auth-header X-User --maintenance',
       [
         admin,
-        { forwardAuth: { group: 'ops', app: 'sso', port: 81, path: '/v', copyHeaders: ['X-User'] }, maintenance: {} },
+        { forwardAuth: { stack: 'ops', app: 'sso', port: 81, path: '/v', copyHeaders: ['X-User'] }, maintenance: {} },
       ],
     ],
   ])('set %s leaves the rest unchanged', async (flags, policies) => {

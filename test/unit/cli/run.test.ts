@@ -16,8 +16,8 @@ beforeEach(async () => {
 afterEach(() => api.stop());
 
 const accepted = { location: `/v1/operations/${OP}` };
-const deployments = 'POST /v1/groups/shop/apps/web/deployments';
-const anApp = { group: 'shop', name: 'web', deployments: [{ cluster: 'default', version: 1, replicas: 4 }] };
+const deployments = 'POST /v1/stacks/shop/apps/web/deployments';
+const anApp = { stack: 'shop', name: 'web', deployments: [{ cluster: 'default', version: 1, replicas: 4 }] };
 
 const refusal = {
   hostId: HOST,
@@ -45,7 +45,7 @@ const aPlan = {
 };
 
 describe('app set', () => {
-  const path = '/v1/groups/shop/apps/web';
+  const path = '/v1/stacks/shop/apps/web';
 
   test('keeps omitted settings and sends If-Match', async () => {
     const onHostLoss = { replace: 'majority', afterMs: 60_000 };
@@ -93,7 +93,7 @@ describe('app set', () => {
 
 describe('deploy --dry-run', () => {
   test('prints placements and refusals, and changes nothing', async () => {
-    api.json('GET /v1/groups/shop/apps/web', anApp).json(`${deployments}/plan`, aPlan);
+    api.json('GET /v1/stacks/shop/apps/web', anApp).json(`${deployments}/plan`, aPlan);
     const { exitCode, stdout, stderr } = await shoal(api.url, ['deploy', 'shop/web', '--version', '2', '--dry-run']);
     expect(exitCode).toBe(0);
     expect(stdout).toContain('plan for shop/web v2 (new), 4 replicas in default (dry run)');
@@ -107,7 +107,7 @@ describe('deploy --dry-run', () => {
   test('exits with 1 if it does not fit, and shows the rollout order', async () => {
     const rollout = { from: { version: 1, replicas: 4 }, batches: [[0], [1, 2]], why: ['rolling: slowly'] };
     const plan = { ...aPlan, fits: false, supersedes: OP, rollout };
-    api.json('GET /v1/groups/shop/apps/web', anApp).json(`${deployments}/plan`, plan);
+    api.json('GET /v1/stacks/shop/apps/web', anApp).json(`${deployments}/plan`, plan);
     const args = ['deploy', 'shop/web', '--version', '2', '--dry-run'];
     const { exitCode, stdout } = await shoal(api.url, args);
     expect(exitCode).toBe(1);
@@ -122,7 +122,7 @@ describe('upgrade', () => {
   test('takes the cluster and replica count from the file', async () => {
     const input = 'image: nginx\ncluster: big\nreplicas: 7\n';
     const running = { ...anApp, deployments: [{ cluster: 'big', version: 1, replicas: 4 }] };
-    api.json('GET /v1/groups/shop/apps/web', running).json(deployments, {}, 202, accepted);
+    api.json('GET /v1/stacks/shop/apps/web', running).json(deployments, {}, 202, accepted);
     expect((await shoal(api.url, ['upgrade', 'shop/web', '-f', '-', '-d'], { input })).exitCode).toBe(0);
     await shoal(api.url, ['upgrade', 'shop/web', '-f', '-', '-d', '-n', '2'], { input });
     const asked = api.asked(deployments).map(({ body }) => body);
@@ -135,13 +135,13 @@ describe('upgrade', () => {
     const at = (phase: string) =>
       deployOf([step(0, 'healthy')], { rollout: { from: { version: 2 }, to: 3, open: 1, proven: 1, phase } as never });
     const running = { ...anApp, deployments: [{ cluster: 'default', version: 2, replicas: 1 }] };
-    api.json('GET /v1/groups/shop/apps/web', running).json(deployments, {}, 202, accepted);
+    api.json('GET /v1/stacks/shop/apps/web', running).json(deployments, {}, 202, accepted);
     api.operation(OP, [at('holding'), at('rolling'), at('holding'), deployOf([], { state: 'failed' })]);
     const upgraded = await shoal(api.url, ['upgrade', 'shop/web', '-f', '-', '--canary', '1'], {
       input: 'image: nginx\n',
     });
     expect(upgraded).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('shoal rollout continue shop/web') });
-    api.json('POST /v1/groups/shop/apps/web/rollout/continue', {}, 202, accepted);
+    api.json('POST /v1/stacks/shop/apps/web/rollout/continue', {}, 202, accepted);
     const released = await shoal(api.url, ['rollout', 'continue', 'shop/web', '--json']);
     expect(released.exitCode).toBe(0);
     // The first update may predate the command.
@@ -152,7 +152,7 @@ describe('upgrade', () => {
 
 test('a successful abort exits with 0', async () => {
   const problem = { title: 'Cancelled', detail: 'Aborted by admin. Rolled back to version 1.', code: 'cancelled' };
-  api.json('POST /v1/groups/shop/apps/web/rollout/abort', {}, 202, accepted);
+  api.json('POST /v1/stacks/shop/apps/web/rollout/abort', {}, 202, accepted);
   api.operation(OP, [deployOf([], { state: 'cancelled', problem: problem as never })]);
   const aborted = await shoal(api.url, ['rollout', 'abort', 'shop/web']);
   expect(aborted).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('Rolled back to version 1.') });
@@ -163,7 +163,7 @@ describe('deploy', () => {
   test('sends the spec, prints progress line by line and exits with 0', async () => {
     const done = [step(0, 'healthy', { hostName: 'h1' }), step(1, 'healthy', { hostName: 'h2' })];
     api
-      .json('GET /v1/groups/shop', { name: 'shop' })
+      .json('GET /v1/stack-records/shop', { name: 'shop' })
       .json(deployments, {}, 202, accepted)
       .operation(OP, [deployOf([step(0, 'auction'), step(1, 'auction')]), deployOf(done, { state: 'succeeded' })]);
     const args = [
@@ -199,22 +199,22 @@ describe('deploy', () => {
   });
 
   test('leaves the replica count to the server by default', async () => {
-    api.json('GET /v1/groups/shop/apps/web', anApp).json(deployments, {}, 202, accepted);
+    api.json('GET /v1/stacks/shop/apps/web', anApp).json(deployments, {}, 202, accepted);
     const { exitCode, stdout } = await shoal(api.url, ['deploy', 'shop/web', '--version', '2', '--detach']);
     expect([exitCode, stdout]).toEqual([0, `${OP}\n`]);
     expect(api.asked(deployments)[0]?.body).toEqual({ cluster: 'default', version: 2 });
   });
 
   test('refuses to supersede a running operation with --no-supersede', async () => {
-    api.json('GET /v1/groups/shop/apps/web', anApp).json(deployments, {}, 202, accepted);
+    api.json('GET /v1/stacks/shop/apps/web', anApp).json(deployments, {}, 202, accepted);
     await shoal(api.url, ['deploy', 'shop/web', '--version', '2', '-d', '--no-supersede']);
     expect(api.asked(deployments)[0]?.body).toMatchObject({ ifRunning: 'refuse' });
   });
 
   test('changes one field of the latest version with --from', async () => {
     api
-      .json('GET /v1/groups/shop/apps/web', anApp)
-      .list('GET /v1/groups/shop/apps/web/versions', [
+      .json('GET /v1/stacks/shop/apps/web', anApp)
+      .list('GET /v1/stacks/shop/apps/web/versions', [
         { number: 2, spec: { image: 'nginx:2', env: { A: '1' } } },
         { number: 1, spec: { image: 'nginx:1' } },
       ])
@@ -223,9 +223,9 @@ describe('deploy', () => {
     expect(api.asked(deployments)[0]?.body).toMatchObject({ spec: { image: 'nginx:3', env: { A: '1' } } });
   });
 
-  test('needs no memory settings and no group', async () => {
+  test('needs no memory settings and no stack', async () => {
     api.json(deployments, {}, 202, accepted);
-    const args = ['deploy', 'shop/web', '--image', 'nginx', '--no-init', '-d', '--create-group'];
+    const args = ['deploy', 'shop/web', '--image', 'nginx', '--no-init', '-d', '--create-stack'];
     expect((await shoal(api.url, args)).exitCode).toBe(0);
     expect(api.asked(deployments)[0]?.body).toEqual({ cluster: 'default', spec: { image: 'nginx', init: false } });
   });
@@ -239,7 +239,7 @@ describe('deploy', () => {
   });
 
   test('reads a file from standard input', async () => {
-    api.json('GET /v1/groups/shop/apps/web', anApp).json(deployments, {}, 202, accepted);
+    api.json('GET /v1/stacks/shop/apps/web', anApp).json(deployments, {}, 202, accepted);
     await shoal(api.url, ['deploy', 'shop/web', '-f', '-', '-d'], {
       input: 'image: nginx\nmemory: 64m\nreplicas: 7\n',
     });
@@ -323,7 +323,7 @@ describe('watching', () => {
 
   test('--timeout ends any command with 7 when the member does not respond', async () => {
     const silent = () => {};
-    api.on('GET /v1/hosts', silent).on('GET /v1/groups/shop/apps/web/logs', silent);
+    api.on('GET /v1/hosts', silent).on('GET /v1/stacks/shop/apps/web/logs', silent);
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     onTestFinished(() => void vi.useRealTimers());
     for (const args of [
@@ -346,13 +346,13 @@ describe('watching', () => {
     ['not in a pipe', [], {}, 'red\n'],
   ])('a log keeps its colors %s', async (_, flags, options, expected) => {
     const entry = { type: 'line', containerId: 'ct_1', container: 'shop-web-0', text: '\u001b[31mred\u001b[0m' };
-    api.json('GET /v1/groups/shop/apps/web/logs', entry);
+    api.json('GET /v1/stacks/shop/apps/web/logs', entry);
     expect((await shoal(api.url, ['logs', '-q', 'shop/web', ...flags], options)).stdout).toBe(expected);
   });
 
   test('logs and exec say that an app is sleeping', async () => {
-    api.on('GET /v1/groups/shop/apps/web/logs', (response) => void response.end());
-    api.json('GET /v1/groups/shop/apps/web', { sleep: { phase: 'asleep' } }).json('GET /v1/containers', { items: [] });
+    api.on('GET /v1/stacks/shop/apps/web/logs', (response) => void response.end());
+    api.json('GET /v1/stacks/shop/apps/web', { sleep: { phase: 'asleep' } }).json('GET /v1/containers', { items: [] });
     expect((await shoal(api.url, ['logs', 'shop/web'])).stderr).toContain('add --history');
     expect((await shoal(api.url, ['exec', 'shop/web', '--', 'true'])).stderr).toContain('shop/web is sleeping');
   });
@@ -389,8 +389,8 @@ describe('exit codes', () => {
     [500, 'internal', 1],
     [409, 'a-code-of-a-later-version', 4],
   ])('the response %d %s exits with %d', async (status, code, expected) => {
-    api.problem('GET /v1/groups', status, code, 'because');
-    const { exitCode, stderr } = await shoal(api.url, ['app', 'group', 'ls']);
+    api.problem('GET /v1/stack-records', status, code, 'because');
+    const { exitCode, stderr } = await shoal(api.url, ['app', 'stack', 'ls']);
     expect(exitCode).toBe(expected);
     expect(stderr).toContain('because');
   });
@@ -406,8 +406,8 @@ describe('exit codes', () => {
   });
 
   test('reports a response that is not from a Shoal API', async () => {
-    api.on('GET /v1/hosts', (response) => response.end('<h1>It works</h1>')).json('GET /v1/groups', {});
-    for (const noun of [['host'], ['app', 'group']]) {
+    api.on('GET /v1/hosts', (response) => response.end('<h1>It works</h1>')).json('GET /v1/stack-records', {});
+    for (const noun of [['host'], ['app', 'stack']]) {
       expect(await shoal(api.url, [...noun, 'ls'])).toMatchObject({
         exitCode: 1,
         stderr: expect.stringContaining('next: check that the address is a Shoal API'),
@@ -434,7 +434,7 @@ describe('exit codes', () => {
 
   test.each([
     [['host', 'show', 'h9'], 'GET /v1/hosts/h9', 'not-found', 'shoal host ls'],
-    [['app', 'show', 'shop/web'], 'GET /v1/groups/shop/apps/web', 'not-found', 'shoal app ls'],
+    [['app', 'show', 'shop/web'], 'GET /v1/stacks/shop/apps/web', 'not-found', 'shoal app ls'],
     [['container', 'start', 'x'], 'POST /v1/containers/x/start', 'conflict', 'shoal ps   (check the current state)'],
     [
       ['token', 'create', 'ann', '--type', 'mesh'],
@@ -449,7 +449,7 @@ describe('exit codes', () => {
 
   test('the suggested list command follows the field error rather than the path', async () => {
     api
-      .json('GET /v1/groups/shop/apps/web', anApp)
+      .json('GET /v1/stacks/shop/apps/web', anApp)
       .problem(deployments, 404, 'not-found', 'no edge', [{ pointer: '/cluster', detail: 'no cluster "edge"' }]);
     const { stderr } = await shoal(api.url, ['deploy', 'shop/web', '--version', '2', '--cluster', 'edge']);
     expect(stderr).toContain('next: shoal host cluster ls\n');
@@ -457,7 +457,7 @@ describe('exit codes', () => {
 
   test('field errors are printed', async () => {
     api
-      .json('GET /v1/groups/shop/apps/web', anApp)
+      .json('GET /v1/stacks/shop/apps/web', anApp)
       .problem(deployments, 400, 'invalid-request', 'bad', [{ pointer: '/spec/typo', detail: 'is not known' }]);
     const { stderr } = await shoal(api.url, ['deploy', 'shop/web', '--image', 'x']);
     expect(stderr).toContain('/spec/typo: is not known');
@@ -472,7 +472,7 @@ describe('exit codes', () => {
   ])('a field error after %j names the flag that set %s, if any', async (flags, pointer, expected) => {
     const errors = [{ pointer, detail: 'is wrong' }];
     api
-      .json('GET /v1/groups/shop/apps/web', anApp)
+      .json('GET /v1/stacks/shop/apps/web', anApp)
       .problem(deployments, 400, 'invalid-request', `Invalid spec. ${pointer}: is wrong.`, errors);
     const { exitCode, stderr } = await shoal(api.url, ['deploy', 'shop/web', '-i', 'x', ...flags], { input: '{}' });
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining(expected)]);
@@ -504,7 +504,7 @@ describe('exit codes', () => {
     async (flags, pointer, reason, expected) => {
       const summary = msg('http.invalid-body', { errors: [msg('http.field-error', { pointer, reason })] });
       const problem = problemOf('invalid-request', summary, undefined, [{ pointer, detail: reason }]);
-      api.json('GET /v1/groups/shop/apps/web', anApp).json(deployments, problem, 400);
+      api.json('GET /v1/stacks/shop/apps/web', anApp).json(deployments, problem, 400);
       const { exitCode, stderr } = await shoal(api.url, ['deploy', 'shop/web', '-i', 'x', ...flags], { input: '{}' });
       expect([exitCode, stderr]).toEqual([2, expect.stringContaining(`error: ${expected}`)]);
     },
@@ -591,12 +591,12 @@ describe('requests', () => {
   });
 
   test('read all pages of a list', async () => {
-    api.on('GET /v1/groups', (response, { query }) => {
+    api.on('GET /v1/stack-records', (response, { query }) => {
       const cursor = query.get('cursor');
       const page = cursor === null ? { items: [{ name: 'a' }], nextCursor: 'x' } : { items: [{ name: cursor }] };
       response.end(JSON.stringify(page));
     });
-    expect((await shoal(api.url, ['app', 'group', 'ls', '-q'])).stdout).toBe('a\nx\n');
+    expect((await shoal(api.url, ['app', 'stack', 'ls', '-q'])).stdout).toBe('a\nx\n');
   });
 
   test('escape user input in paths', async () => {
@@ -612,16 +612,16 @@ describe('requests', () => {
 });
 
 describe('destructive commands', () => {
-  const path = 'DELETE /v1/groups/shop';
+  const path = 'DELETE /v1/stack-records/shop';
   beforeEach(() => api.json(path, {}));
 
   test.each([[['--yes']], [['--confirm=shop']]])('are done with %j', async (flags) => {
-    expect((await shoal(api.url, ['app', 'group', 'rm', 'shop', ...flags])).exitCode).toBe(0);
+    expect((await shoal(api.url, ['app', 'stack', 'rm', 'shop', ...flags])).exitCode).toBe(0);
     expect(api.asked(path)).toHaveLength(1);
   });
 
   test.each([[[]], [['--confirm=other']]])('are not done with %j', async (flags) => {
-    expect((await shoal(api.url, ['app', 'group', 'rm', 'shop', ...flags])).exitCode).toBe(2);
+    expect((await shoal(api.url, ['app', 'stack', 'rm', 'shop', ...flags])).exitCode).toBe(2);
     expect(api.asked(path)).toHaveLength(0);
   });
 
@@ -629,14 +629,14 @@ describe('destructive commands', () => {
     ['shop\n', 0, 1],
     ['y\n', 2, 0],
   ])('ask the user to type the name: %j', async (input, expected, times) => {
-    const { exitCode } = await shoal(api.url, ['app', 'group', 'rm', 'shop'], { input, isTty: true });
+    const { exitCode } = await shoal(api.url, ['app', 'stack', 'rm', 'shop'], { input, isTty: true });
     expect(exitCode).toBe(expected);
     expect(api.asked(path)).toHaveLength(times);
   });
 });
 
 test.each([
-  [['app', 'group', 'rm', 'shop'], 'DELETE /v1/groups/shop'],
+  [['app', 'stack', 'rm', 'shop'], 'DELETE /v1/stack-records/shop'],
   [['token', 'revoke', 'tk_1'], 'DELETE /v1/tokens/tk_1'],
 ])('%j prints JSON with --json', async (args, route) => {
   api.on(route, (response) => response.writeHead(204).end());
@@ -675,11 +675,11 @@ test('events can be filtered by name, or by the id of a removed resource', async
   expect(await shoal(api.url, ['event', 'ls', '--host', 'h9'])).toMatchObject({ exitCode: 3 });
 });
 
-test('the default memory of a group can be set and removed', async () => {
-  api.json('PUT /v1/groups/shop', {});
+test('the default memory of a stack can be set and removed', async () => {
+  api.json('PUT /v1/stack-records/shop', {});
   for (const size of ['64m', 'none'])
-    await shoal(api.url, ['app', 'group', 'create', 'shop', '--default-memory', size]);
-  const bodies = api.asked('PUT /v1/groups/shop').map(({ body }) => body);
+    await shoal(api.url, ['app', 'stack', 'create', 'shop', '--default-memory', size]);
+  const bodies = api.asked('PUT /v1/stack-records/shop').map(({ body }) => body);
   expect(bodies).toEqual([{ defaultMemoryBytes: 64 * 1024 ** 2 }, { defaultMemoryBytes: null }]);
 });
 

@@ -8,8 +8,8 @@ beforeEach(async () => {
 });
 afterEach(() => api.stop());
 
-const SET = 'PUT /v1/groups/shop/secrets/db';
-const db = { group: 'shop', name: 'db', version: 2, versions: [], apps: ['web', 'worker'] };
+const SET = 'PUT /v1/stacks/shop/secrets/db';
+const db = { stack: 'shop', name: 'db', version: 2, versions: [], apps: ['web', 'worker'] };
 const run = (line: string, input = '') => shoal(api.url, line.split(' '), { input });
 
 test('secret set sends its input unchanged, and prints no value even with --debug', async () => {

@@ -23,8 +23,8 @@ beforeEach(async () => {
   mesh = await MemoryMesh.start({ hosts: 1, localImages: ['a:0', 'a:1', 'a:2', 'b:0', 'b:1', 'c:0', 'c:1'] });
   [actor, mostAtOnce] = [{ id: 'admin', role: 'admin' }, 0];
   for (const tag of [0, 1])
-    for (const group of 'abc')
-      await deployed(mesh, 1, { ...deployOf('web', 1, { image: `${group}:${tag}`, labels: { tier: 'web' } }), group });
+    for (const stack of 'abc')
+      await deployed(mesh, 1, { ...deployOf('web', 1, { image: `${stack}:${tag}`, labels: { tier: 'web' } }), stack });
   await deployed(mesh, 1, deployOf('db', 1));
   api = await createApi({
     platform: { ...mesh.host(1).platform, authenticate: async () => actor, isRevoked: () => false },
@@ -58,7 +58,7 @@ const statesOf = ({ stdout }: { stdout: string }) =>
   JSON.parse(stdout)
     .map(({ state }: { state: string }) => state)
     .join(' ');
-const versions = () => [...'abc'].map((group) => mesh.host(1).platform.app(group, 'web')?.item.deployments[0]?.version);
+const versions = () => [...'abc'].map((stack) => mesh.host(1).platform.app(stack, 'web')?.item.deployments[0]?.version);
 
 test('a rollback undoes only what a partly refused upgrade changed, also after a restart, and only once', async () => {
   const upgrade = await run('upgrade --selector tier=web --tag 2 --json');
@@ -73,7 +73,7 @@ test('a rollback undoes only what a partly refused upgrade changed, also after a
 test('a rollback skips upgrades that were undone, and returns those that have paused', async () => {
   const broken = 'upgrade --selector tier --health-cmd false --healthy-deadline 5s';
   expect(await run(broken)).toMatchObject({ exitCode: 1 });
-  expect(await run(`${broken} --group b --on-failure pause`)).toMatchObject({ exitCode: 1 });
+  expect(await run(`${broken} --stack b --on-failure pause`)).toMatchObject({ exitCode: 1 });
   expect(statesOf(await run('rollback -l tier --json'))).toBe('skipped succeeded skipped');
   expect(versions()).toEqual([2, 2, 2]);
 });
@@ -100,7 +100,7 @@ test('dry runs and invalid commands change nothing', async () => {
 test("rights are checked for each app, and other teams' apps are not listed", async () => {
   for (const team of 'abc') {
     await mesh.run(1, { kind: 'team.put', team });
-    await mesh.run(1, { kind: 'owner.set', type: 'group', name: team, team, from: null });
+    await mesh.run(1, { kind: 'owner.set', type: 'stack', name: team, team, from: null });
   }
   actor = {
     id: 'ann',

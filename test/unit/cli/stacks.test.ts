@@ -20,7 +20,7 @@ const stack = { name: 'shop', status: 'running', revisions: [{ number: 3 }], ser
 const operation = (state: string, step: object) => ({
   id: 'op_1',
   kind: 'stack-deploy',
-  group: 'shop',
+  stack: 'shop',
   state,
   done: 0,
   total: 1,
@@ -102,7 +102,7 @@ test('a directory is imported only if the plan asks for it, and its snapshot is 
   write('compose.yaml', 'name: shop\nservices: { web: { image: nginx, volumes: ["./data:/data"] } }');
   write('data/a.txt', 'first');
   const [{ name }] = JSON.parse((await compose('stack config --json')).stdout).document.volumes;
-  const IMPORT = `POST /v1/groups/shop/volumes/${name}/import`;
+  const IMPORT = `POST /v1/stacks/shop/volumes/${name}/import`;
   api.json(IMPORT, { id: 'snap_1' }, 201);
   await compose('up');
   expect(bodies(IMPORT)).toEqual([]);
@@ -111,23 +111,23 @@ test('a directory is imported only if the plan asks for it, and its snapshot is 
   expect((await compose('up')).stderr).toContain('busy');
   expect(String(execFileSync('tar', ['-xzO', './a.txt'], { input: bodies(IMPORT)[0] as Buffer }))).toBe('first');
   expect(bodies(DEPLOY)[1]).toMatchObject({ document: { volumes: [{ seed: { snapshot: 'snap_1' } }] } });
-  expect(api.asked('DELETE /v1/groups/shop/snapshots/snap_1')).toHaveLength(1);
+  expect(api.asked('DELETE /v1/stacks/shop/volume-snapshots/snap_1')).toHaveLength(1);
 });
 
-const [UPLOAD, BUILD] = ['POST /v1/groups/shop/build-contexts', 'POST /v1/groups/shop/builds'];
+const [UPLOAD, BUILD] = ['POST /v1/stacks/shop/build-contexts', 'POST /v1/stacks/shop/builds'];
 const uploaded = () => readTar([gunzipSync(bodies(UPLOAD).at(-1) as Buffer)]);
 
 function buildsEnd(state: string): void {
   const build = {
     id: 'bd_1',
-    group: 'shop',
+    stack: 'shop',
     number: 1,
     repository: 'shop/web',
     source: { type: 'upload', contextHash: 'same' },
   };
   api.json(UPLOAD, { ticket: 'ticket' }, 201).json(BUILD, build, 201);
-  api.json('GET /v1/groups/shop/builds/bd_1/log', { text: 'compiling\n', isComplete: true });
-  api.json('GET /v1/groups/shop/builds/bd_1', {
+  api.json('GET /v1/stacks/shop/builds/bd_1/log', { text: 'compiling\n', isComplete: true });
+  api.json('GET /v1/stacks/shop/builds/bd_1', {
     ...build,
     state,
     finishedAt: '',
@@ -230,7 +230,7 @@ test('a locally built image is deployed by digest, and build arguments stay off 
 
 test('stack ls, show, logs and rollback work on a deployed stack', async () => {
   api.list('GET /v1/stacks', [stack]).json(`POST ${PATH}/rollback`, {}, 202, accepted);
-  api.json('GET /v1/groups/shop/apps/web/logs', { type: 'line', container: 'shop-web-0', text: 'hello' });
+  api.json('GET /v1/stacks/shop/apps/web/logs', { type: 'line', container: 'shop-web-0', text: 'hello' });
   expect((await run('stack ls')).stdout).toMatch(/shop +running +1 +3/);
   expect((await run('stack show shop')).stdout).toMatch(/web +replicated +1\/2 +nginx +http/);
   expect((await run('stack logs shop')).stdout).toBe('shop-web-0 hello\n');

@@ -9,7 +9,7 @@ test('status warns while two replicas on live hosts claim one role', async () =>
   const api = await FakeApi.start();
   onTestFinished(() => api.stop());
   const claim = (name: string, hostStatus: string, isOutranked: boolean) => ({
-    group: 'shop',
+    stack: 'shop',
     app: 'db',
     name,
     hostStatus,
@@ -33,7 +33,7 @@ test('status shows a running app as degraded while no replica has one of its rol
   const api = await FakeApi.start();
   onTestFinished(() => api.stop());
   const service = (app: string, endpoints: object[], holders: object[]) => ({
-    group: 'shop',
+    stack: 'shop',
     app,
     endpoints,
     roles: [{ name: 'primary', endpoints: holders }],
@@ -65,7 +65,7 @@ test('status adds the alerts that it does not show in another way, and notify al
 test('app set --alert keeps the other thresholds, and refuses a wrong one', async () => {
   const api = await FakeApi.start();
   onTestFinished(() => api.stop());
-  const path = '/v1/groups/shop/apps/web';
+  const path = '/v1/stacks/shop/apps/web';
   api.json(`GET ${path}`, { alerts: { down: 'off', crashes: 5 } }).json(`PUT ${path}`, {});
   const set = (...values: string[]) =>
     shoal(api.url, ['app', 'set', 'shop/web', ...values.flatMap((value) => ['--alert', value])]);

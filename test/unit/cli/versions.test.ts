@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';
 
-const app = '/v1/groups/shop/apps/web';
+const app = '/v1/stacks/shop/apps/web';
 const digest = (digit: string) => digit.repeat(64);
 
 let api: FakeApi;
@@ -21,7 +21,7 @@ afterEach(async () => {
 
 const file = (path: string, digit: string) => ({ path, sha256: digest(digit), sizeBytes: 9, mode: '0444' });
 const version = (number: number, spec: object) => ({
-  group: 'shop',
+  stack: 'shop',
   app: 'web',
   number,
   spec: { image: `nginx:${number}`, ...spec },
@@ -40,7 +40,7 @@ function content(digit: string, bytes: string | Uint8Array): void {
 describe('versions of an app', () => {
   beforeEach(() => {
     api
-      .json(`GET ${app}`, { group: 'shop', name: 'web', deployments: [{ cluster: 'eu', version: 1, replicas: 1 }] })
+      .json(`GET ${app}`, { stack: 'shop', name: 'web', deployments: [{ cluster: 'eu', version: 1, replicas: 1 }] })
       .list(`GET ${app}/versions`, [second, first])
       .json(`GET ${app}/versions/1`, first);
   });
@@ -126,7 +126,7 @@ describe('the difference between two versions', () => {
     { path: '/labels/a', from: 'b' },
     { path: '/ports', from: [{ container: 80 }], to: [{ container: 81 }] },
   ];
-  const diff = { group: 'shop', app: 'web', from: 1, to: 2, changes };
+  const diff = { stack: 'shop', app: 'web', from: 1, to: 2, changes };
 
   test('lists changed fields, and changed lines of text files', async () => {
     api.json(`GET ${app}/versions/1/diff/2`, diff);

@@ -13,12 +13,12 @@ afterEach(() => api.stop());
 
 const run = (line: string) => shoal(api.url, line.split(' '));
 const bodies = (route: string) => api.asked(route).map(({ body }) => body);
-const PATH = '/v1/groups/shop/volumes/data';
-const CREATE = 'POST /v1/groups/shop/volumes';
-const DEPLOY = 'POST /v1/groups/shop/apps/db/deployments';
+const PATH = '/v1/stacks/shop/volumes/data';
+const CREATE = 'POST /v1/stacks/shop/volumes';
+const DEPLOY = 'POST /v1/stacks/shop/apps/db/deployments';
 const accepted = { location: '/v1/operations/op_1' };
 const data = {
-  group: 'shop',
+  stack: 'shop',
   name: 'data',
   sharing: 'shared',
   status: 'ready',
@@ -30,7 +30,7 @@ const data = {
 const move = {
   id: 'op_1',
   kind: 'volume-move',
-  group: 'shop',
+  stack: 'shop',
   volumes: ['data'],
   hostName: 'h1',
   toHostName: 'h2',
@@ -88,7 +88,7 @@ test.each([
 test('marks the last snapshot before a reset, and does not restore a later one unless it is named', async () => {
   const [good, latest] = ['A', 'B'].map((letter) => `sn_${letter.repeat(26)}`);
   const taken = {
-    group: 'shop',
+    stack: 'shop',
     volume: 'data',
     origin: 'scheduled',
     createdAt: '2027-01-01T00:00:00.000Z',
@@ -154,8 +154,8 @@ test.each([
     .json('GET /v1', {})
     .json('GET /v1/hosts/h1', { id: 'id1', name: 'h1' })
     .json('POST /v1/hosts/h1/drain', { total: 1 }, 202, accepted)
-    .json('GET /v1/groups/shop/apps/db', { deployments: [] })
-    .json('DELETE /v1/groups/shop/apps/db', {});
+    .json('GET /v1/stacks/shop/apps/db', { deployments: [] })
+    .json('DELETE /v1/stacks/shop/apps/db', {});
   const { stdout, stderr } = await run(line);
   expect(stdout + stderr).toContain(text);
 });

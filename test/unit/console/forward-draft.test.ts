@@ -12,7 +12,7 @@ import type { LogForward } from '../../../protocol/schemas/inspection/log-forwar
 const stored: LogForward = {
   name: 'shop',
   url: 'https://logs.corp/in',
-  scope: { group: 'shop', app: 'web' },
+  scope: { stack: 'shop', app: 'web' },
   headerName: 'Authorization',
   caPem: '-----BEGIN CERTIFICATE-----\nAA==',
   hasSecret: true,
@@ -29,9 +29,9 @@ describe('the request for a log forward', () => {
   it.each<{ name: string; draft: ForwardDraft; before?: LogForward; expected: object }>([
     { name: 'a new one for all logs', draft: fresh, expected: { url: 'syslog+tcp://logs.corp:514', scope: {} } },
     {
-      name: 'a group, encrypted',
+      name: 'a stack, encrypted',
       draft: { ...fresh, url: ' syslog+tls://logs.corp:6514 ', scope: 'shop' },
-      expected: { url: 'syslog+tls://logs.corp:6514', scope: { group: 'shop' }, verify: true },
+      expected: { url: 'syslog+tls://logs.corp:6514', scope: { stack: 'shop' }, verify: true },
     },
     {
       name: 'saved unchanged',

@@ -67,8 +67,8 @@ const stack = (name: string, fields: object = {}) =>
     services: [{ name: 'web', urls: [`https://${name}.test`], releaseJob: 'web-release' }],
     ...fields,
   });
-const app = (group: string, name: string, replicas = 0) => partial<App>({ group, name, deployments: [{ replicas }] });
-const database = (group: string) => ({ group, name: 'db', status: 'ready' }) as Database;
+const app = (stack: string, name: string, replicas = 0) => partial<App>({ stack, name, deployments: [{ replicas }] });
+const database = (stack: string) => ({ stack, name: 'db', status: 'ready' }) as Database;
 
 it('shows each thing on Home once, failing ones first, with previews under their parent', () => {
   const stacks = [
@@ -122,12 +122,12 @@ it('links each problem to where it is fixed, and drops failures that are old or 
     ],
     alerts: [{ id: 'a', kind: 'backup.missed', message: 'No backup' }],
     operations: [
-      operation('fixed', 'succeeded', { group: 'pay', app: 'api' }),
-      operation('replaced', 'failed', { group: 'pay', app: 'api' }),
-      operation('failed', 'failed', { group: 'pay', app: 'web' }),
-      operation('of-service', 'failed', { group: 'shop', app: 'web' }),
-      operation('of-push', 'failed', { kind: 'stack-deploy', group: 'shop' }),
-      operation('old', 'failed', { group: 'pay', app: 'mail', createdAt: '2030-01-01T11:00:00Z' }),
+      operation('fixed', 'succeeded', { stack: 'pay', app: 'api' }),
+      operation('replaced', 'failed', { stack: 'pay', app: 'api' }),
+      operation('failed', 'failed', { stack: 'pay', app: 'web' }),
+      operation('of-service', 'failed', { stack: 'shop', app: 'web' }),
+      operation('of-push', 'failed', { kind: 'stack-deploy', stack: 'shop' }),
+      operation('old', 'failed', { stack: 'pay', app: 'mail', createdAt: '2030-01-01T11:00:00Z' }),
     ],
   });
   expect(warnings.map(({ href }) => href)).toEqual([

@@ -15,7 +15,7 @@ const full: Required<RoutePolicy> = {
   deny: ['10.0.0.7'],
   basicAuth: [{ name: 'ann' }, { name: 'bob' }],
   teamOnly: true,
-  forwardAuth: { group: 'tools', app: 'auth', port: 9091, path: '/verify?rd=1', copyHeaders: ['Remote-User', 'X_Id'] },
+  forwardAuth: { stack: 'tools', app: 'auth', port: 9091, path: '/verify?rd=1', copyHeaders: ['Remote-User', 'X_Id'] },
   rateLimit: { requests: 10, periodMs: 90_000, burst: 20 },
   requestHeaders: { 'X-Env': 'test', Cookie: '' },
   responseHeaders: { 'Cache-Control': 'no-store, private' },
@@ -24,7 +24,7 @@ const full: Required<RoutePolicy> = {
   maintenance: { body: ' Back soon\n', contentType: 'text/plain', allow: ['192.0.2.7'] },
 };
 const edit = (change: Partial<PolicyDraft>, before: RoutePolicy = full, others: RoutePolicy[] = []) =>
-  policyOf({ ...draftOf(before, 'shop'), ...change }, { group: 'shop', before, others });
+  policyOf({ ...draftOf(before, 'shop'), ...change }, { stack: 'shop', before, others });
 const row = (name: string, value = '', mode = 'set') => ({ name, mode, value });
 
 it('has a control for every field of a policy', () => {

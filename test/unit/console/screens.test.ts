@@ -45,7 +45,7 @@ describe('states', () => {
     const [app] = apps;
     if (app === undefined) throw new Error('there is no app');
     const own = mesh
-      .containers({ group: app.group, app: app.name })
+      .containers({ stack: app.stack, app: app.name })
       .map((one) => ({ ...one, ready: true, phase: 'running' as const }));
     const alive = own.map((one) => ({ ...one, hostStatus: 'alive' as const, health: 'healthy' as const }));
     expect(appState(app, alive).label).toBe('app.healthy');
@@ -90,13 +90,13 @@ describe('states', () => {
     if (known === undefined) throw new Error('there is no app');
     const app = { ...known, deployments: known.deployments.map((one) => ({ ...one, rollout })) };
     const containers = mesh
-      .containers({ group: app.group, app: app.name })
+      .containers({ stack: app.stack, app: app.name })
       .map((one) => ({ ...one, ready: true, hostStatus: 'alive' as const }));
     expect(appState(app, containers).label).toBe(label);
-    const name = `${app.group}/${app.name}`;
+    const name = `${app.stack}/${app.name}`;
     const warnings = warningsOf({ apps: [app], containersOf: new Map([[name, containers]]) });
     expect(warnings.map(({ href, shown }) => [href, shown.label])).toEqual(
-      isWarning ? [[`#/apps/${app.group}/${app.name}`, label]] : [],
+      isWarning ? [[`#/apps/${app.stack}/${app.name}`, label]] : [],
     );
   });
 });
@@ -282,7 +282,7 @@ describe('the deploy form', () => {
   ])('reports %s in YAML, which disables the form view', (_name, text, at) => {
     const parsed = parseYaml(text);
     const errors = validate('', '', parsed.ok && parsed.value);
-    expect([...errors.keys()]).toEqual(['/group', '/app', at]);
+    expect([...errors.keys()]).toEqual(['/stack', '/app', at]);
     expect(isRequest(errors)).toBe(false);
   });
 
@@ -302,7 +302,7 @@ describe('the deploy form', () => {
   it('reports schema errors by JSON pointer', () => {
     const errors = validate('Shop!', 'web', { spec: { image: ' ', memoryBytes: 5, typo: true }, replicas: -1 });
     expect([...errors.keys()]).toEqual(
-      expect.arrayContaining(['/group', '/replicas', '/spec/image', '/spec/memoryBytes']),
+      expect.arrayContaining(['/stack', '/replicas', '/spec/image', '/spec/memoryBytes']),
     );
   });
 

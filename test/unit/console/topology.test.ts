@@ -28,7 +28,7 @@ it.each([
 });
 
 it('frames and connects the services of a stack, and skips a dependency that is not shown', () => {
-  const apps = [web, { ...web, name: 'db' }, { ...web, name: 'mail' }, { ...web, group: 'pay', name: 'db' }];
+  const apps = [web, { ...web, name: 'db' }, { ...web, name: 'mail' }, { ...web, stack: 'pay', name: 'db' }];
   const sets = graphOf(treeOf(apps, [], ''), [], mesh.allStacks, 800);
   expect(sets.map(({ cards, frame }) => [cards.map(({ name }) => name), frame?.paths.length])).toEqual([
     [['shop/db', 'shop/web'], 1],

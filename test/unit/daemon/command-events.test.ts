@@ -6,7 +6,7 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Event } from '../../../protocol/schemas/foundation/event.ts';
 
 const nameOf = () => 'h1';
-const inApp = { group: 'shop', app: 'web', cluster: 'default' } as const;
+const inApp = { stack: 'shop', app: 'web', cluster: 'default' } as const;
 
 describe('the event of a command', () => {
   it.each<[Command, string, RegExp]>([
@@ -25,7 +25,7 @@ describe('the event of a command', () => {
   it('contains no environment values or passwords', () => {
     const spec = { image: 'nginx', env: { PASSWORD: 'hunter2' } };
     const events = [
-      commandTable.eventOf({ kind: 'version.create', group: 'shop', app: 'web', spec }, nameOf),
+      commandTable.eventOf({ kind: 'version.create', stack: 'shop', app: 'web', spec }, nameOf),
       commandTable.eventOf({ kind: 'app.deploy', ...inApp, spec }, nameOf),
       commandTable.eventOf(
         { kind: 'upstream.put', host: 'registry.example', username: 'me', sealedPassword: null },

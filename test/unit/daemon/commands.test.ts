@@ -9,24 +9,24 @@ import { hostA, hostB, hostC, newWorld, World } from '../../framework/model-worl
 import { digestOf } from '../images/registry/fixtures.ts';
 
 const spec: VersionSpec = { image: 'nginx:1' };
-const deployed = { kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default', replicas: 2, spec } as const;
+const deployed = { kind: 'app.deploy', stack: 'web', app: 'shop', cluster: 'default', replicas: 2, spec } as const;
 
 describe('a refused command writes nothing, and reports a code, the cause and the field', () => {
   const MiB = 1024 * 1024;
   const withSpec = (change: Partial<VersionSpec>): Command => ({
     kind: 'version.create',
-    group: 'web',
+    stack: 'web',
     app: 'shop',
     spec: { ...spec, ...change },
   });
   const rows: { name: string; command: Command; code: string; detail?: string; pointers?: string[] }[] = [
-    { name: 'a group that does not exist', command: { kind: 'group.delete', group: 'x' }, code: 'not-found' },
-    { name: 'a group with apps', command: { kind: 'group.delete', group: 'web' }, code: 'conflict', detail: 'shop' },
+    { name: 'a stack that does not exist', command: { kind: 'stack.discard', stack: 'x' }, code: 'not-found' },
+    { name: 'a stack with apps', command: { kind: 'stack.discard', stack: 'web' }, code: 'conflict', detail: 'shop' },
     {
-      name: 'an app in a group that does not exist',
-      command: { kind: 'app.put', group: 'x', app: 'y' },
+      name: 'an app in a stack that does not exist',
+      command: { kind: 'app.put', stack: 'x', app: 'y' },
       code: 'not-found',
-      pointers: ['/group'],
+      pointers: ['/stack'],
     },
     {
       name: 'a memory reservation above the limit',
@@ -36,7 +36,7 @@ describe('a refused command writes nothing, and reports a code, the cause and th
     },
     {
       name: 'a default reservation above the default limit',
-      command: { kind: 'group.put', group: 'x', defaultMemoryBytes: 8 * MiB, defaultMemoryReservationBytes: 9 * MiB },
+      command: { kind: 'stack.put', stack: 'x', defaultMemoryBytes: 8 * MiB, defaultMemoryReservationBytes: 9 * MiB },
       code: 'invalid-request',
       pointers: ['/defaultMemoryReservationBytes'],
     },
@@ -112,13 +112,13 @@ describe('a refused command writes nothing, and reports a code, the cause and th
     },
     {
       name: 'a version that does not exist',
-      command: { kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default', replicas: 1, version: 9 },
+      command: { kind: 'app.deploy', stack: 'web', app: 'shop', cluster: 'default', replicas: 1, version: 9 },
       code: 'not-found',
       pointers: ['/version'],
     },
     {
       name: 'an app that does not exist, without a spec',
-      command: { kind: 'app.deploy', group: 'web', app: 'y', cluster: 'default', replicas: 1 },
+      command: { kind: 'app.deploy', stack: 'web', app: 'y', cluster: 'default', replicas: 1 },
       code: 'not-found',
       pointers: ['/app'],
     },
@@ -130,7 +130,7 @@ describe('a refused command writes nothing, and reports a code, the cause and th
     },
     {
       name: 'scaling in a cluster where the app is not deployed',
-      command: { kind: 'app.scale', group: 'web', app: 'shop', cluster: 'edge', replicas: 1 },
+      command: { kind: 'app.scale', stack: 'web', app: 'shop', cluster: 'edge', replicas: 1 },
       code: 'not-found',
       pointers: ['/cluster'],
     },
@@ -175,44 +175,44 @@ describe('a refused command writes nothing, and reports a code, the cause and th
   });
 });
 
-describe('groups, apps and clusters', () => {
+describe('stacks, apps and clusters', () => {
   it('a put creates the record, and a later put changes only the given fields', () => {
     const world = newWorld();
-    world.do({ kind: 'group.put', group: 'web', description: 'shops' });
-    expect(world.get('groups/web')).toMatchObject({ description: 'shops', defaultMemoryBytes: 64 * 1024 * 1024 });
-    world.do({ kind: 'group.put', group: 'web', defaultMemoryBytes: null });
-    expect(world.get('groups/web')).not.toHaveProperty('defaultMemoryBytes');
-    world.do({ kind: 'app.put', group: 'web', app: 'shop', onHostLoss: { replace: 'never', afterMs: 0 } });
+    world.do({ kind: 'stack.put', stack: 'web', description: 'shops' });
+    expect(world.get('stacks/web')).toMatchObject({ description: 'shops', defaultMemoryBytes: 64 * 1024 * 1024 });
+    world.do({ kind: 'stack.put', stack: 'web', defaultMemoryBytes: null });
+    expect(world.get('stacks/web')).not.toHaveProperty('defaultMemoryBytes');
+    world.do({ kind: 'app.put', stack: 'web', app: 'shop', onHostLoss: { replace: 'never', afterMs: 0 } });
     const { uid } = world.get<App>('apps/web/shop') ?? {};
-    world.do({ kind: 'app.put', group: 'web', app: 'shop', description: 'sells' });
+    world.do({ kind: 'app.put', stack: 'web', app: 'shop', description: 'sells' });
     expect(world.get('apps/web/shop')).toMatchObject({ uid, description: 'sells', onHostLoss: { replace: 'never' } });
   });
 
   it('an app that is recreated after its deletion gets a new uid', () => {
     const world = newWorld();
-    const first = world.do({ kind: 'app.put', group: 'web', app: 'shop' }).body as App;
+    const first = world.do({ kind: 'app.put', stack: 'web', app: 'shop' }).body as App;
     world.apply([{ key: 'apps/web/shop', value: undefined }]);
-    const second = world.do({ kind: 'app.put', group: 'web', app: 'shop' }).body as App;
+    const second = world.do({ kind: 'app.put', stack: 'web', app: 'shop' }).body as App;
     expect(second.uid).toMatch(/^app_/);
     expect(second.uid).not.toBe(first.uid);
   });
 
-  it('an empty group and an unused cluster can be deleted', () => {
+  it('an empty stack and an unused cluster can be deleted', () => {
     const world = newWorld();
     world.do({ kind: 'cluster.put', cluster: 'edge', selector: [] });
     world.do({ kind: 'cluster.delete', cluster: 'edge' });
-    world.do({ kind: 'group.delete', group: 'web' });
+    world.do({ kind: 'stack.discard', stack: 'web' });
     expect([...world.records.keys()].filter((key) => !key.startsWith('members/'))).toEqual([]);
   });
 });
 
 describe('versions', () => {
   const create = (change: Partial<VersionSpec> = {}) =>
-    ({ kind: 'version.create', group: 'web', app: 'shop', spec: { ...spec, ...change } }) as const;
+    ({ kind: 'version.create', stack: 'web', app: 'shop', spec: { ...spec, ...change } }) as const;
 
   it('are numbered, and an identical spec reuses the existing version', () => {
     const world = newWorld();
-    world.do({ kind: 'app.put', group: 'web', app: 'shop' });
+    world.do({ kind: 'app.put', stack: 'web', app: 'shop' });
     const env = { A: '1', B: '2' };
     expect(world.do(create({ env })).body).toMatchObject({ number: 1, memoryBytes: 64 * 1024 * 1024 });
     const again = world.do(create({ env: { B: '2', A: '1' } }));
@@ -223,7 +223,7 @@ describe('versions', () => {
 
   it('differ when the image resolves to another digest; without a digest, only the spec is hashed', () => {
     const world = newWorld();
-    world.do({ kind: 'app.put', group: 'web', app: 'shop' });
+    world.do({ kind: 'app.put', stack: 'web', app: 'shop' });
     const plain = '{"image":"nginx:1","memoryBytes":67108864}';
     const specHash = createHash('sha256').update(plain).digest('hex').slice(0, 16);
     expect(world.do(create()).body).toMatchObject({ number: 1, specHash });
@@ -238,21 +238,21 @@ describe('versions', () => {
       expect(resolvedSpec(third)).toEqual({ ...spec, memoryBytes: 67108864, resolvedImage: `team/app@${digestOf(2)}` });
   });
 
-  it('differ when the group default that they inherit differs', () => {
+  it('differ when the stack default that they inherit differs', () => {
     const world = newWorld();
-    world.do({ kind: 'app.put', group: 'web', app: 'shop' });
+    world.do({ kind: 'app.put', stack: 'web', app: 'shop' });
     world.do(create());
-    world.do({ kind: 'group.put', group: 'web', defaultMemoryBytes: 32 * 1024 * 1024 });
+    world.do({ kind: 'stack.put', stack: 'web', defaultMemoryBytes: 32 * 1024 * 1024 });
     expect(world.do(create()).body).toMatchObject({ number: 2, memoryBytes: 32 * 1024 * 1024 });
   });
 
   it('that were deleted after a failed deploy are skipped, and their number is not reused', () => {
     const world = newWorld();
-    world.do({ kind: 'app.put', group: 'web', app: 'shop' });
+    world.do({ kind: 'app.put', stack: 'web', app: 'shop' });
     world.do(create());
     world.do(create({ image: 'nginx:2' }));
     world.apply([{ key: 'versions/web/shop/000002', value: undefined }]);
-    const { operation } = world.do({ kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default', replicas: 1 });
+    const { operation } = world.do({ kind: 'app.deploy', stack: 'web', app: 'shop', cluster: 'default', replicas: 1 });
     expect(operation).toMatchObject({ version: 1 });
     expect(world.do(create({ image: 'nginx:3' })).body).toMatchObject({ number: 3 });
   });

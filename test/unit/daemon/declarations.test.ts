@@ -60,7 +60,7 @@ describe('record kinds', () => {
 });
 
 describe('routes', () => {
-  const webhookRoutes = ['POST /v1/webhooks/:group', 'POST /v1/webhooks/:group/:definition'];
+  const webhookRoutes = ['POST /v1/webhooks/:stack', 'POST /v1/webhooks/:stack/:definition'];
   const signInRoutes = [
     'POST /v1/sessions',
     'POST /v1/sessions/invitation',
@@ -105,7 +105,7 @@ describe('routes', () => {
 
   it('need more than read permission unless they are a GET', async () => {
     // Signing in to a route stores nothing, and is open to a team's guests.
-    const exempt = [...signInRoutes, ...webhookRoutes, 'POST /v1/groups/:group/apps/:app/routes/:route/sign-in'];
+    const exempt = [...signInRoutes, ...webhookRoutes, 'POST /v1/stacks/:stack/apps/:app/routes/:route/sign-in'];
     const changes = (await permissions()).filter(([route]) => !route.startsWith('GET ') && !exempt.includes(route));
     expect(changes.length).toBeGreaterThan(40);
     expect(changes.filter(([, permission]) => permission === 'public' || permission?.action === 'read')).toEqual([]);

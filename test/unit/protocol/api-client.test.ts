@@ -28,11 +28,11 @@ it('parses the data of an event', () => {
 });
 
 it('rejects a wrong request at compile time', () => {
-  const params = { group: 'shop', app: 'web', cluster: 'default' };
+  const params = { stack: 'shop', app: 'web', cluster: 'default' };
   // @ts-expect-error: unknown route
   expect(() => apiPath('getApps')).toThrow();
   // @ts-expect-error: missing path parameter
-  apiPath('getApp', { params: { group: 'shop' } });
+  apiPath('getApp', { params: { stack: 'shop' } });
   // @ts-expect-error: unknown query field
   apiPath('listApps', { query: { grup: 'shop' } });
   // @ts-expect-error: the route takes no query

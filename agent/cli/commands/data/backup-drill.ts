@@ -52,7 +52,7 @@ async function drill(session: Session, flags: DrillFlags, [name]: readonly strin
   if (timeZone !== undefined && expression === undefined) throw usageError('--time-zone needs --schedule');
   if (name === undefined && actions > 0) throw usageError('a stack is required', 'shoal backup drill STACK');
   if (name === undefined) return list(session);
-  const [params, api] = [{ group: parseName(name, 'stack') }, await session.api()];
+  const [params, api] = [{ stack: parseName(name, 'stack') }, await session.api()];
   if (off) return session.done(`drills of ${name} turned off`, await api.call('deleteDrillSchedule', { params }));
   if (cancel) return session.done(`drill of ${name} cancelled`, await api.call('cancelDrill', { params, body: {} }));
   if (history) return printHistory(session, await api.call('getDrills', { params }));
@@ -83,21 +83,21 @@ const activityOf = ({ phase, backup, copy, operationId }: Drill): string =>
   })[phase];
 
 async function follow(session: Session, started: Drill): Promise<void> {
-  const [api, { group, number }] = [await session.api(), started];
+  const [api, { stack, number }] = [await session.api(), started];
   let [current, shown] = [started, ''];
   while (current.phase !== 'done') {
     if (activityOf(current) !== shown) session.info(activityOf(current));
     shown = activityOf(current);
     await sleep(POLL_MS);
-    const found = (await api.call('getDrills', { params: { group } })).drills.find((each) => each.number === number);
-    if (found === undefined) throw new CliError(exitCodes.notFound, `drill ${number} of ${group} no longer exists`);
+    const found = (await api.call('getDrills', { params: { stack } })).drills.find((each) => each.number === number);
+    if (found === undefined) throw new CliError(exitCodes.notFound, `drill ${number} of ${stack} no longer exists`);
     current = found;
   }
   const { result, backup, restoreMs = 0, problem } = current;
   printNotices(session, current);
   if (result === 'passed')
     return session.done(
-      `drill passed: ${group} was healthy ${formatDuration(restoreMs)} after the restore of ${backup} began`,
+      `drill passed: ${stack} was healthy ${formatDuration(restoreMs)} after the restore of ${backup} began`,
       current,
     );
   if (session.options.json) session.json(current);
@@ -143,7 +143,7 @@ function printHistory(session: Session, status: StackDrills): void {
 async function list(session: Session): Promise<void> {
   session.table(
     [
-      { title: 'STACK', cell: ({ group }) => group },
+      { title: 'STACK', cell: ({ stack }) => stack },
       { title: 'SCHEDULE', cell: ({ schedule }) => schedule?.schedule.expression },
       { title: 'NEXT', cell: ({ nextAt }) => nextAt },
       { title: 'LAST', cell: ({ drills }) => resultOf(drills[0]) },
@@ -151,7 +151,7 @@ async function list(session: Session): Promise<void> {
       { title: 'INCIDENTS', cell: ({ problems }) => problems.map(({ kind }) => kind).join(',') || undefined },
     ],
     await (await session.api()).list('listDrills'),
-    ({ group }) => group,
+    ({ stack }) => stack,
     'no drills; to run one: shoal backup drill STACK',
   );
 }

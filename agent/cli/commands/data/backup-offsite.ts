@@ -203,7 +203,7 @@ async function showBackup(session: Session, _flags: object, [given]: readonly st
     ['images', backup.imageBytes === undefined ? undefined : formatBytes(backup.imageBytes)],
     ...backup.leftOut.map((each) => ['left out', leftOutText(each)] as const),
     ...backup.failed.map(
-      ({ group, name, detail }) => ['failed', `${group ? `${group}/` : ''}${name}: ${detail}`] as const,
+      ({ stack, name, detail }) => ['failed', `${stack ? `${stack}/` : ''}${name}: ${detail}`] as const,
     ),
   ] as const;
   session.lines(fieldLines(fields, session.paint));
@@ -220,7 +220,7 @@ async function showBackup(session: Session, _flags: object, [given]: readonly st
       { title: 'RESTIC SNAPSHOT', cell: ({ snapshotId }) => snapshotId.slice(0, 8) },
     ],
     [
-      ...backup.volumes.map((each) => ({ ...each, name: `${each.group}/${each.name}` })),
+      ...backup.volumes.map((each) => ({ ...each, name: `${each.stack}/${each.name}` })),
       ...backup.hostPaths.map((each) => ({ ...each, name: each.path })),
     ],
     ({ name }) => name,

@@ -178,7 +178,7 @@ async function showStatus(session: Session, flags: { readonly wait?: boolean }):
       { title: 'UNMATCHED CONTAINER', cell: ({ name }) => name },
       { title: 'HOST', cell: ({ hostName }) => hostName },
       { title: 'REASON', cell: ({ reason }) => reason },
-      { title: 'APP', cell: ({ group, app, isAppPaused }) => `${group}/${app}${isAppPaused ? ' (paused)' : ''}` },
+      { title: 'APP', cell: ({ stack, app, isAppPaused }) => `${stack}/${app}${isAppPaused ? ' (paused)' : ''}` },
     ],
     status.unmatched,
     ({ id }) => id,

@@ -24,13 +24,13 @@ export function addDumpCommands(db: Command, handle: Handle): void {
   const dump = db
     .command('dump')
     .description("Save all data of a database, in the engine's own format and compressed with gzip")
-    .argument('<group/database>')
+    .argument('<stack/database>')
     .option('-o, --output <file>', "File to write, or '-' for standard output", '-');
   handle(dump, dumpDatabase);
   const load = db
     .command('import')
     .description('Replace all data of a database with a dump, and keep the old volume')
-    .argument('<group/database>')
+    .argument('<stack/database>')
     .argument('<file>', "A dump, with or without gzip, or '-' for standard input");
   handle(withConfirmFlags(load), importDump);
 }

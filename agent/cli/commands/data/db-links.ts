@@ -24,8 +24,8 @@ export function addLinkCommands(db: Command, handle: Handle): void {
       db
         .command(name)
         .description(description)
-        .argument('<group/database>')
-        .argument('<target>', 'A stack, or one app as GROUP/APP')
+        .argument('<stack/database>')
+        .argument('<target>', 'A stack, or one app as STACK/APP')
         .addOption(option('--env <variable>', envHelp, parseVariable))
         .option('--no-restart', 'Leave running containers as they are'),
     );
@@ -53,7 +53,7 @@ function parseVariable(text: string): string {
 
 function requestOf({ env, restart }: LinkFlags, args: readonly string[]) {
   const [database, target] = positionals(args);
-  const to = target.includes('/') ? parseApp(target) : { group: parseName(target, 'stack') };
+  const to = target.includes('/') ? parseApp(target) : { stack: parseName(target, 'stack') };
   return { params: parseDatabase(database), body: { ...to, env, restart } };
 }
 
@@ -74,14 +74,14 @@ async function unlink(session: Session, flags: LinkFlags, args: readonly string[
 const variablesOf = ({ links }: LinkResult): string => links.map(({ env }) => env).join(', ');
 
 async function report(session: Session, flags: DetachFlag, result: LinkResult, outcome: string): Promise<void> {
-  const group = result.links[0]?.group ?? '';
+  const stack = result.links[0]?.stack ?? '';
   session.info(outcome);
   printNotices(session, result.notices);
-  const failures = await followRestarts(session, flags, group, result.restarts ?? []);
+  const failures = await followRestarts(session, flags, stack, result.restarts ?? []);
   if (session.options.json === true) session.json(result);
   if (failures.length > 0)
     throw new CliError(exitCodes.failed, 'the link was changed, but not every app was restarted', {
       lines: failures,
-      next: `shoal restart ${group}/APP`,
+      next: `shoal restart ${stack}/APP`,
     });
 }

@@ -33,7 +33,7 @@ interface CreateFlags extends ImageFlags, StandbyFlags {
 
 export const dbCommands: CommandModule = {
   add: addDb,
-  listings: [{ command: 'db ls', collections: ['databases'], completes: ['group/database'] }],
+  listings: [{ command: 'db ls', collections: ['databases'], completes: ['stack/database'] }],
 };
 
 const withImageFlags = (command: Command): Command =>
@@ -46,7 +46,7 @@ const withImageFlags = (command: Command): Command =>
 function addDb(program: Command, handle: Handle): void {
   const db = program.command('db').description('Run PostgreSQL, MariaDB, Redis, Valkey or MongoDB');
   const onDatabase = (name: string, description: string) =>
-    db.command(name).description(description).argument('<group/database>');
+    db.command(name).description(description).argument('<stack/database>');
   const create = onDatabase('create', 'Create a database with a volume, a health check and a generated password')
     .addOption(
       new Option('--engine <engine>', 'Database engine').choices(Object.keys(databaseEngines)).makeOptionMandatory(),
@@ -56,7 +56,7 @@ function addDb(program: Command, handle: Handle): void {
     .addOption(repeatable('--constraint <rule>', 'Require a host label, such as disk==ssd', parseConstraint))
     .option('--volume <name>', 'Start a removed database on one of its kept volumes');
   handle(withImageFlags(withStandbyFlags(create)), createDatabase);
-  handle(db.command('ls').description('List databases').argument('[group]'), listDatabases);
+  handle(db.command('ls').description('List databases').argument('[stack]'), listDatabases);
   const show = onDatabase('show', "Show a database's address, volumes and links");
   handle(show.option('--url', 'Print only the connection string, which contains the password'), showDatabase);
   const shell = onDatabase('shell', "Open the engine's own client, signed in");
@@ -70,18 +70,18 @@ function addDb(program: Command, handle: Handle): void {
   handle(withConfirmFlags(withDetachFlag(remove)), removeDatabase);
 }
 
-const nameOf = ({ group, name }: Pick<Database, 'group' | 'name'>): string => `${group}/${name}`;
+const nameOf = ({ stack, name }: Pick<Database, 'stack' | 'name'>): string => `${stack}/${name}`;
 
 async function createDatabase(session: Session, flags: CreateFlags, args: readonly string[]): Promise<void> {
   const [text] = positionals(args);
-  const { group, database: name } = parseDatabase(text);
+  const { stack, database: name } = parseDatabase(text);
   const { engine, version, image, cluster, volume, memory: memoryBytes } = flags;
   const constraints = flags.constraint?.length ? flags.constraint.map((rule) => parseConstraint(rule)) : undefined;
   const body = { name, engine, version, image, cluster, volume, memoryBytes, constraints, ...standbyOfFlags(flags) };
   await followOperation(
     session,
     flags,
-    await (await session.api()).send('createDatabase', { params: { group }, body }),
+    await (await session.api()).send('createDatabase', { params: { stack }, body }),
     '',
   );
   if (flags.detach !== true)
@@ -89,7 +89,7 @@ async function createDatabase(session: Session, flags: CreateFlags, args: readon
 }
 
 async function listDatabases(session: Session, _flags: object, [text]: readonly string[]): Promise<void> {
-  const group = text === undefined ? undefined : parseName(text, 'group');
+  const stack = text === undefined ? undefined : parseName(text, 'stack');
   session.table(
     [
       { title: 'DATABASE', cell: nameOf },
@@ -101,9 +101,9 @@ async function listDatabases(session: Session, _flags: object, [text]: readonly 
       },
       { title: 'AGE', cell: ({ createdAt }) => formatAge(createdAt, Date.now()) },
     ],
-    await (await session.api()).list('listDatabases', { query: { group } }),
+    await (await session.api()).list('listDatabases', { query: { stack } }),
     nameOf,
-    'no databases yet; to add one: shoal db create GROUP/NAME --engine postgres',
+    'no databases yet; to add one: shoal db create STACK/NAME --engine postgres',
   );
 }
 
@@ -128,7 +128,7 @@ async function showDatabase(
     ['status', operationId === undefined ? status : `${status} (${operationId})`],
     ['address', `${database.host}:${database.port}`],
     ['user', database.user],
-    ['password', `in the secret ${database.group}/${database.passwordSecret}`],
+    ['password', `in the secret ${database.stack}/${database.passwordSecret}`],
     ['database name', database.databaseName],
     ['volume', database.volume],
     ['linked to', linkedTargetsOf(links) || undefined],

@@ -39,7 +39,7 @@ export function refuseBackupFlags({ as, secret, allowMissing, healthyDeadline }:
 }
 
 export async function listBackups(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const group = parseName(positionals(args)[0], 'stack');
+  const stack = parseName(positionals(args)[0], 'stack');
   session.table(
     [
       { title: 'BACKUP', cell: ({ id }) => id },
@@ -47,15 +47,15 @@ export async function listBackups(session: Session, _flags: object, args: readon
       { title: 'AGE', cell: ({ startedAt }) => formatAge(startedAt, Date.now()) },
       { title: 'PROVEN', cell: ({ isProven }) => (isProven ? 'yes' : 'no') },
     ],
-    await (await session.api()).list('listStackBackups', { params: { group } }),
+    await (await session.api()).list('listStackBackups', { params: { stack } }),
     ({ id }) => id,
-    `no off-site backup has stack ${group}`,
+    `no off-site backup has stack ${stack}`,
   );
 }
 
 export async function restoreBackup(session: Session, flags: BackupFlags, args: readonly string[]): Promise<void> {
   const [name, id] = positionals(args);
-  const [params, api] = [{ group: parseName(name, 'stack') }, await session.api()];
+  const [params, api] = [{ stack: parseName(name, 'stack') }, await session.api()];
   const body = {
     backup: (id || undefined) as OperationId | undefined,
     as: flags.as === undefined ? undefined : parseName(flags.as, 'stack'),
@@ -70,7 +70,7 @@ export async function restoreBackup(session: Session, flags: BackupFlags, args: 
   if (plan.errors.length > 0)
     throw new CliError(exitCodes.conflict, plan.errors.map(({ detail }) => printableLine(detail)).join('\n'));
   for (const { detail } of plan.notices) session.info(session.paint('busy', `warning: ${printableLine(detail)}`));
-  const volumes = plan.volumes.map(({ group, volume }) => `${group}/${volume}`).join(', ');
+  const volumes = plan.volumes.map(({ stack, volume }) => `${stack}/${volume}`).join(', ');
   const what = {
     data: `replace the data in ${volumes}`,
     stack: `bring back stack ${name}${volumes && `, and replace any data in ${volumes}`}`,
@@ -79,11 +79,11 @@ export async function restoreBackup(session: Session, flags: BackupFlags, args: 
   const from = `backup ${plan.backup} from ${plan.startedAt}`;
   if (flags.dryRun) return session.done(`a restore of ${from} would ${what}`, plan);
   if (plan.mode === 'fork') session.info(`restoring ${from}`);
-  else await confirm(session, flags, params.group, `The restore of ${from} will ${what}.`);
+  else await confirm(session, flags, params.stack, `The restore of ${from} will ${what}.`);
   const response = await api.send('restoreStackBackup', { params, body: { ...body, backup: plan.backup } });
   await followOperation(session, flags, response, `stack ${name} restored`);
   if (flags.detach || session.options.json || plan.mode === 'data') return;
-  const stack = await api.call('getStack', { params: { group: body.as ?? params.group } });
+  const stack = await api.call('getStack', { params: { stack: body.as ?? params.stack } });
   session.lines(stackUrlLines(stack, session.paint));
   if (stack.fork)
     session.info(`${limitsText(stack.fork)}; to change that: shoal stack limits ${stack.name} --lift LIMIT`);

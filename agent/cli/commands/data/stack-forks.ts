@@ -68,7 +68,7 @@ export function addForkCommands(stack: Command, handle: Handle): void {
 }
 
 async function fork(session: Session, flags: ForkFlags, [source = '', name = '']: readonly string[]): Promise<void> {
-  const params = { group: parseName(source, 'stack') };
+  const params = { stack: parseName(source, 'stack') };
   const body = {
     name: parseName(name, 'stack'),
     secrets: flags.secret,
@@ -86,7 +86,7 @@ async function fork(session: Session, flags: ForkFlags, [source = '', name = '']
   const response = await api.send('forkStack', { params, body });
   await followOperation(session, flags, response, `stack ${source} forked`, { extra: { fork: plan.fork } });
   if (flags.detach || session.options.json) return;
-  const stack = await api.call('getStack', { params: { group: name } });
+  const stack = await api.call('getStack', { params: { stack: name } });
   session.lines(stackUrlLines(stack, session.paint));
   if (stack.fork?.limits.length)
     session.info(`${limitsText(stack.fork)}; to change that: shoal stack limits ${name} --lift LIMIT`);
@@ -94,7 +94,7 @@ async function fork(session: Session, flags: ForkFlags, [source = '', name = '']
 }
 
 async function changeLimits(session: Session, flags: LimitFlags, [name = '']: readonly string[]): Promise<void> {
-  const [params, api] = [{ group: parseName(name, 'stack') }, await session.api()];
+  const [params, api] = [{ stack: parseName(name, 'stack') }, await session.api()];
   if (flags.lift ?? flags.apply) {
     const fork = await api.call('setForkLimits', {
       params,

@@ -99,7 +99,7 @@ export function addPreviewCommands(stack: Command, handle: Handle): void {
   );
 }
 
-const paramsOf = (args: readonly string[]) => ({ group: parseName(positionals(args)[0], 'stack') });
+const paramsOf = (args: readonly string[]) => ({ stack: parseName(positionals(args)[0], 'stack') });
 
 /** Reads an env file as Compose does. That loader is large, so it is imported on demand. */
 async function readVariables(io: Session['io'], path: string): Promise<[string, string][]> {
@@ -129,8 +129,8 @@ async function change(session: Session, flags: SettingFlags, args: readonly stri
     variables: await variablesOf(session, flags),
   };
   const previews = await (await session.api()).call('setPreviews', { params, body });
-  session.done(`settings saved; previews of stack ${params.group} are ${previews.isEnabled ? 'on' : 'off'}`, previews);
-  session.suggest(`shoal stack preview show ${params.group}`);
+  session.done(`settings saved; previews of stack ${params.stack} are ${previews.isEnabled ? 'on' : 'off'}`, previews);
+  session.suggest(`shoal stack preview show ${params.stack}`);
 }
 
 function previewLines({ paint }: Session, { items }: Previews): string[] {
@@ -166,7 +166,7 @@ async function show(session: Session, _flags: object, args: readonly string[]): 
   };
   session.lines(fieldLines(Object.entries(fields), session.paint));
   if (items.length > 0) session.lines(previewLines(session, previews));
-  else if (!isEnabled) session.suggest(`shoal stack preview enable ${params.group}`);
+  else if (!isEnabled) session.suggest(`shoal stack preview enable ${params.stack}`);
   else if (problem === undefined) session.info('no open pull requests');
 }
 
@@ -179,22 +179,22 @@ async function approve(
   const params = { ...paramsOf(args), number };
   const previews = await (await session.api()).call('approvePreview', { params, body: { commit } });
   session.done(`commit ${commit.slice(0, 7)} of pull request #${number} approved`, previews);
-  session.suggest(`shoal stack preview show ${params.group}`);
+  session.suggest(`shoal stack preview show ${params.stack}`);
 }
 
 async function refresh(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const params = paramsOf(args);
   session.done('reading the pull requests', await (await session.api()).call('refreshPreviews', { params, body: {} }));
-  session.suggest(`shoal stack preview show ${params.group}`);
+  session.suggest(`shoal stack preview show ${params.stack}`);
 }
 
 async function disable(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
   const [params, api] = [paramsOf(args), await session.api()];
   const stacks = (await api.call('getPreviews', { params })).items.flatMap(({ stack }) => stack ?? []);
   if (stacks.length > 0 || flags.confirm !== undefined)
-    await confirm(session, flags, params.group, `This removes ${stacks.join(', ')} and deletes their volumes.`);
+    await confirm(session, flags, params.stack, `This removes ${stacks.join(', ')} and deletes their volumes.`);
   const previews = await api.call('setPreviews', { params, body: { isEnabled: false } });
-  session.done(`previews of stack ${params.group} are off`, previews);
+  session.done(`previews of stack ${params.stack} are off`, previews);
 }
 
 async function forge(session: Session, flags: ForgeFlags, args: readonly string[]): Promise<void> {
@@ -204,7 +204,7 @@ async function forge(session: Session, flags: ForgeFlags, args: readonly string[
   const body = { type, url, tokenSecret, statuses: flags.statuses ? flags.statuses === 'on' : flags.reset };
   if (Object.values(body).some((value) => value !== undefined))
     return session.done(
-      `forge settings of stack ${params.group} saved`,
+      `forge settings of stack ${params.stack} saved`,
       await api.call('setStackForge', { params, body }),
     );
   const settings = await api.call('getStackForge', { params });

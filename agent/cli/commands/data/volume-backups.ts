@@ -21,7 +21,7 @@ const targetFlag = ['--target <name>', 'Backup target to read (default: all)'] a
 export const withBackupFlags = (restore: Command): Command =>
   restore
     .option('--backup [id]', 'Restore an off-site backup instead of a snapshot (default: the latest)')
-    .option('--from <group/volume>', 'With --backup: the volume that was backed up, if it has another name')
+    .option('--from <stack/volume>', 'With --backup: the volume that was backed up, if it has another name')
     .option(...targetFlag);
 
 /** Adds `shoal volume backups`. */
@@ -29,7 +29,7 @@ export function addBackupCommands(volume: Command, handle: Handle): void {
   const list = volume
     .command('backups')
     .description('List the off-site backups of a volume, newest first')
-    .argument('<group/volume>')
+    .argument('<stack/volume>')
     .option(...targetFlag)
     .addOption(option('--count <number>', 'How many to list (default: 10)', wholeNumber('number', 1, 99)));
   handle(list, listBackups);
@@ -64,7 +64,7 @@ export async function restoreBackup(
 ): Promise<void> {
   const params = parseVolumeName(name);
   const { from: given = name, target, to } = flags;
-  const fromName = given.includes('/') ? given : `${params.group}/${given}`;
+  const fromName = given.includes('/') ? given : `${params.stack}/${given}`;
   const from = parseVolumeName(fromName);
   const api = await session.api();
   const query = { target, backup: typeof flags.backup === 'string' ? flags.backup : undefined, count: '1' };
@@ -85,7 +85,7 @@ export async function restoreBackup(
       name,
       `This replaces the data in ${name} with the backup of ${fromName} from ${found.takenAt}.`,
     );
-  const body = { backup: found.backupId, target: found.target, fromGroup: from.group, fromVolume: from.volume, to };
+  const body = { backup: found.backupId, target: found.target, fromStack: from.stack, fromVolume: from.volume, to };
   await followOperation(
     session,
     flags,

@@ -14,7 +14,7 @@ import { printableLine } from '../../view/format.ts';
 
 interface EventFlags {
   readonly follow?: boolean;
-  readonly group?: string;
+  readonly stack?: string;
   readonly app?: string;
   readonly host?: string;
   readonly kind?: string;
@@ -42,8 +42,8 @@ function addEvent(program: Command, handle: Handle): void {
       .command('ls')
       .description('List events, oldest first')
       .option('-f, --follow', 'Stream new events')
-      .option('--group <name>', 'Filter by group')
-      .option('--app <group/app>', 'Filter by app')
+      .option('--stack <name>', 'Filter by stack')
+      .option('--app <stack/app>', 'Filter by app')
       .option('--host <host>', 'Filter by host; use the ID for a removed host')
       .option('--kind <kind>', "Filter by kind, or by a prefix such as 'host.*'")
       .addOption(
@@ -92,7 +92,7 @@ async function listEvents(session: Session, flags: EventFlags): Promise<void> {
   // Send durations rather than timestamps, because the local clock may be wrong.
   const ago = (ms: number | undefined) => (ms === undefined ? undefined : inSeconds(ms));
   const filter: Filter = {
-    group: app?.group ?? flags.group,
+    stack: app?.stack ?? flags.stack,
     app: app?.app,
     host,
     container,

@@ -36,7 +36,7 @@ function addOperation(program: Command, handle: Handle): void {
   const list = op.command('ls').description('List running operations, newest first');
   handle(
     list
-      .option('--app <group/app>', 'Filter by app, including finished operations')
+      .option('--app <stack/app>', 'Filter by app, including finished operations')
       .option('--kind <kind>', 'Filter by kind, such as deploy or preheat')
       .addOption(new Option('--state <state>', 'Filter by state').choices(STATES))
       .option('-a, --all', 'Include finished operations'),
@@ -59,7 +59,7 @@ function addOperation(program: Command, handle: Handle): void {
   const why = op
     .command('why')
     .description('Explain where replicas were placed, why hosts refused them, and what was displaced');
-  handle(why.argument('<operation>', "An operation ID, or GROUP/APP for the app's latest operation"), explain);
+  handle(why.argument('<operation>', "An operation ID, or STACK/APP for the app's latest operation"), explain);
 }
 
 async function listOperations(session: Session, flags: ListFlags): Promise<void> {
@@ -125,13 +125,13 @@ async function explain(session: Session, _flags: object, args: readonly string[]
   const names = hostNames(operation);
   for (const decision of operation.decisions) session.lines(['', ...decisionLines(decision, names, session.paint)]);
   if (operation.problem !== undefined) session.lines(['', printable(operation.problem.detail)]);
-  const { group, app, id } = operation;
-  const preemptions = await preemptionLines(api, { group, app, ...(!isApp && { operation: id }) });
+  const { stack, app, id } = operation;
+  const preemptions = await preemptionLines(api, { stack, app, ...(!isApp && { operation: id }) });
   if (preemptions.length > 0) session.lines(['', ...preemptions]);
 }
 
 /** Lists an app's latest preemptions, on either side. Most belong to no operation, so they are read from the events. */
-async function preemptionLines(api: Api, of: { group: string; app: string; operation?: string }): Promise<string[]> {
+async function preemptionLines(api: Api, of: { stack: string; app: string; operation?: string }): Promise<string[]> {
   const query = { ...of, kind: 'container.displac*', limit: PREEMPTIONS_SHOWN };
   const { items } = await api.call('listEvents', { query });
   return items.length === 0

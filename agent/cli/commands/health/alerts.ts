@@ -8,7 +8,7 @@ export function addAlerts(notify: Command, handle: Handle): void {
   handle(notify.command('alerts').description('List the current alerts, which need no channel'), listAlerts);
 }
 
-const subjectOf = ({ group, app, hostName }: Alert) => (app === undefined ? (group ?? hostName) : `${group}/${app}`);
+const subjectOf = ({ stack, app, hostName }: Alert) => (app === undefined ? (stack ?? hostName) : `${stack}/${app}`);
 
 async function listAlerts(session: Session): Promise<void> {
   const api = await session.api();

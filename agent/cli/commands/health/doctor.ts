@@ -228,24 +228,24 @@ function catalogChecks(fullness = 0): Check[] {
 }
 
 function volumeChecks({
-  group,
+  stack,
   name,
   status,
   standby,
-  detail = `volume ${group}/${name} is ${status}`,
+  detail = `volume ${stack}/${name} is ${status}`,
 }: Volume): Check[] {
   const isUsable = status !== 'missing' && status !== 'unreachable';
   const problems = [
     ...(isUsable ? [] : [detail]),
     ...(standby?.detail && standby.volumes[0] === name ? [standby.detail] : []),
   ];
-  return problems.map((what) => ({ ok: false, what, next: `shoal volume show ${group}/${name}` }));
+  return problems.map((what) => ({ ok: false, what, next: `shoal volume show ${stack}/${name}` }));
 }
 
-const referenceCheck = ({ group, app, kind, name }: DanglingReference): Check => ({
+const referenceCheck = ({ stack, app, kind, name }: DanglingReference): Check => ({
   ok: false,
-  what: `app ${group}/${app} refers to the missing ${kind} ${name}`,
-  next: `${kind === 'version' || kind === 'file' ? '' : `create the ${kind} again, or `}deploy a new version of ${group}/${app}`,
+  what: `app ${stack}/${app} refers to the missing ${kind} ${name}`,
+  next: `${kind === 'version' || kind === 'file' ? '' : `create the ${kind} again, or `}deploy a new version of ${stack}/${app}`,
 });
 
 /** Checks the proxies that have something to serve. A host that is down has already failed another check. */
@@ -271,10 +271,10 @@ function routeChecks(routes: readonly Route[]): Check[] {
   const warning = (what: string): Check => ({ ok: true, isWarning: true, what });
   const bypasses = new Set(routes.flatMap(({ warnings = [] }) => warnings.map(({ detail }) => detail)));
   const checks = routes.flatMap((route): Check[] => {
-    const { id, group, app, problem, portWarning, endpointWarning } = route;
+    const { id, stack, app, problem, portWarning, endpointWarning } = route;
     const failure = (what: string): Check => ({ ok: false, what, next: `shoal route show ${id}` });
     const skipped = endpointWarning ? [failure(endpointWarning.detail)] : [];
-    if (problem) return [failure(`app ${group}/${app} is degraded: ${problem.detail}`), ...skipped];
+    if (problem) return [failure(`app ${stack}/${app} is degraded: ${problem.detail}`), ...skipped];
     return portWarning ? [(isAwaitedRoute(route) ? failure : warning)(portWarning.detail), ...skipped] : skipped;
   });
   return [...checks, ...[...bypasses].map(warning)];

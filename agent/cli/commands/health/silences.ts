@@ -34,8 +34,8 @@ export function addSilences(notify: Command, handle: Handle): void {
       .description('Silence alerts; those that still fire at the end are sent then')
       .addOption(option('--for <duration>', 'How long, up to 30 days', parseDuration).makeOptionMandatory())
       .requiredOption('--reason <text>', 'Why, for your colleagues')
-      .option('--app <group/app>', 'Alerts of this app')
-      .option('--stack <name>', 'Alerts of this stack or group')
+      .option('--app <stack/app>', 'Alerts of this app')
+      .option('--stack <name>', 'Alerts of this stack or stack')
       .option('--host <host>', 'Alerts of this host, and those that its loss causes')
       .option('--kind <kind>', 'Alerts of this kind, such as app.down')
       .option('--all', 'All alerts, or all of the team')
@@ -52,9 +52,11 @@ async function addSilence(session: Session, flags: SilenceFlags): Promise<void> 
   if ((flags.all === true) === ((flags.app ?? stack ?? host ?? alertKind) !== undefined))
     throw usageError('specify either --all, or what to silence: --app, --stack, --host or --kind');
   if (flags.app !== undefined && stack !== undefined) throw usageError('specify either --app or --stack');
-  const { group, app } = flags.app === undefined ? { group: stack, app: undefined } : parseApp(flags.app);
+  const { stack: stackName, app } = flags.app === undefined ? { stack, app: undefined } : parseApp(flags.app);
   const api = await session.api();
-  const created = await api.call('createSilence', { body: { durationMs, reason, team, group, app, host, alertKind } });
+  const created = await api.call('createSilence', {
+    body: { durationMs, reason, team, stack: stackName, app, host, alertKind },
+  });
   session.done(`silenced until ${created.expiresAt}: ${scopeOf(created) || 'all alerts'}`, created);
   const silenced = (await api.list('listAlerts')).filter(({ silencedUntil }) => silencedUntil !== undefined);
   session.info(`current alerts that are silenced: ${silenced.length}`);

@@ -53,7 +53,7 @@ async function showStatus(session: Session): Promise<void> {
   const awaitedHosts = restore?.state === 'waiting' ? restore.missingHosts : [];
   const floatingProblems = floating.flatMap(({ problems }) => problems.map(({ detail }) => printableLine(detail)));
   const failing = [
-    ...routes.flatMap(({ group, app, problem }) => (problem ? { app: `${group}/${app}`, detail: problem.detail } : [])),
+    ...routes.flatMap(({ stack, app, problem }) => (problem ? { app: `${stack}/${app}`, detail: problem.detail } : [])),
     ...services.flatMap(vacantRolesOf),
   ];
   const degraded = new Set(failing.map(({ app }) => app)).size;
@@ -137,12 +137,12 @@ async function showStatus(session: Session): Promise<void> {
 }
 
 /** Such an app looks healthy, although the clients of that role reach nothing. */
-const vacantRolesOf = ({ group, app, endpoints, roles = [] }: Service) =>
+const vacantRolesOf = ({ stack, app, endpoints, roles = [] }: Service) =>
   roles
     .filter((role) => endpoints.length > 0 && role.endpoints.length === 0)
     .map(({ name }) => ({
-      app: `${group}/${app}`,
-      detail: `No replica of ${group}/${app} has the role ${name}, so ${name}.${app} refuses connections. Check the app with: shoal logs ${group}/${app}`,
+      app: `${stack}/${app}`,
+      detail: `No replica of ${stack}/${app} has the role ${name}, so ${name}.${app} refuses connections. Check the app with: shoal logs ${stack}/${app}`,
     }));
 
 const roleConflictsOf = (container: Container): string[] =>
@@ -150,7 +150,7 @@ const roleConflictsOf = (container: Container): string[] =>
     .filter(({ isOutranked }) => isOutranked)
     .map(
       ({ name }) =>
-        `${container.name} claims the role ${name}, which another replica of ${container.group}/${container.app} has. Check the app for a split brain`,
+        `${container.name} claims the role ${name}, which another replica of ${container.stack}/${container.app} has. Check the app for a split brain`,
     );
 
 const phaseOf = (container: Container): string => (isPhaseKnown(container) ? container.phase : 'unknown');

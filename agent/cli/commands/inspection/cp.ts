@@ -19,7 +19,7 @@ function addCp(parent: Command, handle: Handle): void {
     parent
       .command('cp')
       .description('Copy a file or directory to or from a running container')
-      .argument('<source>', 'Local path or CONTAINER:PATH, where CONTAINER is GROUP/APP[/REPLICA], a name or an ID')
+      .argument('<source>', 'Local path or CONTAINER:PATH, where CONTAINER is STACK/APP[/REPLICA], a name or an ID')
       .argument('<destination>', 'CONTAINER:PATH or local path')
       .option('-c, --container <name>', 'Use a sidecar or init container instead of the main container')
       .option('-u, --user <user>', "User name, UID or UID:GID to read and write as (default: the container's user)"),
@@ -41,7 +41,7 @@ async function copy(session: Session, flags: FileAccess, source: string, destina
   if (target === undefined || (from && to))
     throw usageError(
       'exactly one of the two paths must be CONTAINER:PATH',
-      'shoal container cp GROUP/APP:/etc/hosts .',
+      'shoal container cp STACK/APP:/etc/hosts .',
     );
   const api = await session.api();
   const [container] = await runningContainers(api, target);

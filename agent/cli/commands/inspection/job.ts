@@ -20,10 +20,10 @@ function addJob(program: Command, handle: Handle): void {
     job
       .command(name)
       .description(description)
-      .argument('<group/app>')
+      .argument('<stack/app>')
       .argument('[run]', `Run ID (default: ${fallback})`);
   handle(
-    job.command('ls').description('List runs, newest first').argument('[group-or-job]', 'GROUP or GROUP/APP'),
+    job.command('ls').description('List runs, newest first').argument('[stack-or-job]', 'STACK or STACK/APP'),
     listRuns,
   );
   handle(ofRun('show', 'Show the result of a run and its attempts'), showRun);
@@ -47,7 +47,7 @@ export function runTable(session: Session, runs: readonly Run[]): void {
   const nowMs = Date.now();
   session.table(
     [
-      { title: 'JOB', cell: (run) => `${run.group}/${run.app}` },
+      { title: 'JOB', cell: (run) => `${run.stack}/${run.app}` },
       { title: 'RUN', cell: (run) => run.id },
       { title: 'VERSION', cell: (run) => `v${run.version}` },
       { title: 'STATE', cell: (run) => run.state, isState: true },
@@ -59,13 +59,13 @@ export function runTable(session: Session, runs: readonly Run[]): void {
     ],
     runs,
     (run) => run.id,
-    'no runs yet; to start one: shoal run GROUP/NAME --image IMAGE -- COMMAND',
+    'no runs yet; to start one: shoal run STACK/NAME --image IMAGE -- COMMAND',
   );
 }
 
 async function listRuns(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const [filter] = positionals(args);
-  const query = filter === '' ? {} : filter.includes('/') ? parseApp(filter) : { group: parseName(filter, 'group') };
+  const query = filter === '' ? {} : filter.includes('/') ? parseApp(filter) : { stack: parseName(filter, 'stack') };
   runTable(session, await (await session.api()).list('listRuns', { query }));
 }
 
@@ -83,7 +83,7 @@ async function showRun(session: Session, _flags: object, args: readonly string[]
   if (session.options.json === true) return session.json(run);
   const fields = [
     ['run', run.id],
-    ['job', `${run.group}/${run.app} v${run.version} in ${run.cluster}`],
+    ['job', `${run.stack}/${run.app} v${run.version} in ${run.cluster}`],
     ['state', run.state],
     ['exit code', run.exitCode],
     ['reason', run.detail],
@@ -131,11 +131,11 @@ async function waitForRun(session: Session, _flags: object, args: readonly strin
 async function stopRuns(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const api = await session.api();
   const named = await findRun(api, args);
-  const { group, app } = named;
-  const runs = (args.length > 1 ? [named] : await api.list('listRuns', { query: { group, app } })).filter(isActive);
+  const { stack, app } = named;
+  const runs = (args.length > 1 ? [named] : await api.list('listRuns', { query: { stack, app } })).filter(isActive);
   for (const run of runs) await api.call('stopRun', { params: paramsOf(run) });
   const ended: Run[] = [];
   for (const run of runs) ended.push(await followRun(session, api, run, false));
-  const lines = ended.map(({ id, state }) => `run ${id} of ${group}/${app}: ${state}`);
-  session.done(lines.join('\n') || `${group}/${app}: nothing to stop`, ended);
+  const lines = ended.map(({ id, state }) => `run ${id} of ${stack}/${app}: ${state}`);
+  session.done(lines.join('\n') || `${stack}/${app}: nothing to stop`, ended);
 }

@@ -13,7 +13,7 @@ import { type Column, fieldLines, tableLines } from '../../view/table.ts';
 interface ForwardFlags {
   readonly to?: string;
   readonly app?: string;
-  readonly group?: string;
+  readonly stack?: string;
   readonly all?: boolean;
   readonly headerName?: string;
   readonly headerFile?: string;
@@ -53,8 +53,8 @@ function addLogForward(parent: Command, handle: Handle): void {
         '--to <url>',
         'Collector URL: syslog+tls://HOST:6514, syslog+tcp://HOST:514, or http(s)://... for JSON lines',
       )
-      .option('--app <group/app>', "Forward only this app's logs")
-      .option('--group <name>', "Forward only this group's logs")
+      .option('--app <stack/app>', "Forward only this app's logs")
+      .option('--stack <name>', "Forward only this stack's logs")
       .option('--all', 'Forward the logs of all apps')
       .option('--header-name <name>', 'Name of a secret HTTP header, such as Authorization')
       .option('--header-file <file>', "File that contains the header's value ('-' for stdin)")
@@ -73,8 +73,8 @@ function addLogForward(parent: Command, handle: Handle): void {
   );
 }
 
-const scopeOf = ({ group, app }: ForwardScope): string =>
-  group === undefined ? 'all' : app === undefined ? group : `${group}/${app}`;
+const scopeOf = ({ stack, app }: ForwardScope): string =>
+  stack === undefined ? 'all' : app === undefined ? stack : `${stack}/${app}`;
 
 const sum = (forward: LogForward, of: (host: ForwardHost) => number): number =>
   forward.hosts.reduce((total, host) => total + of(host), 0);
@@ -151,12 +151,12 @@ async function setForward(session: Session, flags: ForwardFlags, args: readonly 
   session.suggest(`shoal mesh log-forward show ${name}`);
 }
 
-function scopeChange({ app, group, all }: ForwardFlags): { readonly scope?: ForwardScope } {
-  const named = [app, group, all].filter((flag) => flag !== undefined);
-  if (named.length > 1) throw usageError('use only one of --app, --group and --all');
+function scopeChange({ app, stack, all }: ForwardFlags): { readonly scope?: ForwardScope } {
+  const named = [app, stack, all].filter((flag) => flag !== undefined);
+  if (named.length > 1) throw usageError('use only one of --app, --stack and --all');
   if (all === true) return { scope: {} };
   if (app !== undefined) return { scope: parseApp(app) };
-  return group === undefined ? {} : { scope: { group: parseName(group, 'group') } };
+  return stack === undefined ? {} : { scope: { stack: parseName(stack, 'stack') } };
 }
 
 /** Reads the header's value from a file. It is never an argument, because other users can see those. */

@@ -153,10 +153,10 @@ export async function printLogs(session: Session, given: LogFlags, sources: read
   if ((since ?? until ?? flags.history ?? previous) !== undefined) return;
   for (const source of empty)
     if ('app' in source && (await isAppAsleep(api, source.app)))
-      session.info(`${source.app.group}/${source.app.app} is sleeping. To read its earlier logs, add --history`);
+      session.info(`${source.app.stack}/${source.app.app} is sleeping. To read its earlier logs, add --history`);
 }
 
-/** Parses `GROUP/APP`, `GROUP/APP/REPLICA`, `GROUP/APP/CONTAINER` or a container name. */
+/** Parses `STACK/APP`, `STACK/APP/REPLICA`, `STACK/APP/CONTAINER` or a container name. */
 function parseSource(text: string): Source {
   const parts = text.split('/');
   if (parts.length === 1) return { container: text };

@@ -16,7 +16,7 @@ import { fieldLines } from '../../view/table.ts';
 
 interface ListFlags {
   readonly app?: string;
-  readonly group?: string;
+  readonly stack?: string;
   readonly container?: string;
   readonly host?: string;
 }
@@ -44,8 +44,8 @@ function addRecording(parent: Command, handle: Handle): void {
     recording
       .command('ls')
       .description('List recordings, oldest first')
-      .option('--app <group/app>', 'Filter by app')
-      .option('--group <name>', 'Filter by group')
+      .option('--app <stack/app>', 'Filter by app')
+      .option('--stack <name>', 'Filter by stack')
       .option('--container <container>', 'Filter by container name or ID')
       .option('--host <host>', 'Filter by host'),
     listRecordings,
@@ -69,13 +69,13 @@ function addRecording(parent: Command, handle: Handle): void {
     .command('policy')
     .description('Show or set whether shell sessions are recorded')
     .addArgument(
-      new Argument('[policy]', "New policy; 'default' makes a group use the mesh's setting").choices([
+      new Argument('[policy]', "New policy; 'default' makes a stack use the mesh's setting").choices([
         'on',
         'off',
         'default',
       ]),
     )
-    .option('--group <name>', "Apply to this group instead of the mesh; a group's policy overrides the mesh's");
+    .option('--stack <name>', "Apply to this stack instead of the mesh; a stack's policy overrides the mesh's");
   handle(policy, setPolicy);
 }
 
@@ -94,9 +94,9 @@ async function find(api: Api, query: ApiQuery<'listRecordings'>) {
 async function listRecordings(session: Session, flags: ListFlags): Promise<void> {
   const api = await session.api();
   const app = flags.app === undefined ? undefined : parseApp(flags.app);
-  const { group = flags.group, app: name } = app ?? {};
+  const { stack = flags.stack, app: name } = app ?? {};
   const { container, host } = flags;
-  const { items, missing } = await find(api, { group, app: name, container, host });
+  const { items, missing } = await find(api, { stack, app: name, container, host });
   const nowMs = Date.now();
   session.table(
     [
@@ -199,26 +199,26 @@ async function removeRecording(session: Session, flags: ConfirmFlags, args: read
   session.done(`recording ${id} removed`);
 }
 
-async function setPolicy(session: Session, flags: { readonly group?: string }, args: readonly string[]): Promise<void> {
+async function setPolicy(session: Session, flags: { readonly stack?: string }, args: readonly string[]): Promise<void> {
   // Commander has checked the value against the argument's choices.
   const policy = positionals(args)[0] as OnOff | 'default' | '';
   const api = await session.api();
-  if (flags.group === undefined) {
-    if (policy === 'default') throw usageError("the policy 'default' requires --group");
+  if (flags.stack === undefined) {
+    if (policy === 'default') throw usageError("the policy 'default' requires --stack");
     const { recordShells } =
       policy === ''
         ? await api.call('getShellSettings')
         : await api.call('changeShellSettings', { body: { recordShells: policy } });
     if (session.options.json === true) return session.json({ recordShells });
-    return session.print(`shell recording is ${recordShells}, unless a group overrides it`);
+    return session.print(`shell recording is ${recordShells}, unless a stack overrides it`);
   }
-  const name = parseName(flags.group, 'group');
-  // Read the group first, because a PUT would create it if its name is mistyped.
-  let group = await api.call('getGroup', { params: { group: name } });
+  const name = parseName(flags.stack, 'stack');
+  // Read the stack first, because a PUT would create it if its name is mistyped.
+  let stack = await api.call('getStackRecord', { params: { stack: name } });
   if (policy !== '') {
     const recordShells = policy === 'default' ? null : policy;
-    group = await api.call('putGroup', { params: { group: name }, body: { recordShells } });
+    stack = await api.call('putStack', { params: { stack: name }, body: { recordShells } });
   }
-  if (session.options.json === true) return session.json(group);
-  session.print(`shell recording for group ${name} is ${group.recordShells ?? "the mesh's default"}`);
+  if (session.options.json === true) return session.json(stack);
+  session.print(`shell recording for stack ${name} is ${stack.recordShells ?? "the mesh's default"}`);
 }

@@ -55,11 +55,11 @@ function addRun(program: Command, handle: Handle): void {
   const run = program
     .command('run')
     .description("Run a job once, show its output, and exit with the container's exit code")
-    .argument('<group/app>', 'Job to run; it and its group are created if they do not exist')
+    .argument('<stack/app>', 'Job to run; it and its stack are created if they do not exist')
     .argument('[command...]', "Command to run instead of the image's (after --)");
   withSpecFlags(run, [
     '--from <app>',
-    'Borrow the image, environment, secrets and networks of an app in the same group',
+    'Borrow the image, environment, secrets and networks of an app in the same stack',
   ])
     .option('--cluster <name>', "Cluster to run in (default: the job's cluster, or 'default')")
     .option('-d, --detach', 'Print the run ID and exit without waiting');
@@ -112,11 +112,11 @@ async function requestOf(
   { from, ...flags }: RunFlags,
   command: readonly string[],
 ): Promise<ApiBody<'startRun'>> {
-  const lender = from === undefined ? undefined : parseApp(from.includes('/') ? from : `${name.group}/${from}`);
-  if (lender !== undefined && lender.group !== name.group) {
+  const lender = from === undefined ? undefined : parseApp(from.includes('/') ? from : `${name.stack}/${from}`);
+  if (lender !== undefined && lender.stack !== name.stack) {
     throw usageError(
-      '--from must name an app in the group of the job',
-      `shoal run ${lender.group}/${name.app} --from ${lender.app}`,
+      '--from must name an app in the stack of the job',
+      `shoal run ${lender.stack}/${name.app} --from ${lender.app}`,
     );
   }
   let draft = await readDraftSpec(session, flags, command);
@@ -130,7 +130,7 @@ async function requestOf(
   if ((draft?.mode ?? 'job') !== 'job' || draft?.routes !== undefined || (draft?.replicas ?? 1) !== 1)
     throw usageError(
       `${flags.file} does not describe a job`,
-      `shoal deploy ${name.group}/${name.app} -f ${flags.file}`,
+      `shoal deploy ${name.stack}/${name.app} -f ${flags.file}`,
     );
   const cluster = flags.cluster ?? draft?.cluster;
   return { cluster: cluster && parseName(cluster, 'cluster'), spec: draft?.spec, from: lender?.app };
@@ -139,5 +139,5 @@ async function requestOf(
 function showStarted(session: Session, run: Run): void {
   if (session.options.json === true) session.json(run);
   else session.print(run.id);
-  session.suggest(`shoal job logs -f ${run.group}/${run.app} ${run.id}`);
+  session.suggest(`shoal job logs -f ${run.stack}/${run.app} ${run.id}`);
 }

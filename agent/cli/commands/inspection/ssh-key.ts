@@ -36,7 +36,7 @@ async function addKey(session: Session, { name }: { readonly name?: string }, ar
   const api = await session.api();
   const key = await api.call('addSshKey', { body: { publicKey, name } });
   session.done(`SSH key ${key.name} added for ${key.owner} (${key.fingerprint})`, key);
-  session.suggest('ssh -p 7423 GROUP/APP/0@HOST');
+  session.suggest('ssh -p 7423 STACK/APP/0@HOST');
 }
 
 async function listKeys(session: Session): Promise<void> {

@@ -26,7 +26,7 @@ function addTop(parent: Command, handle: Handle): void {
       .command('top')
       .description('Show the live resource usage of hosts and containers')
       .option('--once', 'Print the usage once and exit')
-      .option('--app <group/app>', 'Filter containers by app')
+      .option('--app <stack/app>', 'Filter containers by app')
       .option('--host <host>', 'Filter by host'),
     top,
   );
@@ -61,7 +61,7 @@ function filterUsage(usage: Usage, flags: TopFlags): Usage {
   const isHost = ({ hostId, hostName }: { readonly hostId: string; readonly hostName: string }) =>
     flags.host === undefined || hostId === flags.host || hostName === flags.host;
   const isApp = (container: ContainerUsage) =>
-    app === undefined || (container.group === app.group && container.app === app.app);
+    app === undefined || (container.stack === app.stack && container.app === app.app);
   return {
     hosts: usage.hosts.filter(isHost),
     containers: usage.containers.filter((container) => isHost(container) && isApp(container)),

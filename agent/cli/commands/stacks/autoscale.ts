@@ -47,7 +47,7 @@ function addAutoscale(parent: Command, handle: Handle): void {
   const set = autoscale
     .command('set', { isDefault: true })
     .description("Create or update an app's policy; omitted settings are unchanged (the word 'set' is optional)")
-    .argument('<group/app>')
+    .argument('<stack/app>')
     .option('--min <number>', 'Minimum number of replicas (default: 1)')
     .option('--max <number>', 'Maximum number of replicas; required for a new policy')
     .option(
@@ -67,11 +67,11 @@ function addAutoscale(parent: Command, handle: Handle): void {
     .addHelpText('after', EXAMPLES);
   handle(withClusterFlag(set), setPolicy);
   const list = autoscale.command('ls').description('List policies with their current metrics');
-  handle(list.argument('[group/app]', 'A group or an app'), listPolicies);
+  handle(list.argument('[stack/app]', 'A stack or an app'), listPolicies);
   const show = autoscale.command('show').description("Show an app's policy, its metrics and its latest decisions");
-  handle(withClusterFlag(show.argument('<group/app>')), showPolicy);
+  handle(withClusterFlag(show.argument('<stack/app>')), showPolicy);
   const remove = autoscale.command('rm').description('Stop autoscaling an app; it keeps its current replicas');
-  handle(withClusterFlag(remove.argument('<group/app>')), removePolicy);
+  handle(withClusterFlag(remove.argument('<stack/app>')), removePolicy);
 }
 
 const flagOf = (setting: AutoscaleSetting): string =>
@@ -108,8 +108,8 @@ async function setPolicy(session: Session, flags: SetFlags, args: readonly strin
 }
 
 async function listPolicies(session: Session, _flags: object, [scope]: readonly string[]): Promise<void> {
-  const query = scope === undefined ? {} : scope.includes('/') ? parseApp(scope) : { group: parseName(scope, 'group') };
-  const nameOf = ({ group, app }: Autoscaler) => `${group}/${app}`;
+  const query = scope === undefined ? {} : scope.includes('/') ? parseApp(scope) : { stack: parseName(scope, 'stack') };
+  const nameOf = ({ stack, app }: Autoscaler) => `${stack}/${app}`;
   session.table(
     [
       { title: 'APP', cell: nameOf },
@@ -122,7 +122,7 @@ async function listPolicies(session: Session, _flags: object, [scope]: readonly 
     ],
     await (await session.api()).list('listAutoscalers', { query }),
     nameOf,
-    'no autoscaled apps; to add one: shoal app autoscale GROUP/APP --max 10 --cpu 70%',
+    'no autoscaled apps; to add one: shoal app autoscale STACK/APP --max 10 --cpu 70%',
   );
 }
 
@@ -135,7 +135,7 @@ async function showPolicy(session: Session, { cluster }: ClusterFlag, args: read
   const { schedules, scaleUpWindow, scaleDownWindow } = writeAutoscale(policy);
   const events = await api.list('listEvents', { query: { ...name, kind: 'autoscale.scaled', limit: EVENTS_SHOWN } });
   const fields = [
-    ['app', `${name.group}/${name.app}`],
+    ['app', `${name.stack}/${name.app}`],
     ['cluster', cluster],
     ['replicas', `${replicas} (min ${policy.min ?? 1}, max ${policy.max})`],
     ['targets', targetsText(autoscaler) || undefined],

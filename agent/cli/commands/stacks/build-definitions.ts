@@ -18,7 +18,7 @@ import { formatAge, printableLine } from '../../view/format.ts';
 /** Adds the subcommands of `shoal build` that manage build definitions. */
 export function addBuildDefinitions(build: Command, handle: Handle): void {
   const named = (name: string, description: string) =>
-    build.command(name).description(description).argument('<group/definition>');
+    build.command(name).description(description).argument('<stack/definition>');
   handle(withDefinitionFlags(named('create', 'Define how a git repository is built')), create);
   handle(
     withDefinitionFlags(named('update', 'Change a build definition')).addHelpText(
@@ -27,7 +27,7 @@ export function addBuildDefinitions(build: Command, handle: Handle): void {
     ),
     update,
   );
-  handle(build.command('ls').description('List build definitions').argument('[group]'), list);
+  handle(build.command('ls').description('List build definitions').argument('[stack]'), list);
   handle(
     named('show', 'Show a build definition, or one of its builds').argument('[build]', 'Build number or ID'),
     show,
@@ -56,7 +56,7 @@ const update: Handler<DefinitionFlags> = async (session, flags, [name = '']) => 
 };
 
 function reportSaved(session: Session, definition: BuildDefinition, knownKey?: string): void {
-  const name = `${definition.group}/${definition.name}`;
+  const name = `${definition.stack}/${definition.name}`;
   session.done(`build definition ${name} saved (revision ${definition.revision})`, definition);
   const key = deployKeyOf(definition);
   if (key !== undefined && key !== knownKey && session.options.json !== true) {
@@ -66,16 +66,16 @@ function reportSaved(session: Session, definition: BuildDefinition, knownKey?: s
   session.suggest(`shoal build run ${name}`);
 }
 
-const list: Handler<object> = async (session, _flags, [group]) => {
-  const query = { group: group && parseName(group, 'group') };
+const list: Handler<object> = async (session, _flags, [stack]) => {
+  const query = { stack: stack && parseName(stack, 'stack') };
   const api = await session.api();
   const [definitions, builds] = await Promise.all([
     api.list('listBuildDefinitions', { query }),
     api.list('listBuilds', { query }),
   ]);
-  const nameOf = (each: BuildDefinition) => `${each.group}/${each.name}`;
+  const nameOf = (each: BuildDefinition) => `${each.stack}/${each.name}`;
   const latest = (each: BuildDefinition) =>
-    builds.find((build) => build.group === each.group && build.definition === each.name);
+    builds.find((build) => build.stack === each.stack && build.definition === each.name);
   session.table(
     [
       { title: 'NAME', cell: nameOf },
@@ -88,7 +88,7 @@ const list: Handler<object> = async (session, _flags, [group]) => {
     ],
     definitions,
     nameOf,
-    'no build definitions; to create one: shoal build create GROUP/NAME --git URL',
+    'no build definitions; to create one: shoal build create STACK/NAME --git URL',
   );
 };
 

@@ -15,7 +15,7 @@ export function addDetectCommand(build: Command, handle: Handle): void {
   const command = build
     .command('detect')
     .description('Print the Dockerfile that Shoal generates for a source without one')
-    .argument('[source]', 'A directory, or the GROUP/NAME of a build definition (default: .)')
+    .argument('[source]', 'A directory, or the STACK/NAME of a build definition (default: .)')
     .addOption(
       new Option('--compose', "Print a Compose file for the directory's processes instead").conflicts([
         'baseImage',
@@ -57,5 +57,5 @@ async function detectDefinition(session: Session, name: string, flags: Definitio
   const api = await session.api();
   const { spec } = await api.call('getBuildDefinition', { params });
   const { git, recipe } = specOf({ ...settingsOf(spec), ...flags, recipe: 'detect' }, spec);
-  return api.call('detectBuild', { params: { group: params.group }, body: { git, recipe } });
+  return api.call('detectBuild', { params: { stack: params.stack }, body: { git, recipe } });
 }

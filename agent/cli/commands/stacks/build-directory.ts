@@ -9,7 +9,7 @@ import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { uploadBuild } from '../../upload-build.ts';
 
-export type DirectoryFlags = DefinitionFlags & { readonly tag?: string; readonly group?: string };
+export type DirectoryFlags = DefinitionFlags & { readonly tag?: string; readonly stack?: string };
 
 /** Declares `shoal build dir`, which also runs if no subcommand is named. */
 export const addDirectoryCommand = (build: Command): Command =>
@@ -19,7 +19,7 @@ export const addDirectoryCommand = (build: Command): Command =>
       .description("Upload a directory and build it; short form: 'shoal build DIRECTORY'")
       .argument('[directory]', 'Build context; its .dockerignore is applied')
       .option('-t, --tag <image>', 'Name of the image, such as shop/web:v1 (default tag: upload-NUMBER)')
-      .option('--group <name>', "Group that owns the build and its secrets (default: the image's namespace)"),
+      .option('--stack <name>', "Stack that owns the build and its secrets (default: the image's namespace)"),
   ).hook('preAction', ({ args }) => {
     if (build.args.length === 0 && args.length === 0) build.help({ error: true });
   });
@@ -27,13 +27,13 @@ export const addDirectoryCommand = (build: Command): Command =>
 /** Uploads a directory and returns its queued build. */
 export function buildDirectory(
   session: Session,
-  { tag, group, ...flags }: DirectoryFlags,
+  { tag, stack, ...flags }: DirectoryFlags,
   directory: string | undefined,
 ): Promise<Build> {
-  if (directory === undefined) throw usageError('name the directory to build', 'shoal build . --tag GROUP/NAME');
+  if (directory === undefined) throw usageError('name the directory to build', 'shoal build . --tag STACK/NAME');
   if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory())
     throw usageError(`'${directory}' is neither a directory nor a build command`, 'shoal build --help');
-  if (tag === undefined) throw usageError('--tag is required', `shoal build ${directory} --tag GROUP/NAME`);
+  if (tag === undefined) throw usageError('--tag is required', `shoal build ${directory} --tag STACK/NAME`);
   const { repository: name, reference } = parseImage(tag);
   if (reference !== undefined && !isTag(reference))
     throw usageError('--tag: expected NAME or NAME:TAG, without a digest');
@@ -41,7 +41,7 @@ export function buildDirectory(
   return uploadBuild(session, {
     ...uploadSettings(repository, flags),
     ...(reference && { tag: reference }),
-    group: parseName(group ?? namespaceOf(repository), 'group'),
+    stack: parseName(stack ?? namespaceOf(repository), 'stack'),
     directory,
   });
 }

@@ -5,7 +5,7 @@ import { findBuild } from '../../client/find-build.ts';
 import type { CommandModule, Handle, Handler } from '../../command-module.ts';
 import type { DetachFlag } from '../../flags/detach.ts';
 import { buildLogLines, buildParams, followBuild, followDeploy } from '../../follow-build.ts';
-import { parseDefinition, parseGroupOrDefinition } from '../../parse/build-name.ts';
+import { parseDefinition, parseStackOrDefinition } from '../../parse/build-name.ts';
 import type { Session } from '../../session.ts';
 import { untilInterrupt } from '../../until-interrupt.ts';
 import { buildColumns } from '../../view/builds.ts';
@@ -16,7 +16,7 @@ import { addDirectoryCommand, buildDirectory, type DirectoryFlags } from './buil
 
 export const buildCommands: CommandModule = {
   add: addBuild,
-  listings: [{ command: 'build ls', collections: ['build-definitions'], completes: ['group/definition'] }],
+  listings: [{ command: 'build ls', collections: ['build-definitions'], completes: ['stack/definition'] }],
 };
 
 function addBuild(program: Command, handle: Handle): void {
@@ -32,11 +32,11 @@ function addBuild(program: Command, handle: Handle): void {
     build
       .command(name)
       .description(description)
-      .argument('<group/definition>', 'GROUP/NAME, GROUP for uploaded directories, or a build ID')
+      .argument('<stack/definition>', 'STACK/NAME, STACK for uploaded directories, or a build ID')
       .argument('[build]', 'Build number (default: the latest build)');
   handle(
     detachable(build.command('run').description('Start a build, and follow its log and its deploy'))
-      .argument('<group/definition>')
+      .argument('<stack/definition>')
       .option('--ref <name>', "Branch or tag to build (default: the definition's)")
       .option('--no-cache', 'Run every step again, even if no input has changed'),
     run,
@@ -45,7 +45,7 @@ function addBuild(program: Command, handle: Handle): void {
     build
       .command('history')
       .description('List builds, newest first')
-      .argument('[group/definition]', 'GROUP or GROUP/NAME'),
+      .argument('[stack/definition]', 'STACK or STACK/NAME'),
     history,
   );
   handle(
@@ -97,13 +97,13 @@ async function reportStarted(session: Session, { detach }: DetachFlag, started: 
 }
 
 const history: Handler<object> = async (session, _flags, [name]) => {
-  const query = name === undefined ? {} : parseGroupOrDefinition(name);
+  const query = name === undefined ? {} : parseStackOrDefinition(name);
   const builds = await (await session.api()).list('listBuilds', { query });
   session.table(
     buildColumns(Date.now()),
     builds,
     ({ id }) => id,
-    'no builds yet; to start one: shoal build run GROUP/NAME',
+    'no builds yet; to start one: shoal build run STACK/NAME',
   );
 };
 

@@ -25,7 +25,7 @@ export function addGitCommands(named: (name: string, description: string) => Com
 }
 
 const webhook: Handler<WebhookFlags & { readonly register?: string | true }> = async (session, flags, [name = '']) => {
-  const params = { group: parseName(name, 'stack') };
+  const params = { stack: parseName(name, 'stack') };
   const api = await session.api();
   if (flags.disable) {
     await api.call('deleteStackWebhook', { params });
@@ -41,7 +41,7 @@ const webhook: Handler<WebhookFlags & { readonly register?: string | true }> = a
 };
 
 const disconnect: Handler<ConfirmFlags> = async (session, flags, [name = '']) => {
-  const params = { group: parseName(name, 'stack') };
+  const params = { stack: parseName(name, 'stack') };
   const api = await session.api();
   const { settings } = await api.call('getGitStack', { params });
   await confirm(

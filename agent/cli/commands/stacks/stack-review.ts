@@ -64,7 +64,7 @@ async function rollBack(
   flags: PlanFlags & { readonly to?: number; readonly healthyDeadline?: number },
   [name = '']: readonly string[],
 ): Promise<void> {
-  const params = { group: parseName(name, 'stack') };
+  const params = { stack: parseName(name, 'stack') };
   const body = { to: flags.to, healthyDeadlineMs: flags.healthyDeadline };
   const api = await session.api();
   // An agent of 0.2.0 cannot plan a rollback. If the revision is what is missing, the rollback itself says so.
@@ -72,9 +72,9 @@ async function rollBack(
     .call('planStackRollback', { params, body, isSafeToRetry: true })
     .catch((error: unknown) => (hasCode(error, 'not-found') && !flags.dryRun ? undefined : Promise.reject(error)));
   if (plan && !show(session, flags, plan)) return;
-  const confirmed = plan && { to: plan.revision, acceptedRisks: await confirmPlan(session, flags, params.group, plan) };
+  const confirmed = plan && { to: plan.revision, acceptedRisks: await confirmPlan(session, flags, params.stack, plan) };
   const response = await api.send('rollbackStack', { params, body: { ...body, ...confirmed } });
-  await followOperation(session, flags, response, `stack ${params.group} rolled back`);
+  await followOperation(session, flags, response, `stack ${params.stack} rolled back`);
 }
 
 async function reset(
@@ -82,7 +82,7 @@ async function reset(
   flags: PlanFlags & { readonly all?: boolean },
   [name = '', service, field]: readonly string[],
 ): Promise<void> {
-  const params = { group: parseName(name, 'stack') };
+  const params = { stack: parseName(name, 'stack') };
   if (Boolean(service) === Boolean(flags.all))
     throw usageError('name a service, or give --all', `shoal stack show ${name}`);
   const body = {
@@ -94,16 +94,16 @@ async function reset(
   const api = await session.api();
   const plan = await api.call('planStack', { params, body, isSafeToRetry: true });
   if (!show(session, flags, plan)) return;
-  const acceptedRisks = await confirmPlan(session, flags, params.group, plan);
+  const acceptedRisks = await confirmPlan(session, flags, params.stack, plan);
   const response = await api.send('deployStack', { params, body: { ...body, acceptedRisks } });
-  await followOperation(session, flags, response, `overrides of stack ${params.group} reset`);
+  await followOperation(session, flags, response, `overrides of stack ${params.stack} reset`);
 }
 
 async function diff(session: Session, flags: DiffFlags, [from = '', to = '']: readonly string[]): Promise<void> {
   if (Boolean(to) === (flags.revision !== undefined))
     throw usageError('name another stack, or give --revision', `shoal stack show ${from}`);
   if (flags.revision !== undefined) return diffRevision(session, flags, parseName(from, 'stack'), flags.revision);
-  const request = { params: { group: parseName(from, 'stack') }, query: { to: parseName(to, 'stack') } };
+  const request = { params: { stack: parseName(from, 'stack') }, query: { to: parseName(to, 'stack') } };
   const result = await (await session.api()).call('diffStacks', request);
   if (flags.exitCode && result.changes.length > 0) session.exitCode = exitCodes.failed;
   if (session.options.json) return session.json(result);
@@ -111,14 +111,14 @@ async function diff(session: Session, flags: DiffFlags, [from = '', to = '']: re
   session.lines([`--- ${from}`, `+++ ${to}`, ...fieldChangeLines(result.changes, session.paint)]);
 }
 
-async function diffRevision(session: Session, flags: DiffFlags, group: string, revision: number): Promise<void> {
-  const result = await (await session.api()).call('diffRevision', { params: { group, revision } });
+async function diffRevision(session: Session, flags: DiffFlags, stack: string, revision: number): Promise<void> {
+  const result = await (await session.api()).call('diffRevision', { params: { stack, revision } });
   const lines = [
     ...fieldChangeLines(result.changes, session.paint),
     ...result.files.map(({ path, change }) => printableLine(`file ${change}: ${path}`)),
   ];
   if (flags.exitCode && lines.length > 0) session.exitCode = exitCodes.failed;
   if (session.options.json) return session.json(result);
-  if (lines.length === 0) return session.info(`revision ${revision} has not changed the source of stack ${group}`);
+  if (lines.length === 0) return session.info(`revision ${revision} has not changed the source of stack ${stack}`);
   session.lines(lines);
 }

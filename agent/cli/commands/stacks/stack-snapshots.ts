@@ -30,17 +30,17 @@ export function addStackSnapshotCommands(named: (name: string, description: stri
     "Replace the data of a stack's volumes and linked databases with a snapshot or a backup",
   )
     .argument('[snapshot]', "Snapshot ID, or backup ID with --backup (default: the stack's latest)")
-    .addOption(repeatable('--include-database <group/name>', 'Restore this database although others use it'))
-    .addOption(repeatable('--skip-database <group/name>', 'Leave this database as it is'))
+    .addOption(repeatable('--include-database <stack/name>', 'Restore this database although others use it'))
+    .addOption(repeatable('--skip-database <stack/name>', 'Leave this database as it is'))
     .option('--dry-run', 'Show what would be replaced without restoring');
   handle(withConfirmFlags(withDetachFlag(withBackupFlags(restore))), restoreSnapshot);
   handle(named('backups', 'List the off-site backups that have a stack, newest first'), listBackups);
   handle(withConfirmFlags(named('rm-snapshot', 'Delete a snapshot of a stack').argument('<snapshot>')), removeSnapshot);
 }
 
-const groupOf = (args: readonly string[]): string => parseName(positionals(args)[0], 'stack');
-const fetchSnapshots = async (session: Session, group: string) =>
-  (await session.api()).list('listStackSnapshots', { params: { group } });
+const stackOf = (args: readonly string[]): string => parseName(positionals(args)[0], 'stack');
+const fetchSnapshots = async (session: Session, stack: string) =>
+  (await session.api()).list('listStackSnapshots', { params: { stack } });
 
 const warn = (session: Session, text: string): void =>
   session.info(session.paint('busy', `warning: ${printableLine(text)}`));
@@ -54,7 +54,7 @@ async function takeSnapshot(
   flags: DetachFlag & { readonly stop?: boolean },
   args: readonly string[],
 ): Promise<void> {
-  const request = { params: { group: groupOf(args) }, body: { stop: flags.stop } };
+  const request = { params: { stack: stackOf(args) }, body: { stop: flags.stop } };
   const response = await (await session.api()).send('createStackSnapshot', request);
   if ('parts' in response.body) {
     session.info(`snapshot ${response.body.snapshot}`);
@@ -64,8 +64,8 @@ async function takeSnapshot(
 }
 
 async function listSnapshots(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const group = groupOf(args);
-  const snapshots = await fetchSnapshots(session, group);
+  const stack = stackOf(args);
+  const snapshots = await fetchSnapshots(session, stack);
   session.table(
     [
       { title: 'SNAPSHOT', cell: ({ id }) => id },
@@ -78,7 +78,7 @@ async function listSnapshots(session: Session, _flags: object, args: readonly st
     ],
     snapshots,
     ({ id }) => id,
-    `no snapshots; to take one: shoal stack snapshot ${group}`,
+    `no snapshots; to take one: shoal stack snapshot ${stack}`,
   );
   for (const { id, missing, lastBefore } of snapshots) {
     if (missing.length > 0) warn(session, `${id} is incomplete: it has lost ${missing.join(', ')}`);
@@ -89,48 +89,48 @@ async function listSnapshots(session: Session, _flags: object, args: readonly st
 
 /** Returns the snapshot with this id, or the latest one unless that may lack data. */
 async function findSnapshot(session: Session, args: readonly string[]): Promise<StackSnapshot> {
-  const [group, id] = [groupOf(args), positionals(args)[1]];
-  const snapshots = await fetchSnapshots(session, group);
+  const [stack, id] = [stackOf(args), positionals(args)[1]];
+  const snapshots = await fetchSnapshots(session, stack);
   const earlier = id === '' && snapshots.findLast(({ lastBefore }) => lastBefore);
   if (earlier)
     throw new CliError(
       exitCodes.conflict,
       `a volume was reset or lost most of its data after snapshot ${earlier.id}; name the snapshot to restore`,
-      { next: `shoal stack snapshots ${group}` },
+      { next: `shoal stack snapshots ${stack}` },
     );
   const found = snapshots.findLast((snapshot) => id === '' || snapshot.id === id);
   if (found !== undefined) return found;
-  const message = `stack ${group} has no ${id === '' ? 'snapshots' : `snapshot ${id}`}`;
-  throw new CliError(exitCodes.notFound, message, { next: `shoal stack snapshots ${group}` });
+  const message = `stack ${stack} has no ${id === '' ? 'snapshots' : `snapshot ${id}`}`;
+  throw new CliError(exitCodes.notFound, message, { next: `shoal stack snapshots ${stack}` });
 }
 
 async function restoreSnapshot(session: Session, flags: BackupFlags, args: readonly string[]): Promise<void> {
   if (flags.backup) return restoreBackup(session, flags, args);
   refuseBackupFlags(flags);
-  const { group, id, createdAt } = await findSnapshot(session, args);
+  const { stack, id, createdAt } = await findSnapshot(session, args);
   const body = { includeDatabases: flags.includeDatabase, skipDatabases: flags.skipDatabase };
-  const request = { params: { group, snapshot: id }, body };
+  const request = { params: { stack, snapshot: id }, body };
   const api = await session.api();
   const plan = await api.call('planStackRestore', request);
   if (plan.errors.length > 0)
     throw new CliError(exitCodes.conflict, plan.errors.map(({ detail }) => printableLine(detail)).join('\n'));
   printNotices(session, plan.notices);
-  const what = `the data in ${plan.volumes.map((each) => `${each.group}/${each.volume}`).join(', ')} with snapshot ${id} from ${createdAt}`;
+  const what = `the data in ${plan.volumes.map((each) => `${each.stack}/${each.volume}`).join(', ')} with snapshot ${id} from ${createdAt}`;
   if (flags.dryRun) return session.done(`a restore would replace ${what}`, plan);
-  await confirm(session, flags, group, `This replaces ${what}.`);
-  await followOperation(session, flags, await api.send('restoreStackSnapshot', request), `stack ${group} restored`);
+  await confirm(session, flags, stack, `This replaces ${what}.`);
+  await followOperation(session, flags, await api.send('restoreStackSnapshot', request), `stack ${stack} restored`);
 }
 
 async function removeSnapshot(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
   if (positionals(args)[1] === '') throw usageError('a snapshot ID is required');
-  const { group, id, createdAt } = await findSnapshot(session, args);
-  await confirm(session, flags, group, `This deletes the snapshot of stack ${group} from ${createdAt}.`);
-  await (await session.api()).call('deleteStackSnapshot', { params: { group, snapshot: id } });
+  const { stack, id, createdAt } = await findSnapshot(session, args);
+  await confirm(session, flags, stack, `This deletes the snapshot of stack ${stack} from ${createdAt}.`);
+  await (await session.api()).call('deleteStackSnapshot', { params: { stack, snapshot: id } });
   session.done(`snapshot ${id} deleted`);
 }
 
-/** Says that a removed stack still has snapshots. The group may be gone, and an older agent has no such route. */
-export async function mentionKeptSnapshots(session: Session, group: string): Promise<void> {
-  const { length } = await fetchSnapshots(session, group).catch(() => []);
-  if (length > 0) session.info(`it keeps ${count(length, 'snapshot')}; to list them: shoal stack snapshots ${group}`);
+/** Says that a removed stack still has snapshots. The stack may be gone, and an older agent has no such route. */
+export async function mentionKeptSnapshots(session: Session, stack: string): Promise<void> {
+  const { length } = await fetchSnapshots(session, stack).catch(() => []);
+  if (length > 0) session.info(`it keeps ${count(length, 'snapshot')}; to list them: shoal stack snapshots ${stack}`);
 }

@@ -48,10 +48,10 @@ const templateOption = (text: string) =>
 
 const deployNamed: Handler<GitDeployFlags & { readonly template?: string }> = async (session, flags, args) => {
   const params = paramsOf(args);
-  if (flags.template !== undefined) return deployTemplate(session, flags, params.group, flags.template);
+  if (flags.template !== undefined) return deployTemplate(session, flags, params.stack, flags.template);
   const { item: git } = await (await session.api()).find('getGitStack', { params });
   if (git === undefined && GIT_FLAGS.every((flag) => flags[flag] === undefined)) return deploy(session, flags, args);
-  return (await import('../../stack/deploy-git.ts')).deployGit(session, flags, params.group, git);
+  return (await import('../../stack/deploy-git.ts')).deployGit(session, flags, params.stack, git);
 };
 
 const UP_HELP: ShortHelp = {
@@ -129,7 +129,7 @@ function addStack(program: Command, handle: Handle): void {
   addPreviewCommands(stack, handle);
 }
 
-const paramsOf = (args: readonly string[]) => ({ group: parseName(positionals(args)[0], 'stack') });
+const paramsOf = (args: readonly string[]) => ({ stack: parseName(positionals(args)[0], 'stack') });
 const getStack = async (session: Session, args: readonly string[]) =>
   (await session.api()).call('getStack', { params: paramsOf(args) });
 const ageOf = ({ createdAt }: { readonly createdAt: string }): string => formatAge(createdAt, Date.now());
@@ -204,26 +204,26 @@ async function showStack(session: Session, _flags: object, args: readonly string
 }
 
 async function listContainers(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const { name: group, services } = await getStack(session, args);
-  const containers = await (await session.api()).list('listContainers', { query: { group } });
+  const { name: stack, services } = await getStack(session, args);
+  const containers = await (await session.api()).list('listContainers', { query: { stack } });
   const own = containers.filter(({ app }) => services.some(({ name }) => name === app));
-  containerTable(session, own, `stack ${group} has no containers`);
+  containerTable(session, own, `stack ${stack} has no containers`);
 }
 
 async function showLogs(session: Session, flags: LogFlags, args: readonly string[]): Promise<void> {
-  const { name: group, services } = await getStack(session, args);
+  const { name: stack, services } = await getStack(session, args);
   const wanted = args.slice(1);
   const unknown = wanted.find((each) => !services.some(({ name }) => name === each));
   // The history also has the services that were removed from the stack.
   if (unknown !== undefined && !(flags.history ?? (flags.since ?? flags.until) !== undefined))
-    throw new CliError(exitCodes.notFound, `stack ${group} has no service ${unknown}`, {
-      next: `shoal stack show ${group}`,
+    throw new CliError(exitCodes.notFound, `stack ${stack} has no service ${unknown}`, {
+      next: `shoal stack show ${stack}`,
     });
   const chosen = wanted.length === 0 ? services.map(({ name }) => name) : [...new Set(wanted)];
   await printLogs(
     session,
     flags,
-    chosen.map((app) => ({ app: { group, app } })),
+    chosen.map((app) => ({ app: { stack, app } })),
   );
 }
 
@@ -232,38 +232,38 @@ async function removeStack(
   flags: ConfirmFlags & DetachFlag & { readonly volumes?: boolean },
   args: readonly string[],
 ): Promise<void> {
-  const { group } = paramsOf(args);
+  const { stack } = paramsOf(args);
   const { volumes } = flags;
   const api = await session.api();
-  const { item: { fork, preview } = {} } = await api.find('getGroup', { params: { group } });
+  const { item: { fork, preview } = {} } = await api.find('getStackRecord', { params: { stack } });
   if (fork !== undefined)
-    await confirm(session, flags, group, `This removes the fork ${group} and deletes its databases and all its data.`);
+    await confirm(session, flags, stack, `This removes the fork ${stack} and deletes its databases and all its data.`);
   else if (volumes || flags.confirm !== undefined)
     await confirm(
       session,
       flags,
-      group,
-      `This removes stack ${group} and deletes the data in its volumes and writable files.`,
+      stack,
+      `This removes stack ${stack} and deletes the data in its volumes and writable files.`,
     );
   else if (!flags.yes) {
-    const containers = await api.list('listContainers', { query: { group } });
+    const containers = await api.list('listContainers', { query: { stack } });
     const writers = [...new Set(containers.flatMap(({ app, changedFiles }) => (changedFiles ? app : [])))].join(', ');
     const loss = `This deletes what ${writers} wrote to mounted files, which are not volumes. Save them first with shoal container cp.`;
-    const template = await installedTemplateOf(session, group);
-    const lockout = `This deletes the generated passwords that the data in its volumes may need. Save them first with: shoal stack env ls ${group} --with-values`;
+    const template = await installedTemplateOf(session, stack);
+    const lockout = `This deletes the generated passwords that the data in its volumes may need. Save them first with: shoal stack env ls ${stack} --with-values`;
     const losses = [writers && loss, template?.variables.some(({ kind }) => kind === 'generated') && lockout].filter(
       Boolean,
     );
-    if (losses.length > 0) await confirm(session, flags, group, losses.join('\n'));
+    if (losses.length > 0) await confirm(session, flags, stack, losses.join('\n'));
   }
   // The databases of a preview or a fork are removed with it.
-  const links = (fork ?? preview) ? [] : await fetchLinks(session, group);
-  const response = await api.send('deleteStack', { params: { group }, query: { volumes } });
-  await followOperation(session, flags, response, `stack ${group} removed`);
+  const links = (fork ?? preview) ? [] : await fetchLinks(session, stack);
+  const response = await api.send('deleteStack', { params: { stack }, query: { volumes } });
+  await followOperation(session, flags, response, `stack ${stack} removed`);
   for (const line of keptDatabaseLines(links)) session.info(line);
-  await mentionKeptSnapshots(session, group);
+  await mentionKeptSnapshots(session, stack);
   if (!volumes && fork === undefined)
     session.info(
-      `its stored variables are deleted, and any volumes are kept; to delete those: shoal stack rm ${group} --volumes`,
+      `its stored variables are deleted, and any volumes are kept; to delete those: shoal stack rm ${stack} --volumes`,
     );
 }

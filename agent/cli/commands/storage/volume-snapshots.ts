@@ -51,7 +51,7 @@ function parseExec(text: string): readonly string[] {
 /** Adds the snapshot commands to `shoal volume`. */
 export function addSnapshotCommands(volume: Command, handle: Handle): void {
   const subcommand = (name: string, description: string) =>
-    volume.command(name).description(description).argument('<group/volume>');
+    volume.command(name).description(description).argument('<stack/volume>');
   handle(
     withDetachFlag(
       withPreparationFlags(subcommand('snapshot', 'Take a snapshot of a volume, with a short pause of its app')),
@@ -59,7 +59,7 @@ export function addSnapshotCommands(volume: Command, handle: Handle): void {
     takeSnapshot,
   );
   const list = volume.command('snapshots').description('List snapshots, oldest first');
-  handle(list.argument('[group/volume]', 'A volume or a group'), listSnapshots);
+  handle(list.argument('[stack/volume]', 'A volume or a stack'), listSnapshots);
   const restore = subcommand(
     'restore',
     "Replace a volume's data with a snapshot or a backup, or create a volume from one",
@@ -99,12 +99,12 @@ async function takeSnapshot(
 }
 
 async function listSnapshots(session: Session, _flags: object, [text]: readonly string[]): Promise<void> {
-  const query = text?.includes('/') ? parseVolumeName(text) : { group: text && parseName(text, 'group') };
+  const query = text?.includes('/') ? parseVolumeName(text) : { stack: text && parseName(text, 'stack') };
   session.table(
     [
       { title: 'SNAPSHOT', cell: ({ id }) => id },
-      { title: 'VOLUME', cell: ({ group, volume }) => `${group}/${volume}` },
-      { title: 'ORIGIN', cell: ({ origin, partOf }) => (partOf ? `stack ${partOf.group}` : origin) },
+      { title: 'VOLUME', cell: ({ stack, volume }) => `${stack}/${volume}` },
+      { title: 'ORIGIN', cell: ({ origin, partOf }) => (partOf ? `stack ${partOf.stack}` : origin) },
       { title: 'SIZE', cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumber: true },
       { title: 'STORED', cell: ({ storedBytes }) => formatBytes(storedBytes), isNumber: true },
       { title: 'AGE', cell: ({ createdAt }) => formatAge(createdAt, Date.now()), isNumber: true },
@@ -117,14 +117,14 @@ async function listSnapshots(session: Session, _flags: object, [text]: readonly 
     ],
     await (await session.api()).list('listSnapshots', { query }),
     ({ id }) => id,
-    'no snapshots; to take one: shoal volume snapshot GROUP/VOLUME',
+    'no snapshots; to take one: shoal volume snapshot STACK/VOLUME',
   );
 }
 
 /** Returns the snapshot with this id, or the latest one. `earlier` is set if that was not named and may lack its data. */
 async function findSnapshot(
   session: Session,
-  query: { readonly group: string; readonly volume?: string },
+  query: { readonly stack: string; readonly volume?: string },
   id: string,
 ): Promise<{ snapshot: Snapshot; earlier: Snapshot | undefined }> {
   const snapshots = await (await session.api()).list('listSnapshots', { query });
@@ -133,11 +133,11 @@ async function findSnapshot(
   if (found !== undefined)
     return { snapshot: found, earlier: snapshots.findLast(({ lastBefore }) => isGuessed && lastBefore) };
   const message = `${Object.values(query).join('/')} has no ${id === '' ? 'snapshots' : `snapshot ${id}`}`;
-  throw new CliError(exitCodes.notFound, message, { next: `shoal volume snapshots ${query.group}` });
+  throw new CliError(exitCodes.notFound, message, { next: `shoal volume snapshots ${query.stack}` });
 }
 
-const lossAfter = ({ group, volume, id, lastBefore = 'reset' }: Snapshot): string =>
-  `${group}/${volume} ${LOSSES[lastBefore]} after snapshot ${id}, so its latest snapshot may lack that data`;
+const lossAfter = ({ stack, volume, id, lastBefore = 'reset' }: Snapshot): string =>
+  `${stack}/${volume} ${LOSSES[lastBefore]} after snapshot ${id}, so its latest snapshot may lack that data`;
 
 async function restoreSnapshot(
   session: Session,
@@ -149,7 +149,7 @@ async function restoreSnapshot(
   if (flags.backup !== undefined) return restoreBackup(session, flags, name);
   if ((flags.from ?? flags.target) !== undefined) throw usageError('--from and --target need --backup');
   const params = parseVolumeName(name);
-  const { snapshot, earlier } = await findSnapshot(session, wanted === '' ? params : { group: params.group }, wanted);
+  const { snapshot, earlier } = await findSnapshot(session, wanted === '' ? params : { stack: params.stack }, wanted);
   const { id, volume, createdAt } = snapshot;
   if (earlier !== undefined)
     throw usageError(lossAfter(earlier), `shoal volume restore ${name} ${earlier.id} (or ${id}, the latest)`);
@@ -190,7 +190,7 @@ async function scheduleSnapshots(session: Session, flags: ScheduleFlags, args: r
   }
   session.table(
     [
-      { title: 'VOLUME', cell: ({ group, volume }) => `${group}/${volume}` },
+      { title: 'VOLUME', cell: ({ stack, volume }) => `${stack}/${volume}` },
       { title: 'SCHEDULE', cell: ({ schedule }) => `${schedule.expression} (${schedule.timeZone ?? 'UTC'})` },
       { title: 'KEEP', cell: ({ keep }) => keep, isNumber: true },
       { title: 'STOP', cell: (each) => (each.stop ? 'yes' : 'no') },
@@ -213,7 +213,7 @@ async function exportSnapshot(
   if (output === '-' && out.isTty) throw usageError('cannot write an archive to a terminal', 'use --output FILE');
   const { snapshot, earlier } = await findSnapshot(session, parseVolumeName(name), wanted);
   if (earlier !== undefined) session.info(`warning: ${lossAfter(earlier)}`);
-  const params = { group: snapshot.group, snapshot: snapshot.id };
+  const params = { stack: snapshot.stack, snapshot: snapshot.id };
   const response = await (await session.api()).download('exportSnapshot', { params });
   try {
     if (output !== '-') {
@@ -260,8 +260,8 @@ async function importSnapshot(session: Session, _flags: object, args: readonly s
 async function removeSnapshot(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
   const [name, wanted] = positionals(args);
   if (wanted === '') throw usageError('a snapshot ID is required');
-  const { group, id, createdAt } = (await findSnapshot(session, parseVolumeName(name), wanted)).snapshot;
+  const { stack, id, createdAt } = (await findSnapshot(session, parseVolumeName(name), wanted)).snapshot;
   await confirm(session, flags, name, `This deletes the snapshot of ${name} from ${createdAt}.`);
-  await (await session.api()).call('deleteSnapshot', { params: { group, snapshot: id } });
+  await (await session.api()).call('deleteSnapshot', { params: { stack, snapshot: id } });
   session.done(`snapshot ${id} deleted`);
 }

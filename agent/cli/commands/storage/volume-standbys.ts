@@ -32,7 +32,7 @@ export function addStandbyCommands(volume: Command, handle: Handle): void {
   const failover = volume
     .command('failover')
     .description("Start a lost volume's replicas on its standby, without the writes since the last update")
-    .argument('<group/volume>');
+    .argument('<stack/volume>');
   handle(withConfirmFlags(withDetachFlag(failover)), failOver);
   const oldCopy = volume
     .command('old-copy')
@@ -41,10 +41,10 @@ export function addStandbyCommands(volume: Command, handle: Handle): void {
     oldCopy
       .command(name)
       .description(description)
-      .argument('<group/volume>')
+      .argument('<stack/volume>')
       .argument('[copy]', 'Its id or its host, if there are several');
   const recover = onCopy('recover', 'Turn an old copy into a new volume, to mount or export its files');
-  handle(recover.requiredOption('--as <name>', 'Name of the new volume, in the same group'), recoverOldCopy);
+  handle(recover.requiredOption('--as <name>', 'Name of the new volume, in the same stack'), recoverOldCopy);
   handle(withConfirmFlags(onCopy('rm', 'Delete an old copy')), removeOldCopy);
 }
 
@@ -55,7 +55,7 @@ async function failOver(session: Session, flags: ConfirmFlags & DetachFlag, args
   const { standby, status, hostName } = await api.call('getVolume', { params });
   // Otherwise the agent refuses, and says what to do.
   if (standby?.takenAt !== undefined) {
-    const names = standby.volumes.map((name) => `${params.group}/${name}`).join(', ');
+    const names = standby.volumes.map((name) => `${params.stack}/${name}`).join(', ');
     const taken = `${standby.takenAt} (${formatAge(standby.takenAt, Date.now())} ago)`;
     const consequence = `This starts the apps of ${names} on the standby on ${standby.hostName}. They lose the writes after ${taken}, which stay in the old copy on ${hostName}.`;
     if (status === 'ready' && flags.yes !== true && flags.confirm === undefined)
@@ -88,7 +88,7 @@ async function recoverOldCopy(
   const name = parseAppName(flags.as, 'volume');
   const { params, hostName } = await findOldCopy(session, args);
   await (await session.api()).call('recoverOldCopy', { params, body: { name } });
-  session.done(`the old copy on ${hostName} is now the volume ${params.group}/${name}`);
+  session.done(`the old copy on ${hostName} is now the volume ${params.stack}/${name}`);
 }
 
 async function removeOldCopy(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {

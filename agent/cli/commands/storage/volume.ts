@@ -32,7 +32,7 @@ interface CreateFlags extends SettingFlags, DriverFlags, DetachFlag {
 
 export const volumeCommands: CommandModule = {
   add: addVolume,
-  listings: [{ command: 'volume ls', collections: ['volumes'], completes: ['group/volume'] }],
+  listings: [{ command: 'volume ls', collections: ['volumes'], completes: ['stack/volume'] }],
 };
 
 const withSettingFlags = (command: Command): Command =>
@@ -45,9 +45,9 @@ const withSettingFlags = (command: Command): Command =>
 function addVolume(program: Command, handle: Handle): void {
   const volume = program.command('volume').description('Manage volumes');
   const subcommand = (name: string, description: string) =>
-    volume.command(name).description(description).argument('<group/volume>');
-  const list = volume.command('ls').description('List volumes').argument('[group]');
-  handle(list.option('--app <group/app>', 'Filter by app').option('--host <host>', 'Filter by host'), listVolumes);
+    volume.command(name).description(description).argument('<stack/volume>');
+  const list = volume.command('ls').description('List volumes').argument('[stack]');
+  handle(list.option('--app <stack/app>', 'Filter by app').option('--host <host>', 'Filter by host'), listVolumes);
   handle(subcommand('show', 'Show a volume, the apps that use it and its old copies'), showVolume);
   const create = subcommand('create', 'Create a volume, adopt a Docker volume, or add an NFS share or a plugin volume')
     .option('--host <host>', 'Host for the data (default: the host of the first replica that mounts it)')
@@ -91,10 +91,10 @@ async function listVolumes(
   flags: { readonly app?: string; readonly host?: string },
   [text]: readonly string[],
 ): Promise<void> {
-  const group = text === undefined ? undefined : parseName(text, 'group');
+  const stack = text === undefined ? undefined : parseName(text, 'stack');
   const app = flags.app === undefined ? {} : parseApp(flags.app);
   const api = await session.api();
-  const volumes = await api.list('listVolumes', { query: { group, ...app, host: flags.host } });
+  const volumes = await api.list('listVolumes', { query: { stack, ...app, host: flags.host } });
   session.table(
     [
       { title: 'VOLUME', cell: volumeName },
@@ -123,7 +123,7 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
   const params = parseVolumeName(positionals(args)[0]);
   const volume = await (await session.api()).call('getVolume', { params });
   if (session.options.json === true) return session.json(volume);
-  const { group, nfs, plugin, image, standby } = volume;
+  const { stack, nfs, plugin, image, standby } = volume;
   const fields = [
     ['volume', volumeName(volume)],
     ['status', volume.status],
@@ -138,10 +138,10 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
     ['multi-writer', volume.multiWriter === true ? 'yes' : 'no'],
     ['failover', isRemote(volume) ? (volume.failover === true ? 'yes' : 'no') : undefined],
     ['off-site backup', volume.backup === undefined ? undefined : volume.backup ? 'yes' : 'no'],
-    ['created for', image && `VOLUME ${image.path} in the image of ${group}/${image.app}`],
+    ['created for', image && `VOLUME ${image.path} in the image of ${stack}/${image.app}`],
     ...volume.users.map(
       ({ app, target, readOnly }) =>
-        ['used by', `${group}/${app} at ${target}${readOnly ? ' (read-only)' : ''}`] as const,
+        ['used by', `${stack}/${app} at ${target}${readOnly ? ' (read-only)' : ''}`] as const,
     ),
     ['standby', standbyText(volume)],
     ['standby interval', standby && writeDuration(standby.intervalMs)],
@@ -159,7 +159,7 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
 
 async function createVolume(session: Session, flags: CreateFlags, args: readonly string[]): Promise<void> {
   const [text] = positionals(args);
-  const { group, volume } = parseVolumeName(text);
+  const { stack, volume } = parseVolumeName(text);
   const { host, adopt, nfsOption, multiWriter, failover, backup } = flags;
   if (adopt !== undefined && host === undefined) throw usageError('--adopt requires --host');
   const plugin = pluginOfFlags(flags);
@@ -168,7 +168,7 @@ async function createVolume(session: Session, flags: CreateFlags, args: readonly
   const options = nfsOption === undefined ? {} : { options: nfsOption.flatMap((list) => list.split(',')) };
   const nfs = flags.nfs && { ...flags.nfs, ...options };
   const body = { name: volume, host, adopt, nfs, plugin, multiWriter, failover, backup, ...standbyOfFlags(flags) };
-  const response = await (await session.api()).send('createVolume', { params: { group }, body });
+  const response = await (await session.api()).send('createVolume', { params: { stack }, body });
   const { operationId } = response.body;
   await followOperation(session, flags, { ...response, operationId }, `volume ${text} created`);
 }

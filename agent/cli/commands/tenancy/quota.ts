@@ -180,7 +180,7 @@ async function reportUsage(
   }
   const report = await api.call('getUsageReport', { query });
   if (session.options.json === true) return session.json(report);
-  const appOf = ({ group, app }: UsageRow) => (app === undefined ? '-' : `${group}/${app}`);
+  const appOf = ({ stack, app }: UsageRow) => (app === undefined ? '-' : `${stack}/${app}`);
   const columns: Column<UsageRow>[] = [
     { title: 'PERIOD', cell: ({ day = report.month }) => day },
     { title: 'TEAM', cell: (row) => row.team },

@@ -53,8 +53,8 @@ async function grant(session: Session, { cluster }: GrantFlags, [team = '', ...n
   session.done(summary, result);
 }
 
-const describe = ({ kind, group, name, id }: GrantUse): string =>
-  `${kind} ${[group, name, id].filter(Boolean).join('/')}`;
+const describe = ({ kind, stack, name, id }: GrantUse): string =>
+  `${kind} ${[stack, name, id].filter(Boolean).join('/')}`;
 
 async function revoke(session: Session, { cluster, stop }: GrantFlags, [team = '', ...names]: readonly string[]) {
   const given = names.map(parsePrivilege);

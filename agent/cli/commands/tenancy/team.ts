@@ -35,7 +35,7 @@ function addTeam(program: Command, handle: Handle): void {
     createTeam,
   );
   handle(onTeam('show', "Show a team's members, what it owns, its grants and its hosts"), showTeam);
-  handle(withConfirmFlags(onTeam('rm', 'Remove a team that has no groups, images, clusters or networks')), removeTeam);
+  handle(withConfirmFlags(onTeam('rm', 'Remove a team that has no stacks, images, clusters or networks')), removeTeam);
   handle(
     onTeam('add-member', "Invite a user to a team, or change a member's role; a mesh admin adds the user directly")
       .argument('<user>')
@@ -49,7 +49,7 @@ function addTeam(program: Command, handle: Handle): void {
   addEgress(team, handle, 'team');
   handle(onName('claim', 'Reserve a free name for a team', acquirableKinds).argument('<team>'), acquire);
   handle(
-    onName('transfer', 'Give a group, namespace, cluster, network or domain to a team', ownedKinds)
+    onName('transfer', 'Give a stack, namespace, cluster, network or domain to a team', ownedKinds)
       .argument('<team>')
       .option('--from <team>', 'Fail unless this team is the current owner'),
     transfer,

@@ -15,7 +15,7 @@ export function addUsage(parent: Command, handle: Handle, noun: 'host' | 'app' |
     .description(
       `Show ${noun === 'app' ? 'an' : 'a'} ${noun}'s resource usage history, for up to ${noun === 'container' ? '24 hours' : '30 days'}`,
     )
-    .argument(noun === 'app' ? '<group/app>' : `<${noun}>`);
+    .argument(noun === 'app' ? '<stack/app>' : `<${noun}>`);
   withRangeFlags(usage, noun === 'container' ? ['5s', '30s', '5m'] : undefined);
   if (noun === 'container')
     usage.option(

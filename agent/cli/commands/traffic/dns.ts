@@ -106,7 +106,7 @@ async function serveZone(
   const [checked, { domain }] = await Promise.all([check(session, zone), api.call('getIngress')]);
   printResult(session, checked);
   if (domain !== undefined && `.${domain}`.endsWith(`.${zone}`))
-    session.info(`routes without a name are served as APP-GROUP.${domain}`);
+    session.info(`routes without a name are served as APP-STACK.${domain}`);
   else if (domain !== undefined)
     session.info(`the ingress domain ${domain} is outside the zone; create the record: *.${domain}. CNAME ${zone}.`);
   if (checked.state === 'failing') session.suggest(`when the records exist: shoal dns check ${zone}`);

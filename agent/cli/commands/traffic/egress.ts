@@ -38,7 +38,7 @@ export function addExempt(network: Command, handle: Handle): void {
   const command = network
     .command('exempt')
     .description('Exempt an app from network rules, without a restart (mesh admins only)')
-    .argument('<group/app>')
+    .argument('<stack/app>')
     .option('--metadata', 'Let it reach link-local and cloud metadata addresses')
     .option('--no-metadata', 'Block those addresses')
     .option('--any-address', 'Let it send from other addresses than its own, as a VPN does')

@@ -22,7 +22,7 @@ interface AddFlags {
   readonly port?: readonly string[];
 }
 
-const TARGET = "'ingress', or an app as GROUP/APP";
+const TARGET = "'ingress', or an app as STACK/APP";
 
 /** Adds `floating` to `shoal ingress`. */
 export function addFloating(ingress: Command, handle: Handle): void {
@@ -51,8 +51,8 @@ export function addFloating(ingress: Command, handle: Handle): void {
 
 const columns: readonly Column<FloatingAddress>[] = [
   { title: 'ADDRESS', cell: ({ address }) => address },
-  { title: 'TARGET', cell: ({ group, app }) => (group ? `${group}/${app}` : 'ingress') },
-  { title: 'PORTS', cell: ({ group, ports }) => (group ? ports.map(formatRoute).join(', ') : 'all routes') },
+  { title: 'TARGET', cell: ({ stack, app }) => (stack ? `${stack}/${app}` : 'ingress') },
+  { title: 'PORTS', cell: ({ stack, ports }) => (stack ? ports.map(formatRoute).join(', ') : 'all routes') },
   { title: 'STATE', cell: ({ state }) => state, isState: true },
   { title: 'HOLDER', cell: ({ holders }) => holders.join(', ') || undefined },
   { title: 'STANDBYS', cell: ({ standbys }) => String(standbys.length) },

@@ -48,7 +48,7 @@ function addIngress(program: Command, handle: Handle): void {
     ingress
       .command('set')
       .description('Change the ingress settings; omitted settings are unchanged')
-      .option('--domain <domain>', 'Serve routes without a name as APP-GROUP.DOMAIN')
+      .option('--domain <domain>', 'Serve routes without a name as APP-STACK.DOMAIN')
       .option('--no-domain', 'Remove the domain; routes without a name get a port instead')
       .addOption(
         repeatable('-s, --selector <rule>', 'Serve HTTP routes only on hosts with this label, such as role==edge'),

@@ -29,10 +29,10 @@ function addNetwork(program: Command, handle: Handle): void {
   const network = program
     .command('network')
     .description('Manage networks (containers reach only those on a common network)');
-  handle(network.command('ls').description("List networks, including each group's default network"), listNetworks);
+  handle(network.command('ls').description("List networks, including each stack's default network"), listNetworks);
   const create = network
     .command('create')
-    .description('Create a network that apps of any group can join')
+    .description('Create a network that apps of any stack can join')
     .argument('<network>')
     .option('--internal', 'Containers that are only on internal networks have no route out')
     .addOption(
@@ -48,7 +48,7 @@ function addNetwork(program: Command, handle: Handle): void {
   handle(create, createNetwork);
   const show = network
     .command('show')
-    .description('Show a network and its apps; a default network is named GROUP/default');
+    .description('Show a network and its apps; a default network is named STACK/default');
   handle(show.argument('<network>'), showNetwork);
   const remove = network.command('rm').description('Remove a network that no deployed app uses').argument('<network>');
   handle(withConfirmFlags(remove), removeNetwork);
@@ -56,14 +56,14 @@ function addNetwork(program: Command, handle: Handle): void {
   addExempt(network, handle);
 }
 
-const nameOf = ({ name, group }: Network): string => (group === undefined ? name : `${group}/${name}`);
+const nameOf = ({ name, stack }: Network): string => (stack === undefined ? name : `${stack}/${name}`);
 const driverOf = ({ macvlan }: Network): string => (macvlan === undefined ? 'bridge' : 'macvlan');
 
-/** Parses `NAME` or `GROUP/default`. */
-function parseNetwork(text: string): { readonly network: string; readonly group?: string } {
+/** Parses `NAME` or `STACK/default`. */
+function parseNetwork(text: string): { readonly network: string; readonly stack?: string } {
   const at = text.indexOf('/');
   const network = parseName(text.slice(at + 1), 'network');
-  return at < 0 ? { network } : { network, group: parseName(text.slice(0, at), 'group') };
+  return at < 0 ? { network } : { network, stack: parseName(text.slice(0, at), 'stack') };
 }
 
 /** Formats the networks of an app or a container, with their aliases. */
@@ -111,7 +111,7 @@ async function listNetworks(session: Session): Promise<void> {
     ],
     await api.list('listNetworks'),
     nameOf,
-    'no networks yet; each group gets a default network, and to add another: shoal network create NAME',
+    'no networks yet; each stack gets a default network, and to add another: shoal network create NAME',
   );
 }
 
@@ -130,13 +130,13 @@ async function createNetwork(session: Session, flags: CreateFlags, args: readonl
   const body = { name, description: flags.description, internal: flags.internal, macvlan: macvlanOf(flags) };
   const api = await session.api();
   session.done(`network ${name} created`, await api.call('createNetwork', { body }));
-  session.suggest(`shoal deploy GROUP/APP --network default --network ${name}`);
+  session.suggest(`shoal deploy STACK/APP --network default --network ${name}`);
 }
 
 async function showNetwork(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const { group, ...params } = parseNetwork(positionals(args)[0]);
+  const { stack, ...params } = parseNetwork(positionals(args)[0]);
   const api = await session.api();
-  const network = await api.call('getNetwork', { params, query: { group } });
+  const network = await api.call('getNetwork', { params, query: { stack } });
   if (session.options.json === true) return session.json(network);
   const { macvlan } = network;
   const fields = [
@@ -157,8 +157,8 @@ async function showNetwork(session: Session, _flags: object, args: readonly stri
 
 async function removeNetwork(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
   const [text] = positionals(args);
-  const { network, group } = parseNetwork(text);
-  if (group !== undefined) throw usageError(`${text} belongs to the group ${group}, and is removed only with it`);
+  const { network, stack } = parseNetwork(text);
+  if (stack !== undefined) throw usageError(`${text} belongs to the stack ${stack}, and is removed only with it`);
   await confirm(session, flags, network, `This removes the network ${network}.`);
   const api = await session.api();
   await api.call('deleteNetwork', { params: { network } });

@@ -35,7 +35,7 @@ const TAIL_LINES = 100;
 const HELP = `
 Each line has the time, client, method, name and path, status, size, duration, the container that answered,
 the request ID and, if the proxy got no response, the reason. To see what the container logged at that time:
-  shoal logs GROUP/APP/CONTAINER --around TIME
+  shoal logs STACK/APP/CONTAINER --around TIME
 
 Examples:
   shoal route logs shop/web -f
@@ -54,7 +54,7 @@ export function addRouteLogs(route: Command, handle: Handle, findRoute: FindRout
   const logs = route
     .command('logs')
     .description("Show the access log of an app's HTTP routes, merged from all hosts")
-    .argument('<id|group/app>', 'An app, a route ID, or a name such as shop.example.com')
+    .argument('<id|stack/app>', 'An app, a route ID, or a name such as shop.example.com')
     .argument('[route]', 'Only this route of the app')
     .option('-f, --follow', 'Follow new requests')
     .addOption(
@@ -83,7 +83,7 @@ export async function appOrRoute(api: Api, args: readonly string[], findRoute: F
   // The name of a route has a dot before its path, and `tcp/5432` names a port.
   const isApp = args.length === 1 && /^[^./:]+\/[^/:]+$/.test(target) && !/^(tcp|udp)\/\d+$/.test(target);
   const route = isApp ? undefined : await findRoute(api, args);
-  return { route, params: route === undefined ? parseApp(target) : { group: route.group, app: route.app } };
+  return { route, params: route === undefined ? parseApp(target) : { stack: route.stack, app: route.app } };
 }
 
 async function printRouteLogs(session: Session, flags: RouteLogFlags, args: readonly string[], findRoute: FindRoute) {
@@ -103,7 +103,7 @@ async function printRouteLogs(session: Session, flags: RouteLogFlags, args: read
   const advise = (container: string, at: string) =>
     session.info(
       printableLine(
-        `for the container's log around a request: shoal logs ${params.group}/${params.app}/${container} --around ${at}`,
+        `for the container's log around a request: shoal logs ${params.stack}/${params.app}/${container} --around ${at}`,
       ),
     );
   if (flags.follow === true) {

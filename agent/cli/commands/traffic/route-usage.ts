@@ -23,7 +23,7 @@ export function addRouteUsage(parent: Command, handle: Handle, findRoute: FindRo
   const usage = parent
     .command('usage')
     .description('Show up to 30 days of requests, errors and latency, and the slowest and most failing paths')
-    .argument('<id|group/app>', 'An app, a route ID, or a name such as shop.example.com')
+    .argument('<id|stack/app>', 'An app, a route ID, or a name such as shop.example.com')
     .argument('[route]', 'Only this route of the app');
   handle(withRangeFlags(usage).addHelpText('after', HELP), async (session, flags: RangeFlags, args) => {
     const api = await session.api();

@@ -96,12 +96,12 @@ function addRouteCommands(program: Command, handle: Handle): void {
     route
       .command('ls')
       .description('List routes with their URLs and traffic')
-      .argument('[group/app]', 'A group or an app'),
+      .argument('[stack/app]', 'A stack or an app'),
     listRoutes,
   );
   const selecting = (command: Command): Command =>
     command
-      .argument('<id|group/app>', 'A route ID, a name such as shop.example.com, or an app')
+      .argument('<id|stack/app>', 'A route ID, a name such as shop.example.com, or an app')
       .argument('[route]', 'Which route of the app, if it has several');
   handle(selecting(route.command('show').description('Show a route with its options and endpoints')), showRoute);
   addRouteLogs(route, handle, findRoute);
@@ -109,7 +109,7 @@ function addRouteCommands(program: Command, handle: Handle): void {
   const add = route
     .command('add')
     .description('Add a route, or update the one with the same address; omitted settings are unchanged')
-    .argument('<group/app>')
+    .argument('<stack/app>')
     .argument('<route>', 'PORT, NAME[/PATH]:PORT, tls/NAME:PORT, tcp/HOST_PORT:PORT or udp/HOST_PORT:PORT')
     .option('--internal', "Serve http://APP:PORT only to containers on the app's networks")
     .option('--default', 'Also serve the requests that match no name')
@@ -144,7 +144,7 @@ function addRouteCommands(program: Command, handle: Handle): void {
       '--breaker-error-percent <number>',
       "Also open a breaker if this share of the requests within 10s fail, or 'none'",
     )
-    .option('--fallback <app:port>', "App of the same group that serves when no replica can, or 'none'")
+    .option('--fallback <app:port>', "App of the same stack that serves when no replica can, or 'none'")
     .option('--fallback-status <status>', 'Use a fixed response with this status as the fallback (default: 503)')
     .option('--fallback-body <text>', 'Body of the fixed response')
     .option('--fallback-type <type>', 'Content type of the fixed response (default: text/plain)')
@@ -168,10 +168,10 @@ function addRouteCommands(program: Command, handle: Handle): void {
 
 async function listRoutes(session: Session, _flags: object, [scope]: readonly string[]): Promise<void> {
   const filter =
-    scope === undefined ? {} : scope.includes('/') ? parseApp(scope) : { group: parseName(scope, 'group') };
+    scope === undefined ? {} : scope.includes('/') ? parseApp(scope) : { stack: parseName(scope, 'stack') };
   const api = await session.api();
   const routes = await api.list('listRoutes', { query: { ...filter, stats: session.options.quiet !== true } });
-  session.table(routeColumns, routes, ({ id }) => id, 'no routes; to add one: shoal route add GROUP/APP PORT');
+  session.table(routeColumns, routes, ({ id }) => id, 'no routes; to add one: shoal route add STACK/APP PORT');
   const missing = new Set(routes.flatMap(({ stats }) => stats?.missing ?? []));
   if (missing.size > 0) session.info(`traffic is incomplete: no response from ${[...missing].join(', ')}`);
   if (session.options.json !== true && session.options.quiet !== true) warnOfBypasses(session, routes);
@@ -182,9 +182,9 @@ async function listRoutes(session: Session, _flags: object, [scope]: readonly st
 }
 
 function isNamedBy(route: Route, text: string): boolean {
-  const { id, group, app, protocol, host, path = '', port } = route;
+  const { id, stack, app, protocol, host, path = '', port } = route;
   const parsed = parseRoute(text);
-  const names = [id, `${group}/${app}`, host === undefined ? `${protocol}/${port}` : `${host}${path}`];
+  const names = [id, `${stack}/${app}`, host === undefined ? `${protocol}/${port}` : `${host}${path}`];
   if (protocol === 'tls') names.push(`tls/${host}`);
   return names.includes(text) || (parsed.ok && formatRoute(parsed.route) === formatRoute(route));
 }
@@ -200,7 +200,7 @@ async function findRoute(api: Api, args: readonly string[]): Promise<Route> {
   throw usageError(`${matches.length} routes match '${args.join(' ')}'`, `use one of their IDs: ${choices}`);
 }
 
-const paramsOf = ({ group, app, id }: Route) => ({ group, app, route: id });
+const paramsOf = ({ stack, app, id }: Route) => ({ stack, app, route: id });
 
 /** Prints whether the route's name resolves to the mesh, and the records to create if it does not. */
 async function noteDomain(session: Session, route: Route): Promise<void> {
@@ -247,9 +247,9 @@ async function addRoute(
 }
 
 async function putPolicies(session: Session, route: Route, policies: RoutePolicy[], result: string): Promise<void> {
-  const { group, app, protocol, host, path, port, targetPort, internal } = route;
+  const { stack, app, protocol, host, path, port, targetPort, internal } = route;
   const body = { protocol, host, path, port, targetPort, internal, options: { policies } };
-  const changed = await (await session.api()).call('addRoute', { params: { group, app }, body });
+  const changed = await (await session.api()).call('addRoute', { params: { stack, app }, body });
   session.done(`policy of route ${routeText(route)} ${result}`, changed);
   warnOfBypasses(session, [changed]);
 }
@@ -289,7 +289,7 @@ async function removePolicy(session: Session, flags: ConfirmFlags & PathFlag, ar
 async function removeRoute(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
   const api = await session.api();
   const route = await findRoute(api, args);
-  const what = `route ${routeText(route)} of ${route.group}/${route.app}`;
+  const what = `route ${routeText(route)} of ${route.stack}/${route.app}`;
   await confirm(session, flags, positionals(args)[0], `This removes the ${what}. Its URL stops working.`);
   await api.call('deleteRoute', { params: paramsOf(route) });
   session.done(`${what} removed`);

@@ -55,19 +55,19 @@ interface SettingFlags extends RolloutFlags {
 
 export const appCommands: CommandModule = {
   add: addApp,
-  listings: [{ command: 'app ls', collections: ['apps'], completes: ['group/app', 'app-or-container'] }],
+  listings: [{ command: 'app ls', collections: ['apps'], completes: ['stack/app', 'app-or-container'] }],
 };
 
 function addApp(program: Command, handle: Handle): void {
-  const app = program.command('app').description('Manage apps, their versions, autoscaling and groups');
+  const app = program.command('app').description('Manage apps, their versions, autoscaling and stacks');
   for (const parent of [program, app]) addEverydayCommands(parent, handle);
-  handle(app.command('show').description('Show an app and its containers').argument('<group/app>'), showApp);
+  handle(app.command('show').description('Show an app and its containers').argument('<stack/app>'), showApp);
   const remove = app.command('rm').description('Remove an app, its containers and its versions, but keep its volumes');
-  handle(withConfirmFlags(withDetachFlag(remove.argument('<group/app>'))), removeApp);
+  handle(withConfirmFlags(withDetachFlag(remove.argument('<stack/app>'))), removeApp);
   const set = app
     .command('set')
     .description('Create an app or update its settings; omitted settings are unchanged')
-    .argument('<group/app>');
+    .argument('<stack/app>');
   handle(
     withRolloutFlags(set)
       .option('--default-rollout', 'Reset the rollout policy to the defaults')
@@ -118,19 +118,19 @@ function addApp(program: Command, handle: Handle): void {
   );
   addUsage(app, handle, 'app');
   const undeploy = app.command('undeploy').description("Stop and remove an app's containers, but keep its versions");
-  handle(withConfirmFlags(withDetachFlag(withClusterFlag(undeploy.argument('<group/app>')))), undeployApp);
+  handle(withConfirmFlags(withDetachFlag(withClusterFlag(undeploy.argument('<stack/app>')))), undeployApp);
 }
 
 /** Adds the commands that work both as `shoal app VERB` and as `shoal VERB`. */
 function addEverydayCommands(parent: Command, handle: Handle): void {
-  const list = parent.command('ls').description('List apps, with their images and URLs').argument('[group]');
+  const list = parent.command('ls').description('List apps, with their images and URLs').argument('[stack]');
   list.addOption(repeatable('-l, --selector <rules>', 'Filter by labels, such as tier=web'));
-  handle(list.option('--group <name>', 'Filter by group'), listApps);
+  handle(list.option('--stack <name>', 'Filter by stack'), listApps);
   const scale = parent
     .command('scale')
     .description('Change the number of replicas')
-    .argument('<group/app>')
-    .argument('[replicas]', 'Number of replicas; GROUP/APP=REPLICAS works too');
+    .argument('<stack/app>')
+    .argument('[replicas]', 'Number of replicas; STACK/APP=REPLICAS works too');
   handle(withDetachFlag(withClusterFlag(scale)), scaleApp);
 }
 
@@ -165,21 +165,21 @@ async function imagesOf(api: Api, app: App, containers: readonly Container[]): P
   const running = containers.filter(({ appUid }) => appUid === app.uid).map(({ image }) => image);
   const number = app.deployments[0]?.version ?? app.latestVersion;
   if (running.length > 0 || number === 0) return running;
-  const { item } = await api.find('getVersion', { params: { group: app.group, app: app.name, number } });
+  const { item } = await api.find('getVersion', { params: { stack: app.stack, app: app.name, number } });
   return item === undefined ? [] : [item.spec.image];
 }
 
-/** Prints a table of apps and their deployments. `shoal app group show` uses it too. */
-export async function appTable(session: Session, apps: readonly App[], group: string | undefined, empty: string) {
+/** Prints a table of apps and their deployments. `shoal app stack show` uses it too. */
+export async function appTable(session: Session, apps: readonly App[], stack: string | undefined, empty: string) {
   const nowMs = Date.now();
   const api = await session.api();
-  const query = { group };
+  const query = { stack };
   const isTable = session.options.json !== true && session.options.quiet !== true;
   const [containers, routes] = isTable
     ? await Promise.all([api.list('listContainers', { query }), api.list('listRoutes', { query })])
     : [[], []];
   const routesOf = (app: App) =>
-    routes.filter((route) => route.group === app.group && route.app === app.name && route.state === 'active');
+    routes.filter((route) => route.stack === app.stack && route.app === app.name && route.state === 'active');
   const urlsOf = (app: App) => namedFirst(routesOf(app)).flatMap((route) => mainUrl(route) ?? []);
   const stateText = (app: App) =>
     `${deploymentsText(app, containers) || 'none'}${routesOf(app).some(({ problem }) => problem) ? ', degraded' : ''}`;
@@ -187,7 +187,7 @@ export async function appTable(session: Session, apps: readonly App[], group: st
   for (const app of isTable ? apps : []) images.set(app.uid, await imagesOf(api, app, containers));
   session.table(
     [
-      { title: 'APP', cell: (app) => `${app.group}/${app.name}` },
+      { title: 'APP', cell: (app) => `${app.stack}/${app.name}` },
       {
         title: 'DEPLOYMENTS',
         cell: (app) => (app.state === 'deleting' ? 'being removed' : stateText(app)),
@@ -199,7 +199,7 @@ export async function appTable(session: Session, apps: readonly App[], group: st
       { title: 'DESCRIPTION', cell: (app) => app.description },
     ],
     apps,
-    (app) => `${app.group}/${app.name}`,
+    (app) => `${app.stack}/${app.name}`,
     empty,
   );
   for (const { problem } of apps.flatMap(routesOf))
@@ -207,11 +207,11 @@ export async function appTable(session: Session, apps: readonly App[], group: st
 }
 
 async function listApps(session: Session, flags: SelectorFlags, args: readonly string[]): Promise<void> {
-  const group = args[0] ?? flags.group;
+  const stack = args[0] ?? flags.stack;
   const api = await session.api();
-  const apps = await api.list('listApps', { query: { group, selector: flags.selector?.join(',') } });
+  const apps = await api.list('listApps', { query: { stack, selector: flags.selector?.join(',') } });
   const empty = flags.selector ? 'no app matches' : `no apps yet; to deploy one: ${FIRST_COMMAND}`;
-  await appTable(session, apps, group, empty);
+  await appTable(session, apps, stack, empty);
 }
 
 async function showApp(session: Session, _flags: object, args: readonly string[]): Promise<void> {
@@ -233,7 +233,7 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ? await api.list('listEvents', { query: { ...name, kind: 'app.unplaced', limit: 1 } })
     : [];
   const fields = [
-    ['app', `${app.group}/${app.name}`],
+    ['app', `${app.stack}/${app.name}`],
     ['description', app.description],
     ['state', app.state],
     ...problems.map(({ detail }) => ['degraded', detail] as const),
@@ -298,7 +298,7 @@ async function setApp(session: Session, flags: SettingFlags, args: readonly stri
     ...((policy ?? defaultRollout) === undefined ? {} : { rollout: { ...kept, ...policy } }),
   };
   const { status, body } = await api.send('putApp', { params: name, body: change, ifMatch: etag });
-  session.done(`app ${name.group}/${name.app} ${status === 201 ? 'created' : 'updated'}`, body);
+  session.done(`app ${name.stack}/${name.app} ${status === 201 ? 'created' : 'updated'}`, body);
 }
 
 async function scaleApp(session: Session, flags: ClusterFlag & DetachFlag, args: readonly string[]): Promise<void> {
@@ -339,6 +339,6 @@ async function removeApp(session: Session, flags: RemovalFlags, args: readonly s
   await followOperation(session, flags, response, `${text} removed`);
   if (used.size === 0) return;
   // An image's volume that is still empty is removed with the app.
-  const kept = (await relatedVolumes(session, { group: name.group })).map(volumeName).filter((one) => used.has(one));
+  const kept = (await relatedVolumes(session, { stack: name.stack })).map(volumeName).filter((one) => used.has(one));
   if (kept.length > 0) session.info(`volumes kept: ${kept.join(', ')}; to delete one: shoal volume rm ${kept[0]}`);
 }

@@ -23,7 +23,7 @@ function addCapacity(parent: Command, handle: Handle): void {
     capacity
       .addOption(option('-m, --memory <size>', 'Memory per replica, such as 256m', parseMemory))
       .addOption(option('--cpu <cores>', 'CPU per replica, such as 0.5', parseCpu))
-      .option('--app <group/app>', "Use the size and placement rules of an app's latest version")
+      .option('--app <stack/app>', "Use the size and placement rules of an app's latest version")
       .option('--cluster <name>', "Cluster to check (default: the app's, or all hosts)"),
     showCapacity,
   );

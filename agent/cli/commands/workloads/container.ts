@@ -24,7 +24,7 @@ import { addUsage } from '../tenancy/usage.ts';
 import { formatAttachments } from '../traffic/network.ts';
 
 interface FilterFlags {
-  readonly group?: string;
+  readonly stack?: string;
   readonly app?: string;
   readonly host?: string;
 }
@@ -32,11 +32,11 @@ interface FilterFlags {
 const withFilterFlags = (command: Command): Command =>
   command
     .argument(
-      '[group/app]',
-      'Show only this app; a name without a slash selects a group, or else the apps of that name',
+      '[stack/app]',
+      'Show only this app; a name without a slash selects a stack, or else the apps of that name',
     )
-    .option('--group <name>', 'Filter by group')
-    .option('--app <group/app>', 'Filter by app')
+    .option('--stack <name>', 'Filter by stack')
+    .option('--app <stack/app>', 'Filter by app')
     .option('--host <host>', 'Filter by host');
 
 export const containerCommands: CommandModule = {
@@ -51,7 +51,7 @@ function addContainer(program: Command, handle: Handle): void {
   );
   const container = program
     .command('container')
-    .description('Manage containers, identified by name, ID, unique ID prefix or GROUP/APP/REPLICA');
+    .description('Manage containers, identified by name, ID, unique ID prefix or STACK/APP/REPLICA');
   handle(withFilterFlags(container.command('ls').description('List containers')), listContainers);
   handle(container.command('show').description('Show a container').argument('<container>'), showContainer);
   addUsage(container, handle, 'container');
@@ -135,11 +135,11 @@ export function containerTable(session: Session, containers: readonly Container[
   session.table(columns, sorted, (container) => container.id, empty);
 }
 
-/** Resolves a name without a slash: to the group of that name, or else to the apps of that name. */
-async function scopeOf(api: Api, name: string): Promise<Pick<FilterFlags, 'group' | 'app'>> {
-  if ((await api.list('listGroups')).some((group) => group.name === name)) return { group: name };
+/** Resolves a name without a slash: to the stack of that name, or else to the apps of that name. */
+async function scopeOf(api: Api, name: string): Promise<Pick<FilterFlags, 'stack' | 'app'>> {
+  if ((await api.list('listStackRecords')).some((stack) => stack.name === name)) return { stack: name };
   if ((await api.list('listApps')).some((app) => app.name === name)) return { app: name };
-  throw new CliError(exitCodes.notFound, `no app or group is named '${name}'`, { next: 'shoal ls' });
+  throw new CliError(exitCodes.notFound, `no app or stack is named '${name}'`, { next: 'shoal ls' });
 }
 
 async function listContainers(session: Session, flags: FilterFlags, args: readonly string[]): Promise<void> {
@@ -147,7 +147,7 @@ async function listContainers(session: Session, flags: FilterFlags, args: readon
   const name = args[0] ?? flags.app;
   const app = name?.includes('/') ? parseApp(name) : undefined;
   const scope = app ?? (name === undefined ? {} : await scopeOf(api, name));
-  const filter = { group: flags.group, ...scope, host: flags.host };
+  const filter = { stack: flags.stack, ...scope, host: flags.host };
   const containers = await api.list('listContainers', { query: filter });
   // Check that the host and app exist, so that a typo gives an error instead of an empty list.
   if (containers.length === 0 && session.options.json !== true) {
@@ -171,7 +171,7 @@ async function showContainer(session: Session, _flags: object, args: readonly st
     ['container', container.name],
     ['id', container.id],
     ['engine id', container.engineId],
-    ['app', `${container.group}/${container.app}`],
+    ['app', `${container.stack}/${container.app}`],
     ['version', `${container.version} (spec ${container.specHash})`],
     ['replica', container.replica],
     ['cluster', container.cluster],

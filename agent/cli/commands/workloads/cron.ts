@@ -35,8 +35,8 @@ export const cronCommands: CommandModule = { parent: 'job', add: addCron };
 function addCron(parent: Command, handle: Handle): void {
   const cron = parent.command('cron').description('Manage cron jobs').addHelpText('after', EXAMPLES);
   const onApp = (name: string, description: string) =>
-    cron.command(name).description(description).argument('<group/app>');
-  handle(cron.command('ls').description('List cron jobs').option('--group <name>', 'Filter by group'), listCronJobs);
+    cron.command(name).description(description).argument('<stack/app>');
+  handle(cron.command('ls').description('List cron jobs').option('--stack <name>', 'Filter by stack'), listCronJobs);
   handle(onApp('show', 'Show the schedule and the runs of a cron job'), showCronJob);
   handle(withCronFlags(onApp('set', 'Change the schedule; omitted settings are unchanged')), setCronJob);
   const run = onApp('run', 'Start a run now, regardless of the schedule and the overlap policy, and show its output');
@@ -62,18 +62,18 @@ async function findCronJob(session: Session, args: readonly string[]): Promise<C
   throw new CliError(exitCodes.notFound, `${text} is not a cron job`, { next: 'shoal job cron ls' });
 }
 
-async function listCronJobs(session: Session, { group }: { readonly group?: string }): Promise<void> {
+async function listCronJobs(session: Session, { stack }: { readonly stack?: string }): Promise<void> {
   const api = await session.api();
   const [apps, runs] = await Promise.all([
-    api.list('listApps', { query: { group } }),
-    api.list('listRuns', { query: { group } }),
+    api.list('listApps', { query: { stack } }),
+    api.list('listRuns', { query: { stack } }),
   ]);
   const rows = apps
     .filter(isCronJob)
     .map((app) => ({ ...withNextTick(app), lastRun: runs.find(({ appUid }) => appUid === app.uid) }));
   session.table(
     [
-      { title: 'CRON JOB', cell: (app) => `${app.group}/${app.name}` },
+      { title: 'CRON JOB', cell: (app) => `${app.stack}/${app.name}` },
       { title: 'SCHEDULE', cell: ({ cron }) => cron.schedule },
       { title: 'TIME ZONE', cell: ({ cron }) => cron.timeZone },
       {
@@ -83,18 +83,18 @@ async function listCronJobs(session: Session, { group }: { readonly group?: stri
       { title: 'NEXT RUN', cell: ({ cron }) => nextTickText(cron) },
     ],
     rows,
-    (app) => `${app.group}/${app.name}`,
-    "no cron jobs yet; to create one: shoal deploy GROUP/NAME --image IMAGE --schedule '0 3 * * *'",
+    (app) => `${app.stack}/${app.name}`,
+    "no cron jobs yet; to create one: shoal deploy STACK/NAME --image IMAGE --schedule '0 3 * * *'",
   );
 }
 
 async function showCronJob(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const app = await findCronJob(session, args);
-  const runs = await (await session.api()).list('listRuns', { query: { group: app.group, app: app.name } });
+  const runs = await (await session.api()).list('listRuns', { query: { stack: app.stack, app: app.name } });
   if (session.options.json === true) return session.json({ ...withNextTick(app), runs });
   const [deployment] = app.deployments;
   const fields = [
-    ['cron job', `${app.group}/${app.name}`],
+    ['cron job', `${app.stack}/${app.name}`],
     ['schedule', app.cron.schedule],
     ['time zone', app.cron.timeZone],
     ['overlap', app.cron.overlap],
@@ -104,7 +104,7 @@ async function showCronJob(session: Session, _flags: object, args: readonly stri
   ] as const;
   session.lines([...fieldLines(fields, session.paint), '']);
   if (runs.length > 0) runTable(session, runs);
-  else session.info(`no runs yet; to start one now: shoal job cron run ${app.group}/${app.name}`);
+  else session.info(`no runs yet; to start one now: shoal job cron run ${app.stack}/${app.name}`);
 }
 
 async function runNow(session: Session, flags: DetachFlag, args: readonly string[]): Promise<void> {
@@ -121,8 +121,8 @@ async function setCronJob(session: Session, flags: CronSettings, args: readonly 
 }
 
 async function change(session: Session, args: readonly string[], body: ApiBody<'putApp'>, verb: string): Promise<void> {
-  const { group, name } = await findCronJob(session, args);
-  const app = await (await session.api()).call('putApp', { params: { group, app: name }, body });
-  session.done(`cron job ${group}/${name} ${verb}`, app);
+  const { stack, name } = await findCronJob(session, args);
+  const app = await (await session.api()).call('putApp', { params: { stack, app: name }, body });
+  session.done(`cron job ${stack}/${name} ${verb}`, app);
   if (app.cron?.suspended === false) session.info(`next run: ${nextTickText(app.cron)}`);
 }

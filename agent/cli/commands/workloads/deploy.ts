@@ -89,8 +89,8 @@ function addDeploy(program: Command, handle: Handle): void {
     .command('deploy')
     .description('Deploy an app from flags or a file, and wait for its replicas to start')
     // The handler requires the app, so that it can first recognize a Compose file.
-    .usage('[options] <group/app> [command...]')
-    .argument('[group/app]', 'App to deploy; it and its group are created if they do not exist')
+    .usage('[options] <stack/app> [command...]')
+    .argument('[stack/app]', 'App to deploy; it and its stack are created if they do not exist')
     .argument('[command...]', "Command to run instead of the image's (after --)");
   withRolloutFlags(withRouteFlag(withCronFlags(withSpecFlags(deploy))))
     .addOption(
@@ -111,8 +111,8 @@ function addDeploy(program: Command, handle: Handle): void {
     .option('--cluster <name>', "Cluster to deploy to (default: 'default', all hosts)")
     .addOption(option('--version <number>', 'Deploy an existing version unchanged', parseVersion))
     .option('--no-supersede', 'Fail instead of replacing a running operation of this app')
-    // Groups are always created now. The flag is accepted so that existing scripts keep working.
-    .addOption(new Option('--create-group').hideHelp())
+    // Stacks are always created now. The flag is accepted so that existing scripts keep working.
+    .addOption(new Option('--create-stack').hideHelp())
     .option('--skip-release', "Change the image of a stack's service without running its release command")
     .option('--dry-run', 'Show the planned placement and any refusals without deploying');
   withShortHelp(deploy, SHORT_HELP);
@@ -128,8 +128,8 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
     );
   if (text === '')
     throw usageError(
-      "missing required argument 'group/app'",
-      'shoal deploy GROUP/APP --image IMAGE   (for a Compose file: shoal stack deploy NAME -f FILE)',
+      "missing required argument 'stack/app'",
+      'shoal deploy STACK/APP --image IMAGE   (for a Compose file: shoal stack deploy NAME -f FILE)',
     );
   const name = parseApp(text);
   const api = await session.api();
@@ -159,12 +159,12 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
   if (flags.dryRun === true) {
     const query = { keepImageOf };
     const plan = await api.call('planDeployment', { params: name, query, body, isSafeToRetry: true });
-    return showPlan(session, `${name.group}/${name.app}`, plan, routePlan.routes);
+    return showPlan(session, `${name.stack}/${name.app}`, plan, routePlan.routes);
   }
   const response = await api.send('deploy', { params: name, query: { keepImageOf }, body });
   const replicas = 'replicas' in response.body ? response.body.replicas : undefined;
   if (body.replicas !== undefined && replicas !== undefined && replicas !== body.replicas)
-    session.info(`${name.group}/${name.app} is autoscaled: deploying ${replicas} replicas instead of ${body.replicas}`);
+    session.info(`${name.stack}/${name.app} is autoscaled: deploying ${replicas} replicas instead of ${body.replicas}`);
   await followDeploy(session, flags, name, response, routes, routePlan);
   const cron = body.schedule === undefined ? undefined : (await api.find('getApp', { params: name })).item?.cron;
   if (cron !== undefined) session.info(`next run: ${nextTickText(cron)}`);
@@ -183,8 +183,8 @@ function showPlan(session: Session, app: string, plan: DeploymentPlan, routes: r
 }
 
 /** Checks that an app exists, because only a deploy with a spec can create it. */
-async function requireApp(api: Api, { group, app }: AppName): Promise<void> {
-  if ((await api.find('getApp', { params: { group, app } })).item !== undefined) return;
-  const next = `shoal deploy ${group}/${app} --image IMAGE`;
-  throw new CliError(exitCodes.notFound, `app ${group}/${app} not found`, { next });
+async function requireApp(api: Api, { stack, app }: AppName): Promise<void> {
+  if ((await api.find('getApp', { params: { stack, app } })).item !== undefined) return;
+  const next = `shoal deploy ${stack}/${app} --image IMAGE`;
+  throw new CliError(exitCodes.notFound, `app ${stack}/${app} not found`, { next });
 }

@@ -127,7 +127,7 @@ async function runRebalance(
     const names = new Map(hosts.map(({ id, name }) => [id, name]));
     session.table(
       [
-        { title: 'APP', cell: (move) => `${move.group}/${move.app}` },
+        { title: 'APP', cell: (move) => `${move.stack}/${move.app}` },
         { title: 'REPLICA', cell: (move) => move.replica, isNumber: true },
         { title: 'FROM', cell: (move) => names.get(move.hostId) ?? move.hostId },
         { title: 'REASON', cell: (move) => move.why },

@@ -95,7 +95,7 @@ function addRollout(program: Command, handle: Handle): void {
   const upgrade = program
     .command('upgrade')
     .description('Roll out a new version in batches, waiting for each batch to become healthy')
-    .argument('[group/app]')
+    .argument('[stack/app]')
     .argument('[command...]', "Command to run instead of the image's (after --)");
   withRolloutFlags(withRouteFlag(withSpecFlags(upgrade)))
     .addOption(option('--version <number>', 'Roll out an existing version unchanged', parseVersion))
@@ -116,7 +116,7 @@ function addRollout(program: Command, handle: Handle): void {
   const rollback = program
     .command('rollback')
     .description('Roll back to an earlier version')
-    .argument('[group/app]')
+    .argument('[stack/app]')
     .addOption(
       option(
         '--to <version>',
@@ -129,18 +129,18 @@ function addRollout(program: Command, handle: Handle): void {
   const restart = program
     .command('restart')
     .description("Replace an app's containers in batches, keeping its image and settings")
-    .argument('[group/app]');
+    .argument('[stack/app]');
   handle(withSelectorFlags(withDetachFlag(withRolloutFlags(withClusterFlag(restart)))), runRestart);
 
   const rollout = program.command('rollout').description('Manage a rollout in progress');
   handle(
-    withClusterFlag(rollout.command('show').description("Show a rollout's progress").argument('<group/app>')),
+    withClusterFlag(rollout.command('show').description("Show a rollout's progress").argument('<stack/app>')),
     showRollout,
   );
   const traffic = rollout
     .command('traffic')
     .description("Change the new version's traffic while a rollout waits for 'rollout continue'")
-    .argument('<group/app>')
+    .argument('<stack/app>')
     .option('--reset', 'Forget the current weight, header and cookie');
   handle(withClusterFlag(withTrafficFlags(traffic, '--')), setTraffic);
   const actions = [
@@ -153,7 +153,7 @@ function addRollout(program: Command, handle: Handle): void {
     const command = rollout
       .command(action)
       .description(description)
-      .argument('<group/app>')
+      .argument('<stack/app>')
       .option('--operation <id>', 'Fail unless the rollout belongs to this operation');
     handle(withDetachFlag(withClusterFlag(command)), actionHandler(action));
   }
@@ -166,9 +166,9 @@ function parseNumbers(text: string): readonly number[] {
 async function runUpgrade(session: Session, flags: UpgradeFlags, args: readonly string[]): Promise<void> {
   if (hasSelector(flags, args)) {
     const bulkUpgradeId = randomUUID();
-    return actOnSelection(session, flags, 'upgrade', async ({ group, app, toImage }) => {
+    return actOnSelection(session, flags, 'upgrade', async ({ stack, app, toImage }) => {
       const own = { ...flags, ...(toImage && { image: toImage }) };
-      return (await startUpgrade(session, own, { group, app }, [], bulkUpgradeId)).response.body;
+      return (await startUpgrade(session, own, { stack, app }, [], bulkUpgradeId)).response.body;
     });
   }
   const name = parseApp(positionals(args)[0]);
@@ -228,8 +228,8 @@ async function runRollback(
   const body = { cluster: flags.cluster, to: flags.to, rollout: policyOf(flags) };
   const api = await session.api();
   if (hasSelector(flags, args))
-    return actOnSelection(session, flags, 'rollback', ({ group, app, toVersion }) =>
-      api.call('rollBack', { params: { group, app }, body: { ...body, to: toVersion } }),
+    return actOnSelection(session, flags, 'rollback', ({ stack, app, toVersion }) =>
+      api.call('rollBack', { params: { stack, app }, body: { ...body, to: toVersion } }),
     );
   const response = await api.send('rollBack', { params: parseApp(text), body }).catch((error: unknown) => {
     throw withNext(error, 'not-found', `shoal app version ls ${text}`);
@@ -248,8 +248,8 @@ async function runRestart(
   const body = { cluster: flags.cluster, rollout: policyOf(flags) };
   const api = await session.api();
   if (hasSelector(flags, args))
-    return actOnSelection(session, flags, 'restart', ({ group, app }) =>
-      api.call('restartApp', { params: { group, app }, body }),
+    return actOnSelection(session, flags, 'restart', ({ stack, app }) =>
+      api.call('restartApp', { params: { stack, app }, body }),
     );
   const response = await api.send('restartApp', { params: parseApp(text), body });
   await followOperation(session, flags, response, `${text} has no replicas to restart`);
@@ -319,7 +319,7 @@ async function showRollout(session: Session, flags: ClusterFlag, args: readonly 
 function deploymentIn(app: App, cluster: string): Deployment {
   const found = app.deployments.find((deployment) => deployment.cluster === cluster);
   if (found !== undefined) return found;
-  const name = `${app.group}/${app.name}`;
+  const name = `${app.stack}/${app.name}`;
   throw new CliError(exitCodes.notFound, `${name} is not deployed in cluster ${cluster}`, {
     next: `shoal deploy ${name} --cluster ${cluster}`,
   });

@@ -25,16 +25,16 @@ interface SetFlags extends DetachFlag {
 
 export const secretCommands: CommandModule = {
   add: addSecret,
-  listings: [{ command: 'secret ls', collections: ['secrets'], completes: ['group/secret'] }],
+  listings: [{ command: 'secret ls', collections: ['secrets'], completes: ['stack/secret'] }],
 };
 
 function addSecret(program: Command, handle: Handle): void {
-  const secret = program.command('secret').description("Manage a group's passwords and keys");
-  handle(secret.command('ls').description('List secrets, without their values').argument('[group]'), listSecrets);
+  const secret = program.command('secret').description("Manage a stack's passwords and keys");
+  handle(secret.command('ls').description('List secrets, without their values').argument('[stack]'), listSecrets);
   const set = secret
     .command('set')
     .description('Create a secret or give it a new value, which is read from standard input or a file')
-    .argument('<group/secret>')
+    .argument('<stack/secret>')
     .option('-f, --file <file>', "Read the value from a file (default: '-', standard input)")
     .addOption(
       option(
@@ -46,23 +46,23 @@ function addSecret(program: Command, handle: Handle): void {
     .option('--restart', 'Restart the apps that use the secret, in batches');
   handle(withDetachFlag(set), setSecret);
   const show = secret.command('show').description("Show a secret's versions and the apps that use it");
-  handle(show.argument('<group/secret>'), showSecret);
-  const remove = secret.command('rm').description('Remove a secret that no app uses').argument('<group/secret>');
+  handle(show.argument('<stack/secret>'), showSecret);
+  const remove = secret.command('rm').description('Remove a secret that no app uses').argument('<stack/secret>');
   handle(withConfirmFlags(remove), removeSecret);
 }
 
-const nameOf = ({ group, name }: Secret): string => `${group}/${name}`;
+const nameOf = ({ stack, name }: Secret): string => `${stack}/${name}`;
 
 /** The error does not repeat the text, because it may be `NAME=VALUE`. */
-function parseSecretName(text: string): { readonly group: string; readonly secret: string } {
-  const [group = '', secret = '', ...rest] = text.split('/');
+function parseSecretName(text: string): { readonly stack: string; readonly secret: string } {
+  const [stack = '', secret = '', ...rest] = text.split('/');
   if (!isSecretName(secret) || rest.length > 0)
-    throw usageError("invalid secret: expected GROUP/NAME, with a name of letters, digits, '_', '.' and '-'");
-  return { group: parseName(group, 'group'), secret };
+    throw usageError("invalid secret: expected STACK/NAME, with a name of letters, digits, '_', '.' and '-'");
+  return { stack: parseName(stack, 'stack'), secret };
 }
 
 async function listSecrets(session: Session, _flags: object, [text]: readonly string[]): Promise<void> {
-  const group = text === undefined ? undefined : parseName(text, 'group');
+  const stack = text === undefined ? undefined : parseName(text, 'stack');
   const api = await session.api();
   session.table(
     [
@@ -71,9 +71,9 @@ async function listSecrets(session: Session, _flags: object, [text]: readonly st
       { title: 'USED BY', cell: ({ apps }) => apps.join(',') },
       { title: 'UPDATED', cell: ({ updatedAt }) => formatAge(updatedAt, Date.now()) },
     ],
-    await api.list('listSecrets', { query: { group } }),
+    await api.list('listSecrets', { query: { stack } }),
     nameOf,
-    'no secrets yet; to add one: shoal secret set GROUP/NAME',
+    'no secrets yet; to add one: shoal secret set STACK/NAME',
   );
 }
 
@@ -105,9 +105,9 @@ async function setSecret(session: Session, flags: SetFlags, args: readonly strin
   session.info(`secret ${nameOf(secret)} is at version ${secret.version}`);
   if (flags.restart === true) return reportRestarts(session, flags, secret);
   if (session.options.json === true) return session.json(secret);
-  if (secret.apps.length === 0) return session.suggest(`shoal deploy ${secret.group}/APP --secret ${secret.name} ...`);
+  if (secret.apps.length === 0) return session.suggest(`shoal deploy ${secret.stack}/APP --secret ${secret.name} ...`);
   session.info('running containers keep the old value until they restart');
-  for (const app of secret.apps) session.suggest(`shoal restart ${secret.group}/${app}`);
+  for (const app of secret.apps) session.suggest(`shoal restart ${secret.stack}/${app}`);
 }
 
 async function readValue(session: Session, { file = '-', fromVersion }: SetFlags): Promise<SecretChange> {
@@ -137,14 +137,14 @@ async function askWithoutEcho({ io, signal }: Session): Promise<string> {
 
 /** Waits for each restart, and fails at the end if any of them did. With --json, it prints one document when all have ended. */
 async function reportRestarts(session: Session, flags: DetachFlag, secret: SecretUpdate): Promise<void> {
-  const { restarts = [], group } = secret;
+  const { restarts = [], stack } = secret;
   if (restarts.length === 0) session.info('no running app uses it, so nothing was restarted');
-  const failures = await followRestarts(session, flags, group, restarts);
+  const failures = await followRestarts(session, flags, stack, restarts);
   if (session.options.json === true) session.json(secret);
   if (failures.length === 0) return;
   throw new CliError(exitCodes.failed, 'the secret was set, but not every app was restarted', {
     lines: failures,
-    next: `shoal restart ${group}/APP, or go back with: shoal secret set ${nameOf(secret)} --from-version NUMBER --restart`,
+    next: `shoal restart ${stack}/APP, or go back with: shoal secret set ${nameOf(secret)} --from-version NUMBER --restart`,
   });
 }
 

@@ -24,12 +24,12 @@ interface FileFlags {
 /** Adds `files`, `file` and `diff` to `shoal app version`. */
 export function addVersionFiles(version: Command, handle: Handle): void {
   const files = version.command('files').description("List a version's config files (default: the latest version)");
-  handle(files.argument('<group/app>').argument('[number]'), listFiles);
+  handle(files.argument('<stack/app>').argument('[number]'), listFiles);
   const file = version.command('file').description('Print a config file of a version (default: the latest version)');
   file.option('-o, --output <file>', 'Write the content to a local file');
-  handle(file.argument('<group/app>').argument('<path>', 'Path in the container').argument('[number]'), showFile);
+  handle(file.argument('<stack/app>').argument('<path>', 'Path in the container').argument('[number]'), showFile);
   const diff = version.command('diff').description('Compare two versions, including their config files');
-  handle(diff.argument('<group/app>').argument('<from>').argument('<to>'), showDiff);
+  handle(diff.argument('<stack/app>').argument('<from>').argument('<to>'), showDiff);
 }
 
 async function listFiles(session: Session, _flags: object, args: readonly string[]): Promise<void> {
@@ -125,5 +125,5 @@ async function textOf(api: Api, app: AppName, file: FileSide | undefined): Promi
   }
 }
 
-const contentOf = (api: Api, { group, app }: AppName, sha256: string): Promise<Buffer> =>
-  api.bytes('getFile', { params: { group, app, sha256 } });
+const contentOf = (api: Api, { stack, app }: AppName, sha256: string): Promise<Buffer> =>
+  api.bytes('getFile', { params: { stack, app, sha256 } });

@@ -25,7 +25,7 @@ const CREATE_HELP: ShortHelp = {
 export const versionCommands: CommandModule = {
   parent: 'app',
   add: addVersion,
-  listings: [{ command: 'app version ls GROUP/APP', collections: ['versions'] }],
+  listings: [{ command: 'app version ls STACK/APP', collections: ['versions'] }],
 };
 
 /** Adds the command behind `shoal --version`. */
@@ -35,13 +35,13 @@ export const releaseCommands: CommandModule = {
 
 function addVersion(parent: Command, handle: Handle): void {
   const version = parent.command('version').description("List, compare and create an app's versions");
-  handle(version.command('ls').description("List an app's versions").argument('<group/app>'), listVersions);
+  handle(version.command('ls').description("List an app's versions").argument('<stack/app>'), listVersions);
   const show = version.command('show').description("Print a version's spec as YAML (default: the latest version)");
-  handle(show.argument('<group/app>').argument('[number]'), showVersion);
-  const create = version.command('create').description('Create a version without deploying it').argument('<group/app>');
+  handle(show.argument('<stack/app>').argument('[number]'), showVersion);
+  const create = version.command('create').description('Create a version without deploying it').argument('<stack/app>');
   handle(withSpecFlags(withShortHelp(create, CREATE_HELP).argument('[command...]')), createVersion);
   const remove = version.command('rm').description('Remove a version that is not in use');
-  handle(withConfirmFlags(remove.argument('<group/app>').argument('<number>')), removeVersion);
+  handle(withConfirmFlags(remove.argument('<stack/app>').argument('<number>')), removeVersion);
   addVersionFiles(version, handle);
 }
 

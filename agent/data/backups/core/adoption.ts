@@ -30,10 +30,10 @@ export function decideAdoption(view: CatalogView, hostId: HostId, all: readonly 
 }
 
 function mismatchOf(view: CatalogView, c: Container, counted: readonly Container[]): Mismatch | undefined {
-  const app = readApp(view, c.group, c.app);
+  const app = readApp(view, c.stack, c.app);
   if (app?.uid !== c.appUid || app.state !== 'active') return 'unknown-app';
   if (isJob(app)) {
-    const runs = view.list(runRecords.prefix(c.group, c.app));
+    const runs = view.list(runRecords.prefix(c.stack, c.app));
     return runs.some(({ value }) => value.operationId === c.operationId) ? undefined : 'unknown-run';
   }
   const deployment = app.deployments.find(({ cluster }) => cluster === c.cluster);
@@ -75,8 +75,8 @@ export function restoreStatus(view: CatalogView, all: readonly Container[]): Res
     unmatched: all.flatMap((container) => {
       const reason = unmatchedOf(view, container)?.reason;
       if (reason === undefined) return [];
-      const { id, name, hostName, group, app } = container;
-      return { id, name, hostName, group, app, reason, isAppPaused: isPausedByRestore(view, () => [container]) };
+      const { id, name, hostName, stack, app } = container;
+      return { id, name, hostName, stack, app, reason, isAppPaused: isPausedByRestore(view, () => [container]) };
     }),
   };
 }

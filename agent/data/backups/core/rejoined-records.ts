@@ -8,7 +8,7 @@ import { manifestRecords, namespaceRecords, repositoryRecords, tagRecords } from
 import { scheduleRecords, snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { copyRecords, volumeRecords } from '../../../storage/volumes/records.ts';
 import { lanLeaseRecords } from '../../../traffic/network/records.ts';
-import { groupRecords, restoreRecord } from '../../../workloads/apps/records.ts';
+import { restoreRecord, stackRecords } from '../../../workloads/apps/records.ts';
 import { valuesOf } from './restored-records.ts';
 
 /** These say which data exists, how long it is kept and which addresses are in use. The later version wins. */
@@ -25,7 +25,7 @@ const dataKinds = [
   lanLeaseRecords,
 ];
 /** These keep other teams from acquiring that data. They only fill gaps. */
-const ownershipKinds = [groupRecords, namespaceRecords, ownerRecords, teamRecords];
+const ownershipKinds = [stackRecords, namespaceRecords, ownerRecords, teamRecords];
 
 /**
  * Returns the catalog with which an old host enters a restored mesh: that mesh's catalog, plus what the host knows about data
@@ -60,5 +60,5 @@ const volumesWithData = (records: readonly CatalogRecord[], firstId: string): Re
   new Set(
     valuesOf(records, copyRecords)
       .filter(({ generation, id }) => generation > 0 && id >= firstId)
-      .map(({ group, volume }) => copyRecords.prefix(group, volume)),
+      .map(({ stack, volume }) => copyRecords.prefix(stack, volume)),
   );

@@ -6,7 +6,7 @@ import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../../foundation/catalog/core/permission.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
-import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { backupsOf } from '../stacks/core/saved-stack.ts';
 import type { StackBackupsModuleDeps } from '../stacks/deps.ts';
 import type { DrillsApi } from './api.ts';
@@ -16,15 +16,15 @@ import { DRILLS_STEWARD_KEY, drillRecords, drillScheduleRecords } from './record
 import { drillRoutes } from './routes.ts';
 import { runDrills } from './run-drills.ts';
 
-type OnStack = { readonly group: string };
+type OnStack = { readonly stack: string };
 
 /** A drill is a fork, so it needs the same permission. */
 const onStack = (kind: string, describe: (stack: string) => Message) => ({
   action: 'stack.fork' as const,
-  resource: ({ group }: OnStack): Resource => ({ type: 'group', group }),
+  resource: ({ stack }: OnStack): Resource => ({ type: 'stack', stack }),
   stewardKey: () => DRILLS_STEWARD_KEY,
-  references: ({ group }: OnStack) => [stackRecords.key(group), drillScheduleRecords.key(group)],
-  event: ({ group }: OnStack) => ({ kind, message: describe(group), group }),
+  references: ({ stack }: OnStack) => [deployStateRecords.key(stack), drillScheduleRecords.key(stack)],
+  event: ({ stack }: OnStack) => ({ kind, message: describe(stack), stack }),
 });
 
 const commands = [
@@ -53,21 +53,21 @@ export function createDrillsModule(base: StackBackupsModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const { records, runner, clock, meshId } = deps;
   runDrills(deps);
-  runner.check('drill.start', ({ group: stack }) => {
+  runner.check('drill.start', ({ stack }) => {
     checkResumed(records);
     if (backupsOf(records, { stack, meshId }, { id: '', role: 'member' }).next().done)
       throw new ShoalError('not-found', msg('stack-backups.not-found', { stack }));
   });
   const drills: DrillsApi['drills'] = {
     stacks: () => drilledStacks(records),
-    of(group) {
-      const [schedule, nextMs] = [records.get(drillScheduleRecords.key(group)), nextDrillMs(records, group)];
+    of(stack) {
+      const [schedule, nextMs] = [records.get(drillScheduleRecords.key(stack)), nextDrillMs(records, stack)];
       return {
-        group,
+        stack,
         ...(schedule && { schedule }),
         ...(nextMs < Infinity && { nextAt: timestamp({ nowMs: nextMs }) }),
-        drills: visibleDrillsOf(records, group).reverse(),
-        problems: drillProblems(records, group, clock.nowMs()).map(({ kind, message }) => ({
+        drills: visibleDrillsOf(records, stack).reverse(),
+        problems: drillProblems(records, stack, clock.nowMs()).map(({ kind, message }) => ({
           kind,
           ...toDetail(message, drillLimits.detailLength),
         })),

@@ -7,8 +7,8 @@ export const DRILLS_STEWARD_KEY = 'drills';
 export const drillScheduleRecords = defineRecordKind({
   name: 'drillschedules',
   schema: DrillSchedule,
-  path: (group: string) => group,
-  idOf: ({ group }) => [group] as const,
+  path: (stack: string) => stack,
+  idOf: ({ stack }) => [stack] as const,
   topics: ['volumes'],
 });
 
@@ -16,8 +16,8 @@ export const drillScheduleRecords = defineRecordKind({
 export const drillRecords = defineRecordKind({
   name: 'drills',
   schema: Drill,
-  path: (group: string, number: number) => `${group}/${String(number).padStart(8, '0')}`,
-  idOf: ({ group, number }) => [group, number] as const,
+  path: (stack: string, number: number) => `${stack}/${String(number).padStart(8, '0')}`,
+  idOf: ({ stack, number }) => [stack, number] as const,
   topics: ['volumes'],
   retention: { maxAgeMs: 400 * 86_400_000 },
 });

@@ -13,9 +13,9 @@ import { pageOf, pageQuery, query, ref, responses } from '../../../foundation/ht
 import type { DrillsApi } from './api.ts';
 
 const tags = ['backups'];
-const path = '/v1/stacks/:group/drills';
-const common = { tags, params: Type.Object({ group: Name }), response: responses({ 200: ref(StackDrills) }) };
-const config = requires('stack.fork', 'group');
+const path = '/v1/stacks/:stack/drills';
+const common = { tags, params: Type.Object({ stack: Name }), response: responses({ 200: ref(StackDrills) }) };
+const config = requires('stack.fork', 'stack');
 
 type DrillCommand = CommandOf<`drill.${'start' | 'cancel' | 'schedule' | 'unschedule'}`>;
 
@@ -23,13 +23,13 @@ export const drillRoutes: Routes<DrillsApi & CatalogApi> = (app, { platform }) =
   async function change(request: FastifyRequest, reply: FastifyReply, command: DrillCommand): Promise<StackDrills> {
     await run(platform, request, reply, command);
     reply.removeHeader('etag');
-    return platform.drills.of(command.group);
+    return platform.drills.of(command.stack);
   }
 
   app.get(
     '/v1/drills',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listDrills',
         summary: 'List the stacks that have drills',
@@ -41,20 +41,20 @@ export const drillRoutes: Routes<DrillsApi & CatalogApi> = (app, { platform }) =
     (request) => {
       const items = platform.drills
         .stacks()
-        .filter((group) => request.may('read', { type: 'group', group }))
-        .map((group) => platform.drills.of(group))
+        .filter((stack) => request.may('read', { type: 'stack', stack }))
+        .map((stack) => platform.drills.of(stack))
         .flatMap((each) => ((each.schedule ?? each.drills[0]) ? { ...each, drills: each.drills.slice(0, 1) } : []));
-      return pageOfItems(items, ({ group }) => group, request.query);
+      return pageOfItems(items, ({ stack }) => stack, request.query);
     },
   );
 
   app.get(
     path,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: { ...common, operationId: 'getDrills', summary: "Get a stack's drills and their schedule" },
     },
-    async (request) => platform.drills.of(request.params.group),
+    async (request) => platform.drills.of(request.params.stack),
   );
 
   app.post(

@@ -12,9 +12,9 @@ import { readOperation } from '../../../foundation/operations/core/lifecycle.ts'
 import { DRILL_ACTOR_ID } from '../../../stacks/deploys/core/stack-actor.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { transient } from '../../../stacks/deploys/execution.ts';
-import { stackRecords } from '../../../stacks/deploys/records.ts';
-import { forkOf } from '../../../workloads/apps/core/groups.ts';
-import { groupRecords } from '../../../workloads/apps/records.ts';
+import { deployStateRecords } from '../../../stacks/deploys/records.ts';
+import { forkOf } from '../../../workloads/apps/core/stacks.ts';
+import { stackRecords } from '../../../workloads/apps/records.ts';
 import { HEALTHY_DEADLINE_MS } from '../../../workloads/runtime/core/startup.ts';
 import { forkActorOf } from '../../forks/core/forks.ts';
 import { runningPrune } from '../offsite/maintenance.ts';
@@ -44,13 +44,13 @@ export function runDrills(deps: StackBackupsDeps): void {
     name: 'drills',
     watches: [
       watchRecords(catalog, [drillRecords, drillScheduleRecords], (key) => [nameIn(key)]),
-      watchRecords(catalog, [groupRecords], (key) => sourceOf(nameIn(key))),
-      watchRecords(catalog, [stackRecords], (key) =>
+      watchRecords(catalog, [stackRecords], (key) => sourceOf(nameIn(key))),
+      watchRecords(catalog, [deployStateRecords], (key) =>
         records.get(drillScheduleRecords.key(nameIn(key))) ? [nameIn(key)] : [],
       ),
       watchRecords(catalog, [outsidePauseRecord]),
     ],
-    keys: () => [...drilledStacks(records), ...catalog.keys(groupRecords.prefix()).map(nameIn).flatMap(sourceOf)],
+    keys: () => [...drilledStacks(records), ...catalog.keys(stackRecords.prefix()).map(nameIn).flatMap(sourceOf)],
     stewardKey: () => DRILLS_STEWARD_KEY,
     requires: ['synced', 'host-records', 'majority'],
     async reconcile(stack, signal): Promise<Result> {
@@ -78,16 +78,16 @@ async function followSchedule({ records, steward, clock }: StackBackupsDeps, sta
 async function removeCopies({ records, runner }: StackBackupsDeps, stack: string, signal: AbortSignal) {
   const active = activeDrillOf(records, stack);
   const copies = records
-    .list(groupRecords.prefix())
+    .list(stackRecords.prefix())
     .filter(({ value: { fork } }) => fork?.source === stack && fork.drill !== undefined)
     .filter(({ value: { fork } }) => active?.phase !== 'restoring' || fork?.drill !== active.number);
   const context = { actor: { id: DRILL_ACTOR_ID, role: 'admin' }, isAutomatic: true, signal } as const;
-  for (const group of copies.map(({ value }) => value.name)) {
-    const record = records.get(stackRecords.key(group));
+  for (const stack of copies.map(({ value }) => value.name)) {
+    const record = records.get(deployStateRecords.key(stack));
     const { kind, phase } = runningOperationOf(records, record) ?? {};
-    if (forkOf(records, group)?.drill === undefined || kind === 'stack-remove' || phase === 'reverting') continue;
+    if (forkOf(records, stack)?.drill === undefined || kind === 'stack-remove' || phase === 'reverting') continue;
     await runner.run(
-      record ? { kind: 'stack.delete', group, volumes: true } : { kind: 'group.delete', group },
+      record ? { kind: 'stack.delete', stack, volumes: true } : { kind: 'stack.discard', stack },
       context,
     );
   }
@@ -97,11 +97,11 @@ async function removeCopies({ records, runner }: StackBackupsDeps, stack: string
 /** Changes a drill, unless it has left its phase meanwhile, as by a cancellation. */
 const update = (
   { records, steward }: StackBackupsDeps,
-  { group, number, phase }: Drill,
+  { stack, number, phase }: Drill,
   change: (drill: Drill) => Drill | false,
 ) =>
   steward.change(DRILLS_STEWARD_KEY, () => {
-    const current = records.get(drillRecords.key(group, number));
+    const current = records.get(drillRecords.key(stack, number));
     const changed = current?.phase === phase && change(current);
     return changed ? [drillWrite(changed)] : [];
   });
@@ -111,11 +111,12 @@ async function advance(deps: StackBackupsDeps, drill: Drill, isRemoving: boolean
   const end = (result: 'failed' | 'cancelled', problem?: Message) =>
     update(deps, drill, (each) => withResult(each, result, clock.nowMs(), problem));
   if (drill.phase === 'removing') {
-    // The group of a copy goes a moment before its stack.
-    const isEnding = runningOperationOf(records, records.get(stackRecords.key(drill.copy)))?.actor === DRILL_ACTOR_ID;
+    // The stack of a copy goes a moment before its stack.
+    const isEnding =
+      runningOperationOf(records, records.get(deployStateRecords.key(drill.copy)))?.actor === DRILL_ACTOR_ID;
     return isRemoving || isEnding ? undefined : update(deps, drill, (each) => ({ ...each, phase: 'done' }));
   }
-  if (outsidePauseOf(records) !== undefined || !hasStack(records, drill.group)) return end('cancelled');
+  if (outsidePauseOf(records) !== undefined || !hasStack(records, drill.stack)) return end('cancelled');
   if (drill.phase === 'waiting') {
     if (isRemoving || runningPrune(deps) || !isNext(records, drill)) return;
     const startedAt = timestamp({ nowMs: clock.nowMs() });
@@ -140,13 +141,13 @@ async function advance(deps: StackBackupsDeps, drill: Drill, isRemoving: boolean
 /** Starts the fork of a drill, or finds the one that an earlier steward has started. Returns why the backup cannot be proven. */
 async function startFork(deps: StackBackupsDeps, drill: Drill, signal: AbortSignal): Promise<Message | undefined> {
   const { records, runner, platform } = deps;
-  const { group, number, copy: name, secrets = [], healthyDeadlineMs = HEALTHY_DEADLINE_MS } = drill;
+  const { stack, number, copy: name, secrets = [], healthyDeadlineMs = HEALTHY_DEADLINE_MS } = drill;
   let operationId =
-    forkOf(records, name)?.drill === number ? records.get(stackRecords.key(name))?.operationId : undefined;
+    forkOf(records, name)?.drill === number ? records.get(deployStateRecords.key(name))?.operationId : undefined;
   if (operationId === undefined) {
     // It has the rights of the stack's team, so that team's quotas and grants apply.
-    const context = { actor: { ...forkActorOf(records, group), id: DRILL_ACTOR_ID }, signal };
-    const saved = await openStack(deps, group, drill.backup, context);
+    const context = { actor: { ...forkActorOf(records, stack), id: DRILL_ACTOR_ID }, signal };
+    const saved = await openStack(deps, stack, drill.backup, context);
     await update(deps, drill, (each) => ({ ...each, backup: saved.backup.id, notices: toNotices(saved.notices) }));
     const refusal = whyUnprovable(saved, drill);
     if (refusal !== undefined) return refusal;
@@ -159,9 +160,9 @@ async function startFork(deps: StackBackupsDeps, drill: Drill, signal: AbortSign
       emptyVolumes: true,
       healthyDeadlineMs,
     };
-    const command = await platform.forks.command(group, options, context);
-    if (activeDrillOf(records, group)?.phase !== 'restoring') return undefined;
-    const idempotencyKey = `drill ${group} ${drill.createdAt}`;
+    const command = await platform.forks.command(stack, options, context);
+    if (activeDrillOf(records, stack)?.phase !== 'restoring') return undefined;
+    const idempotencyKey = `drill ${stack} ${drill.createdAt}`;
     ({ operationId } = await runner.run(command, {
       ...context,
       idempotencyKey,

@@ -20,7 +20,7 @@ export interface OffsiteApi {
     checkHosts(target: string | undefined, signal: AbortSignal): Promise<BackupHostCheck>;
     scanHostKey(address: string, signal: AbortSignal): Promise<string>;
     status(): BackupStatus;
-    /** Lists backups, newest first. `mayRead` limits them to the volumes of some groups. */
-    backups(filter: { readonly id?: string }, mayRead?: (group: string) => boolean): Backup[];
+    /** Lists backups, newest first. `mayRead` limits them to the volumes of some stacks. */
+    backups(filter: { readonly id?: string }, mayRead?: (stack: string) => boolean): Backup[];
   };
 }

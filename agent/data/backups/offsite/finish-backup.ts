@@ -20,8 +20,8 @@ import { backupsAmong, readManifest, writeManifest } from './manifests.ts';
 
 /** Lists what backups leave out now. */
 export const currentLeftOut = ({ records, view }: OffsiteDeps) =>
-  leftOutOf(records, (group, app) => [
-    ...new Set(view.containersOf(group, app).map(({ hostId }) => view.nameOf(hostId))),
+  leftOutOf(records, (stack, app) => [
+    ...new Set(view.containersOf(stack, app).map(({ hostId }) => view.nameOf(hostId))),
   ]);
 
 /** Backs up the catalog and the images, and then writes the manifest. A successor of the steward can repeat all of it. */
@@ -37,13 +37,13 @@ export async function finishBackup(
   const tasks = tasksOf(records, id);
   const tags = tagsOf({ meshId, backupId: id });
   const blobsBefore = deployedBlobs(records);
-  const stacksBefore = new Set(restorableStacks(records).map(({ group }) => group));
+  const stacksBefore = new Set(restorableStacks(records).map(({ stack }) => stack));
   const catalog = await restic.backUp(
     repository,
     { source: { chunks: exportBackup(deps, {}, signal) }, path: paths.catalog, tags },
     signal,
   );
-  const stacks = restorableStacks(records).filter(({ group }) => stacksBefore.has(group));
+  const stacks = restorableStacks(records).filter(({ stack }) => stacksBefore.has(stack));
   // The archive may have the state of before or after a deploy that ran meanwhile.
   const blobs = new Map([...blobsBefore, ...deployedBlobs(records)]);
   const images =

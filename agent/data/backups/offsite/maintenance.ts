@@ -98,7 +98,7 @@ export function whyNotPrune({ view, records, runningOperations }: OffsiteDeps): 
   if (restore !== undefined) return new ShoalError('in-progress', msg('offsite.busy', { id: restore.id }));
   // A drill reads its backup before it has an operation.
   const drill = drillsOf(records).find(({ phase, operationId }) => phase === 'restoring' && operationId === undefined);
-  return drill && new ShoalError('in-progress', msg('drills.reading', { stack: drill.group }));
+  return drill && new ShoalError('in-progress', msg('drills.reading', { stack: drill.stack }));
 }
 
 /** Returns the running prune. It moves data between files, so a read without a lock can fail although the backup is intact. */

@@ -196,12 +196,12 @@ export const backupListRoutes: Routes<OffsiteApi> = (app, { platform }) => {
       filter,
       request.may('backup.start', { type: 'mesh' })
         ? undefined
-        : (group) => request.may('read', { type: 'group', group }),
+        : (stack) => request.may('read', { type: 'stack', stack }),
     );
   app.get(
     '/v1/backups',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listBackups',
         summary: 'List off-site backups',
@@ -221,7 +221,7 @@ export const backupListRoutes: Routes<OffsiteApi> = (app, { platform }) => {
   app.get(
     '/v1/backups/:backup',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'getBackup',
         summary: 'Get an off-site backup',

@@ -166,7 +166,7 @@ const isLocked = (error: unknown): boolean => error instanceof ShoalError && err
 function problemOfBackup({ id, failed }: BackupManifest): Problem | undefined {
   const [first] = failed;
   if (first === undefined) return undefined;
-  const names = failed.slice(0, 5).map(({ group, name }) => (group ? `${group}/${name}` : name));
+  const names = failed.slice(0, 5).map(({ stack, name }) => (stack ? `${stack}/${name}` : name));
   return problemOf(
     'backup-partial',
     msg('offsite.partial', { id, count: failed.length, names, reason: fromDetail(first) }),

@@ -150,7 +150,7 @@ class TaskRun {
   async #backUpSet(repository: Repository, set: readonly VolumeRef[], isSeparate: boolean): Promise<void> {
     const { records, clock } = this.#deps;
     const stop = set.some((volume) => isStopped(records, volume));
-    const isLive = !stop && set.every(({ group, name }) => scheduleOf(records, group, name)?.live);
+    const isLive = !stop && set.every(({ stack, name }) => scheduleOf(records, stack, name)?.live);
     await using copy = await this.#take(set).catch((cause: unknown) => {
       if (!isCopyTooLarge(cause)) throw cause;
       if (stop || isLive) return undefined;
@@ -171,8 +171,8 @@ class TaskRun {
 
   async #runCommand(volume: VolumeRef): Promise<void> {
     const { records } = this.#deps;
-    const { exec } = scheduleOf(records, volume.group, volume.name) ?? {};
-    const copy = currentCopy(records, volume.group, volume.name);
+    const { exec } = scheduleOf(records, volume.stack, volume.name) ?? {};
+    const copy = currentCopy(records, volume.stack, volume.name);
     if (exec === undefined || copy === undefined) return;
     try {
       // Nothing writes to the volume of an app that is not running, so that is no failure.
@@ -209,22 +209,22 @@ class TaskRun {
     { takenAt, isLive = false }: Reading,
   ): Promise<BackedUpVolume> {
     const { records } = this.#deps;
-    const { group, name, copyId, isEmpty, dataSince } = frozen;
-    // Read before the upload, during which the group could be deleted and its name taken by another team.
-    const [volume, owner] = [readVolume(records, group, name), backupOwnerOf(records, group)];
+    const { stack, name, copyId, isEmpty, dataSince } = frozen;
+    // Read before the upload, during which the stack could be deleted and its name taken by another team.
+    const [volume, owner] = [readVolume(records, stack, name), backupOwnerOf(records, stack)];
     if (volume === undefined)
       throw new ShoalError('not-found', msg('volumes.not-found', { volume: keyOfVolume(frozen) }));
     const { sharing, multiWriter, image, createdAt } = volume;
     const settings = { sharing, createdAt, ...(multiWriter && { multiWriter }), ...(image && { image }) };
-    const path = paths.volume(group, name);
+    const path = paths.volume(stack, name);
     const upload = (dockerName: string) =>
       this.#upload(repository, { source: { dockerName, isLive }, path }, readLimitOf(frozen));
     const result = await this.#host.readHere(frozen, upload, this.#hostSignal);
     // Vanished files are no error then, so a copy that was replaced and deleted would look like a complete one.
-    if (isLive && currentCopy(records, group, name)?.id !== copyId)
+    if (isLive && currentCopy(records, stack, name)?.id !== copyId)
       throw new ShoalError('conflict', msg('volumes.not-here', { volume: keyOfVolume(frozen) }));
     return {
-      group,
+      stack,
       name,
       ...result,
       takenAt,
@@ -255,11 +255,11 @@ class TaskRun {
   }
 
   /** A volume that was deleted meanwhile is no failure. */
-  async #fail({ group, name }: VolumeRef, reason: Message): Promise<void> {
+  async #fail({ stack, name }: VolumeRef, reason: Message): Promise<void> {
     const { records } = this.#deps;
-    const isOpen = openVolumesOf(this.#task).some((each) => each.group === group && each.name === name);
-    if (isOpen && readVolume(records, group, name) !== undefined)
-      await this.#save({ failed: [...this.#task.failed, volumeFailure(records, { group, name }, reason)], bytes: 0 });
+    const isOpen = openVolumesOf(this.#task).some((each) => each.stack === stack && each.name === name);
+    if (isOpen && readVolume(records, stack, name) !== undefined)
+      await this.#save({ failed: [...this.#task.failed, volumeFailure(records, { stack, name }, reason)], bytes: 0 });
   }
 
   #reasonOf(error: unknown): Message {

@@ -5,7 +5,7 @@ import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 
 /** Selects backups of one volume, which need not exist any more. */
 export interface BackupQuery {
-  readonly group: string;
+  readonly stack: string;
   readonly volume: string;
   readonly target?: string | undefined;
   /** The id of one backup, which may be of any mesh. Without it, only this mesh and those that it was restored from count. */
@@ -16,10 +16,10 @@ export interface RecoveryApi {
   readonly recovery: {
     /** Lists the newest backups of a volume that the actor may see, newest first. @throws ShoalError the errors of `Restic` */
     backupsOf(query: BackupQuery, limit: number, actor: Actor, signal: AbortSignal): Promise<VolumeBackup[]>;
-    /** Finds the backup with which the actor may fill a volume of `group`. @throws ShoalError not-found, forbidden */
+    /** Finds the backup with which the actor may fill a volume of `stack`. @throws ShoalError not-found, forbidden */
     sourceOf(
       query: BackupQuery,
-      group: string,
+      stack: string,
       actor: Actor,
       signal: AbortSignal,
     ): Promise<Pick<CommandOf<'volume.restore-backup'>, 'source' | 'settings'>>;

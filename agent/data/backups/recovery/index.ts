@@ -3,8 +3,8 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
-import { groupRecords } from '../../../workloads/apps/records.ts';
-import { submitWithGroup } from '../../../workloads/apps/submit-with-group.ts';
+import { stackRecords } from '../../../workloads/apps/records.ts';
+import { submitWithStack } from '../../../workloads/apps/submit-with-stack.ts';
 import type { RecoveryApi } from './api.ts';
 import { restoreVolume } from './core/restore-volume.ts';
 import type { RecoveryModuleDeps } from './deps.ts';
@@ -18,19 +18,19 @@ import { VolumeRecovery } from './volume-recovery.ts';
 /** It trusts its `source`. Whatever builds the command must check that the caller may read that backup. */
 const restoreCommand = defineCommand('volume.restore-backup', {
   action: 'snapshot.restore',
-  resource: ({ group }) => ({ type: 'group', group }),
-  stewardKey: ({ group }) => stewardKeyOf(group),
-  references: ({ group, volume }) => [groupRecords.key(group), volumeRecords.key(group, volume)],
+  resource: ({ stack }) => ({ type: 'stack', stack }),
+  stewardKey: ({ stack }) => stewardKeyOf(stack),
+  references: ({ stack, volume }) => [stackRecords.key(stack), volumeRecords.key(stack, volume)],
   decide: restoreVolume,
-  event: ({ group, volume, toHostId, source }, hostName) => ({
+  event: ({ stack, volume, toHostId, source }, hostName) => ({
     kind: 'volume.restore-requested',
     message: msg('recovery.event-restore', {
-      volume: `${group}/${volume}`,
-      source: `${source.group}/${source.volume}`,
+      volume: `${stack}/${volume}`,
+      source: `${source.stack}/${source.volume}`,
       backup: source.backupId,
       host: hostName(toHostId),
     }),
-    group,
+    stack,
   }),
 });
 
@@ -42,14 +42,14 @@ export function createRecoveryModule(base: RecoveryModuleDeps) {
   const backups = new VolumeBackups(deps);
   const volumes = new VolumeRecovery(deps);
   deps.volumeTasks.register('backup-restore', (context) => restoreTask(deps, context));
-  deps.runner.handle('volume.restore-backup', (command, context) => submitWithGroup(deps, command, context));
+  deps.runner.handle('volume.restore-backup', (command, context) => submitWithStack(deps, command, context));
   const recovery: RecoveryApi['recovery'] = {
     backupsOf: async (...args) =>
       (await backups.list(...args)).map(({ source, lostAfter }) => ({ ...source, ...(lostAfter && { lostAfter }) })),
-    async sourceOf(query, group, actor, signal) {
-      if (query.group !== group) deps.access.authorize(actor, 'snapshot.export', { type: 'group', group: query.group });
+    async sourceOf(query, stack, actor, signal) {
+      if (query.stack !== stack) deps.access.authorize(actor, 'snapshot.export', { type: 'stack', stack: query.stack });
       const [found] = await backups.list(query, 1, actor, signal);
-      const volume = `${query.group}/${query.volume}`;
+      const volume = `${query.stack}/${query.volume}`;
       if (found === undefined) throw new ShoalError('not-found', msg('recovery.no-backup', { volume }));
       const { source, settings, lostAfter: earlier } = found;
       if (earlier === undefined || query.backup !== undefined) return { source, settings };

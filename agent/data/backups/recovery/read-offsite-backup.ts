@@ -59,7 +59,7 @@ async function withEarlier(
   manifest: BackupManifest,
   earlier: readonly StoredBackup[],
 ): Promise<Manifests> {
-  const idOf = ({ kind, group, name }: BackupManifest['failed'][number]) => `${kind} ${group} ${name}`;
+  const idOf = ({ kind, stack, name }: BackupManifest['failed'][number]) => `${kind} ${stack} ${name}`;
   const manifests: Manifests = [manifest];
   let missing = manifest.failed;
   for (const { snapshotId } of earlier) {
@@ -67,9 +67,9 @@ async function withEarlier(
     const other = await readManifest(restic, repository, snapshotId, signal);
     manifests.push(other);
     const failed = new Set(other.failed.map(idOf));
-    const volumes = new Set(other.volumes.map(({ group, name }) => `${group}/${name}`));
+    const volumes = new Set(other.volumes.map(({ stack, name }) => `${stack}/${name}`));
     missing = missing.filter((each) =>
-      each.kind === 'volume' ? !volumes.has(`${each.group}/${each.name}`) : failed.has(idOf(each)),
+      each.kind === 'volume' ? !volumes.has(`${each.stack}/${each.name}`) : failed.has(idOf(each)),
     );
   }
   return manifests;

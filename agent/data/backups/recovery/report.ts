@@ -52,7 +52,7 @@ export async function buildReport(
   for (const { value: app } of records.list(appRecords.prefix()))
     for (const deployment of app.state === 'active' ? app.deployments : []) {
       const finding = await checkDeployment(deps, app, deployment, signal);
-      if (finding !== undefined) unfinished.push(itemOf('app', `${app.group}/${app.name}`, finding));
+      if (finding !== undefined) unfinished.push(itemOf('app', `${app.stack}/${app.name}`, finding));
     }
   const { domain, hosts } = await platform.ingress.status();
   const selected = hosts.filter((host) => host.selected);
@@ -83,16 +83,16 @@ async function unfinishedVolumes({ records, view }: RecoveryDeps, recovery: Volu
   for (const unit of recovery.units()) {
     const step = await recovery.nextStep(unit, signal);
     for (const copy of unit) {
-      const { group, volume, awaited } = copy;
-      const name = `${group}/${volume}`;
-      const operation = runningOperationOf(records, readVolume(records, group, volume));
+      const { stack, volume, awaited } = copy;
+      const name = `${stack}/${volume}`;
+      const operation = runningOperationOf(records, readVolume(records, stack, volume));
       if (operation !== undefined) {
         const reason = msg('recovery.copying', { host: view.nameOf(operation.toHostId ?? operation.hostId) });
         const { bytes, totalBytes } = operation;
         items.push({ ...itemOf('volume', name, { state: 'working', reason }), bytes, totalBytes });
       } else if (!isCurrent(records, copy)) {
         if (step.kind === 'move') items.push(itemOf('volume', name, WORKING));
-      } else if (isLeftBehind(records, group, volume))
+      } else if (isLeftBehind(records, stack, volume))
         items.push(
           itemOf('volume', name, blocked(msg('recovery.volume-left-behind', { volume: name, host: copy.hostName }))),
         );
@@ -115,7 +115,7 @@ async function checkDeployment(
   const { cluster } = deployment;
   const version = readVersion(records, app, deployment.version);
   if (version === undefined || app.mode === 'job' || isAsleep(app)) return undefined;
-  const containers = view.containersOf(app.group, app.name).filter((each) => each.cluster === cluster);
+  const containers = view.containersOf(app.stack, app.name).filter((each) => each.cluster === cluster);
   const { finished, failed } = endedOf(deployment);
   const wanted = isJob(app) ? 1 : deployment.replicas - finished.length - failed.length;
   const own = containers.filter(({ phase }) => phase !== 'completed' && phase !== 'removing');
@@ -131,7 +131,7 @@ async function checkDeployment(
     if (stuck !== undefined) return blocked(stuck.reason ? fromDetail(stuck.reason) : msg('recovery.failing'));
     return waiting.length > 0 ? WORKING : undefined;
   }
-  const label = pathsLabelOf(app.group, app.name);
+  const label = pathsLabelOf(app.stack, app.name);
   const needsPaths = version.spec.constraints?.filter((constraint) => constraint.label === label) ?? [];
   if (!view.hosts().some(({ labels }) => match(labels, needsPaths).ok))
     return blocked(msg('recovery.needs-paths', { paths: dataPathsOf(version.spec), label }));

@@ -13,7 +13,7 @@ import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { VolumesPlatform } from '../../../storage/volumes/api.ts';
 import type { RecoveryApi } from './api.ts';
 
-const path = '/v1/groups/:group/volumes/:volume';
+const path = '/v1/stacks/:stack/volumes/:volume';
 const LOOKUP_MS = 120_000;
 const CHOOSE_HOST_MS = 15_000;
 const REPORT_MS = 20_000;
@@ -22,7 +22,7 @@ export const recoveryRoutes: Routes<RecoveryApi & VolumesPlatform> = (app, { pla
   app.get(
     `${path}/backups`,
     {
-      config: requires('snapshot.restore', 'group'),
+      config: requires('snapshot.restore', 'stack'),
       schema: {
         operationId: 'listVolumeBackups',
         description:
@@ -47,7 +47,7 @@ export const recoveryRoutes: Routes<RecoveryApi & VolumesPlatform> = (app, { pla
   app.post(
     `${path}/restore-backup`,
     {
-      config: requires('snapshot.restore', 'group'),
+      config: requires('snapshot.restore', 'stack'),
       schema: {
         operationId: 'restoreVolumeBackup',
         description: "Replaces a volume's data with an off-site backup. Creates the volume if needed.",
@@ -58,14 +58,14 @@ export const recoveryRoutes: Routes<RecoveryApi & VolumesPlatform> = (app, { pla
       },
     },
     async (request, reply) => {
-      const { group, volume } = request.params;
-      const { to, fromGroup = group, fromVolume = volume, ...filter } = request.body;
-      const wanted = { group: fromGroup, volume: fromVolume, ...filter };
-      const found = await platform.recovery.sourceOf(wanted, group, actorOf(request), deadlineAfter(LOOKUP_MS));
-      const toHostId = await platform.volumes.chooseHost(group, volume, to, deadlineAfter(CHOOSE_HOST_MS));
+      const { stack, volume } = request.params;
+      const { to, fromStack = stack, fromVolume = volume, ...filter } = request.body;
+      const wanted = { stack: fromStack, volume: fromVolume, ...filter };
+      const found = await platform.recovery.sourceOf(wanted, stack, actorOf(request), deadlineAfter(LOOKUP_MS));
+      const toHostId = await platform.volumes.chooseHost(stack, volume, to, deadlineAfter(CHOOSE_HOST_MS));
       return runOperation(platform, request, reply, {
         kind: 'volume.restore-backup',
-        group,
+        stack,
         volume,
         toHostId,
         ...found,

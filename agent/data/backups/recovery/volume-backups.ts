@@ -36,12 +36,12 @@ export class VolumeBackups {
     this.#deps = deps;
   }
 
-  /** Lists backups, newest first. Only mesh admins see those that were taken while the group had another owner. */
+  /** Lists backups, newest first. Only mesh admins see those that were taken while the stack had another owner. */
   async list(query: BackupQuery, limit: number, actor: Actor, signal: AbortSignal): Promise<Found[]> {
     const { access, records } = this.#deps;
-    using _slot = this.#lookups.take(access.tenantOf(actor, query.group));
+    using _slot = this.#lookups.take(access.tenantOf(actor, query.stack));
     const isWanted = (each: BackedUpVolume) =>
-      each.group === query.group &&
+      each.stack === query.stack &&
       each.name === query.volume &&
       (actor.role === 'admin' || hasSameOwner(records, each));
     const found: Found[] = [];
@@ -65,7 +65,7 @@ export class VolumeBackups {
   }
 
   /** Returns the finished backups that have a snapshot of the volume, newest first. */
-  async #candidates({ group, volume, target: name, backup: id }: BackupQuery, signal: AbortSignal) {
+  async #candidates({ stack, volume, target: name, backup: id }: BackupQuery, signal: AbortSignal) {
     const { records, restic, cipher } = this.#deps;
     const all = records.list(targetRecords.prefix()).map(({ value }) => value);
     const targets = all.filter((target) => name === undefined || target.name === name);
@@ -76,7 +76,7 @@ export class VolumeBackups {
     for (const target of targets) {
       // A target that is down fails the lookup, because the others may only have older backups.
       const snapshots = await restic.snapshots(repositoryOf(cipher, target), signal);
-      const ofVolume = snapshots.filter(({ path }) => path === paths.volume(group, volume));
+      const ofVolume = snapshots.filter(({ path }) => path === paths.volume(stack, volume));
       const ids = new Set(ofVolume.map((snapshot) => originOf(snapshot)?.backupId));
       for (const backup of backupsAmong(snapshots))
         if (ids.has(backup.backupId) && (id === undefined ? meshIds.includes(backup.meshId) : backup.backupId === id))

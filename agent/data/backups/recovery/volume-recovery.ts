@@ -42,37 +42,37 @@ type Step =
  */
 export class VolumeRecovery {
   readonly #deps: RecoveryDeps;
-  readonly #byGroup: RecordIndex<VolumeCopy>;
+  readonly #byStack: RecordIndex<VolumeCopy>;
   /** The hosts on which this steward has started the restore of a volume, by the id of its placeholder. */
   readonly #attempts = new Map<string, { count: number; hostIds: HostId[] }>();
 
   constructor(deps: RecoveryDeps) {
     this.#deps = deps;
     const { catalog, controllers, runningOperations, hostChanges } = deps;
-    this.#byGroup = new RecordIndex(catalog, copyRecords.prefix(), (copy) => (copy.awaited ? [copy.group] : []));
-    const ifAwaiting = (group = '') => (this.#byGroup.get(group).length > 0 ? [group] : []);
+    this.#byStack = new RecordIndex(catalog, copyRecords.prefix(), (copy) => (copy.awaited ? [copy.stack] : []));
+    const ifAwaiting = (stack = '') => (this.#byStack.get(stack).length > 0 ? [stack] : []);
     controllers.define({
       name: 'restored-volumes',
       watches: [
         watchRecords(catalog, [copyRecords], (key) => ifAwaiting(key.split('/')[1])),
-        runningOperations.watch(isVolumeOperation, ({ group }) => ifAwaiting(group)),
-        watch(hostChanges.status, () => this.#byGroup.terms()),
+        runningOperations.watch(isVolumeOperation, ({ stack }) => ifAwaiting(stack)),
+        watch(hostChanges.status, () => this.#byStack.terms()),
       ],
-      keys: () => this.#byGroup.terms(),
+      keys: () => this.#byStack.terms(),
       stewardKey: stewardKeyOf,
       requires: ['synced', 'host-records', 'connected'],
       debounceMs: 500,
       concurrency: 2,
-      reconcile: (group, signal) => this.#reconcile(group, signal),
+      reconcile: (stack, signal) => this.#reconcile(stack, signal),
     });
   }
 
-  /** Lists the placeholders of one group or of all groups. Those of volumes that are mounted together form one unit. */
+  /** Lists the placeholders of one stack or of all stacks. Those of volumes that are mounted together form one unit. */
   units(only?: string): VolumeCopy[][] {
-    return (only === undefined ? this.#byGroup.terms().sort() : [only]).flatMap((group) => {
+    return (only === undefined ? this.#byStack.terms().sort() : [only]).flatMap((stack) => {
       // The generation of a deleted volume is 0, and its deletion can still be undone.
-      const placeholders = this.#byGroup.get(group).flatMap(({ value }) => (value.generation > 0 ? value : []));
-      const firstOf = ({ volume }: VolumeCopy) => linkedVolumes(this.#deps.records, group, volume).sort()[0];
+      const placeholders = this.#byStack.get(stack).flatMap(({ value }) => (value.generation > 0 ? value : []));
+      const firstOf = ({ volume }: VolumeCopy) => linkedVolumes(this.#deps.records, stack, volume).sort()[0];
       return [...Map.groupBy(placeholders, firstOf).values()];
     });
   }
@@ -80,7 +80,7 @@ export class VolumeRecovery {
   async nextStep(unit: readonly VolumeCopy[], signal: AbortSignal): Promise<Step> {
     const { records, clock } = this.#deps;
     const operations = unit.flatMap(
-      ({ group, volume }) => readVolumeOperation(records, readVolume(records, group, volume)?.operationId) ?? [],
+      ({ stack, volume }) => readVolumeOperation(records, readVolume(records, stack, volume)?.operationId) ?? [],
     );
     if (operations.some(({ state }) => state === 'running')) return { kind: 'busy' };
     const pending = unit.flatMap((copy) => (isCurrent(records, copy) && copy.awaited?.source) || []);
@@ -110,58 +110,58 @@ export class VolumeRecovery {
   async #afterRestore(unit: readonly VolumeCopy[], signal: AbortSignal): Promise<Step> {
     const { records, view, volumeHosts, clock } = this.#deps;
     const [first] = unit;
-    const copy = first && currentCopy(records, first.group, first.volume);
+    const copy = first && currentCopy(records, first.stack, first.volume);
     if (copy === undefined || unit.some((each) => isCurrent(records, each))) return { kind: 'done' };
-    const { group, volume } = copy;
-    const uses = usesOfAll(records, group, linkedVolumes(records, group, volume)).filter(
+    const { stack, volume } = copy;
+    const uses = usesOfAll(records, stack, linkedVolumes(records, stack, volume)).filter(
       ({ app, replicas }) => (app.mode ?? 'replicated') === 'replicated' && replicas > 0 && !isAsleep(app),
     );
-    const hasStarted = uses.some((use) => view.containersOf(group, use.app.name).some((c) => isContainerOf(use, c)));
+    const hasStarted = uses.some((use) => view.containersOf(stack, use.app.name).some((c) => isContainerOf(use, c)));
     if (uses.length === 0 || hasStarted) return { kind: 'done' };
-    const last = readVolumeOperation(records, readVolume(records, group, volume)?.operationId);
+    const last = readVolumeOperation(records, readVolume(records, stack, volume)?.operationId);
     if (last?.state !== 'succeeded' && elapsedMs(clock, last?.finishedAt ?? '') < MOVE_RETRY_MS)
       return { kind: 'busy' };
-    if ((await volumeHosts.whyUnfit(group, volume, copy.hostId, signal)) === undefined) return { kind: 'busy' };
-    for (const hostId of volumeHosts.rank(group, volume).filter((other) => other !== copy.hostId))
-      if ((await volumeHosts.whyUnfit(group, volume, hostId, signal)) === undefined)
+    if ((await volumeHosts.whyUnfit(stack, volume, copy.hostId, signal)) === undefined) return { kind: 'busy' };
+    for (const hostId of volumeHosts.rank(stack, volume).filter((other) => other !== copy.hostId))
+      if ((await volumeHosts.whyUnfit(stack, volume, hostId, signal)) === undefined)
         return { kind: 'move', volume, hostId };
     return { kind: 'busy' };
   }
 
   /** Returns a host that can run the volume's replicas. One on which the restore has failed comes last. */
   async #chooseHost(
-    { group, volume }: VolumeCopy,
+    { stack, volume }: VolumeCopy,
     tried: readonly HostId[],
     signal: AbortSignal,
   ): Promise<{ hostId: HostId } | { reason: Message }> {
     const { records, view, volumeHosts } = this.#deps;
-    const held = linkedVolumes(records, group, volume)
-      .flatMap((name) => currentCopy(records, group, name) ?? [])
+    const held = linkedVolumes(records, stack, volume)
+      .flatMap((name) => currentCopy(records, stack, name) ?? [])
       .find(({ awaited, hostId }) => awaited === undefined && view.isHost(hostId));
     if (held !== undefined) return { hostId: held.hostId };
     const reasons: Message[] = [];
-    const hostIds = volumeHosts.rank(group, volume).filter((hostId) => view.isHost(hostId));
+    const hostIds = volumeHosts.rank(stack, volume).filter((hostId) => view.isHost(hostId));
     for (const hostId of hostIds.sort((a, b) => tried.indexOf(a) - tried.indexOf(b))) {
-      const reason = await volumeHosts.whyUnfit(group, volume, hostId, signal);
+      const reason = await volumeHosts.whyUnfit(stack, volume, hostId, signal);
       if (reason === undefined) return { hostId };
       reasons.push(reason);
     }
     return { reason: msg('common.lines', { lines: [msg('recovery.no-host'), ...reasons.slice(0, HOSTS_NAMED_MAX)] }) };
   }
 
-  async #reconcile(group: string, signal: AbortSignal): Promise<Result> {
+  async #reconcile(stack: string, signal: AbortSignal): Promise<Result> {
     const { records, steward } = this.#deps;
     const errors: unknown[] = [];
     let isFinished = true;
-    for (const unit of this.units(group)) {
+    for (const unit of this.units(stack)) {
       const step = await this.nextStep(unit, signal);
       signal.throwIfAborted();
       isFinished &&= step.kind === 'done';
       if (step.kind === 'restore' || step.kind === 'move')
-        await this.#start(group, unit, step, signal).catch((error: unknown) => errors.push(error));
+        await this.#start(stack, unit, step, signal).catch((error: unknown) => errors.push(error));
       const replaced = step.kind === 'done' ? unit.filter((copy) => !isCurrent(records, copy)) : [];
       if (replaced.length === 0) continue;
-      await steward.change(stewardKeyOf(group), () =>
+      await steward.change(stewardKeyOf(stack), () =>
         replaced.flatMap((copy) => (isCurrent(records, copy) ? [] : { key: copyKey(copy), value: undefined })),
       );
       for (const { id } of replaced) this.#attempts.delete(id);
@@ -171,14 +171,14 @@ export class VolumeRecovery {
   }
 
   async #start(
-    group: string,
+    stack: string,
     unit: readonly VolumeCopy[],
     step: Extract<Step, { hostId: HostId }>,
     signal: AbortSignal,
   ): Promise<void> {
     const { runner } = this.#deps;
     const [target, context] = [
-      { group, volume: step.volume, toHostId: step.hostId },
+      { stack, volume: step.volume, toHostId: step.hostId },
       { actor: ACTOR, signal },
     ];
     if (step.kind === 'move') return void (await runner.run({ kind: 'volume.move', ...target }, context));

@@ -6,7 +6,7 @@ import { repositoryResource } from '../../../images/registry/core/image-access.t
 import { pushImage } from '../../../images/registry/core/images.ts';
 import { repositoryRecords } from '../../../images/registry/records.ts';
 import { deployStack } from '../../../stacks/deploys/core/stacks.ts';
-import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { isProven } from '../drills/core/history.ts';
 import { fillFromBackup } from '../recovery/restore-task.ts';
 import type { StackBackupsApi } from './api.ts';
@@ -23,18 +23,18 @@ const PLANS_MAX = 4;
 const commands = [
   defineCommand('stack.restore', {
     action: 'stack.deploy',
-    resource: ({ group }) => ({ type: 'group', group }),
-    stewardKey: ({ group }) => stackRecords.key(group),
-    references: ({ group }) => [stackRecords.key(group)],
+    resource: ({ stack }) => ({ type: 'stack', stack }),
+    stewardKey: ({ stack }) => deployStateRecords.key(stack),
+    references: ({ stack }) => [deployStateRecords.key(stack)],
     decide: (command, view, context) =>
       deployStack({ ...command, kind: 'stack.deploy', isRollback: false }, view, context, {
         kind: 'stack-deploy',
         phase: 'copying',
       }),
-    event: ({ group }) => ({
+    event: ({ stack }) => ({
       kind: 'stack.restore',
-      message: msg('stack-backups.event-restore', { stack: group }),
-      group,
+      message: msg('stack-backups.event-restore', { stack }),
+      stack,
     }),
   }),
   defineCommand('image.restore', {

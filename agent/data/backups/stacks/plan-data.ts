@@ -1,7 +1,7 @@
 import type { StackRestoreRequest } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { currentSecret } from '../../../stacks/deploys/core/plan-objects.ts';
-import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { planRestore } from '../../../stacks/deploys/snapshots/core/plan-restore.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { dataOf, type SavedStack } from './core/saved-stack.ts';
@@ -11,33 +11,33 @@ import type { StackBackupsDeps } from './deps.ts';
 export function isUnchanged(
   { secretValues }: StackBackupsDeps,
   views: readonly [CatalogView, CatalogView],
-  group: string,
+  stack: string,
   name: string,
 ): boolean {
   const [before, after] = views.map((view) => {
-    const encrypted = currentSecret(view, group, name);
-    return encrypted && secretValues.decrypt({ group, name, encrypted }).toString('base64');
+    const encrypted = currentSecret(view, stack, name);
+    return encrypted && secretValues.decrypt({ stack, name, encrypted }).toString('base64');
   });
   return before === after;
 }
 
 /** Decides which volume gets which data, by the rules of a stack snapshot. */
 export function planData(deps: StackBackupsDeps, view: CatalogView, saved: SavedStack, request: StackRestoreRequest) {
-  const { stack: group, backup, records: old } = saved;
+  const { stack, backup, records: old } = saved;
   const members = saved.volumes.map(({ copy, database, stored }) => {
     // A database that was created again, as by an earlier restore, accepts the data if it has the same password.
-    const isSame = database && isUnchanged(deps, [old, view], database.group, database.passwordSecret);
-    const createdAt = (isSame && readDatabase(view, database.group, database.name)?.createdAt) || '';
+    const isSame = database && isUnchanged(deps, [old, view], database.stack, database.passwordSecret);
+    const createdAt = (isSame && readDatabase(view, database.stack, database.name)?.createdAt) || '';
     return { ...copy, stored, ...(database && { database: { ...database, createdAt } }) };
   });
-  const revision = old.get(stackRecords.key(group))?.revisions.at(-1);
+  const revision = old.get(deployStateRecords.key(stack))?.revisions.at(-1);
   return planRestore(
     view,
-    { group, members, notices: [], ...(revision && { revision }) },
+    { stack, members, notices: [], ...(revision && { revision }) },
     request,
-    ({ group, volume, hostId, stored }) => {
+    ({ stack, volume, hostId, stored }) => {
       const { createdAt: _, ...settings } = stored.settings;
-      return { group, volume, hostId, settings, ...dataOf(backup, stored) };
+      return { stack, volume, hostId, settings, ...dataOf(backup, stored) };
     },
   );
 }

@@ -14,7 +14,7 @@ import { withPins } from '../../../stacks/deploys/core/plan-stack.ts';
 import { restorationOf } from '../../../stacks/deploys/core/route-changes.ts';
 import { actingFor } from '../../../stacks/deploys/core/stack-actor.ts';
 import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
-import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { keyedHash } from '../../../stacks/deploys/resolve-document.ts';
 import { readAppFile, readRunningStack } from '../../../stacks/deploys/running-stack.ts';
 import { fullNameOf, linkedDatabasesOf } from '../../../stacks/deploys/snapshots/core/stack-data.ts';
@@ -28,7 +28,7 @@ import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { localContext, predictVerdict } from '../../../workloads/apps/local-decisions.ts';
 import { fullNameOf as databaseNameOf } from '../../databases/core/databases.ts';
 import { withData } from '../../databases/core/specs.ts';
@@ -64,42 +64,42 @@ class Foundation {
     if (this.draft.apply(command)) this.objects.push(command);
   }
 
-  addGroup(group: string): void {
-    if (readGroup(this.draft.view, group) === undefined) this.add({ kind: 'group.put', group });
+  addStack(stack: string): void {
+    if (readStack(this.draft.view, stack) === undefined) this.add({ kind: 'stack.put', stack });
   }
 
   /** A secret that exists keeps its value unless it is the stack's own, because other apps may use it. */
-  addSecrets(group: string, used: readonly string[], own: readonly string[] = []): void {
+  addSecrets(stack: string, used: readonly string[], own: readonly string[] = []): void {
     const names: string[] = [];
     for (const secret of new Set([...used, ...own])) {
-      const encrypted = currentSecret(this.#old, group, secret);
-      if (encrypted === undefined || isUnchanged(this.#deps, [this.#old, this.draft.view], group, secret)) continue;
-      if (own.includes(secret) || currentSecret(this.draft.view, group, secret) === undefined)
-        this.add({ kind: 'secret.set', group, secret, encrypted });
-      else names.push(`${group}/${secret}`);
+      const encrypted = currentSecret(this.#old, stack, secret);
+      if (encrypted === undefined || isUnchanged(this.#deps, [this.#old, this.draft.view], stack, secret)) continue;
+      if (own.includes(secret) || currentSecret(this.draft.view, stack, secret) === undefined)
+        this.add({ kind: 'secret.set', stack, secret, encrypted });
+      else names.push(`${stack}/${secret}`);
     }
     if (names.length > 0) this.draft.report('warning', msg('stack-backups.secrets-kept', { names }));
   }
 
   /** Creates a database again, and returns its server. Returns nothing if it still runs. */
   addDatabase(saved: DatabaseRecord) {
-    const { group, name, engine } = saved;
+    const { stack, name, engine } = saved;
     const [draft, records] = [this.draft, this.#old];
-    if (readApp(draft.view, group, name) !== undefined) return [];
-    const [deploy] = recreation(records, group, name, (app, sha256) => readAppFile({ records }, group, app, sha256));
-    const encryptedPassword = currentSecret(records, group, saved.passwordSecret);
+    if (readApp(draft.view, stack, name) !== undefined) return [];
+    const [deploy] = recreation(records, stack, name, (app, sha256) => readAppFile({ records }, stack, app, sha256));
+    const encryptedPassword = currentSecret(records, stack, saved.passwordSecret);
     if (deploy?.kind !== 'app.deploy' || deploy.spec === undefined || encryptedPassword === undefined) {
       draft.report('error', msg('links.database-removed', { database: databaseNameOf(saved) }));
       return [];
     }
-    this.addGroup(group);
-    this.add({ kind: 'database.create', group, database: name, engine, image: deploy.spec.image, encryptedPassword });
-    this.addSecrets(group, secretsOf(deploy.spec));
-    const created = readDatabase(draft.view, group, name);
+    this.addStack(stack);
+    this.add({ kind: 'database.create', stack, database: name, engine, image: deploy.spec.image, encryptedPassword });
+    this.addSecrets(stack, secretsOf(deploy.spec));
+    const created = readDatabase(draft.view, stack, name);
     if (created === undefined) return [];
     const { cluster, resolvedImage, platforms, extraImages } = deploy;
     const images = withoutUndefined({ resolvedImage, platforms, extraImages });
-    const drafted = draftService(draft, group, { name, spec: withData(deploy.spec, saved, created), images, cluster });
+    const drafted = draftService(draft, stack, { name, spec: withData(deploy.spec, saved, created), images, cluster });
     return drafted ? { drafted, volume: fullNameOf(created) } : [];
   }
 }
@@ -111,7 +111,7 @@ function definitionOf(deps: StackBackupsDeps, { stack, records }: SavedStack) {
   const overridden = services.map((service) => {
     const { ports: _, ...merged } = running.withImages(running.withOverrides(service));
     const routes = records.list(routeRecords.prefix(stack, service.name)).map(({ value }) => {
-      const { kind: _kind, group: _group, app: _app, ...route } = restorationOf(value, undefined, true);
+      const { kind: _kind, stack: _stack, app: _app, ...route } = restorationOf(value, undefined, true);
       return route;
     });
     return withPins({ ...merged, routes }, inventoryOf(records, stack).pins);
@@ -132,26 +132,26 @@ export async function planRemoved(
   request: StackBackupRequest,
   sender: PlanContext,
 ) {
-  const { stack: group, records: old } = saved;
-  const [key, { skipDatabases = [], healthyDeadlineMs }] = [stackRecords.key(group), request];
-  const [basedOn, record] = [deps.records.get(key)?.operationId, existingStack({ ...deps, records: old }, group)];
-  const context = { ...sender, actor: actingFor(deps.records, group, sender.actor) };
+  const { stack, records: old } = saved;
+  const [key, { skipDatabases = [], healthyDeadlineMs }] = [deployStateRecords.key(stack), request];
+  const [basedOn, record] = [deps.records.get(key)?.operationId, existingStack({ ...deps, records: old }, stack)];
+  const context = { ...sender, actor: actingFor(deps.records, stack, sender.actor) };
   const { source, document, overridden } = definitionOf(deps, saved);
   const base = new Foundation(deps, saved, context);
-  base.addGroup(group);
+  base.addStack(stack);
   for (const command of saved.images) base.add(command);
-  const databases = linkedDatabasesOf(old, group)
+  const databases = linkedDatabasesOf(old, stack)
     .filter((database) => !skipDatabases.includes(databaseNameOf(database)))
     .flatMap((database) => base.addDatabase(database));
   base.addSecrets(
-    group,
+    stack,
     overridden.flatMap(({ spec }) => secretsOf(spec)),
     record.inventory.secrets,
   );
-  const links = linksOf(old, group)
+  const links = linksOf(old, stack)
     .filter(({ app }) => app === undefined || record.inventory.services.includes(app))
-    .filter(({ database }) => readApp(base.draft.view, database.group, database.name))
-    .map(({ app, env, database }): Command => ({ kind: 'database.link', group, ...(app && { app }), env, database }))
+    .filter(({ database }) => readApp(base.draft.view, database.stack, database.name))
+    .map(({ app, env, database }): Command => ({ kind: 'database.link', stack, ...(app && { app }), env, database }))
     .filter((command) => base.draft.apply(command));
   const data = planData(
     deps,
@@ -163,7 +163,7 @@ export async function planRemoved(
   for (const command of volumeSettings.before) base.add(command);
   base.draft.write(
     saved.volumes.flatMap(({ volume: value, database }) =>
-      database ? [] : { key: volumeRecords.key(group, value.name), value },
+      database ? [] : { key: volumeRecords.key(stack, value.name), value },
     ),
   );
   const companions = databases.map(({ drafted }) => drafted);
@@ -177,18 +177,18 @@ export async function planRemoved(
   };
   const planner = new StackPlanner({ ...deps, records: base.draft.view });
   const { draft, changes, steps, inventory, hosts } = await planner.draft(
-    { group, options, source },
+    { stack, options, source },
     document,
     context,
   );
   const notices = [...base.draft.notices, ...draft.notices];
 
   async function command(): Promise<Command> {
-    const copied = { source: group, group, services: overridden, databases: new Map(), dataOf: undefined };
+    const copied = { source: stack, stack, services: overridden, databases: new Map(), dataOf: undefined };
     const planned = new Map([
       ...placeVolumes(volumesToCopy(old, copied).volumes, hosts).map(({ from, hostId }) => [from, hostId] as const),
       ...databases.map(({ volume, drafted: { app } }) => {
-        const host = hosts.get(app.group === group ? app.name : databaseNameOf(app));
+        const host = hosts.get(app.stack === stack ? app.name : databaseNameOf(app));
         return [volume, host?.id] as const;
       }),
     ]);
@@ -199,26 +199,26 @@ export async function planRemoved(
       const from = fullNameOf(volume);
       return { ...volume, hostId: planned.get(from) ?? volume.hostId, from, data: { source, sizeBytes } };
     });
-    const { updatedAt: _, ...drills } = old.get(drillScheduleRecords.key(group)) ?? {};
+    const { updatedAt: _, ...drills } = old.get(drillScheduleRecords.key(stack)) ?? {};
     const fork = {
       ...(healthyDeadlineMs && { healthyDeadlineMs }),
       objects: base.objects,
       volumes,
       databases: [...companions.map(({ deploy, service }): Command => ({ ...deploy, spec: service.spec })), ...links],
       settings: [
-        ...cronSettingsOf(old, group, group, inventory.services),
+        ...cronSettingsOf(old, stack, stack, inventory.services),
         ...volumeSettings.after,
         ...('schedule' in drills ? [{ kind: 'drill.schedule', ...drills } as const] : []),
       ],
     };
     // A secret that a user had set by hand must not get the value of the files again.
-    const setup = changes.setup.filter((each) => each.kind !== 'secret.set' || !currentSecret(old, group, each.secret));
+    const setup = changes.setup.filter((each) => each.kind !== 'secret.set' || !currentSecret(old, stack, each.secret));
     const summary = summaryOf(deps, source, undefined);
     return {
       kind: 'stack.restore',
-      group,
-      digest: keyedHash(deps, [group, saved.backup.id, request]),
-      content: encodeChanges(deps, group, { ...changes, setup, source, fork }),
+      stack,
+      digest: keyedHash(deps, [stack, saved.backup.id, request]),
+      content: encodeChanges(deps, stack, { ...changes, setup, source, fork }),
       services: steps,
       // What a user had added by hand is not the stack's to delete.
       inventory: { ...inventory, routes: record.inventory.routes, pins: record.inventory.pins },
@@ -237,7 +237,7 @@ export async function planRemoved(
       ...data.notices,
       ...volumeSettings.notices,
       ...notices.filter(({ level }) => level === 'warning').map(fromDetail),
-      ...(old.get(gitStackRecords.key(group)) ? [msg('stack-backups.git-left-out')] : []),
+      ...(old.get(gitStackRecords.key(stack)) ? [msg('stack-backups.git-left-out')] : []),
     ],
     command,
   };

@@ -3,20 +3,20 @@ import { fromDetail, type Message, msg } from '../../../../protocol/messages/mes
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { StackBackupPlan, StackBackupRequest } from '../../../../protocol/schemas/data/stack-backup.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
-import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { fullNameOf } from '../../../stacks/deploys/snapshots/core/stack-data.ts';
 import { toNotices } from '../../../stacks/deploys/snapshots/core/start-operations.ts';
 import { isError } from '../../../stacks/deploys/stack-planner.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { keyOfVolume } from '../offsite/core/tasks.ts';
 import { recentLosses } from '../recovery/core/recent-losses.ts';
 import { about, backupsOf, type SavedStack, storedStackOf } from './core/saved-stack.ts';
 import type { StackBackupsDeps } from './deps.ts';
 import { planData } from './plan-data.ts';
 import { planRemoved } from './plan-removed.ts';
-import { readStack } from './read-stack.ts';
+import { readSavedStack } from './read-stack.ts';
 
 const NOTICES_MAX = 64;
 
@@ -33,7 +33,7 @@ interface Planned {
 export function openStack(deps: StackBackupsDeps, stack: string, id: string | undefined, context: PlanContext) {
   const [backup] = backupsOf(deps.records, { stack, id, meshId: deps.meshId }, context.actor);
   if (backup === undefined) throw new ShoalError('not-found', msg('stack-backups.not-found', { stack }));
-  return readStack(deps, stack, backup, context);
+  return readSavedStack(deps, stack, backup, context);
 }
 
 /** A stack without a revision has never run, as after a restore that failed. */
@@ -45,7 +45,7 @@ function modeOf({ records }: StackBackupsDeps, stack: string, request: StackBack
     return 'fork';
   }
   if (request.secrets?.length) throw refuse(msg('stack-backups.only-for-forks'));
-  const record = records.get(stackRecords.key(stack));
+  const record = records.get(deployStateRecords.key(stack));
   const id = runningOperationOf(records, record)?.id;
   if (id !== undefined) throw new ShoalError('in-progress', msg('stacks.in-progress', { stack, id }));
   return record?.revisions.length ? 'data' : 'stack';
@@ -54,7 +54,7 @@ function modeOf({ records }: StackBackupsDeps, stack: string, request: StackBack
 /** Lists the data without which a restore would start something on an empty volume, or on data of two times. */
 function lackedBy({ records }: StackBackupsDeps, { missing, optedOut, external }: SavedStack, mode: Mode): string[] {
   const empty = optedOut.filter(
-    ({ copy }) => mode === 'fork' || (mode === 'stack' && !currentCopy(records, copy.group, copy.volume)),
+    ({ copy }) => mode === 'fork' || (mode === 'stack' && !currentCopy(records, copy.stack, copy.volume)),
   );
   return [...missing, ...empty.map(({ copy }) => fullNameOf(copy)), ...(mode === 'fork' ? external : [])];
 }
@@ -77,31 +77,30 @@ async function planMode(
   request: StackBackupRequest,
   context: PlanContext,
 ): Promise<Planned> {
-  const { stack: group } = saved;
+  const { stack } = saved;
   const { as: name, secrets = [], healthyDeadlineMs } = request;
   if (name !== undefined) {
     const { forks } = deps.platform;
     const stored = storedStackOf(saved);
     const options = { name, secrets, stored, emptyVolumes: true, ...(healthyDeadlineMs && { healthyDeadlineMs }) };
-    const { notices } = await forks.plan(group, options, context);
+    const { notices } = await forks.plan(stack, options, context);
     return {
       volumes: [],
       errors: notices.filter(isError).map(fromDetail),
       notices: notices.filter(({ level }) => level === 'warning').map(fromDetail),
-      command: () => forks.command(group, options, context),
+      command: () => forks.command(stack, options, context),
     };
   }
   if (mode === 'stack') {
-    // Its limits were in its group, which is gone.
-    const { fork, preview } = readGroup(saved.records, group) ?? {};
-    if (fork?.limits.length || preview)
-      throw new ShoalError('conflict', msg('stack-backups.was-copy', { stack: group }));
+    // Its limits were in its stack, which is gone.
+    const { fork, preview } = readStack(saved.records, stack) ?? {};
+    if (fork?.limits.length || preview) throw new ShoalError('conflict', msg('stack-backups.was-copy', { stack }));
     return planRemoved(deps, saved, request, context);
   }
   const { targets, errors, notices } = planData(deps, deps.records, saved, request);
   const command = async (): Promise<Command> => ({
     kind: 'stack-snapshot.restore',
-    group,
+    stack,
     targets: await deps.stackRestores.place(targets, context.signal),
     notices: toNotices([...saved.notices, ...notices].slice(0, NOTICES_MAX)),
   });
@@ -129,7 +128,7 @@ export async function planRestore(
       backup: saved.backup.id,
       startedAt: saved.backup.startedAt,
       mode,
-      volumes: planned.volumes.map(({ group, volume }) => ({ group, volume })),
+      volumes: planned.volumes.map(({ stack, volume }) => ({ stack, volume })),
       errors: toNotices(errors),
       notices: toNotices([...saved.notices, ...planned.notices].slice(0, NOTICES_MAX)),
     },

@@ -12,13 +12,13 @@ import { ByteReader } from '../../../foundation/lib/byte-reader.ts';
 import { decodeRecord } from '../../../foundation/mesh/core/records/codec.ts';
 import { manifestRecords, tagRecords } from '../../../images/registry/records.ts';
 import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
-import { chunkRecords, stackRecords } from '../../../stacks/deploys/records.ts';
+import { chunkRecords, deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { copyRecords, databaseRecords, volumeRecords } from '../../../storage/volumes/records.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
 import { linkRecords } from '../../../traffic/network/records.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
-import { appRecords, fileRecords, groupRecords, versionRecords } from '../../../workloads/apps/records.ts';
+import { appRecords, fileRecords, stackRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { secretRecords, secretVersionRecords } from '../../../workloads/secrets/records.ts';
 import { damaged, entryReader, FORMAT_VERSION } from '../archive.ts';
 import { drillScheduleRecords } from '../drills/records.ts';
@@ -34,10 +34,10 @@ const KEPT_BYTES_MAX = 64 * 1024 ** 2;
 const READ_MS = 10 * 60_000;
 const EMPTY: CatalogView = { get: () => undefined, list: () => [] };
 
-/** The keys of these kinds continue with the group, and those of `appKinds` then with the app. */
+/** The keys of these kinds continue with the stack, and those of `appKinds` then with the app. */
 const appKinds = [appRecords, versionRecords, fileRecords];
-const dataKinds = [groupRecords, databaseRecords, secretRecords, secretVersionRecords, volumeRecords, copyRecords];
-const stackKinds = [stackRecords, chunkRecords, gitStackRecords, routeRecords, linkRecords, drillScheduleRecords];
+const dataKinds = [stackRecords, databaseRecords, secretRecords, secretVersionRecords, volumeRecords, copyRecords];
+const stackKinds = [deployStateRecords, chunkRecords, gitStackRecords, routeRecords, linkRecords, drillScheduleRecords];
 const savedKinds: readonly AnyRecordKind[] = [...appKinds, ...dataKinds, ...stackKinds];
 
 /** Reads the records of some kinds whose path, which follows the kind in a key, is wanted. */
@@ -73,7 +73,7 @@ function scanner(stack: string, open: () => AsyncIterable<Uint8Array>): Scan {
   };
 }
 
-/** Owners, clusters and settings are those of today, so nothing is read of a group that another team has now. */
+/** Owners, clusters and settings are those of today, so nothing is read of a stack that another team has now. */
 function withSaved(current: CatalogView, writes: readonly Write[]): CatalogView {
   const saved = overlay(EMPTY, writes);
   const viewOf = (key: string) => (savedKinds.some((kind) => kind.owns(key)) ? saved : current);
@@ -81,7 +81,7 @@ function withSaved(current: CatalogView, writes: readonly Write[]): CatalogView 
 }
 
 /** Reads a stack, its linked databases and its missing images from a backup. The caller must have checked who may read it. */
-export async function readStack(
+export async function readSavedStack(
   deps: StackBackupsDeps,
   stack: string,
   backup: IndexedBackup,
@@ -97,12 +97,12 @@ export async function readStack(
   const [repository, signal] = [repositoryOf(cipher, target), AbortSignal.any([context.signal, late.signal])];
   const manifest = await readManifest(restic, repository, backup.snapshotId, signal);
   const scan = scanner(stack, () => readCatalog(restic, repository, manifest, signal));
-  const own = await scan(savedKinds, ([group]) => group === stack);
+  const own = await scan(savedKinds, ([owner]) => owner === stack);
   const others = linksOf(withSaved(current, own), stack).flatMap(({ database }) =>
-    database.group === stack ? [] : database,
+    database.stack === stack ? [] : database,
   );
-  const ofDatabase = ([group, name]: readonly string[], kind: AnyRecordKind) =>
-    others.some((each) => each.group === group && (each.name === name || dataKinds.some((data) => data === kind)));
+  const ofDatabase = ([stack, name]: readonly string[], kind: AnyRecordKind) =>
+    others.some((each) => each.stack === stack && (each.name === name || dataKinds.some((data) => data === kind)));
   const records = withSaved(current, [
     ...own,
     ...(others.length > 0 ? await scan([...appKinds, ...dataKinds], ofDatabase) : []),

@@ -13,15 +13,15 @@ import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { StackBackupsApi } from './api.ts';
 
 const tags = ['backups'];
-const path = '/v1/stacks/:group/backups';
-const params = Type.Object({ group: Name });
+const path = '/v1/stacks/:stack/backups';
+const params = Type.Object({ stack: Name });
 const contextOf = (request: FastifyRequest) => ({ actor: actorOf(request), signal: request.signal });
 
 export const stackBackupRoutes: Routes<StackBackupsApi & OperationsPlatform> = (app, { platform }) => {
   app.get(
     path,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listStackBackups',
         description: 'Lists the off-site backups that have a stack, newest first, also after the stack was removed.',
@@ -32,7 +32,7 @@ export const stackBackupRoutes: Routes<StackBackupsApi & OperationsPlatform> = (
       },
     },
     (request) => {
-      const backups = platform.stackBackups.list(request.params.group, actorOf(request));
+      const backups = platform.stackBackups.list(request.params.stack, actorOf(request));
       return pageOfItems(backups, ({ id, target }) => `${id}/${target}`, request.query, 'descending');
     },
   );
@@ -40,7 +40,7 @@ export const stackBackupRoutes: Routes<StackBackupsApi & OperationsPlatform> = (
   app.post(
     `${path}/restore/plan`,
     {
-      config: { ...requires('snapshot.restore', 'group'), isNoCommand: true },
+      config: { ...requires('snapshot.restore', 'stack'), isNoCommand: true },
       schema: {
         operationId: 'planStackBackupRestore',
         description: 'Says what a restore from an off-site backup would do, and changes nothing.',
@@ -50,13 +50,13 @@ export const stackBackupRoutes: Routes<StackBackupsApi & OperationsPlatform> = (
         response: responses({ 200: ref(StackBackupPlan) }),
       },
     },
-    (request) => platform.stackBackups.plan(request.params.group, request.body, contextOf(request)),
+    (request) => platform.stackBackups.plan(request.params.stack, request.body, contextOf(request)),
   );
 
   app.post(
     `${path}/restore`,
     {
-      config: requires('snapshot.restore', 'group'),
+      config: requires('snapshot.restore', 'stack'),
       schema: {
         operationId: 'restoreStackBackup',
         description: 'Replaces the data of a stack, brings back a removed stack, or makes a fork of it.',
@@ -67,7 +67,7 @@ export const stackBackupRoutes: Routes<StackBackupsApi & OperationsPlatform> = (
       },
     },
     async (request, reply) => {
-      const command = await platform.stackBackups.command(request.params.group, request.body, contextOf(request));
+      const command = await platform.stackBackups.command(request.params.stack, request.body, contextOf(request));
       return runOperation(platform, request, reply, command);
     },
   );

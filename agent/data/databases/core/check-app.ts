@@ -24,7 +24,7 @@ type AppCommand = CommandOf<(typeof appCommands)[number]>;
 
 /** Refuses an ordinary command that would break the data of a database. @throws ShoalError conflict, in-progress */
 export function checkApp(view: CatalogView, command: AppCommand): void {
-  const record = readDatabase(view, command.group, command.app);
+  const record = readDatabase(view, command.stack, command.app);
   // Shoal must always be able to stop an app, as when its team exceeds a quota.
   if (record === undefined || (command.kind === 'app.scale' && command.replicas === 0)) return;
   checkNotBusy(view, record);
@@ -44,7 +44,7 @@ function whyTwoServers(
   record: DatabaseRecord,
   command: Exclude<AppCommand, { kind: 'app.delete' }>,
 ) {
-  const { deployments = [] } = readApp(view, record.group, record.name) ?? {};
+  const { deployments = [] } = readApp(view, record.stack, record.name) ?? {};
   const isMany =
     command.kind === 'autoscale.set' ||
     ('replicas' in command && (command.replicas ?? 1) > 1) ||
@@ -73,14 +73,14 @@ function mountsData({ volumes = [], env = {} }: VersionSpec, volume: string, pat
 }
 
 /** Keeps the version that an operation may return to. @throws ShoalError in-progress */
-export function checkVersion(view: CatalogView, { group, app }: CommandOf<'version.delete'>): void {
-  const record = readDatabase(view, group, app);
+export function checkVersion(view: CatalogView, { stack, app }: CommandOf<'version.delete'>): void {
+  const record = readDatabase(view, stack, app);
   if (record !== undefined) checkNotBusy(view, record);
 }
 
 /** Keeps a database's volumes for one writer, and out of other commands' reach during an operation. @throws ShoalError */
 export function checkVolume(view: CatalogView, command: CommandOf<'volume.update' | 'volume.delete' | 'volume.reset'>) {
-  for (const { value: record } of view.list(databaseRecords.prefix(command.group))) {
+  for (const { value: record } of view.list(databaseRecords.prefix(command.stack))) {
     if (![record.volume, databaseOperationOf(view, record)?.to?.volume].includes(command.volume)) continue;
     checkNotBusy(view, record);
     if (command.kind === 'volume.update' && command.multiWriter === true)
@@ -89,8 +89,8 @@ export function checkVolume(view: CatalogView, command: CommandOf<'volume.update
 }
 
 /** Keeps the password for as long as the data. @throws ShoalError conflict */
-export function checkSecret(view: CatalogView, { group, secret }: CommandOf<'secret.delete'>): void {
-  const record = view.list(databaseRecords.prefix(group)).find(({ value }) => value.passwordSecret === secret)?.value;
+export function checkSecret(view: CatalogView, { stack, secret }: CommandOf<'secret.delete'>): void {
+  const record = view.list(databaseRecords.prefix(stack)).find(({ value }) => value.passwordSecret === secret)?.value;
   if (record !== undefined)
     throw new ShoalError('conflict', msg('databases.password-in-use', { database: fullNameOf(record) }));
 }

@@ -38,51 +38,51 @@ import { setSecret } from '../../../workloads/secrets/core/secrets.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 
 export interface DatabaseId {
-  readonly group: string;
+  readonly stack: string;
   readonly name: string;
 }
 
 export const databaseWrite = (value: DatabaseRecord): Write => ({
-  key: databaseRecords.key(value.group, value.name),
+  key: databaseRecords.key(value.stack, value.name),
   value,
 });
 
-export const fullNameOf = ({ group, name }: DatabaseId): string => `${group}/${name}`;
+export const fullNameOf = ({ stack, name }: DatabaseId): string => `${stack}/${name}`;
 
 export const passwordSecretOf = (name: string): string => `${name}.database-password`;
 
 export const dataOf = ({ volume, version, image }: DatabaseData): DatabaseData => ({ volume, version, image });
 
 /** Returns the deployment of a database's app, with its version. */
-export function deployedVersionOf(view: CatalogView, { group, name }: DatabaseId) {
-  const app = readApp(view, group, name);
+export function deployedVersionOf(view: CatalogView, { stack, name }: DatabaseId) {
+  const app = readApp(view, stack, name);
   const deployment = app?.state === 'active' ? app.deployments[0] : undefined;
   const version = app && deployment && readVersion(view, app, deployment.version);
   return deployment && version && { deployment, version };
 }
 
 /** Lists the kept volumes that no user has deleted. */
-export const keptVolumesOf = (view: CatalogView, { group, keptVolumes }: DatabaseRecord): DatabaseData[] =>
-  keptVolumes.filter(({ volume }) => readVolume(view, group, volume) !== undefined);
+export const keptVolumesOf = (view: CatalogView, { stack, keptVolumes }: DatabaseRecord): DatabaseData[] =>
+  keptVolumes.filter(({ volume }) => readVolume(view, stack, volume) !== undefined);
 
 /** Lists the volumes of a database that exist, starting with the current one. */
 export const volumesOf = (view: CatalogView, database: DatabaseRecord): DatabaseData[] => [
-  ...(readVolume(view, database.group, database.volume) === undefined ? [] : [dataOf(database)]),
+  ...(readVolume(view, database.stack, database.volume) === undefined ? [] : [dataOf(database)]),
   ...keptVolumesOf(view, database),
 ];
 
-/** Returns a name that no volume of the group has, and that sorts after the database's other volumes. */
-function nextVolumeName(view: CatalogView, { group, name }: DatabaseId, before: DatabaseRecord | undefined): string {
+/** Returns a name that no volume of the stack has, and that sorts after the database's other volumes. */
+function nextVolumeName(view: CatalogView, { stack, name }: DatabaseId, before: DatabaseRecord | undefined): string {
   const used = before === undefined ? [] : [before, ...before.keptVolumes];
   const last = Math.max(0, ...used.map(({ volume }) => Number(/\d+$/.exec(volume)?.[0] ?? 0)));
   for (let number = last + 1; ; number++) {
     const volume = `${name}-data-${number}`;
-    if (readVolume(view, group, volume) === undefined && copiesOf(view, group, volume).length === 0) return volume;
+    if (readVolume(view, stack, volume) === undefined && copiesOf(view, stack, volume).length === 0) return volume;
   }
 }
 
-const refuseUnknown = ({ group, database }: { readonly group: string; readonly database: string }): Refused =>
-  refuse('not-found', msg('databases.not-found', { database: `${group}/${database}` }));
+const refuseUnknown = ({ stack, database }: { readonly stack: string; readonly database: string }): Refused =>
+  refuse('not-found', msg('databases.not-found', { database: `${stack}/${database}` }));
 
 function refuseBusy(view: CatalogView, database: DatabaseRecord): Refused | undefined {
   const id = databaseOperationOf(view, database)?.id;
@@ -106,14 +106,14 @@ export function createDatabase(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const { group, database: name, engine, image } = command;
-  const database = fullNameOf({ group, name });
+  const { stack, database: name, engine, image } = command;
+  const database = fullNameOf({ stack, name });
   const version = versionOfImage(engine, image);
   if (typeof version !== 'string') return version;
-  const before = readDatabase(view, group, name);
+  const before = readDatabase(view, stack, name);
   const busy = before && refuseBusy(view, before);
   if (busy) return busy;
-  if (readApp(view, group, name) !== undefined)
+  if (readApp(view, stack, name) !== undefined)
     return refuseField(
       'already-exists',
       '/name',
@@ -129,9 +129,9 @@ export function createDatabase(
   }
   const passwordSecret = passwordSecretOf(name);
   const password =
-    liveSecret(view, group, passwordSecret) === undefined
+    liveSecret(view, stack, passwordSecret) === undefined
       ? setSecret(
-          { kind: 'secret.set', group, secret: passwordSecret, encrypted: command.encryptedPassword },
+          { kind: 'secret.set', stack, secret: passwordSecret, encrypted: command.encryptedPassword },
           view,
           context,
         )
@@ -139,12 +139,12 @@ export function createDatabase(
   if (password?.ok === false) return password;
   const isKeyValue = engine === 'redis' || engine === 'valkey';
   // A second request that overlaps with the first must choose the same volume.
-  const unused = before !== undefined && copiesOf(view, group, before.volume).length === 0 ? before.volume : undefined;
+  const unused = before !== undefined && copiesOf(view, stack, before.volume).length === 0 ? before.volume : undefined;
   const record: DatabaseRecord = {
-    group,
+    stack,
     name,
     engine,
-    volume: kept?.volume ?? unused ?? nextVolumeName(view, { group, name }, before),
+    volume: kept?.volume ?? unused ?? nextVolumeName(view, { stack, name }, before),
     version,
     image,
     user: isKeyValue ? 'default' : 'app',
@@ -164,7 +164,7 @@ function start(
   const operation: DatabaseOperationRecord = {
     ...beginOperation(context),
     ...task,
-    group: database.group,
+    stack: database.stack,
     database: database.name,
     actorRole: context.actor.role,
     bytes: 0,
@@ -179,7 +179,7 @@ export function deleteDatabase(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const database = readDatabase(view, command.group, command.database);
+  const database = readDatabase(view, command.stack, command.database);
   if (database === undefined) return refuseUnknown(command);
   const volumes = volumesOf(view, database).map(({ volume }) => volume);
   // Without data, there is no reason to keep the record.
@@ -194,7 +194,7 @@ export function replaceData(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const record = readDatabase(view, command.group, command.database);
+  const record = readDatabase(view, command.stack, command.database);
   if (record === undefined) return refuseUnknown(command);
   const database = fullNameOf(record);
   const busy = refuseBusy(view, record);
@@ -223,9 +223,9 @@ export function replaceData(
 }
 
 export function cancelOperation(command: CommandOf<'database-operation.cancel'>, view: CatalogView): Verdict {
-  const { group, operationId: id } = command;
+  const { stack, operationId: id } = command;
   const operation = readOperation(view, id);
-  if (operation === undefined || !isDatabaseOperation(operation) || operation.group !== group)
+  if (operation === undefined || !isDatabaseOperation(operation) || operation.stack !== stack)
     return refuse('not-found', msg('operations.not-found', { id }));
   if (operation.state === 'running' && operation.phase === 'switching')
     return refuse('conflict', msg('databases.cannot-cancel', { id }));

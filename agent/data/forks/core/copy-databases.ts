@@ -55,11 +55,11 @@ export function draftDatabases(draft: Draft, links: readonly CopiedLink[], reade
   /** By the full name of the source's volume. */
   const copies = new Map<string, { readonly volume: string; readonly drafted: DraftedService }>();
   for (const {
-    group,
+    stack,
     database: { name },
     source: id,
   } of new Map(links.map((link) => [link.database.name, link])).values()) {
-    const [source, deployed] = [readDatabase(reader.records, id.group, id.name), deployedVersionOf(reader.records, id)];
+    const [source, deployed] = [readDatabase(reader.records, id.stack, id.name), deployedVersionOf(reader.records, id)];
     if (source === undefined || deployed === undefined) {
       draft.report('error', msg('links.database-removed', { database: fullNameOf(id) }));
       continue;
@@ -68,24 +68,24 @@ export function draftDatabases(draft: Draft, links: readonly CopiedLink[], reade
     const encryptedPassword = reader.passwordFor(source, passwordSecretOf(name));
     const create: Command = {
       kind: 'database.create',
-      group,
+      stack,
       database: name,
       engine: source.engine,
       image: version.spec.image,
       encryptedPassword,
     };
-    const copy = draft.apply(create) && readDatabase(draft.view, group, name);
+    const copy = draft.apply(create) && readDatabase(draft.view, stack, name);
     if (copy === undefined) continue;
     const spec = specOf(reader, source, copy, version.spec);
     const images = withoutUndefined({ resolvedImage: version.resolvedImage, platforms: version.platforms });
-    const drafted = draftService(draft, group, { name, spec, images, cluster: deployment.cluster });
+    const drafted = draftService(draft, stack, { name, spec, images, cluster: deployment.cluster });
     if (drafted === undefined) continue;
     objects.push(create);
     starts.push({ ...drafted.deploy, spec });
-    copies.set(`${source.group}/${source.volume}`, { volume: copy.volume, drafted });
+    copies.set(`${source.stack}/${source.volume}`, { volume: copy.volume, drafted });
   }
   const made = links
-    .filter(({ database }) => readDatabase(draft.view, database.group, database.name))
+    .filter(({ database }) => readDatabase(draft.view, database.stack, database.name))
     .map(({ source: _, ...link }): Command => ({ kind: 'database.link', ...link }))
     .filter((command) => draft.apply(command));
   return { objects, commands: [...starts, ...made], copies };

@@ -10,14 +10,14 @@ import { baseName, replicaMounts } from '../../../storage/volumes/core/mounts.ts
 
 interface Copied {
   readonly source: string;
-  readonly group: string;
+  readonly stack: string;
   /** The source's services, as they run. */
   readonly services: readonly StackService[];
   /** The fork's databases and their volumes, by the full name of the source's volume. */
   readonly databases: ReadonlyMap<string, { readonly name: string; readonly volume: string }>;
   /** Absent if the data comes from the running stack. */
   readonly dataOf:
-    | ((volume: { readonly group: string; readonly volume: string }) => StoredData | undefined)
+    | ((volume: { readonly stack: string; readonly volume: string }) => StoredData | undefined)
     | undefined;
 }
 
@@ -26,11 +26,11 @@ interface Copied {
  *
  * @param view the catalog that has the source
  */
-export function volumesToCopy(view: CatalogView, { source, group, services, databases, dataOf }: Copied) {
+export function volumesToCopy(view: CatalogView, { source, stack, services, databases, dataOf }: Copied) {
   const { volumes: all, leftOut } = stackDataOf(view, source);
   const users = services.map((service) => ({
     service,
-    names: replicaMounts(view, { group: source, name: service.name }, service.spec).map(({ name }) => name),
+    names: replicaMounts(view, { stack: source, name: service.name }, service.spec).map(({ name }) => name),
   }));
   const uncopied = [
     ...leftOut.flatMap(({ type, name }) => (type === 'host-path' ? [] : name)),
@@ -39,7 +39,7 @@ export function volumesToCopy(view: CatalogView, { source, group, services, data
   const volumes = all.flatMap(({ volume: { name, sharing, multiWriter, image }, copy }) => {
     const from = fullNameOf(copy);
     const database = databases.get(from);
-    const user = users.find(({ names }) => copy.group === source && names.includes(baseName(name)))?.service;
+    const user = users.find(({ names }) => copy.stack === source && names.includes(baseName(name)))?.service;
     const app = database?.name ?? user?.name;
     // The stack keeps the volumes of services that it no longer has.
     if (app === undefined) return [];
@@ -50,7 +50,7 @@ export function volumesToCopy(view: CatalogView, { source, group, services, data
     }
     const settings = { sharing, ...(multiWriter && { multiWriter }), ...(image && { image }) };
     const volume: ForkVolume = {
-      group,
+      stack,
       volume: database?.volume ?? name,
       hostId: copy.hostId,
       from,

@@ -6,10 +6,10 @@ import { readApp } from '../../../workloads/apps/core/apps.ts';
 export const cronSettingsOf = (
   view: CatalogView,
   source: string,
-  group: string,
+  stack: string,
   services: readonly string[],
 ): Command[] =>
   services.flatMap((app) => {
     const { overlap = 'skip', suspended = false } = readApp(view, source, app)?.cron ?? {};
-    return overlap === 'skip' && !suspended ? [] : { kind: 'app.put', group, app, overlap, suspended };
+    return overlap === 'skip' && !suspended ? [] : { kind: 'app.put', stack, app, overlap, suspended };
   });

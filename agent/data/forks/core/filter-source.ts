@@ -69,13 +69,13 @@ export function filterSource(
 }
 
 /** Gives the sites of a template the fork's own names, so that its URL variables do not lead to the source. */
-export function withOwnSites(source: StoredSource, group: string, domain: string | undefined): StoredSource {
+export function withOwnSites(source: StoredSource, stack: string, domain: string | undefined): StoredSource {
   const { template } = source;
   if (template === undefined) return source;
   const byService = Map.groupBy(domain === undefined ? [] : mainSitesOf(template.sites), ({ service }) => service);
   const routes = [...byService].flatMap(([service, sites]) =>
     [...new Set(sites.map(({ port }) => port))].map(
-      (port, index) => `${service}=${siteLabelOf(group, service, index + 1)}.${domain}:${port}`,
+      (port, index) => `${service}=${siteLabelOf(stack, service, index + 1)}.${domain}:${port}`,
     ),
   );
   return { ...source, routes, template: { ...template, routes: [] } };

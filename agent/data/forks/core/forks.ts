@@ -19,21 +19,21 @@ import {
 import { isPreviewNetwork } from '../../../stacks/deploys/core/preview-names.ts';
 import { deployStack, runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
-import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { canRequireSignIn, pointersAround } from '../../../tenancy/teams/core/check-fork.ts';
 import { isFree, isInUse } from '../../../tenancy/teams/core/names.ts';
 import { usedNameRecords } from '../../../tenancy/teams/records.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { databaseKeyOf, storedLinksOf } from '../../../traffic/network/core/database-links.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
-import { inheritedSettingsOf, previewParentOf, putGroup, readGroup } from '../../../workloads/apps/core/groups.ts';
+import { inheritedSettingsOf, previewParentOf, putStack, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
-import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { forkActorIdOf, isBusy } from './leftovers.ts';
 
-/** Takes the snapshot of a fork's source, and empties its group. */
-export function forkActorOf(view: CatalogView, group: string): Actor {
-  const [id, team] = [forkActorIdOf(group), ownerOf(view, 'group', group)];
+/** Takes the snapshot of a fork's source, and empties its stack. */
+export function forkActorOf(view: CatalogView, stack: string): Actor {
+  const [id, team] = [forkActorIdOf(stack), ownerOf(view, 'stack', stack)];
   return team === undefined ? { id, role: 'admin' } : { id, role: 'member', teams: [{ team, role: 'developer' }] };
 }
 
@@ -44,79 +44,76 @@ export function refuseName(
   source: string,
   team: string | undefined,
 ): Refused | undefined {
-  const owner = ownerOf(view, 'group', name);
+  const owner = ownerOf(view, 'stack', name);
   const isOwn =
     team === undefined
-      ? owner === undefined && view.get(usedNameRecords.key('group', name))?.team === undefined
-      : owner === team || isFree(view, 'group', name, team);
+      ? owner === undefined && view.get(usedNameRecords.key('stack', name))?.team === undefined
+      : owner === team || isFree(view, 'stack', name, team);
   const isEmpty =
-    (previewParentOf(view, name) === source ? !isBusy(view, name) : !isInUse(view, 'group', name)) &&
-    (view.get(stackRecords.key(name)) ?? view.get(gitStackRecords.key(name))) === undefined &&
+    (previewParentOf(view, name) === source ? !isBusy(view, name) : !isInUse(view, 'stack', name)) &&
+    (view.get(deployStateRecords.key(name)) ?? view.get(gitStackRecords.key(name))) === undefined &&
     view.list(networkRecords.prefix()).every(({ value }) => !isPreviewNetwork(name, value.name));
   return isOwn && isEmpty ? undefined : refuseField('conflict', '/name', msg('forks.name-taken', { name }));
 }
 
-/** Returns the write that creates the group of a fork, with its limits and the settings of its source's group. */
-export function groupWrite(view: CatalogView, name: string, fork: ForkOrigin, nowMs: number): Write {
-  const model = readGroup(view, fork.source);
-  const group = readGroup(view, name) ?? {
+/** Returns the write that creates the stack of a fork, with its limits and the settings of its source's stack. */
+export function stackWrite(view: CatalogView, name: string, fork: ForkOrigin, nowMs: number): Write {
+  const model = readStack(view, fork.source);
+  const stack = readStack(view, name) ?? {
     ...(model && inheritedSettingsOf(model)),
     name,
     createdAt: timestamp({ nowMs }),
   };
-  return { key: groupRecords.key(name), value: { ...group, fork } };
+  return { key: stackRecords.key(name), value: { ...stack, fork } };
 }
 
-/** Creates the group of a fork and starts its first deploy, in one write. So nothing of a fork ever exists without its limits. */
+/** Creates the stack of a fork and starts its first deploy, in one write. So nothing of a fork ever exists without its limits. */
 export function startFork(command: CommandOf<'stack.fork'>, view: CatalogView, context: DecideContext): Verdict {
   const { kind: _, origin, team, ...fields } = command;
-  const { group, digest } = fields;
+  const { stack, digest } = fields;
   const deploy = () =>
     deployStack({ ...fields, kind: 'stack.deploy', isRollback: false }, view, context, {
       kind: 'stack-fork',
       phase: 'copying',
     });
-  if (runningOperationOf(view, view.get(stackRecords.key(group)))?.digest === digest) return deploy();
+  if (runningOperationOf(view, view.get(deployStateRecords.key(stack)))?.digest === digest) return deploy();
   // The source of a stored stack may no longer exist.
   if (
-    ownerOf(view, 'group', group) !== team ||
-    (readGroup(view, origin.source) && ownerOf(view, 'group', origin.source) !== team)
+    ownerOf(view, 'stack', stack) !== team ||
+    (readStack(view, origin.source) && ownerOf(view, 'stack', origin.source) !== team)
   )
     return refuse('conflict', msg('forks.other-team', { source: origin.source }));
-  const created = refuseName(view, group, origin.source, team) ?? putGroup({ kind: 'group.put', group }, view, context);
+  const created = refuseName(view, stack, origin.source, team) ?? putStack({ kind: 'stack.put', stack }, view, context);
   const started = created.ok ? deploy() : created;
   return started.ok
-    ? { ...started, writes: [groupWrite(view, group, origin, context.nowMs), ...started.writes] }
+    ? { ...started, writes: [stackWrite(view, stack, origin, context.nowMs), ...started.writes] }
     : started;
 }
 
 /** Lists what users have added to a fork while a limit was lifted, and what would get around it. */
-function obstaclesOf(view: CatalogView, group: string, limit: ForkLimit): string[] {
+function obstaclesOf(view: CatalogView, stack: string, limit: ForkLimit): string[] {
   const apps = view.list(appRecords.prefix()).flatMap(({ value: app }) => {
     const specs = app.deployments.flatMap(({ version }) => readVersion(view, app, version)?.spec ?? []);
     const isAround = specs.some((spec) =>
-      app.group === group
-        ? pointersAround(view, spec, group, limit).length > 0
-        : limit === 'network' && spec.networks?.some(({ name }) => isPreviewNetwork(group, name)),
+      app.stack === stack
+        ? pointersAround(view, spec, stack, limit).length > 0
+        : limit === 'network' && spec.networks?.some(({ name }) => isPreviewNetwork(stack, name)),
     );
-    return isAround ? `${app.group}/${app.name}` : [];
+    return isAround ? `${app.stack}/${app.name}` : [];
   });
-  const routes = limit === 'url' ? view.list(routeRecords.prefix(group)).map(({ value }) => value) : [];
-  const links = limit === 'network' ? storedLinksOf(view, group) : [];
+  const routes = limit === 'url' ? view.list(routeRecords.prefix(stack)).map(({ value }) => value) : [];
+  const links = limit === 'network' ? storedLinksOf(view, stack) : [];
   return [
     ...apps,
     ...routes.flatMap(({ options: _, ...route }) => (canRequireSignIn(route) ? [] : formatRoute(route))),
-    ...links.flatMap((link) => (link.database.group === group ? [] : databaseKeyOf(link))),
+    ...links.flatMap((link) => (link.database.stack === stack ? [] : databaseKeyOf(link))),
   ];
 }
 
-export function setLimits(
-  { group: stack, lift = [], apply = [] }: CommandOf<'fork.set-limits'>,
-  view: CatalogView,
-): Verdict {
-  const group = readGroup(view, stack);
-  if (group?.fork === undefined) return refuse('not-found', msg('forks.not-a-fork', { stack }));
-  const before = group.fork.limits;
+export function setLimits({ stack, lift = [], apply = [] }: CommandOf<'fork.set-limits'>, view: CatalogView): Verdict {
+  const record = readStack(view, stack);
+  if (record?.fork === undefined) return refuse('not-found', msg('forks.not-a-fork', { stack }));
+  const before = record.fork.limits;
   const both = lift.find((limit) => apply.includes(limit));
   if (both !== undefined)
     return refuseField('invalid-request', '/apply', msg('forks.lifted-and-applied', { limit: both }));
@@ -127,6 +124,6 @@ export function setLimits(
   const limits = FORK_LIMITS.filter(
     (limit) => apply.includes(limit) || (before.includes(limit) && !lift.includes(limit)),
   );
-  const fork = { ...group.fork, limits };
-  return accept(fork, { key: groupRecords.key(stack), value: { ...group, fork } });
+  const fork = { ...record.fork, limits };
+  return accept(fork, { key: stackRecords.key(stack), value: { ...record, fork } });
 }

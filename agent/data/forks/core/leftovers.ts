@@ -1,4 +1,4 @@
-/** What is in the group of a fork or a preview besides its stack, whether a build or a member has put it there. */
+/** What is in the stack of a fork or a preview besides its stack, whether a build or a member has put it there. */
 
 import type { Command, CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
@@ -17,64 +17,64 @@ import { secretRecords } from '../../../workloads/secrets/records.ts';
 const valuesOf = <T>(view: CatalogView, prefix: KeyPrefix<T>): T[] => view.list(prefix).map(({ value }) => value);
 
 /** Checks whether a container or a build may still use or create something. */
-export const isBusy = (view: CatalogView, group: string): boolean =>
-  valuesOf(view, appRecords.prefix(group)).length > 0 ||
-  valuesOf(view, databaseRecords.prefix(group)).length > 0 ||
-  valuesOf(view, buildRecords.prefix(group)).some(({ finishedAt }) => finishedAt === undefined);
+export const isBusy = (view: CatalogView, stack: string): boolean =>
+  valuesOf(view, appRecords.prefix(stack)).length > 0 ||
+  valuesOf(view, databaseRecords.prefix(stack)).length > 0 ||
+  valuesOf(view, buildRecords.prefix(stack)).some(({ finishedAt }) => finishedAt === undefined);
 
-/** Returns the commands that remove the builds, links, databases and apps of a group, except for some services. */
-export function workloadDeletions(view: CatalogView, group: string, services: readonly string[] = []): Command[] {
+/** Returns the commands that remove the builds, links, databases and apps of a stack, except for some services. */
+export function workloadDeletions(view: CatalogView, stack: string, services: readonly string[] = []): Command[] {
   return [
-    ...valuesOf(view, definitionRecords.prefix(group)).map(
-      ({ name }): Command => ({ kind: 'build-definition.delete', group, name }),
+    ...valuesOf(view, definitionRecords.prefix(stack)).map(
+      ({ name }): Command => ({ kind: 'build-definition.delete', stack, name }),
     ),
-    ...storedLinksOf(view, group).map(
-      ({ app, env, database }): Command => ({ kind: 'database.unlink', group, ...(app && { app }), env, database }),
+    ...storedLinksOf(view, stack).map(
+      ({ app, env, database }): Command => ({ kind: 'database.unlink', stack, ...(app && { app }), env, database }),
     ),
-    ...valuesOf(view, databaseRecords.prefix(group))
+    ...valuesOf(view, databaseRecords.prefix(stack))
       .filter((database) => databaseOperationOf(view, database) === undefined)
-      .map(({ name: database }): Command => ({ kind: 'database.delete', group, database, volumes: true })),
-    ...valuesOf(view, appRecords.prefix(group))
-      .filter(({ name, state }) => state === 'active' && !services.includes(name) && !readDatabase(view, group, name))
-      .map(({ name: app }): Command => ({ kind: 'app.delete', group, app })),
+      .map(({ name: database }): Command => ({ kind: 'database.delete', stack, database, volumes: true })),
+    ...valuesOf(view, appRecords.prefix(stack))
+      .filter(({ name, state }) => state === 'active' && !services.includes(name) && !readDatabase(view, stack, name))
+      .map(({ name: app }): Command => ({ kind: 'app.delete', stack, app })),
   ];
 }
 
 /** Marks the snapshot that a fork takes of its source. */
-export const forkActorIdOf = (group: string): string => `fork:${group}`;
+export const forkActorIdOf = (stack: string): string => `fork:${stack}`;
 
 export const snapshotDeletions = (
   view: CatalogView,
-  group: string,
+  stack: string,
   source: string,
 ): CommandOf<'stack-snapshot.delete'>[] =>
   valuesOf(view, stackSnapshotRecords.prefix(source))
     .filter(
       ({ createdBy }) =>
-        createdBy === forkActorIdOf(group) && ownerOf(view, 'group', source) === ownerOf(view, 'group', group),
+        createdBy === forkActorIdOf(stack) && ownerOf(view, 'stack', source) === ownerOf(view, 'stack', stack),
     )
-    .map(({ id: snapshot }) => ({ kind: 'stack-snapshot.delete', group: source, snapshot }));
+    .map(({ id: snapshot }) => ({ kind: 'stack-snapshot.delete', stack: source, snapshot }));
 
-export const objectDeletions = (view: CatalogView, group: string): Command[] => [
-  ...valuesOf(view, volumeRecords.prefix(group)).map(
-    ({ name: volume }): Command => ({ kind: 'volume.delete', group, volume }),
+export const objectDeletions = (view: CatalogView, stack: string): Command[] => [
+  ...valuesOf(view, volumeRecords.prefix(stack)).map(
+    ({ name: volume }): Command => ({ kind: 'volume.delete', stack, volume }),
   ),
-  ...valuesOf(view, stackSnapshotRecords.prefix(group)).map(
-    ({ id: snapshot }): Command => ({ kind: 'stack-snapshot.delete', group, snapshot }),
+  ...valuesOf(view, stackSnapshotRecords.prefix(stack)).map(
+    ({ id: snapshot }): Command => ({ kind: 'stack-snapshot.delete', stack, snapshot }),
   ),
-  ...valuesOf(view, snapshotRecords.prefix(group)).map(
-    ({ id: snapshot }): Command => ({ kind: 'snapshot.delete', group, snapshot }),
+  ...valuesOf(view, snapshotRecords.prefix(stack)).map(
+    ({ id: snapshot }): Command => ({ kind: 'snapshot.delete', stack, snapshot }),
   ),
-  ...valuesOf(view, secretRecords.prefix(group))
-    .filter(({ name }) => liveSecret(view, group, name))
-    .map(({ name: secret }): Command => ({ kind: 'secret.delete', group, secret })),
+  ...valuesOf(view, secretRecords.prefix(stack))
+    .filter(({ name }) => liveSecret(view, stack, name))
+    .map(({ name: secret }): Command => ({ kind: 'secret.delete', stack, secret })),
 ];
 
-export function imageDeletions(view: CatalogView, group: string): Command[] {
-  if (ownerOf(view, 'namespace', group) !== ownerOf(view, 'group', group)) return [];
+export function imageDeletions(view: CatalogView, stack: string): Command[] {
+  if (ownerOf(view, 'namespace', stack) !== ownerOf(view, 'stack', stack)) return [];
   const names = new Set([
-    ...valuesOf(view, repositoryRecords.prefix(group)).map(({ name }) => name),
-    ...valuesOf(view, manifestRecords.prefix(group)).map(({ repository }) => repository),
+    ...valuesOf(view, repositoryRecords.prefix(stack)).map(({ name }) => name),
+    ...valuesOf(view, manifestRecords.prefix(stack)).map(({ repository }) => repository),
   ]);
   return [...names].map((repository) => ({ kind: 'repository.delete', repository }));
 }

@@ -13,7 +13,7 @@ import { readVersion } from '../../../workloads/apps/core/versions.ts';
 /** Lists the apps that can use a link. Those without a network include the temporary servers of an import, which must not restart. */
 export const clientsOf = (view: CatalogView, link: DatabaseLinkRecord): App[] =>
   appsOf(view, link)
-    .filter(({ group, name, state }) => state === 'active' && !readDatabase(view, group, name))
+    .filter(({ stack, name, state }) => state === 'active' && !readDatabase(view, stack, name))
     .filter((app) => deployedSpecsOf(view, app).every(({ networkMode }) => networkMode !== 'none'));
 
 export const deployedSpecsOf = (view: CatalogView, app: App) =>

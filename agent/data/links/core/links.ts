@@ -17,47 +17,47 @@ import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { brokenRuleOf, databaseKeyOf, storedLinksOf, targetOf } from '../../../traffic/network/core/database-links.ts';
 import { linkRecords } from '../../../traffic/network/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { noSuchGroup, readGroup } from '../../../workloads/apps/core/groups.ts';
+import { noSuchStack, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { NAMES_LISTED_MAX } from '../../../workloads/secrets/core/usage.ts';
 import { clientsOf, deployedSpecsOf } from './clients.ts';
 
 export const presentLink = ({ releaseJob: _, ...link }: DatabaseLinkRecord): DatabaseLink => link;
 
 /** Returns the parameters with which messages name a link. */
-export const namesOf = (link: Pick<DatabaseLink, 'group' | 'app' | 'env' | 'database'>) => ({
+export const namesOf = (link: Pick<DatabaseLink, 'stack' | 'app' | 'env' | 'database'>) => ({
   database: databaseKeyOf(link),
   target: targetOf(link),
   env: link.env,
 });
 
 /** Lists the links of a database. */
-export const linksTo = (view: CatalogView, group: string, name: string): DatabaseLinkRecord[] =>
-  view.list(linkRecords.prefix()).flatMap(({ value }) => (databaseKeyOf(value) === `${group}/${name}` ? value : []));
+export const linksTo = (view: CatalogView, stack: string, name: string): DatabaseLinkRecord[] =>
+  view.list(linkRecords.prefix()).flatMap(({ value }) => (databaseKeyOf(value) === `${stack}/${name}` ? value : []));
 
 /** Links a database to an app or a stack, which need not exist. Making the same link again changes nothing. */
 export function link(command: CommandOf<'database.link'>, view: CatalogView, context: DecideContext): Verdict {
   const { kind: _, replace, ...wanted } = command;
-  const { group, app, env, database } = wanted;
+  const { stack, app, env, database } = wanted;
   const names = namesOf(wanted);
-  if (readDatabase(view, database.group, database.name) === undefined)
+  if (readDatabase(view, database.stack, database.name) === undefined)
     return refuse('not-found', msg('databases.not-found', { database: names.database }));
-  if (readApp(view, database.group, database.name)?.state !== 'active')
+  if (readApp(view, database.stack, database.name)?.state !== 'active')
     return refuse('conflict', msg('links.database-removed', { database: names.database }));
-  if (readGroup(view, group) === undefined) return noSuchGroup(group);
+  if (readStack(view, stack) === undefined) return noSuchStack(stack);
   const rule = brokenRuleOf(view, wanted);
   if (rule === 'team')
-    return refuseField('forbidden', '/group', msg('links.other-team', { database: names.database, group }));
-  if (rule === 'preview') return refuseField('forbidden', '/group', msg('links.outside-preview'));
-  if (rule === 'fork') return refuseField('forbidden', '/group', msg('forks.link-outside'));
-  if (app !== undefined && readDatabase(view, group, app))
+    return refuseField('forbidden', '/stack', msg('links.other-team', { database: names.database, stack }));
+  if (rule === 'preview') return refuseField('forbidden', '/stack', msg('links.outside-preview'));
+  if (rule === 'fork') return refuseField('forbidden', '/stack', msg('forks.link-outside'));
+  if (app !== undefined && readDatabase(view, stack, app))
     return refuseField('invalid-request', '/app', msg('links.target-is-database', { target: names.target }));
 
   const key = linkRecords.key(wanted);
   const before = view.get(key);
   if (before && databaseKeyOf(before) === names.database) return accept(presentLink(before), { key, value: before });
-  const others = storedLinksOf(view, group).filter((each) => linkRecords.key(each) !== key || !replace);
-  if (others.length >= limits.linksPerGroup)
-    return refuse('conflict', msg('links.too-many', { max: limits.linksPerGroup }));
+  const others = storedLinksOf(view, stack).filter((each) => linkRecords.key(each) !== key || !replace);
+  if (others.length >= limits.linksPerStack)
+    return refuse('conflict', msg('links.too-many', { max: limits.linksPerStack }));
   const rival = others.find((each) => each.env === env && (each.app ?? app) === (app ?? each.app));
   if (rival) return refuseField('conflict', '/env', msg('links.variable-taken', namesOf(rival)));
 

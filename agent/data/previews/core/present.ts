@@ -10,7 +10,7 @@ import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import { type CatalogView, timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { buildRecords } from '../../../stacks/builds/records.ts';
 import { gitStackRecords, readPushState } from '../../../stacks/deploys/git-records.ts';
-import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { nameOf } from '../../../traffic/ingress/core/route-table.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { pullUrlOf } from './pull-request.ts';
@@ -18,15 +18,15 @@ import { expiryOf, isTrusted } from './pull-requests.ts';
 import { readDomain, readPreviews } from './settings.ts';
 
 /** Returns the pushes of a stack, newest first. */
-export function pushesOf(view: CatalogView, group: string | undefined): readonly Push[] {
-  const stack = group === undefined ? undefined : view.get(gitStackRecords.key(group));
-  return stack === undefined ? [] : readPushState(view, stack).pushes;
+export function pushesOf(view: CatalogView, stack: string | undefined): readonly Push[] {
+  const gitStack = stack === undefined ? undefined : view.get(gitStackRecords.key(stack));
+  return gitStack === undefined ? [] : readPushState(view, gitStack).pushes;
 }
 
 /** Returns the shortest URL of a stack that has a name. In a preview, that is its front page. */
-export function urlOf(view: CatalogView, group: string): string | undefined {
+export function urlOf(view: CatalogView, stack: string): string | undefined {
   const [first] = view
-    .list(routeRecords.prefix(group))
+    .list(routeRecords.prefix(stack))
     .map(({ value }) => ({ name: nameOf(value, readDomain(view)) ?? '*', path: value.path ?? '' }))
     .filter(({ name }) => !name.startsWith('*'))
     .sort((a, b) => a.name.length - b.name.length || a.path.length - b.path.length);
@@ -42,9 +42,7 @@ export function publicReasonOf(view: CatalogView, stack: string, push: Push): Me
       text: fromDetail(error),
     });
   if (error) return fromDetail(error);
-  const build = push.builds.find(
-    ({ buildId: id }) => view.get(buildRecords.key({ group: stack, id }))?.state === 'failed',
-  );
+  const build = push.builds.find(({ buildId: id }) => view.get(buildRecords.key({ stack, id }))?.state === 'failed');
   if (build) return msg('forges.build-failed', { stack, services: build.services });
   const { detail, operationId, builds } = push;
   if (detail && operationId === undefined && builds.length === 0) return fromDetail({ ...push, detail });
@@ -52,11 +50,9 @@ export function publicReasonOf(view: CatalogView, stack: string, push: Push): Me
 }
 
 /** Returns why no preview of a stack can be deployed, if that is so. */
-export function obstacleOf(view: CatalogView, group: string): Message | undefined {
+export function obstacleOf(view: CatalogView, stack: string): Message | undefined {
   if (readDomain(view) === undefined) return msg('previews.no-domain');
-  return view.get(stackRecords.key(group))?.revisions.length
-    ? undefined
-    : msg('previews.no-revision', { stack: group });
+  return view.get(deployStateRecords.key(stack))?.revisions.length ? undefined : msg('previews.no-revision', { stack });
 }
 
 /** Returns the state of a pull request's latest commit, with a reason that may be published. */
@@ -65,28 +61,30 @@ export function stateOf(
   record: PreviewsRecord,
   entry: TrackedPullRequest,
 ): { state: Preview['state']; reason?: Message } {
-  const { group, maxPreviews: max, pullRequests } = record;
-  const { number, commit, stack, problem } = entry;
+  const { stack, maxPreviews: max, pullRequests } = record;
+  const { number, commit, stack: previewStack, problem } = entry;
   if (!isTrusted(entry))
     return {
       state: 'needs-approval',
-      reason: msg('previews.needs-approval', { stack: group, number: String(number), commit }),
+      reason: msg('previews.needs-approval', { stack, number: String(number), commit }),
     };
   if (problem) return { state: 'failed', reason: fromDetail(problem) };
-  if (stack === undefined && entry.removedCommit === commit)
+  if (previewStack === undefined && entry.removedCommit === commit)
     return { state: 'removed', reason: msg('previews.removed') };
-  const [push] = pushesOf(view, stack);
-  if (stack === undefined || push?.commit !== commit) {
-    const isFull = stack === undefined && pullRequests.filter((each) => each.stack).length >= max;
-    const reason = obstacleOf(view, group) ?? (isFull ? msg('previews.limit-reached', { max }) : undefined);
+  const [push] = pushesOf(view, previewStack);
+  if (previewStack === undefined || push?.commit !== commit) {
+    const isFull = previewStack === undefined && pullRequests.filter((each) => each.stack).length >= max;
+    const reason = obstacleOf(view, stack) ?? (isFull ? msg('previews.limit-reached', { max }) : undefined);
     return reason ? { state: 'queued', reason } : { state: 'deploying' };
   }
   if (push.state === 'succeeded') {
     if (entry.isFork && record.copiesData) return { state: 'running', reason: msg('previews.fork-has-no-data') };
-    return { state: 'running', ...(urlOf(view, stack) === undefined && { reason: msg('previews.no-route') }) };
+    return { state: 'running', ...(urlOf(view, previewStack) === undefined && { reason: msg('previews.no-route') }) };
   }
-  if (push.state === 'waiting') return { state: 'queued', reason: msg('forges.waiting', { stack }) };
-  return push.finishedAt ? { state: 'failed', reason: publicReasonOf(view, stack, push) } : { state: 'deploying' };
+  if (push.state === 'waiting') return { state: 'queued', reason: msg('forges.waiting', { stack: previewStack }) };
+  return push.finishedAt
+    ? { state: 'failed', reason: publicReasonOf(view, previewStack, push) }
+    : { state: 'deploying' };
 }
 
 function presentPreview(view: CatalogView, record: PreviewsRecord, entry: TrackedPullRequest): Preview {
@@ -103,11 +101,11 @@ function presentPreview(view: CatalogView, record: PreviewsRecord, entry: Tracke
   };
 }
 
-export function presentPreviews(view: CatalogView, group: string): Previews {
-  const record = readPreviews(view, group);
+export function presentPreviews(view: CatalogView, stack: string): Previews {
+  const record = readPreviews(view, stack);
   const { isEnabled, maxPreviews, ttlMs, copiesData } = record;
   const partial = msg('previews.partial', { max: previewLimits.pullRequests, forks: previewLimits.unapproved });
-  const reason = obstacleOf(view, group) ?? (record.isPartial ? partial : undefined);
+  const reason = obstacleOf(view, stack) ?? (record.isPartial ? partial : undefined);
   const problem = isEnabled && (record.problem ?? (reason && toDetail(reason, 512)));
   const entries = isEnabled ? record.pullRequests.toSorted((a, b) => b.number - a.number) : [];
   return {

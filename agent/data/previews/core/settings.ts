@@ -27,16 +27,16 @@ import { forgeRecords, previewRecords, pullRequestRecords } from '../records.ts'
 
 export const readDomain = (view: CatalogView): string | undefined => view.get(ingressSettingsRecord.key())?.domain;
 
-/** Returns a stack that follows a branch, unless its group has changed owner since it was connected. */
-export function readParent(view: CatalogView, group: string): GitStackRecord | undefined {
-  const stack = view.get(gitStackRecords.key(group));
-  const owner = ownerOf(view, 'group', group);
-  return stack?.pin === undefined && (stack?.team ?? owner) === owner ? stack : undefined;
+/** Returns a stack that follows a branch, unless its stack has changed owner since it was connected. */
+export function readParent(view: CatalogView, stack: string): GitStackRecord | undefined {
+  const gitStack = view.get(gitStackRecords.key(stack));
+  const owner = ownerOf(view, 'stack', stack);
+  return gitStack?.pin === undefined && (gitStack?.team ?? owner) === owner ? gitStack : undefined;
 }
 
-const readSettings = (view: CatalogView, group: string): PreviewSettingsRecord =>
-  view.get(previewRecords.key(group)) ?? {
-    group,
+const readSettings = (view: CatalogView, stack: string): PreviewSettingsRecord =>
+  view.get(previewRecords.key(stack)) ?? {
+    stack,
     isEnabled: false,
     ...previewDefaults,
     variables: {},
@@ -45,44 +45,44 @@ const readSettings = (view: CatalogView, group: string): PreviewSettingsRecord =
     refreshes: 0,
   };
 
-export const readPullRequests = (view: CatalogView, group: string): PullRequestsRecord =>
-  view.get(pullRequestRecords.key(group)) ?? { group, pullRequests: [] };
+export const readPullRequests = (view: CatalogView, stack: string): PullRequestsRecord =>
+  view.get(pullRequestRecords.key(stack)) ?? { stack, pullRequests: [] };
 
-export const readPreviews = (view: CatalogView, group: string): PreviewsRecord => ({
-  ...readSettings(view, group),
-  ...readPullRequests(view, group),
+export const readPreviews = (view: CatalogView, stack: string): PreviewsRecord => ({
+  ...readSettings(view, stack),
+  ...readPullRequests(view, stack),
 });
 
 /** Returns a stack's forge settings. They lapse when its repository moves to another server. */
-export function readForge(view: CatalogView, { group, settings }: GitStackRecord): ForgeRecord {
-  const [stored, server] = [view.get(forgeRecords.key(group)), parseGitUrl(settings.url).host];
-  return stored?.server === server ? stored : { group, server };
+export function readForge(view: CatalogView, { stack, settings }: GitStackRecord): ForgeRecord {
+  const [stored, server] = [view.get(forgeRecords.key(stack)), parseGitUrl(settings.url).host];
+  return stored?.server === server ? stored : { stack, server };
 }
 
-export function refuseParent(view: CatalogView, group: string): Refused | undefined {
-  const stack = view.get(gitStackRecords.key(group));
-  if (stack === undefined) return refuse('not-found', msg('pushes.not-connected', { stack: group }));
-  if (stack.pin) return refuse('conflict', msg('previews.is-a-preview', { stack: group, parent: stack.pin.parent }));
-  return readParent(view, group) ? undefined : refuse('conflict', msg('pushes.owner-changed', { stack: group }));
+export function refuseParent(view: CatalogView, stack: string): Refused | undefined {
+  const gitStack = view.get(gitStackRecords.key(stack));
+  if (gitStack === undefined) return refuse('not-found', msg('pushes.not-connected', { stack }));
+  if (gitStack.pin) return refuse('conflict', msg('previews.is-a-preview', { stack, parent: gitStack.pin.parent }));
+  return readParent(view, stack) ? undefined : refuse('conflict', msg('pushes.owner-changed', { stack }));
 }
 
 const withoutNulls = <T>(values: Readonly<Record<string, T | null>>): Record<string, T> =>
   Object.fromEntries(Object.entries(values).flatMap(([name, value]) => (value === null ? [] : [[name, value]])));
 
 /** Makes the controller read the pull requests again. It never overrides a change of the settings. */
-function refreshWrite(view: CatalogView, group: string): Write {
-  const settings = readSettings(view, group);
+function refreshWrite(view: CatalogView, stack: string): Write {
+  const settings = readSettings(view, stack);
   return {
-    key: previewRecords.key(group),
+    key: previewRecords.key(stack),
     value: { ...settings, refreshes: settings.refreshes + 1 },
     isFollowUp: true,
   };
 }
 
 export function setForge({ kind: _, ...change }: CommandOf<'stack-forge.set'>, view: CatalogView): Verdict {
-  const [key, stack] = [forgeRecords.key(change.group), readParent(view, change.group)];
+  const [key, stack] = [forgeRecords.key(change.stack), readParent(view, change.stack)];
   return (
-    refuseSecrets(view, change.group, change.tokenSecret ? [change.tokenSecret] : [], '/tokenSecret') ??
+    refuseSecrets(view, change.stack, change.tokenSecret ? [change.tokenSecret] : [], '/tokenSecret') ??
     accept({}, { key, value: withoutNulls<unknown>({ ...(stack && readForge(view, stack)), ...change }) })
   );
 }
@@ -93,9 +93,9 @@ export function setPreviews(
   { actor }: DecideContext,
 ): Verdict {
   if (change.isEnabled && readDomain(view) === undefined) return refuse('conflict', msg('previews.no-domain'));
-  const before = readSettings(view, change.group);
+  const before = readSettings(view, change.stack);
   // Anyone who can push a branch then runs code on production's data, even without being a member.
-  const mayCopy = may(actor, 'team.put', { type: 'team', team: ownerOf(view, 'group', change.group) }, view).ok;
+  const mayCopy = may(actor, 'team.put', { type: 'team', team: ownerOf(view, 'stack', change.stack) }, view).ok;
   if (change.copiesData && !before.copiesData && !mayCopy)
     return refuseField('forbidden', '/copiesData', msg('previews.copy-needs-admin'));
   const names = Object.keys(encrypted);
@@ -114,25 +114,25 @@ export function setPreviews(
     variablesVersion: before.variablesVersion + Number(names.length > 0),
     refreshes: before.refreshes + 1,
   };
-  return accept({}, { key: previewRecords.key(change.group), value });
+  return accept({}, { key: previewRecords.key(change.stack), value });
 }
 
 const turnedOff = (stack: string): Refused => refuse('conflict', msg('previews.turned-off', { stack }));
 
-export function refreshPreviews({ group }: CommandOf<'previews.refresh'>, view: CatalogView): Verdict {
-  return readSettings(view, group).isEnabled ? accept({}, refreshWrite(view, group)) : turnedOff(group);
+export function refreshPreviews({ stack }: CommandOf<'previews.refresh'>, view: CatalogView): Verdict {
+  return readSettings(view, stack).isEnabled ? accept({}, refreshWrite(view, stack)) : turnedOff(stack);
 }
 
 /** Lets one commit of a fork be built. A pull request that a partial list lacks is built only after the forge has confirmed it. */
 export function approve(
-  { group, number, commit }: CommandOf<'preview.approve'>,
+  { stack, number, commit }: CommandOf<'preview.approve'>,
   view: CatalogView,
   { actor }: DecideContext,
 ): Verdict {
-  if (!readSettings(view, group).isEnabled) return turnedOff(group);
-  const record = readPullRequests(view, group);
+  if (!readSettings(view, stack).isEnabled) return turnedOff(stack);
+  const record = readPullRequests(view, stack);
   const known = record.pullRequests.find((each) => each.number === number);
-  const params = { stack: group, number: String(number) };
+  const params = { stack, number: String(number) };
   if (known === undefined && !record.isPartial) return refuse('not-found', msg('previews.no-pull-request', params));
   if (known !== undefined && known.commit !== commit)
     return refuseField('conflict', '/commit', msg('previews.other-commit', { ...params, commit: known.commit }));
@@ -145,7 +145,7 @@ export function approve(
   );
   return accept(
     {},
-    { key: pullRequestRecords.key(group), value: { ...record, pullRequests } },
-    refreshWrite(view, group),
+    { key: pullRequestRecords.key(stack), value: { ...record, pullRequests } },
+    refreshWrite(view, stack),
   );
 }

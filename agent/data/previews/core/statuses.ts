@@ -32,19 +32,19 @@ function outcomeOf(view: CatalogView, stack: string, push: Push): readonly [Comm
   return ['running', msg('forges.deploying')];
 }
 
-const ofPushes = (view: CatalogView, group: string): WantedStatus[] =>
-  pushesOf(view, group)
+const ofPushes = (view: CatalogView, stack: string): WantedStatus[] =>
+  pushesOf(view, stack)
     .filter(({ state }) => state !== 'superseded')
     .map((push) => {
       const { id, commit, ref } = push;
-      const [state, reason] = outcomeOf(view, group, push);
-      const url = state === 'succeeded' && urlOf(view, group);
+      const [state, reason] = outcomeOf(view, stack, push);
+      const url = state === 'succeeded' && urlOf(view, stack);
       // An older push loses its notices, which must not replace the reason that the forge has.
       const version = `${id} ${state}`;
       return {
         commit,
         ref,
-        context: `shoal/${group}`,
+        context: `shoal/${stack}`,
         state,
         description: describe(reason),
         version,
@@ -60,21 +60,21 @@ const PREVIEW_STATES = {
   failed: 'failed',
 } as const;
 
-function ofPreviews(view: CatalogView, group: string): WantedStatus[] {
-  const record = readPreviews(view, group);
+function ofPreviews(view: CatalogView, stack: string): WantedStatus[] {
+  const record = readPreviews(view, stack);
   const { repository, pullRequests } = record;
   // Anyone can open a pull request with the commit of another.
   return pullRequests
     .toSorted((a, b) => Number(isTrusted(b)) - Number(isTrusted(a)))
     .flatMap((entry) => {
-      const { commit, stack = '', number, isFork } = entry;
+      const { commit, stack: previewStack = '', number, isFork } = entry;
       const { state, reason } = stateOf(view, record, entry);
       if (state === 'removed' || repository === undefined || /^0+$/.test(commit)) return [];
-      const url = state === 'running' && urlOf(view, stack);
+      const url = state === 'running' && urlOf(view, previewStack);
       const description = describe(reason ?? (url ? msg('forges.preview-ready', { url }) : msg('forges.deploying')));
       return {
         commit,
-        context: `shoal/${group}/preview`,
+        context: `shoal/${stack}/preview`,
         state: PREVIEW_STATES[state],
         description,
         version: hashHex(description),
@@ -95,10 +95,10 @@ const isSameSubject = (a: Pick<SentStatus, 'commit' | 'context'>, b: typeof a): 
  */
 export function planStatuses(
   view: CatalogView,
-  group: string,
+  stack: string,
   sent: readonly SentStatus[],
 ): { due: WantedStatus[]; kept: SentStatus[] } {
-  const wanted = [...ofPushes(view, group), ...ofPreviews(view, group)].filter(
+  const wanted = [...ofPushes(view, stack), ...ofPreviews(view, stack)].filter(
     (status, index, all) => all.findIndex((other) => isSameSubject(other, status)) === index,
   );
   const isWanted = (status: SentStatus) => wanted.some((other) => isSameSubject(other, status));

@@ -18,14 +18,14 @@ export interface Replica {
 /** A copy of a host, on which replicas can be placed for a trial. */
 export interface TrialHost {
   host: HostView;
-  /** The `group/app` of each container. */
+  /** The `stack/app` of each container. */
   readonly apps: string[];
   readonly ports: Set<string>;
 }
 
 export const trialHostOf = (host: HostView, containers: readonly ContainerState[]): TrialHost => ({
   host,
-  apps: containers.map(({ group, app }) => `${group}/${app}`),
+  apps: containers.map(({ stack, app }) => `${stack}/${app}`),
   ports: new Set(containers.flatMap(({ ports }) => ports.map((port) => `${port.host}/${port.protocol}`))),
 });
 
@@ -65,13 +65,13 @@ export function slotsOn(
   { requirement, selector }: Replica,
 ): HostFreeCapacity | undefined {
   const countOf = (app: string) => apps.filter((each) => each === app).length;
-  const contents = { appReplicas: countOf(`${requirement.group}/${requirement.app}`), countOf, ports };
+  const contents = { appReplicas: countOf(`${requirement.stack}/${requirement.app}`), countOf, ports };
   return freeCapacity([host], requirement, { selector }, () => contents, limits.containersPerHost)[0];
 }
 
 /** Places a replica on the first host that can take it. Returns false if none can. */
 export function placeOn(hosts: readonly TrialHost[], replica: Replica): boolean {
-  const { group, app, memoryReservationBytes, cpuMilli, ports } = replica.requirement;
+  const { stack, app, memoryReservationBytes, cpuMilli, ports } = replica.requirement;
   const hasMemory = ({ capacity }: HostView) =>
     capacity.allocatableBytes - capacity.promisedBytes >= memoryReservationBytes;
   const trial = hosts.find((each) => hasMemory(each.host) && (slotsOn(each, replica)?.replicas ?? 0) > 0);
@@ -84,7 +84,7 @@ export function placeOn(hosts: readonly TrialHost[], replica: Replica): boolean 
     containers: containers + 1,
     capacity: { ...capacity, promisedBytes, promisedCpuMilli },
   };
-  trial.apps.push(`${group}/${app}`);
+  trial.apps.push(`${stack}/${app}`);
   for (const { host, protocol = 'tcp' } of ports) if (host !== undefined) trial.ports.add(`${host}/${protocol}`);
   return true;
 }

@@ -49,9 +49,9 @@ export function drainProgress(
   let mayStay = isAlone === true;
   for (const own of Map.groupBy(left, ({ appUid }) => appUid).values()) {
     const [first] = own;
-    const app = first && readApp(view, first.group, first.app);
+    const app = first && readApp(view, first.stack, first.app);
     if (app === undefined || app.mode === 'global') continue;
-    const name = `${app.group}/${app.name}`;
+    const name = `${app.stack}/${app.name}`;
     if (isJob(app)) return { state: 'waiting', reason: msg('reboots.wait-job', { app: name }) };
     // Replicas move in batches, so only the first ones are reported as stuck.
     const [stuck] = own.flatMap((container) => stuckOf(container) ?? []);

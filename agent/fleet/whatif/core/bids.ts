@@ -68,7 +68,7 @@ export const bidOf = (workload: Workload, requirement: Requirement, host: LiveHo
 /** Returns a text that is equal for workloads that get equal quotes. */
 function shapeOf({ key, team, deployment, requirement }: Workload): string {
   const {
-    group: _g,
+    stack: _g,
     app: _a,
     appUid: _u,
     revision: _r,

@@ -15,7 +15,7 @@ const isLasting = ({ estimatedMs }: Outage): boolean => estimatedMs === undefine
 const byLength = (a: Outage, b: Outage): number =>
   (a.estimatedMs ?? Number.MAX_SAFE_INTEGER) - (b.estimatedMs ?? Number.MAX_SAFE_INTEGER) ||
   lengths.indexOf(a.until) - lengths.indexOf(b.until);
-const groupOf = (key: string): string => key.slice(0, key.indexOf('/'));
+const stackOf = (key: string): string => key.slice(0, key.indexOf('/'));
 
 function lengthOf({ until, estimatedMs }: Outage): Message {
   if (estimatedMs !== undefined) return msg('whatif.for-about', { time: formatDuration(estimatedMs) });
@@ -39,7 +39,7 @@ function missingReplicas(app: string, stopped: readonly Stopped[]): Finding[] {
     const { outage, isUnplaced } = first;
     const count = rest.reduce((sum, each) => sum + each.count, first.count);
     const message = msg('whatif.replicas-missing', { app, count, length: lengthOf(outage), reason: outage.reason });
-    const fields = { group: groupOf(app), subject: app, replicas: count, message };
+    const fields = { stack: stackOf(app), subject: app, replicas: count, message };
     return { kind: 'replicas-missing', ...fields, ...during(outage), severity: isUnplaced ? 'critical' : 'warning' };
   });
 }
@@ -54,17 +54,17 @@ function dependentsOf(outages: ReadonlyMap<string, Outage>, { dependents }: Mesh
       const own = outages.get(app);
       if (findings.has(app) || (own !== undefined && byLength(own, outage) >= 0)) continue;
       const message = msg('whatif.dependency-stops', { app, cause, length: lengthOf(outage) });
-      findings.set(app, { kind: 'dependency-stops', group: groupOf(app), subject: app, message, ...during(outage) });
+      findings.set(app, { kind: 'dependency-stops', stack: stackOf(app), subject: app, message, ...during(outage) });
     }
   }
   return [...findings.values()];
 }
 
 function nameFindings(route: PublicName, outages: ReadonlyMap<string, Outage>, scenario: Scenario): Finding[] {
-  const { name, group, apps, fallbackApp, targets, needsIngress, zone } = route;
+  const { name, stack, apps, fallbackApp, targets, needsIngress, zone } = route;
   const { lost, survivors, losesIngress } = scenario;
   const findings: Finding[] = [];
-  const base = { kind: 'name', group, subject: name } as const;
+  const base = { kind: 'name', stack, subject: name } as const;
   const hasFallback = fallbackApp !== undefined && !outages.has(fallbackApp);
   const app = apps.find((each, at) => outages.has(each) && (at > 0 || !hasFallback));
   const outage = app && outages.get(app);
@@ -96,7 +96,7 @@ function nameFindings(route: PublicName, outages: ReadonlyMap<string, Outage>, s
 }
 
 function volumeFinding(volume: LocalVolume, canMove: boolean, scenario: Scenario): Finding {
-  const { key, group, copies, isOfGlobalApp } = volume;
+  const { key, stack, copies, isOfGlobalApp } = volume;
   const survives = (hostId: HostId) => scenario.survivors.some(({ id }) => id === hostId);
   const [newest] = copies
     .filter(({ hostIds }) => hostIds?.some(survives) ?? true)
@@ -104,7 +104,7 @@ function volumeFinding(volume: LocalVolume, canMove: boolean, scenario: Scenario
   const canHaveStandby = canMove && !isOfGlobalApp;
   const base = {
     kind: 'volume',
-    group,
+    stack,
     subject: key,
     remedy: remedies.copyElsewhere(volume, scenario, canHaveStandby),
   } as const;
@@ -137,7 +137,7 @@ export class Predictor {
   constructor(state: MeshState) {
     this.#state = state;
     this.#byApp = Map.groupBy(state.workloads, ({ key }) => key);
-    this.#previews = new Set(state.workloads.flatMap(({ app, isPreview }) => (isPreview ? app.group : [])));
+    this.#previews = new Set(state.workloads.flatMap(({ app, isPreview }) => (isPreview ? app.stack : [])));
     for (const workload of state.workloads)
       for (const { hostId, volumeHost, isPending } of workload.replicas)
         for (const at of [hostId, volumeHost, isPending ? ('pending' as const) : undefined])
@@ -164,7 +164,7 @@ export class Predictor {
       if (stops) {
         outages.set(app, outage);
         const message = msg('whatif.app-stops', { app, length: lengthOf(outage), reason: outage.reason });
-        findings.push({ kind: 'app-stops', group: groupOf(app), subject: app, message, ...during(outage) });
+        findings.push({ kind: 'app-stops', stack: stackOf(app), subject: app, message, ...during(outage) });
       }
       if (!stops || own.some((each) => each.outage.until !== outage.until)) findings.push(...missingReplicas(app, own));
     }
@@ -182,12 +182,12 @@ export class Predictor {
     }
     for (const { key, app } of scenario.hasMajority || survivors.length === 0 ? [] : affected) {
       if (app.mode !== 'cron' || app.onHostLoss?.replace === 'always') continue;
-      const fields = { group: app.group, subject: key, message: msg('whatif.schedule-stops', { app: key }) };
+      const fields = { stack: app.stack, subject: key, message: msg('whatif.schedule-stops', { app: key }) };
       findings.push({ kind: 'schedule-stops', severity: 'warning', ...fields, remedy: remedies.replaceAlways(key) });
     }
     // A preview is disposable, so its loss never needs action.
     const rated = findings.map((each) =>
-      each.severity === 'critical' && this.#previews.has(each.group) ? { ...each, severity: 'warning' as const } : each,
+      each.severity === 'critical' && this.#previews.has(each.stack) ? { ...each, severity: 'warning' as const } : each,
     );
     return rated.sort(
       (a, b) =>

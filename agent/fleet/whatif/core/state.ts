@@ -40,7 +40,7 @@ export interface Replica {
 
 /** One deployment. If it is a job or has no replicas, its one `Replica` only stands for its volumes. */
 export interface Workload {
-  /** `group/name`. */
+  /** `stack/name`. */
   readonly key: string;
   readonly app: App;
   readonly team: string | undefined;
@@ -77,9 +77,9 @@ interface Failover {
 }
 
 export interface LocalVolume {
-  /** `group/name`. */
+  /** `stack/name`. */
   readonly key: string;
-  readonly group: string;
+  readonly stack: string;
   readonly hostId: HostId;
   readonly hasData: boolean;
   readonly isOfGlobalApp: boolean;
@@ -89,7 +89,7 @@ export interface LocalVolume {
 
 export interface PublicName {
   readonly name: string;
-  readonly group: string;
+  readonly stack: string;
   /** The app that it serves, and those that authenticate its requests. */
   readonly apps: readonly [string, ...string[]];
   readonly fallbackApp: string | undefined;

@@ -24,7 +24,7 @@ export interface Neighbours {
   /** The containers on other hosts. Hosts without any are absent. */
   readonly containers: ReadonlyMap<HostId, readonly ContainerState[]>;
   /** Returns those attachments of a container or a spec that the worker has too. */
-  sharedBy(group: string, attached: Attached): NetworkAttachment[];
+  sharedBy(stack: string, attached: Attached): NetworkAttachment[];
 }
 
 const known = new WeakMap<WorkerScope, Neighbours>();
@@ -37,59 +37,59 @@ export function neighboursOf(scope: WorkerScope): Neighbours {
 }
 
 function find({ catalog, hosts, hostId: self, assignments }: WorkerScope): Neighbours {
-  const own = assignments.filter(({ group, app, appUid }) => catalog.get(appRecords.key(group, app))?.uid === appUid);
-  // A container in host mode is treated as one on its group's default network.
+  const own = assignments.filter(({ stack, app, appUid }) => catalog.get(appRecords.key(stack, app))?.uid === appUid);
+  // A container in host mode is treated as one on its stack's default network.
   const networks = new Set(
-    assignments.flatMap(({ group, network }) =>
+    assignments.flatMap(({ stack, network }) =>
       network === undefined
         ? []
-        : attachmentsOf(network.networkMode === 'host' ? {} : network).map(({ name }) => qualifiedName(group, name)),
+        : attachmentsOf(network.networkMode === 'host' ? {} : network).map(({ name }) => qualifiedName(stack, name)),
     ),
   );
-  const isShared = (group: string, { name }: NetworkAttachment) => networks.has(qualifiedName(group, name));
-  const sharedBy = (group: string, attached: Attached) =>
-    attachmentsOf(attached).filter((each) => isShared(group, each));
+  const isShared = (stack: string, { name }: NetworkAttachment) => networks.has(qualifiedName(stack, name));
+  const sharedBy = (stack: string, attached: Attached) =>
+    attachmentsOf(attached).filter((each) => isShared(stack, each));
 
   const ownKeys = new Set(own.map(keyOf));
   const links = (own.length === 0 ? [] : catalog.list(linkRecords.prefix()))
     .map(({ value }) => value)
     .filter(
       (link) =>
-        ownKeys.has(databaseKeyOf(link)) || own.some(({ group, app }) => group === link.group && covers(link, app)),
+        ownKeys.has(databaseKeyOf(link)) || own.some(({ stack, app }) => stack === link.stack && covers(link, app)),
     )
     .filter((link) => brokenRuleOf(catalog, link) === undefined);
   const linked = new Set(
     links.flatMap((link) =>
       ownKeys.has(databaseKeyOf(link))
-        ? appsOf(catalog, link).map(({ group, name }) => `${group}/${name}`)
+        ? appsOf(catalog, link).map(({ stack, name }) => `${stack}/${name}`)
         : databaseKeyOf(link),
     ),
   );
 
   const isReplaced = (hostId: HostId, container: ContainerState) =>
     catalog
-      .list(copyRecords.prefix(container.group))
+      .list(copyRecords.prefix(container.stack))
       .some(({ value }) => value.failedOverAt && isOnReplacedCopy(catalog, value, { ...container, hostId }));
   const containers = new Map<HostId, ContainerState[]>();
   for (const hostId of assignments.length === 0 ? [] : hosts.hostIds()) {
     const reported = hostId === self ? [] : (hosts.recordOf(hostId)?.containers ?? []);
     const near = reported.filter((each) => {
       // A worker cannot reach the ports of a host. Another worker's container in host mode can still send to it.
-      if (each.networkMode === 'host') return isShared(each.group, { name: DEFAULT_NETWORK });
-      return (linked.has(keyOf(each)) || sharedBy(each.group, each).length > 0) && !isReplaced(hostId, each);
+      if (each.networkMode === 'host') return isShared(each.stack, { name: DEFAULT_NETWORK });
+      return (linked.has(keyOf(each)) || sharedBy(each.stack, each).length > 0) && !isReplaced(hostId, each);
     });
     if (near.length > 0) containers.set(hostId, near);
   }
 
-  // An app without containers keeps its name. Only the worker's own groups are searched for those.
-  const ofGroups = [...new Set(own.map(({ group }) => group))]
-    .flatMap((group) => catalog.list(appRecords.prefix(group)))
-    .filter(({ value }) => deployedAttachments(catalog, value).some((each) => isShared(value.group, each)))
-    .map(({ value }) => `${value.group}/${value.name}`);
-  const keys = new Set([...ownKeys, ...linked, ...ofGroups, ...[...containers.values()].flat().map(keyOf)]);
+  // An app without containers keeps its name. Only the worker's own stacks are searched for those.
+  const ofStacks = [...new Set(own.map(({ stack }) => stack))]
+    .flatMap((stack) => catalog.list(appRecords.prefix(stack)))
+    .filter(({ value }) => deployedAttachments(catalog, value).some((each) => isShared(value.stack, each)))
+    .map(({ value }) => `${value.stack}/${value.name}`);
+  const keys = new Set([...ownKeys, ...linked, ...ofStacks, ...[...containers.values()].flat().map(keyOf)]);
   const apps = [...keys].flatMap((key) => {
-    const [group = '', name = ''] = key.split('/');
-    return catalog.get(appRecords.key(group, name)) ?? [];
+    const [stack = '', name = ''] = key.split('/');
+    return catalog.get(appRecords.key(stack, name)) ?? [];
   });
   return { networks, links, apps, containers, sharedBy };
 }

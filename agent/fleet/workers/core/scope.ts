@@ -31,10 +31,10 @@ export interface WorkerScope extends ScopeSource {
 export function scopeOf(source: ScopeSource, hostId: HostId): WorkerScope {
   const { catalog } = source;
   const assignments = catalog.list(assignmentRecords.prefix(hostId)).map(({ value }) => value);
-  const versions = assignments.flatMap(({ group, app, version, specHash }) => {
-    const stored = catalog.get(versionRecords.key(group, app, version));
+  const versions = assignments.flatMap(({ stack, app, version, specHash }) => {
+    const stored = catalog.get(versionRecords.key(stack, app, version));
     // The number of a failed deploy is used again, perhaps by a version that allows no workers.
-    return stored?.specHash === specHash ? [[`${group}/${app}/${version}`, stored] as const] : [];
+    return stored?.specHash === specHash ? [[`${stack}/${app}/${version}`, stored] as const] : [];
   });
   const team = workerRoleOf(catalog, hostId)?.team;
   return { ...source, hostId, team, assignments, versions: [...new Map(versions).values()] };

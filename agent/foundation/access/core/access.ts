@@ -51,7 +51,7 @@ function decideByTeams(actor: Actor, action: AccessAction, resource: Resource, r
     const role = roleIn(actor, records.get(memberRecords.key(resource.host as HostId))?.worker?.team);
     return role !== undefined && roleAllows(role, action) ? allowed : adminsOnly();
   }
-  const kind = resource.type === 'app' ? 'group' : resource.type;
+  const kind = resource.type === 'app' ? 'stack' : resource.type;
   const name = (resource as Partial<Record<typeof kind, string>>)[kind];
   const needed = roleNeededFor(action);
   const roleTooLow = () =>
@@ -88,4 +88,4 @@ const mayInSomeTeam = ({ teams = [] }: Actor, action: AccessAction): boolean =>
 
 /** Returns the actions that an actor may perform mesh-wide or in at least one team. */
 export const actionsOf = (actor: Actor): readonly AccessAction[] =>
-  accessActions.filter((action) => may(actor, action, { type: 'group' }, { get: () => undefined }).ok);
+  accessActions.filter((action) => may(actor, action, { type: 'stack' }, { get: () => undefined }).ok);

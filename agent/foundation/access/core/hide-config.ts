@@ -20,15 +20,15 @@ const mapValues = (object: object, change: (key: string, value: unknown) => unkn
  * Hides the values of environment variables and build arguments, and the hashes with which a guess of a value or a file could be confirmed.
  * It goes by field names at any depth, so that a route that returns a spec is covered without doing anything.
  *
- * @param mayRead says whether the configuration of a group may be shown. The nearest enclosing `group` field names the group.
+ * @param mayRead says whether the configuration of a stack may be shown. The nearest enclosing `stack` field names the stack.
  * @param isReadable applies outside any such field
  */
-export function hideConfig(body: unknown, mayRead: (group: string) => boolean, isReadable: boolean): unknown {
+export function hideConfig(body: unknown, mayRead: (stack: string) => boolean, isReadable: boolean): unknown {
   if (Array.isArray(body)) return body.map((item) => hideConfig(item, mayRead, isReadable));
   if (!isObject(body)) return body;
-  const group = typeof body.group === 'string' ? body.group : undefined;
-  if (group !== undefined && mayRead(group)) return body;
-  if (group === undefined && isReadable) return mapValues(body, (_key, value) => hideConfig(value, mayRead, true));
+  const stack = typeof body.stack === 'string' ? body.stack : undefined;
+  if (stack !== undefined && mayRead(stack)) return body;
+  if (stack === undefined && isReadable) return mapValues(body, (_key, value) => hideConfig(value, mayRead, true));
   const isVariableChange = typeof body.path === 'string' && VARIABLE_POINTER.test(body.path);
   return mapValues(body, (key, value) => {
     if (value === undefined) return undefined;

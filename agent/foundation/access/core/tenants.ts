@@ -6,10 +6,10 @@ import { ownerOf } from './access.ts';
 
 export const teamCountOf = (view: CatalogView): number => view.list(teamRecords.prefix()).length;
 
-/** Returns whose shares an actor's request uses. In a group of one of the actor's teams, it uses that team's. */
-export function tenantOf(view: CatalogView, actor: Actor, group?: string): Tenant {
+/** Returns whose shares an actor's request uses. In a stack of one of the actor's teams, it uses that team's. */
+export function tenantOf(view: CatalogView, actor: Actor, stack?: string): Tenant {
   const teams = (actor.teams ?? []).map(({ team }) => team);
-  const owner = group === undefined ? undefined : ownerOf(view, 'group', group);
+  const owner = stack === undefined ? undefined : ownerOf(view, 'stack', stack);
   return {
     user: actor.id,
     teams: owner !== undefined && teams.includes(owner) ? [owner] : teams,
@@ -18,8 +18,8 @@ export function tenantOf(view: CatalogView, actor: Actor, group?: string): Tenan
   };
 }
 
-/** Returns whose shares a group's own work uses. Only mesh admins can use a group without a team. */
-export function tenantOfGroup(view: CatalogView, group: string): Tenant {
-  const team = ownerOf(view, 'group', group);
+/** Returns whose shares a stack's own work uses. Only mesh admins can use a stack without a team. */
+export function tenantOfStack(view: CatalogView, stack: string): Tenant {
+  const team = ownerOf(view, 'stack', stack);
   return { teams: team === undefined ? [] : [team], isAdmin: team === undefined, teamCount: teamCountOf(view) };
 }

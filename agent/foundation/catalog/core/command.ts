@@ -19,7 +19,7 @@ import {
 export type AnyCommand = Command | AdmitCommand;
 
 /** The timeline entry for a command. It must not contain secrets or the values of environment variables. */
-export type CommandEvent = Pick<Event, 'kind' | 'host' | 'group' | 'app' | 'container'> & {
+export type CommandEvent = Pick<Event, 'kind' | 'host' | 'stack' | 'app' | 'container'> & {
   readonly message: Message;
 };
 

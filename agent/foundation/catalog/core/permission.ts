@@ -30,8 +30,8 @@ export type Resource =
   | { readonly type: 'team'; readonly team?: string | undefined }
   | { readonly type: 'network'; readonly network?: string | undefined }
   | { readonly type: 'domain'; readonly domain?: string | undefined }
-  | { readonly type: 'group'; readonly group?: string | undefined }
-  | { readonly type: 'app'; readonly group?: string | undefined; readonly app?: string | undefined }
+  | { readonly type: 'stack'; readonly stack?: string | undefined }
+  | { readonly type: 'app'; readonly stack?: string | undefined; readonly app?: string | undefined }
   | { readonly type: 'container'; readonly container?: string | undefined }
   | { readonly type: 'operation'; readonly operation?: string | undefined }
   | { readonly type: 'cluster'; readonly cluster?: string | undefined }
@@ -47,8 +47,8 @@ export type Authorize = (actor: Actor, action: AccessAction, resource: Resource)
 export const meshResource = (): Resource => ({ type: 'mesh' });
 
 /** Returns the resource of an action on one app. */
-export const appResource = ({ group, app }: { readonly group: string; readonly app: string }): Resource => ({
+export const appResource = ({ stack, app }: { readonly stack: string; readonly app: string }): Resource => ({
   type: 'app',
-  group,
+  stack,
   app,
 });

@@ -101,9 +101,9 @@ function trustedCapacity(capacity: Capacity, limitBytes: number): Capacity {
 }
 
 function assignedFields(assignment: WorkerAssignment) {
-  const { containerId: id, name, group, app, appUid, cluster, version, specHash, replica, operationId } = assignment;
+  const { containerId: id, name, stack, app, appUid, cluster, version, specHash, replica, operationId } = assignment;
   const { image, resolvedImage, memoryReservationBytes: memoryBytes, cpuMilli } = assignment;
-  const identity = { id, name, group, app, appUid, cluster, version, specHash, replica, operationId };
+  const identity = { id, name, stack, app, appUid, cluster, version, specHash, replica, operationId };
   return { ...identity, image, ...(resolvedImage && { resolvedImage }), memoryBytes, cpuMilli };
 }
 

@@ -16,7 +16,7 @@ import {
 
 /** An app, job, build or standby that is looking for a host. */
 export interface Workload {
-  readonly group: string;
+  readonly stack: string;
   readonly cluster: string;
   readonly allowWorkers?: boolean | undefined;
   /** The features that the host's agent must support. */
@@ -40,16 +40,16 @@ export function mayRunOn(view: Pick<CatalogView, 'get'>, hostId: HostId, workloa
   if (worker === undefined) return true;
   const labels = { ...view.get(hostIntentRecords.key(hostId))?.labels, [WORKER_LABEL]: 'true' };
   if (isUnwantedWorker(labels, workload) || isReservedForOther(labels, workload.cluster)) return false;
-  if (worker.team !== undefined && ownerOf(view, 'group', workload.group) !== worker.team) return false;
+  if (worker.team !== undefined && ownerOf(view, 'stack', workload.stack) !== worker.team) return false;
   const supported = view.get(supportedFeatureRecords.key(hostId))?.features ?? [];
   return (workload.features ?? []).every((feature) => supported.includes(feature));
 }
 
 /** Selects apps. A field that is absent matches all. */
-export type AppFilter = { readonly [Field in 'group' | 'app' | 'appUid']?: string | undefined };
+export type AppFilter = { readonly [Field in 'stack' | 'app' | 'appUid']?: string | undefined };
 
 /** Returns the apps that a worker runs, or has run recently. An app can appear several times. */
 export const appsRunBy = (view: Pick<CatalogView, 'list'>, hostId: HostId, filter: AppFilter = {}): PastAssignment[] =>
   [...view.list(assignmentRecords.prefix(hostId)), ...view.list(pastAssignmentRecords.prefix(hostId))]
     .map(({ value }) => value)
-    .filter((each) => (['group', 'app', 'appUid'] as const).every((key) => each[key] === (filter[key] ?? each[key])));
+    .filter((each) => (['stack', 'app', 'appUid'] as const).every((key) => each[key] === (filter[key] ?? each[key])));

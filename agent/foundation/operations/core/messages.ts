@@ -50,12 +50,12 @@ export const operationKindName = (kind: (AppOperationRecord | BackupOperationRec
 
 /** Names an operation, for example "upgrade of team/web". */
 export function operationName(record: Exclude<OperationRecord, { kind: 'mesh-upgrade' }>): Message {
-  if ('database' in record) return msg(nameCodes[record.kind], { database: `${record.group}/${record.database}` });
-  if ('volumes' in record) return msg(nameCodes[record.kind], { volume: `${record.group}/${record.volumes[0]}` });
-  if ('services' in record || 'parts' in record) return msg(nameCodes[record.kind], { stack: record.group });
+  if ('database' in record) return msg(nameCodes[record.kind], { database: `${record.stack}/${record.database}` });
+  if ('volumes' in record) return msg(nameCodes[record.kind], { volume: `${record.stack}/${record.volumes[0]}` });
+  if ('services' in record || 'parts' in record) return msg(nameCodes[record.kind], { stack: record.stack });
   if (record.kind === 'preheat') return msg('images.operation-preheat', { image: record.image?.reference ?? '' });
   const kind = msg(nameCodes[record.kind]);
-  const subject = 'app' in record ? `${record.group}/${record.app}` : isMoveOperation(record) && record.hostName;
+  const subject = 'app' in record ? `${record.stack}/${record.app}` : isMoveOperation(record) && record.hostName;
   return subject ? msg('apps.operation-of', { kind, subject }) : kind;
 }
 
@@ -72,7 +72,7 @@ export function endEvent(record: OperationRecord) {
     kind: `operation.${record.state}`,
     message: text === undefined ? label : msg('common.labelled', { label, text }),
     operation: record.id,
-    ...('group' in record && { group: record.group }),
+    ...('stack' in record && { stack: record.stack }),
     ...('app' in record && { app: record.app }),
     ...(move?.hostId && { host: move.hostId }),
   };

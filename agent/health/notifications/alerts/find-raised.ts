@@ -23,7 +23,7 @@ interface Sources extends Pick<OperationsServices, 'runningOperations'> {
   readonly view: MeshView;
 }
 
-type CodedIncident = Incident & { readonly group?: string; readonly codedMessage: Message };
+type CodedIncident = Incident & { readonly stack?: string; readonly codedMessage: Message };
 
 export const textOf = (codedMessage: Message) => ({ message: formatMessage(codedMessage), codedMessage });
 
@@ -50,17 +50,17 @@ function incidentOf({ catalog, view }: Sources, alert: HostAlert, hostId: HostId
   const id = [kind, alert.app?.uid ?? hostId, subject].filter(Boolean).join('/');
   const incident = { id, kind, ...textOf(fromDetail(alert)) };
   if (alert.app === undefined) return { ...incident, hostId };
-  const { group, name, uid, version } = alert.app;
-  const app = catalog.get(appRecords.key(group, name))?.value;
+  const { stack, name, uid, version } = alert.app;
+  const app = catalog.get(appRecords.key(stack, name))?.value;
   if (app?.uid !== uid || app.state === 'deleting' || isTurnedOff(app, kind)) return undefined;
   const isDeployed = app.deployments.some(
     (each) => each.replicas > 0 && [undefined, each.version, each.rollout?.from.version].includes(version),
   );
-  const containers = view.containersOf(group, name);
+  const containers = view.containersOf(stack, name);
   const isStopped = containers.length > 0 && containers.every(({ wanted }) => wanted === 'stopped');
   if (!isDeployed || isStopped || isAsleep(app)) return undefined;
   // An error rate is published by the steward, and is not about that host.
-  return { ...incident, group, app: name, ...(kind !== 'route.errors' && { hostId }) };
+  return { ...incident, stack, app: name, ...(kind !== 'route.errors' && { hostId }) };
 }
 
 /** Returns the running operations that can overrun. */
@@ -84,7 +84,7 @@ export function findStuckMaintenance(sources: Sources): CodedIncident[] {
     return {
       ...incident,
       ...textOf(msg('alerts.overdue', { operation: operationName(operation), id })),
-      ...('group' in operation && { group: operation.group }),
+      ...('stack' in operation && { stack: operation.stack }),
       ...('hostId' in operation && operation.hostId !== undefined && { hostId: operation.hostId }),
     };
   });

@@ -94,10 +94,10 @@ export class HostMonitor {
     ];
     this.#latches = nextLatches(this.#latches, readings, clock.monotonicMs());
     // The host's own alerts take their turn apart from those of the mesh admins' apps.
-    const teamOf = (group?: string) => group && (ownerOf(catalogViewOf(catalog), 'group', group) ?? '');
-    const raised = fairShare(raisedIn(this.#latches), ({ app }) => teamOf(app?.group), alertLimits.perHost);
+    const teamOf = (stack?: string) => stack && (ownerOf(catalogViewOf(catalog), 'stack', stack) ?? '');
+    const raised = fairShare(raisedIn(this.#latches), ({ app }) => teamOf(app?.stack), alertLimits.perHost);
     const failing = localErrorRates().filter((each) => isElevated(each, this.#appOf(each.route)));
-    const routes = fairShare(failing, ({ route }) => teamOf(route.group), alertLimits.routesPerHost);
+    const routes = fairShare(failing, ({ route }) => teamOf(route.stack), alertLimits.routesPerHost);
     const report =
       raised.length + routes.length === 0 ? undefined : { raised, routes: routes.map(({ route }) => route.id) };
     if (JSON.stringify(report) !== JSON.stringify(this.report)) {
@@ -120,8 +120,8 @@ export class HostMonitor {
     }
   }
 
-  #appOf({ group, app }: { readonly group: string; readonly app: string }) {
-    const key = appRecords.key(group, app);
+  #appOf({ stack, app }: { readonly stack: string; readonly app: string }) {
+    const key = appRecords.key(stack, app);
     const known = this.#apps.get(key) ?? this.#deps.catalog.get(key)?.value;
     if (known !== undefined) this.#apps.set(key, known);
     return known;

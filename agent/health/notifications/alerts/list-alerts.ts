@@ -15,21 +15,21 @@ export function listAlerts(sources: IncidentSources): Alert[] {
     view
       .containers()
       .filter(({ ready, hostStatus, hostEngine }) => ready && hostStatus === 'alive' && hostEngine === undefined)
-      .map(({ group, app }): string => appRecords.key(group, app)),
+      .map(({ stack, app }): string => appRecords.key(stack, app)),
   );
   const apps = catalog.keys(appRecords.prefix()).filter((key) => !up.has(key));
   const all = ['hosts', ...apps, ...LASTING_SUBJECTS].flatMap((subject) => findIncidents(sources, subject));
   // A crashing app is down between its restarts, and would keep entering and leaving the list.
   const crashing = new Set(all.map(({ id }) => /^app\.(?:crash-loop|out-of-memory)\/(.*)/.exec(id)?.[1]));
   const shown = markRepeats(catalog, all).filter(({ id, isIncluded }) => !isIncluded && !crashing.has(id));
-  return shown.flatMap(({ isPlanned, group, hostId, ...alert }) => {
+  return shown.flatMap(({ isPlanned, stack, hostId, ...alert }) => {
     const host = hostId && { hostId: hostId as HostId, hostName: view.nameOf(hostId as HostId) };
-    const team = group && ownerOf(records, 'group', group);
-    const covering = silences.filter((silence) => covers(silence, { ...alert, group, ...host }, team));
+    const team = stack && ownerOf(records, 'stack', stack);
+    const covering = silences.filter((silence) => covers(silence, { ...alert, stack, ...host }, team));
     const silencedUntil = covering
       .map(({ expiresAt }) => expiresAt)
       .sort()
       .at(-1);
-    return isPlanned ? [] : { ...alert, ...(group && { group }), ...host, ...(silencedUntil && { silencedUntil }) };
+    return isPlanned ? [] : { ...alert, ...(stack && { stack }), ...host, ...(silencedUntil && { silencedUntil }) };
   });
 }

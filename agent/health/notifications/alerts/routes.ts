@@ -14,7 +14,7 @@ export const alertRoutes: Routes<NotificationsApi> = (app, { platform }) => {
       schema: {
         operationId: 'listAlerts',
         summary: 'List the current alerts',
-        description: "Members of a team get only the alerts of their teams' groups. Single failures are events.",
+        description: "Members of a team get only the alerts of their teams' stacks. Single failures are events.",
         tags: ['events'],
         querystring: query(pageQuery),
         response: responses({ 200: pageOf(Alert) }),
@@ -23,7 +23,7 @@ export const alertRoutes: Routes<NotificationsApi> = (app, { platform }) => {
     async (request) => {
       const visible = platform
         .alerts()
-        .filter(({ group }) => request.may('read', group === undefined ? { type: 'mesh' } : { type: 'group', group }));
+        .filter(({ stack }) => request.may('read', stack === undefined ? { type: 'mesh' } : { type: 'stack', stack }));
       return pageOfItems(visible, ({ kind, id }) => `${kind} ${id}`, request.query);
     },
   );

@@ -32,10 +32,10 @@ export function watchErrorRates({ controllers, hostChanges, view, catalog, clock
     const before = histories;
     [histories, readings] = [new Map(), []];
     for (const route of routes) {
-      const { id, group, app: name, stats } = route;
-      const app = catalog.get(appRecords.key(group, name))?.value;
+      const { id, stack, app: name, stats } = route;
+      const app = catalog.get(appRecords.key(stack, name))?.value;
       // Such an app was stopped, is in maintenance, or has the alert `app.down`.
-      const isDown = !view.containersOf(group, name).some((each) => each.ready && isReachable(each));
+      const isDown = !view.containersOf(stack, name).some((each) => each.ready && isReachable(each));
       if (app === undefined || stats === undefined || isDown) continue;
       const rates = { requests: stats.requestsPerSecond, errors: stats.errorsPerSecond };
       const samples = addRates(before.get(id) ?? [], rates, app);
@@ -43,8 +43,8 @@ export function watchErrorRates({ controllers, hostChanges, view, catalog, clock
       const level = errorLevelOf(samples, app);
       if (level === undefined) continue;
       const percent = Math.round((100 * rates.errors) / rates.requests);
-      const message = msg('alerts.route-errors', { route: formatRoute(route), app: `${group}/${name}`, percent });
-      const alert = { subject: id, app: { group, name, uid: app.uid }, ...toDetail(message, alertLimits.detailLength) };
+      const message = msg('alerts.route-errors', { route: formatRoute(route), app: `${stack}/${name}`, percent });
+      const alert = { subject: id, app: { stack, name, uid: app.uid }, ...toDetail(message, alertLimits.detailLength) };
       readings.push({ level, alert: { kind: 'route.errors', ...alert } });
     }
   }

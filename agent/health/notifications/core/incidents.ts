@@ -9,8 +9,8 @@ export interface Incident {
   readonly message: string;
   /** When a failure happened. Absent for a lasting condition, such as a lost host. */
   readonly at?: string;
-  /** The group or stack that is affected. Its owner's channels get the incident. */
-  readonly group?: string | undefined;
+  /** The stack or stack that is affected. Its owner's channels get the incident. */
+  readonly stack?: string | undefined;
   /** The name of the app that is affected. */
   readonly app?: string;
   /** The host that the incident is about. */

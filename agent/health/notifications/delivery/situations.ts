@@ -39,8 +39,8 @@ export function readSituations(deps: SituationDeps): () => Omit<Situation, 'last
       minoritySender: majority ? undefined : view.nameOf(deps.hostId),
       // A predecessor whose clock was ahead must not delay an alert.
       ageMs: (atMs) => Math.abs(elapsedMs(clock, atMs)),
-      teamOf(group, at) {
-        const owner = records.get(ownerRecords.key('group', group));
+      teamOf(stack, at) {
+        const owner = records.get(ownerRecords.key('stack', stack));
         return owner !== undefined && (at === undefined || at >= owner.createdAt) ? owner.team : undefined;
       },
       hostOf(id) {
@@ -51,9 +51,9 @@ export function readSituations(deps: SituationDeps): () => Omit<Situation, 'last
         return { name: view.host(hostId)?.name, isUp, apps: view.appsOn(hostId), volumes };
       },
       appOf(key) {
-        const { group, app: name } = partsOfApp(key);
-        const app = records.get(appRecords.key(group, name));
-        return app && factsOfApp(app, view.containersOf(group, name), (hostId) => view.nameOf(hostId));
+        const { stack, app: name } = partsOfApp(key);
+        const app = records.get(appRecords.key(stack, name));
+        return app && factsOfApp(app, view.containersOf(stack, name), (hostId) => view.nameOf(hostId));
       },
     };
   };

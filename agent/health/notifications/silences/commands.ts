@@ -3,7 +3,7 @@ import { writeDuration } from '../../../../protocol/units.ts';
 import { ownerRecords, teamRecords } from '../../../foundation/access/records.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../../foundation/catalog/core/permission.ts';
-import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { STEWARD_KEY } from '../records.ts';
 import { createSilence, deleteSilence } from './core/silences.ts';
 import { silenceRecords } from './records.ts';
@@ -18,16 +18,16 @@ export const silenceCommands = [
   defineCommand('silence.create', {
     ...onSilence,
     action: 'silence.create',
-    references: ({ team, group, app }) => [
+    references: ({ team, stack, app }) => [
       ...(team ? [teamRecords.key(team)] : []),
-      ...(group ? [groupRecords.key(group), ownerRecords.key('group', group)] : []),
-      ...(group && app ? [appRecords.key(group, app)] : []),
+      ...(stack ? [stackRecords.key(stack), ownerRecords.key('stack', stack)] : []),
+      ...(stack && app ? [appRecords.key(stack, app)] : []),
     ],
     decide: createSilence,
-    event: ({ group, app, durationMs, reason }) => ({
+    event: ({ stack, app, durationMs, reason }) => ({
       kind: 'silence.created',
       message: msg('silences.created', { duration: writeDuration(durationMs), reason }),
-      ...(group && { group }),
+      ...(stack && { stack }),
       ...(app && { app }),
     }),
   }),

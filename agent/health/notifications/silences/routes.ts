@@ -30,14 +30,14 @@ export const silenceRoutes: Routes<SilencesApi & Pick<CatalogApi, 'run'> & Pick<
   app,
   { platform },
 ) => {
-  /** A team also sees what mesh admins have silenced of its groups. */
+  /** A team also sees what mesh admins have silenced of its stacks. */
   const visibleTo = (request: FastifyRequest) =>
     platform.silences
       .list()
       .filter(
         (silence) =>
           request.may('read', ownerResource(silence)) ||
-          (!silence.team && silence.group && request.may('read', { type: 'group', group: silence.group })),
+          (!silence.team && silence.stack && request.may('read', { type: 'stack', stack: silence.stack })),
       );
 
   app.get(

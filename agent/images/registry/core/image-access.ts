@@ -4,7 +4,7 @@ import { may, ownerOf } from '../../../foundation/access/core/access.ts';
 import { allowListOf } from '../../../foundation/access/core/allow-lists.ts';
 import type { Actor, Resource } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { previewParentOf } from '../../../workloads/apps/core/groups.ts';
+import { previewParentOf } from '../../../workloads/apps/core/stacks.ts';
 import { namespaceRecords, upstreamRecords } from '../records.ts';
 
 type Records = Pick<CatalogView, 'get'>;
@@ -63,22 +63,22 @@ export function repositoryForClient(actor: Actor, name: string, records: Records
   return repositoryFor(isAmbiguous ? { ...actor, teams: [] } : actor, name, records);
 }
 
-/** Narrows an actor to the team that owns a group, so that a member of two teams does not carry images from one to the other. */
-export function actingIn(actor: Actor, group: string | undefined, records: Records): Actor {
-  if (group === undefined) return actor;
-  const team = ownerOf(records, 'group', group) ?? chosenTeamOf(actor);
+/** Narrows an actor to the team that owns a stack, so that a member of two teams does not carry images from one to the other. */
+export function actingIn(actor: Actor, stack: string | undefined, records: Records): Actor {
+  if (stack === undefined) return actor;
+  const team = ownerOf(records, 'stack', stack) ?? chosenTeamOf(actor);
   const role = actor.role === 'admin' ? 'admin' : 'member';
   if (team !== undefined) return { id: actor.id, role, teams: [{ team, role: 'guest' }] };
-  // A member's first deploy creates the group, for a team in which that member may deploy.
+  // A member's first deploy creates the stack, for a team in which that member may deploy.
   const teams = actor.teams?.filter((each) => each.role !== 'guest') ?? [];
   return role === 'admin' ? { id: actor.id, role } : { ...actor, role, teams };
 }
 
 /** Checks whether a preview names a team's image, or an image ID, that only the rights of a mesh admin would give it. */
-export function isBeyondPreview(group: string | undefined, name: string, records: Records): boolean {
-  if (group === undefined || previewParentOf(records, group) === undefined) return false;
+export function isBeyondPreview(stack: string | undefined, name: string, records: Records): boolean {
+  if (stack === undefined || previewParentOf(records, stack) === undefined) return false;
   const owner = ownerOf(records, 'namespace', namespaceOf(name));
-  return IMAGE_ID.test(name) || (owner !== undefined && owner !== ownerOf(records, 'group', group));
+  return IMAGE_ID.test(name) || (owner !== undefined && owner !== ownerOf(records, 'stack', stack));
 }
 
 /** Decides whether a name without a registry may mean the mesh's repository. Another team's repository never hides Docker Hub's. */

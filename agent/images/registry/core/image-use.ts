@@ -18,8 +18,8 @@ export function neededOnHosts(view: Pick<CatalogView, 'list'>, nowMs: number): R
   const wanted = new Set(
     view
       .list(appRecords.prefix())
-      .flatMap(({ value: { group, name, deployments } }) =>
-        deployments.flatMap(versionsOf).map((number) => versionRecords.key(group, name, number)),
+      .flatMap(({ value: { stack, name, deployments } }) =>
+        deployments.flatMap(versionsOf).map((number) => versionRecords.key(stack, name, number)),
       ),
   );
   const versions = view
@@ -44,7 +44,7 @@ export function versionsUsing(view: CatalogView, repository: string): ReadonlyMa
   const users = new Map<Digest, Message>();
   for (const { value } of view.list(versionRecords.prefix())) {
     for (const digest of imagesOf(value).flatMap((use) => digestUsed(use, repository) ?? []))
-      users.set(digest, msg('images.dependent-version', { group: value.group, app: value.app, number: value.number }));
+      users.set(digest, msg('images.dependent-version', { stack: value.stack, app: value.app, number: value.number }));
   }
   return users;
 }

@@ -12,12 +12,12 @@ import { cancelRun, runWrite } from '../../../workloads/apps/core/runs.ts';
 import { runRecords } from '../../../workloads/apps/records.ts';
 
 /** Requests the cancellation of a run. A run that has already finished is returned unchanged. */
-export function stopRun({ group, app, run: id }: CommandOf<'job.stop'>, view: CatalogView): Verdict {
-  const found = activeApp(view, group, app);
+export function stopRun({ stack, app, run: id }: CommandOf<'job.stop'>, view: CatalogView): Verdict {
+  const found = activeApp(view, stack, app);
   if (!found.ok) return found;
-  const primaryKey = runRecords.key(group, app, id);
+  const primaryKey = runRecords.key(stack, app, id);
   const before = view.get(primaryKey);
-  if (before?.appUid !== found.app.uid) return refuse('not-found', msg('jobs.run-not-found', { group, app, id }));
+  if (before?.appUid !== found.app.uid) return refuse('not-found', msg('jobs.run-not-found', { stack, app, id }));
   const run = cancelRun(before);
   const isChanged = run.cancelRequested !== before.cancelRequested;
   return { ok: true, writes: isChanged ? [runWrite(run)] : [], body: run, primaryKey };

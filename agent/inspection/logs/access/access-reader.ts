@@ -71,7 +71,7 @@ export class AccessReader {
     const live = new MergedLogs<AccessLogEntry>(signal);
     const followed = new Set<HostId>();
     const update = () => {
-      if (records.get(appRecords.key(request.group, app))?.uid !== request.appUid) return done.abort();
+      if (records.get(appRecords.key(request.stack, app))?.uid !== request.appUid) return done.abort();
       for (const { hostId, name } of view.members().filter((member) => !followed.has(member.hostId))) {
         followed.add(hostId);
         const host = hosts.find((each) => each.hostId === hostId) ?? { hostId, hostName: name };

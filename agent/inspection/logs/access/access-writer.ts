@@ -25,14 +25,14 @@ const EVENT_EVERY_MS = 600_000;
 
 /** What one chunk of the proxy's queue has for one app. */
 export interface AppLines {
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   /** Headers, each followed by the proxy's lines. */
   readonly parts: Uint8Array[];
   droppedLines: number;
 }
 
-interface LoggedRoute extends Pick<RouteRecord, 'group' | 'app'> {
+interface LoggedRoute extends Pick<RouteRecord, 'stack' | 'app'> {
   readonly key: string;
   readonly header: Uint8Array;
   removedAtMs: number | undefined;
@@ -90,17 +90,17 @@ export class AccessWriter {
   setRoutes(routes: readonly RouteRecord[]): void {
     const { clock, records } = this.#deps;
     for (const route of this.#routes.values()) route.removedAtMs ??= clock.monotonicMs();
-    for (const { id, group, app, appUid } of routes) {
+    for (const { id, stack, app, appUid } of routes) {
       const [key, known] = [logKeyOf(appUid), this.#routes.get(id)];
       if (known?.key === key) {
         known.removedAtMs = undefined;
         continue;
       }
       // The proxy has been logging the first routes while the agent was down.
-      const createdAt = this.#hasSeenRoutes ? undefined : records.get(appRecords.key(group, app))?.createdAt;
+      const createdAt = this.#hasSeenRoutes ? undefined : records.get(appRecords.key(stack, app))?.createdAt;
       const notBeforeMs = Math.min(clock.nowMs(), createdAt === undefined ? Infinity : Date.parse(createdAt));
       const header = Buffer.from(`${headerLine(id, notBeforeMs)}\n`);
-      this.#routes.set(id, { group, app, key, header, removedAtMs: undefined });
+      this.#routes.set(id, { stack, app, key, header, removedAtMs: undefined });
     }
     this.#hasSeenRoutes = true;
     this.#wake();
@@ -160,8 +160,8 @@ export class AccessWriter {
 
   #byApp({ batches, dropped }: AccessLogChunk): ReadonlyMap<string, AppLines> {
     const apps = new Map<string, AppLines>();
-    const linesOf = ({ key, group, app }: LoggedRoute): AppLines => {
-      const lines = apps.get(key) ?? { group, app, parts: [], droppedLines: 0 };
+    const linesOf = ({ key, stack, app }: LoggedRoute): AppLines => {
+      const lines = apps.get(key) ?? { stack, app, parts: [], droppedLines: 0 };
       apps.set(key, lines);
       return lines;
     };
@@ -220,7 +220,7 @@ export class AccessWriter {
     this.#teams ??= new Map(
       records
         .list(appRecords.prefix())
-        .map(({ value }) => [logKeyOf(value.uid), ownerOf(records, 'group', value.group) ?? '']),
+        .map(({ value }) => [logKeyOf(value.uid), ownerOf(records, 'stack', value.stack) ?? '']),
     );
     return this.#teams.get(key);
   }

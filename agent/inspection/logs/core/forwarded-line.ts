@@ -7,7 +7,7 @@ import { severityOf } from './syslog-lines.ts';
 export type ForwardedLine = ContainerLine | AccessLine;
 
 /** A request to a route of the app. `host` is the host of the proxy. */
-interface AccessLine extends Pick<ContainerLine, 'at' | 'host' | 'group' | 'app' | 'text'> {
+interface AccessLine extends Pick<ContainerLine, 'at' | 'host' | 'stack' | 'app' | 'text'> {
   readonly stream: 'access';
   /** The container that answered. */
   readonly container?: string;
@@ -19,7 +19,7 @@ export interface ContainerLine {
   /** When Docker received the line, in RFC 3339 UTC with nanoseconds. */
   readonly at: string;
   readonly host: string;
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   readonly replica: number;
   readonly version: number;
@@ -33,7 +33,7 @@ export interface ContainerLine {
 }
 
 /** The origin of the line that reports lost lines. */
-export const LOSS_ORIGIN = { group: 'shoal', app: 'log-forward' };
+export const LOSS_ORIGIN = { stack: 'shoal', app: 'log-forward' };
 
 /** The facility `user`, and the severities: RFC 5424, 6.2.1. */
 const [FACILITY, WARNING, INFORMATIONAL] = [1, 4, 6];
@@ -43,17 +43,17 @@ const encoder = new TextEncoder();
 
 /** Formats a line as an RFC 5424 message. The timestamp is truncated to microseconds, the most that the format allows. */
 export function syslogMessage(line: ForwardedLine): string {
-  const { at, host, group, app, container = '', stream, text } = line;
+  const { at, host, stack, app, container = '', stream, text } = line;
   const time = at.replace(/(\.\d{6})\d+Z$/, '$1Z');
   const data =
     line.stream === 'access'
-      ? { group, app, container, stream }
-      : { group, app, replica: line.replica, version: line.version, container, containerId: line.containerId, stream };
+      ? { stack, app, container, stream }
+      : { stack, app, replica: line.replica, version: line.version, container, containerId: line.containerId, stream };
   const source = line.stream === 'access' ? undefined : line.source;
   const parameters = Object.entries({ ...data, ...(source && { source }) }).map(
     ([name, value]) => `${name}="${escaped(String(value))}"`,
   );
-  const head = `<${FACILITY * 8 + severityOfLine(line)}>1 ${time} ${header(host, 255)} ${header(`${group}/${app}`, 48)} ${header(container, 128)} -`;
+  const head = `<${FACILITY * 8 + severityOfLine(line)}>1 ${time} ${header(host, 255)} ${header(`${stack}/${app}`, 48)} ${header(container, 128)} -`;
   return `${head} [${DATA_ID} ${parameters.join(' ')}] ${text}`;
 }
 
@@ -82,13 +82,13 @@ export function lossLine(host: string, count: number, at: string): ForwardedLine
 /** Converts a line of an app's access log. */
 export function forwardedAccessLine(
   line: AccessLogLine,
-  { group, app }: Pick<AccessLine, 'group' | 'app'>,
+  { stack, app }: Pick<AccessLine, 'stack' | 'app'>,
 ): AccessLine {
   const { type: _, at, hostName: host, container, ...request } = line;
   return {
     at,
     host,
-    group,
+    stack,
     app,
     ...(container && { container }),
     stream: 'access',

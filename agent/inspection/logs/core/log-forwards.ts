@@ -30,8 +30,8 @@ export function putLogForward(
   if (URL.parse(url)?.hostname === '' || URL.parse(url) === null)
     return invalid('/url', msg('logs.field-no-host'), msg('logs.url-invalid', { url }));
   const scope = command.scope ?? before?.scope ?? {};
-  if (scope.app !== undefined && scope.group === undefined) {
-    return invalid('/scope/group', msg('logs.field-required'), msg('logs.scope-needs-group'));
+  if (scope.app !== undefined && scope.stack === undefined) {
+    return invalid('/scope/stack', msg('logs.field-required'), msg('logs.scope-needs-stack'));
   }
   const headerName = next(command.headerName, before?.headerName);
   const sealedHeader = next(command.sealedHeader, before?.sealedHeader);
@@ -74,5 +74,5 @@ const invalid = (pointer: string, detail: Message, message: Message): Verdict =>
   refuse('invalid-request', message, [{ pointer, detail }]);
 
 /** Checks whether a log forward covers an app. */
-export const isInScope = (scope: ForwardScope, { group, app }: Required<ForwardScope>): boolean =>
-  (scope.group ?? group) === group && (scope.app ?? app) === app;
+export const isInScope = (scope: ForwardScope, { stack, app }: Required<ForwardScope>): boolean =>
+  (scope.stack ?? stack) === stack && (scope.app ?? app) === app;

@@ -6,7 +6,7 @@ import { compareText } from '../../../foundation/lib/core/order.ts';
 export type LogKind = 'output' | 'sources' | 'removed';
 
 interface AppName {
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
 }
 
@@ -14,8 +14,8 @@ interface AppName {
 export const logKeyOf = (appUid: string): string => hashHex(appUid);
 
 /** Returns how the history keys of an app start. Without a uid, that covers all apps that have had the name. */
-export const keyPrefixOf = ({ group, app, appUid }: AppName & Pick<LogScope, 'appUid'>): string =>
-  `${hashHex(`${group}/${app}`)}-${appUid === undefined ? '' : `${logKeyOf(appUid)}-`}`;
+export const keyPrefixOf = ({ stack, app, appUid }: AppName & Pick<LogScope, 'appUid'>): string =>
+  `${hashHex(`${stack}/${app}`)}-${appUid === undefined ? '' : `${logKeyOf(appUid)}-`}`;
 
 export const historyKeyOf = (app: AppName & { readonly appUid: string }, kind: LogKind): string =>
   `${keyPrefixOf(app)}${kind[0]}`;

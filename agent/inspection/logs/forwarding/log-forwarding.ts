@@ -135,13 +135,13 @@ export class LogForwarding {
     const destinations = this.#destinationsOf(source);
     if (destinations.length === 0) return;
     const { hostName: host, clock } = this.#deps;
-    const { group, app, parts, droppedLines } = source;
+    const { stack, app, parts, droppedLines } = source;
     const lines = scanPage(Buffer.concat(parts), '', {}).lines.map((line) =>
       forwardedAccessLine(accessLineOf(line, host), source),
     );
     if (droppedLines > 0) {
       const text = formatMessage(msg('access-logs.queue-full', { host, count: droppedLines }));
-      lines.push({ at: new Date(clock.nowMs()).toISOString(), host, group, app, stream: 'access', text });
+      lines.push({ at: new Date(clock.nowMs()).toISOString(), host, stack, app, stream: 'access', text });
     }
     // If a spool cannot be opened, its forwarder reports the error.
     await Promise.all(destinations.map(({ accessForwarder }) => accessForwarder.add('access', lines).catch(() => {})));
@@ -170,7 +170,7 @@ export class LogForwarding {
   #forwarder(record: LogForwardRecord, name: string): Forwarder {
     const maxBytes = logForwardLimits.spoolBytes;
     const { catalog } = this.#deps;
-    const teamOf = (group: string) => ownerOf(catalogViewOf(catalog), 'group', group);
+    const teamOf = (stack: string) => ownerOf(catalogViewOf(catalog), 'stack', stack);
     const teamCount = () => catalog.keys(teamRecords.prefix()).length;
     return new Forwarder({ ...this.#deps, name, maxBytes, teamOf, teamCount, open: () => this.#open(record) });
   }
@@ -210,7 +210,7 @@ export class LogForwarding {
     }
   }
 
-  #destinationsOf(app: Pick<LoggingContainer, 'group' | 'app'>): readonly Destination[] {
+  #destinationsOf(app: Pick<LoggingContainer, 'stack' | 'app'>): readonly Destination[] {
     return [...this.#destinations.values()].filter(({ record }) => isInScope(record.scope, app));
   }
 
@@ -254,11 +254,11 @@ export class LogForwarding {
 
   #lineOf(container: LoggingContainer, { at, stream, text, isCut, source }: LogRecord): ForwardedLine | undefined {
     if (at === undefined || stream === undefined || text === undefined) return undefined;
-    const { id: containerId, name, group, app, replica, version } = container;
+    const { id: containerId, name, stack, app, replica, version } = container;
     return {
       at,
       host: this.#deps.hostName,
-      group,
+      stack,
       app,
       replica,
       version,

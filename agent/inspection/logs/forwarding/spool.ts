@@ -36,7 +36,7 @@ export interface SpoolDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly maxBytes: number;
-  readonly teamOf: (group: string) => string | undefined;
+  readonly teamOf: (stack: string) => string | undefined;
   readonly teamCount: () => number;
   /** Called with the number of lines that were dropped because the spool was full or the disk failed. */
   readonly onLost: (lines: number) => void;
@@ -103,7 +103,7 @@ export class Spool {
   async add(containerId: string, lines: readonly ForwardedLine[]): Promise<void> {
     const last = lines.at(-1);
     if (last === undefined) return;
-    const team = this.#deps.teamOf(last.group);
+    const team = this.#deps.teamOf(last.stack);
     const hasRoom = team === undefined || this.#hasRoomFor(team);
     if (!hasRoom) this.#deps.onLost(lines.length);
     for (const line of hasRoom ? lines : []) {

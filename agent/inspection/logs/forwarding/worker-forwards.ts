@@ -18,7 +18,7 @@ const Line = Type.Object(
   {
     at: Timestamp,
     host: Name,
-    group: Name,
+    stack: Name,
     app: AppName,
     replica: Type.Integer({ minimum: 0 }),
     version: Type.Integer({ minimum: 0 }),
@@ -66,9 +66,9 @@ export function serveWorkerForwards(deps: WorkerForwardsDeps, open: (record: Log
   };
   catalog.onChange((keys) => keys.some(logForwardRecords.owns) && close());
   const mayForward = (worker: HostId, record: LogForwardRecord, lines: readonly ContainerLine[]) =>
-    [...new Map(lines.map(({ group, app }) => [`${group}/${app}`, { group, app }])).values()].every(
+    [...new Map(lines.map(({ stack, app }) => [`${stack}/${app}`, { stack, app }])).values()].every(
       (of) =>
-        (of.group === LOSS_ORIGIN.group && of.app === LOSS_ORIGIN.app) ||
+        (of.stack === LOSS_ORIGIN.stack && of.app === LOSS_ORIGIN.app) ||
         (isInScope(record.scope, of) && view.hasRun(worker, of)),
     );
   calls.serve(

@@ -106,14 +106,14 @@ export class HistoryCollector {
 
   async #recordRemoval(container: LoggingContainer): Promise<void> {
     const { writer } = this.#deps;
-    const { id: containerId, name, group, app, appUid, replica, version, extra = MAIN } = container;
+    const { id: containerId, name, stack, app, appUid, replica, version, extra = MAIN } = container;
     const [output, sources] = [
       await writer.positions(container, 'output'),
       await writer.positions(container, 'sources'),
     ];
     if ((output.stdout ?? output.stderr ?? sources.sources) === undefined) return;
     const at = writer.now();
-    const removed: LastOutput = { containerId, container: name, group, app, appUid, replica, version, removedAt: at };
+    const removed: LastOutput = { containerId, container: name, stack, app, appUid, replica, version, removedAt: at };
     const text = JSON.stringify(extra === MAIN ? removed : { ...removed, extra });
     writer.add(container, 'removed', [{ at, stream: 'stdout', text, isCut: false }]);
     for (const kind of ['output', 'sources', 'removed'] as const) await writer.snapshot(historyKeyOf(container, kind));

@@ -50,7 +50,7 @@ const never = new AbortController().signal;
 export interface HistorySourceDeps extends HistorySearchDeps {
   readonly calls: Calls;
   readonly writer: HistoryWriter;
-  readonly scopeOf: (app: { readonly group: string; readonly app: string }, isGuest: boolean) => LogScope;
+  readonly scopeOf: (app: { readonly stack: string; readonly app: string }, isGuest: boolean) => LogScope;
   readonly containerNames: () => ReadonlySet<string>;
 }
 
@@ -128,9 +128,9 @@ export class HistorySource {
   }
 
   /** Lists removed containers in the order of their removal. Those of an app are limited to the last hour. */
-  async removed({ containerId, group, app, replica, scope: given }: LastOutputFilter): Promise<readonly LastOutput[]> {
+  async removed({ containerId, stack, app, replica, scope: given }: LastOutputFilter): Promise<readonly LastOutput[]> {
     const { writer, files, clock, scopeOf } = this.#deps;
-    const named = group === undefined || app === undefined ? undefined : { group, app };
+    const named = stack === undefined || app === undefined ? undefined : { stack, app };
     // A member of release 0.2.0 sends no scope.
     const scope = given ?? (named && scopeOf(named, true)) ?? {};
     const prefix = named === undefined ? '' : keyPrefixOf({ ...named, ...scope });
@@ -164,7 +164,7 @@ export class HistorySource {
     const { containerId, extra } = request;
     if (!this.#listed.has(containerKey(containerId, extra))) await this.removed({ containerId });
     const { appUid, ...removed } = this.#listed.get(containerKey(containerId, extra)) ?? {};
-    if (appUid === undefined || !('group' in removed))
+    if (appUid === undefined || !('stack' in removed))
       throw new ShoalError('not-found', msg('logs.last-output-expired'));
     const parts = (['output', 'sources'] as const)
       .map((kind) => historyKeyOf({ ...removed, appUid }, kind))

@@ -48,7 +48,7 @@ export interface HistoryWriterDeps {
   readonly files: SegmentStore;
   readonly controllers: Controllers;
   readonly clock: Clock;
-  readonly teamOf: (group: string) => string | undefined;
+  readonly teamOf: (stack: string) => string | undefined;
   /** Identifies the team of an app, or returns undefined if the app was deleted. */
   readonly ownerOfApp: (container: LoggingContainer) => string | undefined;
   readonly containerNames: () => ReadonlySet<string>;
@@ -136,7 +136,7 @@ export class HistoryWriter implements LogSink {
     }
     log.queuedChars += chars;
     const costBytes = chars + lines.length * LINE_COST_BYTES;
-    this.#budget.spend(container.name, teamOf(container.group) ?? '', costBytes, clock.monotonicMs());
+    this.#budget.spend(container.name, teamOf(container.stack) ?? '', costBytes, clock.monotonicMs());
     if (log.queuedChars < WRITE_CHARS) return false;
     if (log.failure === undefined) this.#flusher.wake(key, 0);
     return true;

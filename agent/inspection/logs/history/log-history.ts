@@ -20,17 +20,17 @@ type LogHistoryDeps = Omit<
 /** Creates the services that keep the history of this host's containers, and search those of all hosts. */
 export function createLogHistory(base: LogHistoryDeps, storage: LogStorage) {
   const { catalog, teamOf, clock, openFolder } = base;
-  const uidOf = ({ group, app }: { group: string; app: string }) => catalog.get(appRecords.key(group, app))?.value.uid;
+  const uidOf = ({ stack, app }: { stack: string; app: string }) => catalog.get(appRecords.key(stack, app))?.value.uid;
   /** A later team with the same name is another owner. */
-  const ownerOf = (group: string): string => {
-    const team = teamOf(group);
+  const ownerOf = (stack: string): string => {
+    const team = teamOf(stack);
     return hashHex(team === undefined ? '' : `${team} ${catalog.get(teamRecords.key(team))?.value.createdAt}`);
   };
   /** An app has only its own history. That of deleted apps is for mesh admins, and for the team that owned them. */
-  const scopeOf = (app: { group: string; app: string }, isGuest: boolean): LogScope => {
+  const scopeOf = (app: { stack: string; app: string }, isGuest: boolean): LogScope => {
     const appUid = uidOf(app);
     if (appUid !== undefined) return { appUid };
-    return isGuest ? { owner: ownerOf(app.group) } : {};
+    return isGuest ? { owner: ownerOf(app.stack) } : {};
   };
   const deps = {
     ...base,
@@ -39,7 +39,7 @@ export function createLogHistory(base: LogHistoryDeps, storage: LogStorage) {
   };
   const writer = new HistoryWriter({
     ...deps,
-    ownerOfApp: (container) => (uidOf(container) === container.appUid ? ownerOf(container.group) : undefined),
+    ownerOfApp: (container) => (uidOf(container) === container.appUid ? ownerOf(container.stack) : undefined),
   });
   const source = new HistorySource({ ...deps, writer, scopeOf });
   const collector = new HistoryCollector({ ...deps, writer });

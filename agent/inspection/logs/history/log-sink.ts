@@ -3,7 +3,7 @@ import type { ContainerState } from '../../../../protocol/schemas/foundation/hos
 /** A container of this host. With `extra`, it is that sidecar or init container, and `name` ends in a dot and `extra`. */
 export type LoggingContainer = Pick<
   ContainerState,
-  'id' | 'name' | 'group' | 'app' | 'appUid' | 'replica' | 'version'
+  'id' | 'name' | 'stack' | 'app' | 'appUid' | 'replica' | 'version'
 > & {
   readonly extra?: string;
 };

@@ -19,7 +19,7 @@ import { sendEntries } from './logs.ts';
 /** Registers the route that reads an app's access log. */
 export const accessLogRoutes: Routes<LogsPlatform & IngressApi> = (app, { platform, streams }) => {
   app.get(
-    '/v1/groups/:group/apps/:app/access-log',
+    '/v1/stacks/:stack/apps/:app/access-log',
     {
       config: requires('read', 'app'),
       schema: {
@@ -28,7 +28,7 @@ export const accessLogRoutes: Routes<LogsPlatform & IngressApi> = (app, { platfo
           "Returns the requests to the app's HTTP routes on all hosts as newline-delimited JSON, oldest first. With `follow=true`, " +
           'streams the server-sent events `line` and `notice`, and `end` when the app is deleted. A notice says which lines are missing.',
         tags: ['logs'],
-        params: Type.Object({ group: Name, app: AppName }),
+        params: Type.Object({ stack: Name, app: AppName }),
         querystring: query(accessLogQuery),
         response: responses({
           200: {
@@ -44,8 +44,8 @@ export const accessLogRoutes: Routes<LogsPlatform & IngressApi> = (app, { platfo
     (request, reply) => {
       const { params } = request;
       const { follow, since, until, ...filters } = request.query;
-      const [name, { route }] = [`${params.group}/${params.app}`, filters];
-      const appUid = platform.app(params.group, params.app)?.item.uid;
+      const [name, { route }] = [`${params.stack}/${params.app}`, filters];
+      const appUid = platform.app(params.stack, params.app)?.item.uid;
       if (appUid === undefined) throw new ShoalError('not-found', msg('logs.app-not-found', { app: name }));
       if (route !== undefined && !platform.ingress.routes(params).some(({ id }) => id === route))
         throw new ShoalError('not-found', msg('ingress.route-not-found', { route, app: name }));

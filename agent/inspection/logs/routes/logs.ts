@@ -14,7 +14,7 @@ import { resolveTime } from '../../../foundation/http/resolve-time.ts';
 import type { RouteContext, Routes } from '../../../foundation/http/route-context.ts';
 import { containerParams, eventStream, query, ref, responses } from '../../../foundation/http/schemas.ts';
 import { requireContainer } from '../../../workloads/runtime/require-container.ts';
-import type { GroupLogTarget, LogsPlatform, LogTarget } from '../api.ts';
+import type { LogsPlatform, LogTarget, StackLogTarget } from '../api.ts';
 import type { LogOptions } from '../log-reader.ts';
 import type { TimedEntry } from '../merged-logs.ts';
 
@@ -63,49 +63,49 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
   );
 
   app.get(
-    '/v1/groups/:group/apps/:app/logs',
+    '/v1/stacks/:stack/apps/:app/logs',
     {
       config: requires('read', 'app'),
       schema: {
         operationId: 'readAppLogs',
         description: `${description} The logs of all the app's containers are merged by time. Containers on unreachable hosts are reported as missing. The history of a deleted app can be read by mesh admins and the team that owned it, until another app takes its name.`,
         tags,
-        params: Type.Object({ group: Name, app: AppName }),
+        params: Type.Object({ stack: Name, app: AppName }),
         querystring: query({ ...logQuery, ...appLogQuery }),
         response: logResponse,
       },
     },
     (request, reply) => {
-      const { group, app: name } = request.params;
+      const { stack, app: name } = request.params;
       const { replica, containerName, ...params } = request.query;
       const target = {
-        group,
+        stack,
         app: name,
         ...(replica !== undefined && { replica }),
         ...(containerName && { containerName }),
       };
       if (params.previous === 'true') return sendPrevious(context, reply, target, params);
-      if (platform.app(group, name) === undefined) return sendDeleted(context, reply, target, params);
+      if (platform.app(stack, name) === undefined) return sendDeleted(context, reply, target, params);
       // During a rollout, only some replicas may have the container. In the history, only an earlier version may.
-      const replicas = isSearch(params) ? [] : platform.containers({ group, app: name });
+      const replicas = isSearch(params) ? [] : platform.containers({ stack, app: name });
       if (replicas[0] !== undefined && !replicas.some((each) => selectContainer(each, params.container)))
         requireContainer(replicas[0], params.container);
       return send(context, reply, target, params);
     },
   );
 
-  const { previous: _previous, container: _container, ...groupLogQuery } = logQuery;
+  const { previous: _previous, container: _container, ...stackLogQuery } = logQuery;
   app.get(
-    '/v1/groups/:group/logs',
+    '/v1/stacks/:stack/logs',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
-        operationId: 'readGroupLogs',
+        operationId: 'readStackLogs',
         description: `${description} The logs of several apps, such as the services of a stack, are merged by time.`,
         tags,
-        params: Type.Object({ group: Name }),
+        params: Type.Object({ stack: Name }),
         querystring: query({
-          ...groupLogQuery,
+          ...stackLogQuery,
           apps: Type.String({
             pattern: `^[^,]{1,64}(,[^,]{1,64}){0,${limits.stackServices - 1}}$`,
             description: 'The names of the apps, separated by commas.',
@@ -115,12 +115,12 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
       },
     },
     (request, reply) => {
-      const [{ group }, { apps: names, ...params }] = [request.params, request.query];
+      const [{ stack }, { apps: names, ...params }] = [request.params, request.query];
       const apps = [...new Set(names.split(','))];
-      const unknown = apps.find((name) => platform.app(group, name) === undefined);
+      const unknown = apps.find((name) => platform.app(stack, name) === undefined);
       if (unknown !== undefined)
-        throw new ShoalError('not-found', msg('logs.app-not-found', { app: `${group}/${unknown}` }));
-      return send(context, reply, { group, apps }, params);
+        throw new ShoalError('not-found', msg('logs.app-not-found', { app: `${stack}/${unknown}` }));
+      return send(context, reply, { stack, apps }, params);
     },
   );
 };
@@ -133,7 +133,7 @@ const isSearch = ({ history, since, until }: LogsQuery): boolean =>
 function send(
   { platform, streams }: RouteContext<LogsPlatform>,
   reply: FastifyReply,
-  target: LogTarget | GroupLogTarget,
+  target: LogTarget | StackLogTarget,
   params: LogsQuery,
 ) {
   return sendLogs(streams, reply, params, (options, signal) =>
@@ -148,17 +148,17 @@ async function sendDeleted(
   target: Extract<LogTarget, { app: string }>,
   params: LogsQuery,
 ) {
-  const { group, app } = target;
+  const { stack, app } = target;
   if (isSearch(params) && params.follow !== 'true') {
     const done = new AbortController();
     try {
-      for await (const entries of context.platform.searchLogs({ group, app }, optionsOf({}, reply), done.signal))
+      for await (const entries of context.platform.searchLogs({ stack, app }, optionsOf({}, reply), done.signal))
         if (entries.length > 0) return send(context, reply, target, params);
     } finally {
       done.abort();
     }
   }
-  throw new ShoalError('not-found', msg('logs.app-not-found', { app: `${group}/${app}` }));
+  throw new ShoalError('not-found', msg('logs.app-not-found', { app: `${stack}/${app}` }));
 }
 
 /** Responds with the log that `open` reads, in the format that the query asks for. */

@@ -269,23 +269,23 @@ export class LogSources implements ContainerLogs {
 
   #notify(identity: ContainerIdentity, message: Message): void {
     const { sink, events, hostId: host } = this.#deps;
-    const { containerId: container, group, app, replica } = identity;
+    const { containerId: container, stack, app, replica } = identity;
     sink.append(loggingContainer(identity), NOTICE_SOURCE, [{ text: formatMessage(message) }]);
     // All replicas usually have the same problem, and skips and exits repeat.
     if (replica === 0 && message.code !== 'log-sources.skipped' && message.code !== 'log-sources.exited')
-      events.record({ kind: 'log-source.skipped', message, host, container, group, app });
+      events.record({ kind: 'log-source.skipped', message, host, container, stack, app });
   }
 }
 
 const loggingContainer = ({
   containerId: id,
   name,
-  group,
+  stack,
   app,
   appUid,
   replica,
   version,
-}: ContainerIdentity): LoggingContainer => ({ id, name, group, app, appUid, replica, version });
+}: ContainerIdentity): LoggingContainer => ({ id, name, stack, app, appUid, replica, version });
 
 async function closeFiles(files: Files): Promise<void> {
   await using _root = files.root;

@@ -3,7 +3,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { MetricsTarget } from '../../../../protocol/schemas/inspection/metrics-endpoint.ts';
-import { inReadableGroups, requires } from '../../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { containerParams, flag, query, ref, responses } from '../../../foundation/http/schemas.ts';
 import type { MetricsPlatform } from '../api.ts';
@@ -25,7 +25,7 @@ export const discoveryRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
           'target is a path of this API, which Prometheus must scrape with the same token.',
         tags,
         querystring: query({
-          group: Type.Optional(Name),
+          stack: Type.Optional(Name),
           app: Type.Optional(AppName),
           direct: flag(
             "Return the containers' own addresses. Prometheus must run on a member, or share their network.",
@@ -38,15 +38,15 @@ export const discoveryRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
       // An empty list would make Prometheus drop its targets, while an error makes it keep them.
       const status = platform.readiness();
       if (!status.ready) throw new ShoalError('not-ready', status.reason);
-      return inReadableGroups(request, platform.containers(request.query)).flatMap((container): MetricsTarget[] => {
+      return inReadableStacks(request, platform.containers(request.query)).flatMap((container): MetricsTarget[] => {
         const endpoint = platform.metricsEndpointOf(container);
         if (endpoint === undefined) return [];
-        const { id, name, group, app, replica, version, hostName } = container;
+        const { id, name, stack, app, replica, version, hostName } = container;
         const [target, scheme, path] =
           request.query.direct === 'true'
             ? [`${endpoint.address}:${endpoint.port}`, 'http', endpoint.path]
             : [request.host, request.protocol, `/v1/containers/${id}/scrape`];
-        const labels = { group, app, replica: String(replica), version: String(version), host: hostName };
+        const labels = { stack, app, replica: String(replica), version: String(version), host: hostName };
         return [
           { targets: [target], labels: { __scheme__: scheme, __metrics_path__: path, instance: name, ...labels } },
         ];

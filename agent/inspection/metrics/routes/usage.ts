@@ -12,7 +12,7 @@ import {
 } from '../../../../protocol/schemas/inspection/usage.ts';
 import { RouteId } from '../../../../protocol/schemas/traffic/route.ts';
 import { RecentTraffic, TrafficHistory } from '../../../../protocol/schemas/traffic/traffic.ts';
-import { inReadableGroups, requires } from '../../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { containerParams, query, ref, responses } from '../../../foundation/http/schemas.ts';
 import { requireContainer } from '../../../workloads/runtime/require-container.ts';
@@ -28,7 +28,7 @@ export const prometheusResponse = {
 const hostParams = Type.Object({
   host: Type.String({ pattern: '^[a-zA-Z0-9][a-zA-Z0-9-]*$', maxLength: 80, description: 'A host id or name.' }),
 });
-const appParams = Type.Object({ group: Name, app: AppName });
+const appParams = Type.Object({ stack: Name, app: AppName });
 const steps =
   'Steps of 5 s are kept for ten minutes, and steps of 30 s for two hours. The default `step` is the finest that covers the range ' +
   'with at most 1,000 points.';
@@ -36,7 +36,7 @@ const description = `Returns CPU, memory, network and disk usage of up to 30 day
 
 export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
   const requireApp = (params: Type.Static<typeof appParams>) => {
-    const found = platform.app(params.group, params.app);
+    const found = platform.app(params.stack, params.app);
     if (found === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', params));
     return found.item;
   };
@@ -70,7 +70,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
     },
     async (request) => {
       const usage = await platform.usage();
-      return { ...usage, containers: inReadableGroups(request, usage.containers) };
+      return { ...usage, containers: inReadableStacks(request, usage.containers) };
     },
   );
 
@@ -97,7 +97,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
   );
 
   app.get(
-    '/v1/groups/:group/apps/:app/metrics',
+    '/v1/stacks/:stack/apps/:app/metrics',
     {
       config: requires('read', 'app'),
       schema: {
@@ -119,7 +119,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
   );
 
   app.get(
-    '/v1/groups/:group/apps/:app/requests',
+    '/v1/stacks/:stack/apps/:app/requests',
     {
       config: requires('read', 'app'),
       schema: {
@@ -138,7 +138,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
       if (route !== undefined && !platform.ingress.routes(params).some(({ id }) => id === route))
         throw new ShoalError(
           'not-found',
-          msg('ingress.route-not-found', { route, app: `${params.group}/${params.app}` }),
+          msg('ingress.route-not-found', { route, app: `${params.stack}/${params.app}` }),
         );
       const { range, label } = rangeOf(query);
       // The proxies also measured before the app existed, which would show as zeros.
@@ -163,7 +163,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
             Type.String({
               pattern: `^[^,/]+/[^,/]+(,[^,/]+/[^,/]+){0,${RECENT_APPS_MAX - 1}}$`,
               maxLength: 12_288,
-              description: `Up to ${RECENT_APPS_MAX} names in the form GROUP/APP, separated by commas.`,
+              description: `Up to ${RECENT_APPS_MAX} names in the form STACK/APP, separated by commas.`,
             }),
           ),
         }),
@@ -172,10 +172,10 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
     },
     (request) => {
       const apps = [...new Set(request.query.apps?.split(','))].flatMap((name) => {
-        const [group = '', app = ''] = name.split('/');
-        return platform.app(group, app)?.item ?? [];
+        const [stack = '', app = ''] = name.split('/');
+        return platform.app(stack, app)?.item ?? [];
       });
-      return platform.recentTraffic(inReadableGroups(request, apps));
+      return platform.recentTraffic(inReadableStacks(request, apps));
     },
   );
 

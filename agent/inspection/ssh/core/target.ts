@@ -8,7 +8,7 @@ export interface Target {
 }
 
 /**
- * Finds the running container that an SSH user name selects: `GROUP/APP[/REPLICA[/SIDECAR]]`, the same with dots, or a
+ * Finds the running container that an SSH user name selects: `STACK/APP[/REPLICA[/SIDECAR]]`, the same with dots, or a
  * container's name or id. Of several matches, it prefers a reachable one, then the lowest replica, then the newest version.
  */
 export function findTarget(userName: string, containers: readonly Container[]): Target | undefined {
@@ -26,7 +26,7 @@ export function findTarget(userName: string, containers: readonly Container[]): 
 
 function match(userName: string, container: Container): Target | undefined {
   const separator = userName.includes('/') ? '/' : '.';
-  const app = container.group + separator + container.app;
+  const app = container.stack + separator + container.app;
   const replica = app + separator + container.replica;
   if ([app, replica, container.name, container.id].includes(userName)) return { container };
   return userName.startsWith(replica + separator)

@@ -67,13 +67,13 @@ export class PortForwards {
   connect(caller: Caller, port: number, host = 'localhost'): Promise<Duplex> {
     const { gate, access } = this.#deps;
     return gate.enter(caller, 'forwardPort', [`host=${host}`, `port=${port}`], async ({ container }) => {
-      const request = { containerId: container.id, port, tenant: access.tenantOf(caller.actor, container.group) };
+      const request = { containerId: container.id, port, tenant: access.tenantOf(caller.actor, container.stack) };
       if (!loopbackNames.includes(host) || !Check(Request, request))
         throw new ShoalError('forbidden', msg('ssh.own-ports-only'));
       const { release } = this.#open.take(request.tenant);
       try {
         const stream = await this.#openOn(container.hostId, request);
-        const unwatch = gate.watch(caller.actor, [container.group], () => stream.destroy());
+        const unwatch = gate.watch(caller.actor, [container.stack], () => stream.destroy());
         return stream
           .on('error', () => {})
           .once('close', unwatch)

@@ -25,8 +25,8 @@ export class SshConnection {
   readonly #writer: ChannelWriter;
   readonly #sessions = new Set<AbortController>();
   readonly #forwards = new Set<AbortController>();
-  /** The groups in which this connection has opened sessions. */
-  readonly #groups = new Set<string>();
+  /** The stacks in which this connection has opened sessions. */
+  readonly #stacks = new Set<string>();
 
   constructor(socket: Socket, backend: SshBackend, login: Login) {
     this.#socket = socket;
@@ -36,7 +36,7 @@ export class SshConnection {
   }
 
   serve(client: Connection): void {
-    const unwatch = this.#backend.gate.watch(this.#login.actor, this.#groups, () => this.#socket.destroy());
+    const unwatch = this.#backend.gate.watch(this.#login.actor, this.#stacks, () => this.#socket.destroy());
     this.#socket.once('close', () => {
       unwatch();
       for (const closed of [...this.#sessions, ...this.#forwards]) closed.abort();
@@ -69,7 +69,7 @@ export class SshConnection {
       enter: (action, details, open) => {
         const caller = this.#caller();
         return this.#backend.gate.enter(caller, action, details, (target) => {
-          this.#groups.add(target.container.group);
+          this.#stacks.add(target.container.stack);
           return open(target, caller);
         });
       },

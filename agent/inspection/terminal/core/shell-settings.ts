@@ -1,6 +1,6 @@
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { ShellSettings } from '../../../../protocol/schemas/inspection/recording.ts';
-import type { Group } from '../../../../protocol/schemas/workloads/group.ts';
+import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -12,9 +12,9 @@ import { shellSettingsRecord } from '../records.ts';
 /** The settings that apply until a user changes them. */
 export const shellDefaults: ShellSettings = { recordShells: 'off' };
 
-/** Returns whether shells in a group's containers are recorded. The group's setting overrides the mesh's. */
-export function isRecorded(group: Group | undefined, settings: ShellSettings = shellDefaults): boolean {
-  return (group?.recordShells ?? settings.recordShells) === 'on';
+/** Returns whether shells in a stack's containers are recorded. The stack's setting overrides the mesh's. */
+export function isRecorded(stack: StackRecord | undefined, settings: ShellSettings = shellDefaults): boolean {
+  return (stack?.recordShells ?? settings.recordShells) === 'on';
 }
 
 /** Updates the mesh-wide shell settings. An omitted field keeps its value. */

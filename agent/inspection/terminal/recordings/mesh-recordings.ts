@@ -75,7 +75,7 @@ export class MeshRecordings implements RecordingPlatform {
       .flatMap(({ hostId, response }) =>
         response.filter((recording) => recording.hostId === hostId && view.hasRun(hostId, recording)),
       )
-      .filter(({ group, app }) => this.#deps.access.may(actor, 'recording.read', { type: 'app', group, app }));
+      .filter(({ stack, app }) => this.#deps.access.may(actor, 'recording.read', { type: 'app', stack, app }));
     return { items, missing };
   }
 
@@ -101,7 +101,7 @@ export class MeshRecordings implements RecordingPlatform {
       const hosts = missing.map(({ hostName }) => hostName);
       throw new ShoalError('host-unreachable', msg('terminal.recording-unreachable', { id, hosts }));
     }
-    this.#deps.access.authorize(actor, action, { type: 'app', group: found.group, app: found.app });
+    this.#deps.access.authorize(actor, action, { type: 'app', stack: found.stack, app: found.app });
     return found;
   }
 }

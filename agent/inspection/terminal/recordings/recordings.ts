@@ -22,7 +22,7 @@ const recording = Compile(Recording);
 
 export interface RecordingsDeps {
   readonly folder: Folder;
-  readonly teamOf: (group: string) => string | undefined;
+  readonly teamOf: (stack: string) => string | undefined;
   readonly clock: Clock;
   readonly log: Log;
   readonly events: Pick<EventRecorder, 'record'>;
@@ -101,12 +101,12 @@ export class Recordings {
 
   /** Deletes a recording. @throws ShoalError not-found, or conflict if its shell is still open */
   async remove(id: string, actor: string): Promise<void> {
-    const { container, state, group, app, containerId, openedBy } = await this.#get(id);
+    const { container, state, stack, app, containerId, openedBy } = await this.#get(id);
     if (state === 'running') throw new ShoalError('conflict', msg('terminal.recording-in-progress'));
     await this.#drop(id);
     const { events, hostId } = this.#deps;
     const message = msg('terminal.recording-deleted', { id, user: openedBy, container });
-    events.record({ kind: 'recording.deleted', message, group, app, container: containerId, host: hostId, actor });
+    events.record({ kind: 'recording.deleted', message, stack, app, container: containerId, host: hostId, actor });
   }
 
   async *#chunks(file: string): AsyncGenerator<Uint8Array> {
@@ -156,12 +156,12 @@ export class Recordings {
 
   #metadataOf({ id, container, command, user, tty, openedBy }: RecordedShell): Recording {
     const { hostId, hostName, clock } = this.#deps;
-    const { group, app } = container;
+    const { stack, app } = container;
     return {
       id,
       containerId: container.id,
       container: container.name,
-      group,
+      stack,
       app,
       hostId,
       hostName,
@@ -190,10 +190,10 @@ export class Recordings {
   #cut(id: string, reason: Message): void {
     const metadata = this.#change(id, { isCut: true });
     if (metadata === undefined) return;
-    const { group, app, container, containerId, openedBy: actor } = metadata;
+    const { stack, app, container, containerId, openedBy: actor } = metadata;
     const message = msg('terminal.recording-stopped', { container, reason });
     const { events, hostId: host } = this.#deps;
-    events.record({ kind: 'recording.cut', message, group, app, container: containerId, host, actor });
+    events.record({ kind: 'recording.cut', message, stack, app, container: containerId, host, actor });
   }
 
   #change(id: string, change: Partial<Recording>): Recording | undefined {
@@ -220,7 +220,7 @@ export class Recordings {
     // A running recording stays, but other teams must not pay for it.
     const isRunning = ({ state }: Recording) => state === 'running';
     const ordered = all.toSorted((a, b) => Number(isRunning(a)) - Number(isRunning(b)));
-    for (const each of fairEvictions(ordered, excess, ({ group }) => this.#deps.teamOf(group), sizeOf))
+    for (const each of fairEvictions(ordered, excess, ({ stack }) => this.#deps.teamOf(stack), sizeOf))
       if (!isRunning(each)) await this.#drop(each.id);
   }
 

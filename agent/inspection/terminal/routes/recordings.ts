@@ -30,7 +30,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
         querystring: query({
           ...pageQuery,
           id: Type.Optional(ShellIdSchema),
-          group: Type.Optional(Name),
+          stack: Type.Optional(Name),
           app: Type.Optional(AppName),
           container: Type.Optional(Type.String({ maxLength: 200, description: 'A container id or name.' })),
           host: Type.Optional(Type.String({ maxLength: 128, description: 'A host id or name.' })),
@@ -39,12 +39,12 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
       },
     },
     async (request) => {
-      const { id, group, app: name, container, host } = request.query;
+      const { id, stack, app: name, container, host } = request.query;
       const found = await platform.recordings.list(actorOf(request));
       const items = found.items.filter(
         (recording) =>
           (id === undefined || recording.id === id) &&
-          (group === undefined || recording.group === group) &&
+          (stack === undefined || recording.stack === stack) &&
           (name === undefined || recording.app === name) &&
           (container === undefined || recording.containerId === container || recording.container === container) &&
           (host === undefined || recording.hostId === host || recording.hostName === host),
@@ -116,7 +116,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
       schema: {
         operationId: 'changeShellSettings',
         description:
-          'Sets whether shells are recorded in groups that have no setting of their own. Shells that are already open are not affected.',
+          'Sets whether shells are recorded in stacks that have no setting of their own. Shells that are already open are not affected.',
         tags,
         body: ref(ShellSettingsChange),
         response: responses({ 200: ref(ShellSettings) }),

@@ -20,15 +20,15 @@ import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 
 /** Returns the autoscalers of an app, without their status. */
-export const autoscalersOf = ({ group, name: app, deployments }: App): Autoscaler[] =>
+export const autoscalersOf = ({ stack, name: app, deployments }: App): Autoscaler[] =>
   deployments.flatMap(({ cluster, replicas, autoscale: policy }) =>
-    policy === undefined ? [] : { group, app, cluster, policy, replicas },
+    policy === undefined ? [] : { stack, app, cluster, policy, replicas },
   );
 
 /** Sets the policy of a deployment. The replica count follows with the next evaluation. */
 export function setPolicy(command: CommandOf<'autoscale.set'>, view: CatalogView, context: DecideContext): Verdict {
   const { cluster, policy } = command;
-  const found = activeApp(view, command.group, command.app);
+  const found = activeApp(view, command.stack, command.app);
   if (!found.ok) return found;
   const deployed = deployedIn(command, view);
   const version = deployed.ok ? readVersion(view, found.app, deployed.deployment.version) : undefined;
@@ -43,16 +43,16 @@ export function deletePolicy(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const { group, app, cluster } = command;
+  const { stack, app, cluster } = command;
   const found = deployedIn(command, view);
   if (!found.ok) return found;
   if (found.deployment.autoscale === undefined)
-    return refuse('not-found', msg('autoscaling.not-found', { app: `${group}/${app}`, cluster }));
+    return refuse('not-found', msg('autoscaling.not-found', { app: `${stack}/${app}`, cluster }));
   return accept(withAutoscale(found.app, cluster, null), cluster, context);
 }
 
 function accept(app: App, cluster: string, context: DecideContext): Verdict {
-  const key = appRecords.key(app.group, app.name);
+  const key = appRecords.key(app.stack, app.name);
   const body = autoscalersOf(app).find((autoscaler) => autoscaler.cluster === cluster) ?? {};
   return { ok: true, writes: [{ key, value: { ...app, updatedAt: timestamp(context) } }], body, primaryKey: key };
 }

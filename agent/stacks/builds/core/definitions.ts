@@ -14,7 +14,7 @@ import { definitionRecords, queuePrefix } from '../records.ts';
 import { definitionNotFound } from './queue.ts';
 import { ownedNow, refuseSecrets, refuseSettings } from './rights.ts';
 
-const DEFINITIONS_PER_GROUP_MAX = 100;
+const DEFINITIONS_PER_STACK_MAX = 100;
 
 /** Lists the secrets that a definition needs. */
 export const secretsOf = ({ git, recipe }: BuildDefinitionSpec): string[] =>
@@ -31,17 +31,17 @@ function withAdditionalApps(spec: BuildDefinitionSpec, before?: BuildDefinitionS
 
 /** Creates or replaces a definition. Its revision increases only if the same commit could give a different image. */
 export function putDefinition(
-  { group, name, spec }: CommandOf<'build-definition.put'>,
+  { stack, name, spec }: CommandOf<'build-definition.put'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const owned = ownedNow(view, group);
-  const refused = refuseSettings(view, owned, spec) ?? refuseSecrets(view, group, secretsOf(spec), '/git/auth/secret');
+  const owned = ownedNow(view, stack);
+  const refused = refuseSettings(view, owned, spec) ?? refuseSecrets(view, stack, secretsOf(spec), '/git/auth/secret');
   if (refused !== undefined) return refused;
-  const key = definitionRecords.key(group, name);
+  const key = definitionRecords.key(stack, name);
   const before = view.get(key);
-  if (before === undefined && view.list(definitionRecords.prefix(group)).length >= DEFINITIONS_PER_GROUP_MAX)
-    return refuse('conflict', msg('builds.too-many-definitions', { max: DEFINITIONS_PER_GROUP_MAX }));
+  if (before === undefined && view.list(definitionRecords.prefix(stack)).length >= DEFINITIONS_PER_STACK_MAX)
+    return refuse('conflict', msg('builds.too-many-definitions', { max: DEFINITIONS_PER_STACK_MAX }));
   const value: BuildDefinition = {
     ...owned,
     name,
@@ -56,9 +56,9 @@ export function putDefinition(
 }
 
 /** Deletes a definition and its builds. Hosts stop a build when its record is deleted. */
-export function deleteDefinition({ group, name }: CommandOf<'build-definition.delete'>, view: CatalogView): Verdict {
-  const queue = { group, definition: name };
-  const primaryKey = definitionRecords.key(group, name);
+export function deleteDefinition({ stack, name }: CommandOf<'build-definition.delete'>, view: CatalogView): Verdict {
+  const queue = { stack, definition: name };
+  const primaryKey = definitionRecords.key(stack, name);
   if (view.get(primaryKey) === undefined) return refuse('not-found', definitionNotFound(queue));
   const keys = [primaryKey, ...view.list(queuePrefix(queue)).map(({ key }) => key)];
   return { ok: true, writes: keys.map((key) => ({ key, value: undefined })), body: {}, primaryKey };

@@ -29,8 +29,8 @@ const defaultLimits: BuildLimits = {
   timeoutMs: 30 * 60_000,
 };
 
-export const definitionNotFound = ({ group, definition }: { readonly group: string; readonly definition: string }) =>
-  msg('builds.definition-not-found', { group, definition });
+export const definitionNotFound = ({ stack, definition }: { readonly stack: string; readonly definition: string }) =>
+  msg('builds.definition-not-found', { stack, definition });
 
 /** Lists the builds of a queue, oldest first. */
 export const buildsOf = (view: CatalogView, queue: QueueId): Build[] =>
@@ -80,7 +80,7 @@ function expiredBuilds(queue: readonly Build[]): Build[] {
   return queue.slice(0, -queueLimits.kept).filter((build) => !isActive(build) && !needed.includes(build));
 }
 
-type Origin = Pick<Build, 'group' | 'team' | 'definition' | 'revision' | 'trigger' | 'source' | 'tag' | 'noCache'>;
+type Origin = Pick<Build, 'stack' | 'team' | 'definition' | 'revision' | 'trigger' | 'source' | 'tag' | 'noCache'>;
 
 /** Refuses a build if the queue is full, or if a user who starts it by hand has used their share of the queue. */
 function refuseFull(
@@ -103,7 +103,7 @@ function refuseFull(
 function enqueue(origin: Origin, settings: BuildSettings, view: CatalogView, context: DecideContext): Verdict {
   const refused = refuseSettings(view, origin, settings) ?? refuseLogin(view, origin);
   if (refused !== undefined) return refused;
-  const quota = quotaOfOwner(view, 'group', origin.group);
+  const quota = quotaOfOwner(view, 'stack', origin.stack);
   if (quota?.builds === 0) return refuse('quota-exceeded', msg('quotas.no-builds', { team: quota.team }));
   const queue = buildsOf(view, origin);
   // A rerun may be of an old commit, so it replaces nothing.
@@ -153,8 +153,8 @@ export function startBuild(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const { group, definition, trigger, ref, commit, noCache } = command;
-  const found = view.get(definitionRecords.key(group, definition));
+  const { stack, definition, trigger, ref, commit, noCache } = command;
+  const found = view.get(definitionRecords.key(stack, definition));
   if (found === undefined) return refuse('not-found', definitionNotFound(command));
   const existing = coveringBuild(command, view);
   if (existing !== undefined) return accept(existing);
@@ -162,7 +162,7 @@ export function startBuild(
   const { branch: _branch, tag: _tag, ...remote } = spec.git;
   const source = { type: 'git', ...remote, ref, commit } as const;
   return enqueue(
-    { group, ...(team && { team }), definition, revision, trigger, source, ...(noCache && { noCache }) },
+    { stack, ...(team && { team }), definition, revision, trigger, source, ...(noCache && { noCache }) },
     spec,
     view,
     context,
@@ -171,29 +171,29 @@ export function startBuild(
 
 /** Queues a build of an uploaded directory. */
 export function uploadBuild(command: CommandOf<'build.upload'>, view: CatalogView, context: DecideContext): Verdict {
-  const { group, digest, sizeBytes, contextHash, tag } = command;
+  const { stack, digest, sizeBytes, contextHash, tag } = command;
   const source = { type: 'upload', digest, sizeBytes, ...(contextHash && { contextHash }) } as const;
-  return enqueue({ ...ownedNow(view, group), trigger: 'manual', source, ...(tag && { tag }) }, command, view, context);
+  return enqueue({ ...ownedNow(view, stack), trigger: 'manual', source, ...(tag && { tag }) }, command, view, context);
 }
 
 /** Queues a build of a commit that has no definition, such as that of a stack's service. */
 export function buildCommit(command: CommandOf<'build.commit'>, view: CatalogView, context: DecideContext): Verdict {
-  const { group, trigger, tag, noCache } = command;
-  const origin = { ...ownedNow(view, group), trigger, ...(tag && { tag }), ...(noCache && { noCache }) };
+  const { stack, trigger, tag, noCache } = command;
+  const origin = { ...ownedNow(view, stack), trigger, ...(tag && { tag }), ...(noCache && { noCache }) };
   return enqueue({ ...origin, source: { type: 'git', ...command.source } }, command, view, context);
 }
 
-const notFound = ({ group, id }: Pick<Build, 'group' | 'id'>) =>
-  refuse('not-found', msg('builds.not-found', { group, id }));
+const notFound = ({ stack, id }: Pick<Build, 'stack' | 'id'>) =>
+  refuse('not-found', msg('builds.not-found', { stack, id }));
 
 /** Queues a new build of the same source, with the definition's current settings. */
 export function rerunBuild(command: CommandOf<'build.rerun'>, view: CatalogView, context: DecideContext): Verdict {
   const build = view.get(buildRecords.key(command));
   if (build === undefined) return notFound(command);
-  const { group, definition, source, tag } = build;
+  const { stack, definition, source, tag } = build;
   if (definition !== undefined && source.type === 'git')
-    return startBuild({ group, definition, trigger: 'rerun', ref: source.ref, commit: source.commit }, view, context);
-  return enqueue({ ...ownedNow(view, group), trigger: 'rerun', source, ...(tag && { tag }) }, build, view, context);
+    return startBuild({ stack, definition, trigger: 'rerun', ref: source.ref, commit: source.commit }, view, context);
+  return enqueue({ ...ownedNow(view, stack), trigger: 'rerun', source, ...(tag && { tag }) }, build, view, context);
 }
 
 /** Cancels a build. Its host stops when it receives the record. */

@@ -9,19 +9,19 @@ import type { WebhookRequest } from '../triggers/webhook-request.ts';
 export interface GitStacksApi {
   readonly gitStacks: {
     /** @throws ShoalError not-found */
-    get(group: string): GitStack;
+    get(stack: string): GitStack;
     /** Looks up the head, and returns the commands that save a request, in order. @throws ShoalError the error of git */
-    connectCommands(group: string, request: GitStackRequest, context: PlanContext): Promise<Command[]>;
+    connectCommands(stack: string, request: GitStackRequest, context: PlanContext): Promise<Command[]>;
     /** Plans the head. It builds nothing and stores nothing. */
-    plan(group: string, request: GitStackRequest, context: PlanContext): Promise<GitStackPlan>;
+    plan(stack: string, request: GitStackRequest, context: PlanContext): Promise<GitStackPlan>;
     /** Plans a push against the stack as it is now. @throws ShoalError not-found */
-    planPush(group: string, id: string, context: PlanContext): Promise<GitStackPlan>;
+    planPush(stack: string, id: string, context: PlanContext): Promise<GitStackPlan>;
   };
   readonly stackWebhooks: {
     /** Describes a stack's webhook, without its secret. @throws ShoalError not-found */
-    get(group: string): BuildWebhook;
-    generate(group: string): { secret: string; encrypted: string };
+    get(stack: string): BuildWebhook;
+    generate(stack: string): { secret: string; encrypted: string };
     /** Verifies a forge's request and stores it for the stack's steward. @throws ShoalError unauthenticated, invalid-request */
-    receive(group: string, request: WebhookRequest, signal: AbortSignal): Promise<WebhookReceipt>;
+    receive(stack: string, request: WebhookRequest, signal: AbortSignal): Promise<WebhookReceipt>;
   };
 }

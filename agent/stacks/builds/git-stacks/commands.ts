@@ -7,21 +7,21 @@ import {
   refuse,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { groupRecords } from '../../../workloads/apps/records.ts';
+import { stackRecords } from '../../../workloads/apps/records.ts';
 import { secretRecords } from '../../../workloads/secrets/records.ts';
 import { type GitStackRecord, gitStackRecords, pushRecords } from '../../deploys/git-records.ts';
-import { stackRecords } from '../../deploys/records.ts';
+import { deployStateRecords } from '../../deploys/records.ts';
 import { connect, deliver, disconnect, setWebhook } from './core/connections.ts';
 import { confirmPush, queuePush, shortCommit } from './core/pushes.ts';
 
 interface OnStack {
-  readonly group: string;
+  readonly stack: string;
 }
 
 const onStack = {
-  resource: ({ group }: OnStack): Resource => ({ type: 'group', group }),
-  stewardKey: ({ group }: OnStack) => stackRecords.key(group),
-  references: ({ group }: OnStack) => [gitStackRecords.key(group), pushRecords.key(group)],
+  resource: ({ stack }: OnStack): Resource => ({ type: 'stack', stack }),
+  stewardKey: ({ stack }: OnStack) => deployStateRecords.key(stack),
+  references: ({ stack }: OnStack) => [gitStackRecords.key(stack), pushRecords.key(stack)],
 };
 
 const ifConnected =
@@ -29,8 +29,8 @@ const ifConnected =
     decide: (stack: GitStackRecord, command: C, view: CatalogView, context: DecideContext) => Verdict,
   ) =>
   (command: C, view: CatalogView, context: DecideContext): Verdict => {
-    const stack = view.get(gitStackRecords.key(command.group));
-    if (stack === undefined) return refuse('not-found', msg('pushes.not-connected', { stack: command.group }));
+    const stack = view.get(gitStackRecords.key(command.stack));
+    if (stack === undefined) return refuse('not-found', msg('pushes.not-connected', { stack: command.stack }));
     return decide(stack, command, view, context);
   };
 
@@ -38,66 +38,66 @@ export const gitStackCommands = [
   defineCommand('git-stack.put', {
     ...onStack,
     action: 'git-stack.put',
-    references: ({ group, pin, settings: { auth } }) => [
-      ...onStack.references({ group }),
-      groupRecords.key(group),
-      ...(auth?.secret ? [secretRecords.key(pin?.parent ?? group, auth.secret)] : []),
+    references: ({ stack, pin, settings: { auth } }) => [
+      ...onStack.references({ stack }),
+      stackRecords.key(stack),
+      ...(auth?.secret ? [secretRecords.key(pin?.parent ?? stack, auth.secret)] : []),
     ],
     decide: connect,
-    event: ({ group, settings: { url } }) => ({
+    event: ({ stack, settings: { url } }) => ({
       kind: 'git-stack.saved',
-      message: msg('pushes.event-saved', { stack: group, url }),
-      group,
+      message: msg('pushes.event-saved', { stack, url }),
+      stack,
     }),
   }),
   defineCommand('git-stack.delete', {
     ...onStack,
     action: 'git-stack.delete',
     decide: ifConnected(disconnect),
-    event: ({ group }) => ({
+    event: ({ stack }) => ({
       kind: 'git-stack.disconnected',
-      message: msg('pushes.event-disconnected', { stack: group }),
-      group,
+      message: msg('pushes.event-disconnected', { stack }),
+      stack,
     }),
   }),
   defineCommand('git-stack.push', {
     ...onStack,
     action: 'git-stack.push',
     decide: ifConnected(queuePush),
-    event: ({ group, commit }) => ({
+    event: ({ stack, commit }) => ({
       kind: 'push.queued',
-      message: msg('pushes.event-queued', { stack: group, commit: shortCommit({ commit }) }),
-      group,
+      message: msg('pushes.event-queued', { stack, commit: shortCommit({ commit }) }),
+      stack,
     }),
   }),
   defineCommand('git-stack.confirm', {
     ...onStack,
     action: 'git-stack.confirm',
     decide: ifConnected(confirmPush),
-    event: ({ group, id }) => ({
+    event: ({ stack, id }) => ({
       kind: 'push.confirmed',
-      message: msg('pushes.event-confirmed', { stack: group, id }),
-      group,
+      message: msg('pushes.event-confirmed', { stack, id }),
+      stack,
     }),
   }),
   defineCommand('git-stack.set-webhook', {
     ...onStack,
     action: 'git-stack.set-webhook',
     decide: ifConnected(setWebhook),
-    event: ({ group, encrypted }) => ({
+    event: ({ stack, encrypted }) => ({
       kind: 'git-stack.webhook',
-      message: msg(encrypted ? 'triggers.event-set' : 'triggers.event-deleted', { definition: group }),
-      group,
+      message: msg(encrypted ? 'triggers.event-set' : 'triggers.event-deleted', { definition: stack }),
+      stack,
     }),
   }),
   defineCommand('git-stack.deliver', {
     ...onStack,
     action: 'git-stack.deliver',
     decide: ifConnected(deliver),
-    event: ({ group }) => ({
+    event: ({ stack }) => ({
       kind: 'git-stack.delivered',
-      message: msg('triggers.event-delivered', { definition: group }),
-      group,
+      message: msg('triggers.event-delivered', { definition: stack }),
+      stack,
     }),
   }),
 ];

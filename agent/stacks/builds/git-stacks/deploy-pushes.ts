@@ -8,14 +8,14 @@ import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts'
 import { restoreRecord } from '../../../workloads/apps/records.ts';
 import { transient } from '../../deploys/execution.ts';
 import { gitStackRecords, pushRecords, readPushState } from '../../deploys/git-records.ts';
-import { stackRecords } from '../../deploys/records.ts';
+import { deployStateRecords } from '../../deploys/records.ts';
 import { mayPerform } from '../../deploys/stack-controllers.ts';
 import { buildRecords } from '../records.ts';
 import { nextStep } from './core/next-step.ts';
 import type { GitStacksDeps } from './deps.ts';
 import { cancelBuilds } from './push-builds.ts';
 import { PushTask } from './push-task.ts';
-import { groupIn, onStackSteward, RETRY } from './steward.ts';
+import { onStackSteward, RETRY, stackIn } from './steward.ts';
 
 /** How long a push is retried while the forge or the mesh does not respond. */
 const RETRY_FOR_MS = 120_000;
@@ -33,13 +33,13 @@ interface Failures {
 export function deployPushes(deps: GitStacksDeps): void {
   const { controllers, catalog, records, runningOperations, clock } = deps;
   const failures = new Map<string, Failures>();
-  const hasPushes = (group: string) => records.get(pushRecords.key(group)) !== undefined;
+  const hasPushes = (stack: string) => records.get(pushRecords.key(stack)) !== undefined;
 
-  async function advance(group: string, pushId: string, task: PushTask, signal: AbortSignal): Promise<Result> {
-    const known = failures.get(group);
+  async function advance(stack: string, pushId: string, task: PushTask, signal: AbortSignal): Promise<Result> {
+    const known = failures.get(stack);
     const { count = 0, sinceMs = clock.monotonicMs(), dueMs = -Infinity } = known?.pushId === pushId ? known : {};
     if (dueMs > clock.monotonicMs()) return { requeueAfterMs: dueMs - clock.monotonicMs() };
-    failures.delete(group);
+    failures.delete(stack);
     try {
       await task.advance(signal);
     } catch (error) {
@@ -54,7 +54,7 @@ export function deployPushes(deps: GitStacksDeps): void {
       if (!isTransient || clock.monotonicMs() - sinceMs > RETRY_FOR_MS)
         return task.end('failed', error.codedMessage, isTransient);
       const requeueAfterMs = backoffMs(count + 1, FIRST_RETRY_MS, RETRY.maxMs);
-      failures.set(group, { pushId, sinceMs, count: count + 1, dueMs: clock.monotonicMs() + requeueAfterMs });
+      failures.set(stack, { pushId, sinceMs, count: count + 1, dueMs: clock.monotonicMs() + requeueAfterMs });
       if (count > 0) await task.explain(error.codedMessage);
       return { requeueAfterMs };
     }
@@ -64,35 +64,35 @@ export function deployPushes(deps: GitStacksDeps): void {
     ...onStackSteward,
     name: 'stack-pushes',
     watches: [
-      watchRecords(catalog, [gitStackRecords, pushRecords, stackRecords, buildRecords], (key) =>
-        groupIn(key).filter(hasPushes),
+      watchRecords(catalog, [gitStackRecords, pushRecords, deployStateRecords, buildRecords], (key) =>
+        stackIn(key).filter(hasPushes),
       ),
-      runningOperations.watch(isStackOperation, ({ group }) => [group].filter(hasPushes)),
+      runningOperations.watch(isStackOperation, ({ stack }) => [stack].filter(hasPushes)),
       watchRecords(catalog, [restoreRecord]),
     ],
-    keys: () => catalog.keys(pushRecords.prefix()).flatMap(groupIn),
-    forget: (group) => failures.delete(group),
-    async reconcile(group, signal) {
+    keys: () => catalog.keys(pushRecords.prefix()).flatMap(stackIn),
+    forget: (stack) => failures.delete(stack),
+    async reconcile(stack, signal) {
       if (isRestoreWaiting(records)) return;
-      const stack = records.get(gitStackRecords.key(group));
-      if (stack === undefined) return deletePushes(deps, group, signal);
-      const step = nextStep(records, readPushState(records, stack));
+      const gitStack = records.get(gitStackRecords.key(stack));
+      if (gitStack === undefined) return deletePushes(deps, stack, signal);
+      const step = nextStep(records, readPushState(records, gitStack));
       if (step === undefined) return;
       // The majority continues the same push, or has removed the stack.
       if (!mayPerform(deps, step.push)) return { requeueAfterMs: RETRY.firstMs };
-      const task = new PushTask(deps, stack, step.push);
-      if (step.type === 'plan') return advance(group, step.push.id, task, signal);
+      const task = new PushTask(deps, gitStack, step.push);
+      if (step.type === 'plan') return advance(stack, step.push.id, task, signal);
       await (step.type === 'end' ? task.end(step.outcome, step.reason) : task.explain(step.reason));
     },
   });
 }
 
 /** Cleans up after a disconnected stack. It needs the tombstone, because missing settings may still be replicating. */
-async function deletePushes(deps: GitStacksDeps, group: string, signal: AbortSignal): Promise<void> {
+async function deletePushes(deps: GitStacksDeps, stack: string, signal: AbortSignal): Promise<void> {
   const { catalog, records, steward } = deps;
-  const key = pushRecords.key(group);
-  const isOrphan = () => catalog.record(gitStackRecords.key(group))?.deleted && records.get(key) !== undefined;
+  const key = pushRecords.key(stack);
+  const isOrphan = () => catalog.record(gitStackRecords.key(stack))?.deleted && records.get(key) !== undefined;
   if (!isOrphan()) return;
-  await cancelBuilds(deps, group, [], signal);
-  await steward.change(stackRecords.key(group), () => (isOrphan() ? [{ key, value: undefined }] : []));
+  await cancelBuilds(deps, stack, [], signal);
+  await steward.change(deployStateRecords.key(stack), () => (isOrphan() ? [{ key, value: undefined }] : []));
 }

@@ -9,7 +9,7 @@ export interface GitStackHooks {
   /** Gets each webhook request with a valid signature, and returns whether it has handled it. */
   onDelivery?: (stack: GitStackRecord, request: WebhookRequest, signal: AbortSignal) => Promise<boolean>;
   /** Returns the secret with a stack's own token for the API of its forge. A push may not mount it. */
-  forgeSecretOf?: (group: string) => string | undefined;
+  forgeSecretOf?: (stack: string) => string | undefined;
 }
 
 export type GitStacksModuleDeps = DeploysModuleDeps &

@@ -5,7 +5,7 @@ import { type GitHead, GitSettings, PushOptions } from '../../../../protocol/sch
 import type { GitStackRequest } from '../../../../protocol/schemas/stacks/git-stack-requests.ts';
 import { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { generatedKeyOf } from '../../deploys/core/push-states.ts';
 import { gitStackRecords, readPushState } from '../../deploys/git-records.ts';
 import { settingsCommand } from '../../deploys/source/load-stack.ts';
@@ -24,77 +24,77 @@ const fieldsOf = <T extends object, P extends object>(request: T, { properties }
 
 /** Answers the requests about a stack's repository, on any member. */
 export const createGitStacks = (deps: GitStacksDeps): GitStacksApi['gitStacks'] => ({
-  get(group) {
-    const stack = connectedStack(deps.records, group);
-    const { head, problem, pushes } = readPushState(deps.records, stack);
-    const { settings, allowed } = stack;
-    return { name: group, settings, allowed, pushes, ...(head && { head }), ...(problem && { problem }) };
+  get(stack) {
+    const gitStack = connectedStack(deps.records, stack);
+    const { head, problem, pushes } = readPushState(deps.records, gitStack);
+    const { settings, allowed } = gitStack;
+    return { name: stack, settings, allowed, pushes, ...(head && { head }), ...(problem && { problem }) };
   },
 
-  async connectCommands(group, request, context) {
-    const { stack, changes, options } = readRequest(deps, group, request, context);
-    const { settings, pin } = stack;
-    const put = { kind: 'git-stack.put', group, settings, ...(pin && { pin }) } as const;
-    const saves: Command[] = Object.keys(changes).length > 0 ? [await settingsCommand(deps, group, changes)] : [];
+  async connectCommands(stack, request, context) {
+    const { stack: gitStack, changes, options } = readRequest(deps, stack, request, context);
+    const { settings, pin } = gitStack;
+    const put = { kind: 'git-stack.put', stack, settings, ...(pin && { pin }) } as const;
+    const saves: Command[] = Object.keys(changes).length > 0 ? [await settingsCommand(deps, stack, changes)] : [];
     if (request.deploy === false) return [...saves, put];
-    const head = await headOf(deps, stack, request, context);
+    const head = await headOf(deps, gitStack, request, context);
     if (request.keepCommit)
-      return [...saves, put, { kind: 'git-stack.push', group, trigger: 'variables', ...head, options }];
+      return [...saves, put, { kind: 'git-stack.push', stack, trigger: 'variables', ...head, options }];
     return [...saves, { ...put, head, options }];
   },
 
-  async plan(group, request, context) {
-    const { stack, ...given } = readRequest(deps, group, request, context);
-    const push = { ...(await headOf(deps, stack, request, context)), ...given };
-    return withPlan(deps, stack, push, context.signal, async ({ shown }) => shown);
+  async plan(stack, request, context) {
+    const { stack: gitStack, ...given } = readRequest(deps, stack, request, context);
+    const push = { ...(await headOf(deps, gitStack, request, context)), ...given };
+    return withPlan(deps, gitStack, push, context.signal, async ({ shown }) => shown);
   },
 
-  async planPush(group, id, { signal }) {
-    const stack = connectedStack(deps.records, group);
-    const push = readPushState(deps.records, stack).pushes.find((each) => each.id === id);
-    if (push === undefined) throw new ShoalError('not-found', msg('pushes.not-waiting', { stack: group }));
-    return withPlan(deps, stack, push, signal, async ({ shown }) => shown);
+  async planPush(stack, id, { signal }) {
+    const gitStack = connectedStack(deps.records, stack);
+    const push = readPushState(deps.records, gitStack).pushes.find((each) => each.id === id);
+    if (push === undefined) throw new ShoalError('not-found', msg('pushes.not-waiting', { stack }));
+    return withPlan(deps, gitStack, push, signal, async ({ shown }) => shown);
   },
 });
 
 /** Splits a request into the stack as it would be saved, the changes of its source, and the options of one push. */
-function readRequest({ records }: GitStacksDeps, group: string, request: GitStackRequest, { actor }: PlanContext) {
-  const before = records.get(gitStackRecords.key(group));
+function readRequest({ records }: GitStacksDeps, stack: string, request: GitStackRequest, { actor }: PlanContext) {
+  const before = records.get(gitStackRecords.key(stack));
   const edits = fieldsOf(request, GitSettings);
-  const owned = ownedNow(records, group);
+  const owned = ownedNow(records, stack);
   // It would send its parent's login to another server.
   if (before?.pin && Object.keys(edits).length > 0)
-    throw new ShoalError('conflict', msg('pushes.pinned', { stack: group, parent: before.pin.parent }));
+    throw new ShoalError('conflict', msg('pushes.pinned', { stack, parent: before.pin.parent }));
   // A new owner who only changes a variable has not decided to trust the repository.
   if (before?.team !== undefined && before.team !== owned.team && request.url === undefined)
-    throw new ShoalError('conflict', msg('pushes.owner-changed', { stack: group }));
-  const merged = mergeSettings(group, before?.settings, edits);
+    throw new ShoalError('conflict', msg('pushes.owner-changed', { stack }));
+  const merged = mergeSettings(stack, before?.settings, edits);
   const key = needsDeployKey(merged.auth) ? generatedKeyOf(before) : undefined;
   const ownTeam = actor.role === 'admin' ? undefined : actor.teams?.find(({ role }) => role !== 'guest')?.team;
-  const stack: Connection = {
+  const gitStack: Connection = {
     ...owned,
     settings: { ...merged, ...(key && { auth: key }) },
     ...(before?.pin && { pin: before.pin }),
     allowed: before?.settings.url === merged.url ? before.allowed : [],
-    futureTeam: owned.team || readGroup(records, group) ? undefined : (actor.chosenTeam ?? ownTeam),
+    futureTeam: owned.team || readStack(records, stack) ? undefined : (actor.chosenTeam ?? ownTeam),
   };
   const { composeFiles: _inSettings, ...rest } = request;
   const changes: StackSettings = fieldsOf(rest, StackSettings);
-  return { stack, changes, options: fieldsOf(request, PushOptions) };
+  return { stack: gitStack, changes, options: fieldsOf(request, PushOptions) };
 }
 
 async function headOf(
   deps: GitStacksDeps,
-  stack: Connection,
+  gitStack: Connection,
   { keepCommit }: GitStackRequest,
   { signal }: PlanContext,
 ): Promise<GitHead> {
-  const { group, settings } = stack;
+  const { stack, settings } = gitStack;
   if (needsDeployKey(settings.auth)) throw new ShoalError('invalid-request', msg('pushes.key-first'));
-  const head = await findHead(deps, stack, signal);
+  const head = await findHead(deps, gitStack, signal);
   if (!keepCommit) return head;
   // The new push supersedes one that is under way, whose commit must not get lost.
-  const [latest] = readPushState(deps.records, connectedStack(deps.records, group)).pushes;
-  const commit = latest && !latest.finishedAt ? latest.commit : currentSource(deps, group).commit;
+  const [latest] = readPushState(deps.records, connectedStack(deps.records, stack)).pushes;
+  const commit = latest && !latest.finishedAt ? latest.commit : currentSource(deps, stack).commit;
   return { ...head, commit: commit ?? head.commit };
 }

@@ -52,8 +52,8 @@ export async function loadCommit(
           dockerfileInline: (await tree.stat('Dockerfile')) ? undefined : Object.values(dockerfiles)[0],
         })));
   const project = generatedCompose === undefined ? tree : withComposeFile(tree, generatedCompose);
-  const logins = [stack.settings.auth?.secret, deps.hooks.forgeSecretOf?.(stack.group)];
-  const load = await stackLoader(deps, stack.group);
+  const logins = [stack.settings.auth?.secret, deps.hooks.forgeSecretOf?.(stack.stack)];
+  const load = await stackLoader(deps, stack.stack);
   const sizes: DirectorySizes = new Map();
   return withProjectFiles(project, DEFAULT_ROOT, (files) => {
     const request: PlanRequest = {

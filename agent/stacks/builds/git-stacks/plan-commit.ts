@@ -9,7 +9,7 @@ import type { BuiltImage, StackSettings } from '../../../../protocol/schemas/sta
 import { notice } from '../../deploys/core/draft.ts';
 import { suggestRoute } from '../../deploys/core/suggest-route.ts';
 import { pushRecords } from '../../deploys/git-records.ts';
-import { stackRecords } from '../../deploys/records.ts';
+import { deployStateRecords } from '../../deploys/records.ts';
 import { keyedHash } from '../../deploys/resolve-document.ts';
 import { currentSource } from '../../deploys/source/stored-source.ts';
 import { isError, StackPlanner } from '../../deploys/stack-planner.ts';
@@ -44,14 +44,14 @@ const UNBUILT = { image: '', settingsHash: 'unbuilt' };
 /** Plans the deploy of a commit, as if its missing images were built. It changes nothing. @throws ShoalError */
 export async function planCommit(
   deps: GitStacksDeps,
-  stack: Connection,
+  gitStack: Connection,
   push: PlannedPush,
   commit: Commit,
   signal: AbortSignal,
 ): Promise<CommitPlan> {
   const { records } = deps;
-  const { group } = stack;
-  const loaded = await loadCommit(deps, stack, commit, push.changes);
+  const { stack } = gitStack;
+  const loaded = await loadCommit(deps, gitStack, commit, push.changes);
   const { document, request, generatedCompose, unsetVariables: missingVariables } = loaded;
   const facts = {
     ref: push.ref,
@@ -67,7 +67,7 @@ export async function planCommit(
     shown: { ...facts, builds: [], plan: { services: [], seeds: [], notices: [...ofTree, ...notices] } },
   });
   if (document === undefined || loaded.notices.some(isError)) return invalid(...loaded.notices);
-  const { choices, notices } = await chooseImages(deps, stack, push, commit, loaded, signal);
+  const { choices, notices } = await chooseImages(deps, gitStack, push, commit, loaded, signal);
   if (notices.some(isError)) return invalid(...loaded.notices, ...notices);
 
   const images = choices.flatMap((each): readonly BuiltImage[] =>
@@ -89,10 +89,10 @@ export async function planCommit(
     });
   }
   const { acceptedRisks, ...options } = push.options ?? {};
-  const actor = actorOf(records, stack);
-  const basedOn = records.get(stackRecords.key(group))?.operationId;
+  const actor = actorOf(records, gitStack);
+  const basedOn = records.get(deployStateRecords.key(stack))?.operationId;
   const { plan, command } = await new StackPlanner(deps).prepare(
-    group,
+    stack,
     {
       ...options,
       ...request,
@@ -104,11 +104,11 @@ export async function planCommit(
   );
 
   // A preview's data is temporary, it keeps its parent's policies, and the isolation guard confines it.
-  const { risks = [] } = stack.pin ? {} : plan;
-  const used = actor.role === 'admin' && !stack.pin ? deps.needsOfStack(records, group, document) : [];
-  const needs = used.filter((need) => !stack.allowed.includes(need));
+  const { risks = [] } = gitStack.pin ? {} : plan;
+  const used = actor.role === 'admin' && !gitStack.pin ? deps.needsOfStack(records, stack, document) : [];
+  const needs = used.filter((need) => !gitStack.allowed.includes(need));
   const ofNeeds = needs.length > 0 ? [msg('pushes.needs-admin', { needs })] : [];
-  const blocking = blockingRisks(risks, { acceptedRisks, isTakeover: isTakeover(deps, stack, loaded) });
+  const blocking = blockingRisks(risks, { acceptedRisks, isTakeover: isTakeover(deps, gitStack, loaded) });
   const planDigest = keyedHash(deps, [push.commit, basedOn ?? '', risks.map(({ id }) => id).sort(), used]);
   const all = [...ofTree, ...plan.notices, ...notices, ...ofNeeds.map((message) => notice('warning', message))];
   return {
@@ -135,17 +135,17 @@ const confirmedByHand = (risk: StackRisk): StackRisk => ({
 
 async function chooseImages(
   deps: GitStacksDeps,
-  stack: Connection,
+  gitStack: Connection,
   push: PlannedPush,
   ...source: [Commit, LoadedCommit, AbortSignal]
 ) {
   const { records } = deps;
-  const { group, pin } = stack;
-  const { wanted, notices } = await wantedImages(deps, stack, ...source);
-  const { pushId, builds: started = [] } = records.get(pushRecords.key(group))?.work ?? {};
-  const deployed = [group, pin?.parent ?? []].flat().flatMap((name) => currentSource(deps, name).images);
+  const { stack, pin } = gitStack;
+  const { wanted, notices } = await wantedImages(deps, gitStack, ...source);
+  const { pushId, builds: started = [] } = records.get(pushRecords.key(stack))?.work ?? {};
+  const deployed = [stack, pin?.parent ?? []].flat().flatMap((name) => currentSource(deps, name).images);
   const choices = wanted.map((each) =>
-    chooseImage(records, each, { group, deployed, started, isSamePush: pushId === push.id }),
+    chooseImage(records, each, { stack, deployed, started, isSamePush: pushId === push.id }),
   );
   // The record of a build can arrive before that of its image.
   const [absent] = choices.flatMap(({ images }) => images).filter((image) => !isStored(records, image));
@@ -154,8 +154,8 @@ async function chooseImages(
 }
 
 /** Checks whether a commit replaces files that came from a user, or a generated Compose file replaces the repository's own. */
-function isTakeover(deps: GitStacksDeps, { group }: Connection, { generatedCompose }: LoadedCommit): boolean {
-  const { commit, files } = currentSource(deps, group);
+function isTakeover(deps: GitStacksDeps, { stack }: Connection, { generatedCompose }: LoadedCommit): boolean {
+  const { commit, files } = currentSource(deps, stack);
   const header = generatedCompose?.split('\n', 1)[0];
   const hasSameHeader = ({ contentBase64 = '' }) =>
     Buffer.from(contentBase64, 'base64')

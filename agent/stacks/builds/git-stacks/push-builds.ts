@@ -5,38 +5,38 @@ import { type ImageChoice, isUnderWay } from './core/images.ts';
 import { pushActor } from './core/push-rights.ts';
 import type { GitStacksDeps } from './deps.ts';
 
-/** Half of a group's queue. The other builds start when these have ended. */
+/** Half of a stack's queue. The other builds start when these have ended. */
 const BUILDS_AT_ONCE = 16;
 
 /** Starts the missing builds of a push, and cancels those that only an earlier push needed. Returns all builds that it uses. */
 export async function startBuilds(
   deps: GitStacksDeps,
-  stack: GitStackRecord,
+  gitStack: GitStackRecord,
   push: Push,
   choices: readonly ImageChoice[],
   signal: AbortSignal,
 ) {
-  const { group, pin } = stack;
-  const { url, auth, submodules = false, buildLimits: limits, buildCluster: cluster } = stack.settings;
+  const { stack, pin } = gitStack;
+  const { url, auth, submodules = false, buildLimits: limits, buildCluster: cluster } = gitStack.settings;
   const { ref, commit } = push;
-  const source = { url, ref, commit, submodules, ...(auth && { auth }), ...(pin && { parentGroup: pin.parent }) };
-  const common = { group, source, ...(limits && { limits }), ...(cluster && { cluster }) };
+  const source = { url, ref, commit, submodules, ...(auth && { auth }), ...(pin && { parentStack: pin.parent }) };
+  const common = { stack, source, ...(limits && { limits }), ...(cluster && { cluster }) };
   const trigger = push.trigger === 'variables' ? 'manual' : push.trigger;
   const used = choices.flatMap(({ services, build }) => (build ? { services, build } : []));
   await cancelBuilds(
     deps,
-    group,
+    stack,
     used.map(({ build }) => build),
     signal,
   );
   const missing = choices.filter(({ images, build }) => images.length === 0 && build === undefined);
   for (const { key, services, recipe, repository, noCache, hashes } of missing.slice(0, BUILDS_AT_ONCE)) {
-    const replaced = deps.records.get(pushRecords.key(group))?.work?.builds.find((each) => each.key === key)?.buildId;
+    const replaced = deps.records.get(pushRecords.key(stack))?.work?.builds.find((each) => each.key === key)?.buildId;
     const { body } = await deps.runner.run(
       { kind: 'build.commit', ...common, trigger, recipe, repository, noCache },
       // A new steward gets the build that the old one has started.
       {
-        actor: pushActor(deps.records, stack),
+        actor: pushActor(deps.records, gitStack),
         idempotencyKey: `${push.id} ${key} ${replaced ?? ''}`,
         originalRequest: key,
         signal,
@@ -52,13 +52,13 @@ export async function startBuilds(
 /** Cancels the builds that a stack's pushes have started, except some. */
 export async function cancelBuilds(
   { records, runner }: GitStacksDeps,
-  group: string,
+  stack: string,
   kept: readonly PushBuild[],
   signal: AbortSignal,
 ): Promise<void> {
-  for (const build of records.get(pushRecords.key(group))?.work?.builds ?? []) {
+  for (const build of records.get(pushRecords.key(stack))?.work?.builds ?? []) {
     const { buildId: id } = build;
-    if (isUnderWay(records, group, build) && kept.every(({ buildId }) => buildId !== id))
-      await runner.run({ kind: 'build.cancel', group, id }, { actor: pushActor(records, { group }), signal });
+    if (isUnderWay(records, stack, build) && kept.every(({ buildId }) => buildId !== id))
+      await runner.run({ kind: 'build.cancel', stack, id }, { actor: pushActor(records, { stack }), signal });
   }
 }

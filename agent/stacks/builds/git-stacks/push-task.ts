@@ -5,7 +5,7 @@ import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-docu
 import { withPush } from '../../deploys/core/push-states.ts';
 import { runningOperationOf } from '../../deploys/core/stacks.ts';
 import { type GitStackRecord, gitStackRecords, type PushState, readPushState } from '../../deploys/git-records.ts';
-import { stackRecords } from '../../deploys/records.ts';
+import { deployStateRecords } from '../../deploys/records.ts';
 import { currentSource, savedSettings } from '../../deploys/source/stored-source.ts';
 import { maskValues, storedNotices, type Values } from './core/mask-values.ts';
 import type { Outcome } from './core/next-step.ts';
@@ -97,7 +97,7 @@ export class PushTask {
     if (concerns.length > 0 && (confirmedBy === undefined || confirmed !== planDigest)) {
       const lines = [
         ...concerns.slice(0, LINES_SHOWN).map((each) => maskValues(each, this.#values())),
-        msg('pushes.confirm', { stack: this.#stack.group }),
+        msg('pushes.confirm', { stack: this.#stack.stack }),
       ];
       const reason = msg('common.lines', { lines });
       if (await this.#change((state) => withPush(state, id, { state: 'waiting', planDigest, needs }, reason)))
@@ -111,16 +111,16 @@ export class PushTask {
 
   #isBusy(): boolean {
     const { records } = this.#deps;
-    return runningOperationOf(records, records.get(stackRecords.key(this.#stack.group))) !== undefined;
+    return runningOperationOf(records, records.get(deployStateRecords.key(this.#stack.stack))) !== undefined;
   }
 
   #readBasis(): string {
     const { records } = this.#deps;
-    const { group } = this.#stack;
+    const { stack } = this.#stack;
     return [
-      records.get(gitStackRecords.key(group))?.updatedAt,
+      records.get(gitStackRecords.key(stack))?.updatedAt,
       readPushState(records, this.#stack).pushes[0]?.id,
-      records.get(stackRecords.key(group))?.operationId,
+      records.get(deployStateRecords.key(stack))?.operationId,
       this.#isBusy(),
     ].join();
   }
@@ -135,21 +135,21 @@ export class PushTask {
 
   /** Returns the values that users have given. Those in the repository's env files are known to all its readers. */
   #values(): Values {
-    const { group } = this.#stack;
-    const { commit, variables } = currentSource(this.#deps, group);
+    const { stack } = this.#stack;
+    const { commit, variables } = currentSource(this.#deps, stack);
     const stored = variables.filter(({ origin, isSecret }) => origin !== 'file' || isSecret || commit === undefined);
     return [
-      ...Object.entries(savedSettings(this.#deps, group).settings.set ?? {}),
+      ...Object.entries(savedSettings(this.#deps, stack).settings.set ?? {}),
       ...stored.map(({ name, value = '' }) => [name, value] as const),
     ];
   }
 
   #report(outcome: Outcome | 'waiting', reason: Message | undefined): void {
-    const { group } = this.#stack;
-    const names = { stack: group, commit: shortCommit(this.#push) };
+    const { stack } = this.#stack;
+    const names = { stack, commit: shortCommit(this.#push) };
     const message = reason
       ? msg('pushes.event-not-deployed', { ...names, reason })
       : msg('pushes.event-deployed', names);
-    this.#deps.events.record({ kind: `push.${outcome}`, message, group });
+    this.#deps.events.record({ kind: `push.${outcome}`, message, stack });
   }
 }

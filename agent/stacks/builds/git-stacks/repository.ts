@@ -13,8 +13,8 @@ import { pushActor } from './core/push-rights.ts';
 import type { GitStacksDeps } from './deps.ts';
 
 /** A stack's settings, which in a dry run are not stored. */
-export type Connection = Pick<GitStackRecord, 'group' | 'team' | 'settings' | 'pin' | 'allowed'> & {
-  /** The team that will acquire the group, which does not exist yet. */
+export type Connection = Pick<GitStackRecord, 'stack' | 'team' | 'settings' | 'pin' | 'allowed'> & {
+  /** The team that will acquire the stack, which does not exist yet. */
   readonly futureTeam?: string | undefined;
 };
 
@@ -25,31 +25,32 @@ export function actorOf(view: CatalogView, stack: Connection): Actor {
 }
 
 /** @throws ShoalError not-found */
-export function connectedStack(view: CatalogView, group: string): GitStackRecord {
-  const stack = view.get(gitStackRecords.key(group));
-  if (stack === undefined) throw new ShoalError('not-found', msg('pushes.not-connected', { stack: group }));
-  return stack;
+export function connectedStack(view: CatalogView, stack: string): GitStackRecord {
+  const gitStack = view.get(gitStackRecords.key(stack));
+  if (gitStack === undefined) throw new ShoalError('not-found', msg('pushes.not-connected', { stack }));
+  return gitStack;
 }
 
-/** Returns a stack's repository with its decrypted login. @throws ShoalError conflict if its group has changed owner */
-export async function repositoryOf(deps: GitStacksDeps, stack: Connection, signal: AbortSignal): Promise<GitRemote> {
-  const { group, pin, settings, futureTeam: team } = stack;
-  const loginGroup = pin?.parent ?? group;
+/** Returns a stack's repository with its decrypted login. @throws ShoalError conflict if its stack has changed owner */
+export async function repositoryOf(deps: GitStacksDeps, gitStack: Connection, signal: AbortSignal): Promise<GitRemote> {
+  const { stack, pin, settings, futureTeam: team } = gitStack;
+  const loginStack = pin?.parent ?? stack;
   // The new owner's secrets must not be sent to a URL that the previous owner chose.
-  if ([group, loginGroup].some((each) => pushActor(deps.records, { ...stack, group: each }).teams?.length === 0))
-    throw new ShoalError('conflict', msg('pushes.owner-changed', { stack: group }));
-  const remote = await remoteOf(deps, loginGroup, settings, signal);
+  if ([stack, loginStack].some((each) => pushActor(deps.records, { ...gitStack, stack: each }).teams?.length === 0))
+    throw new ShoalError('conflict', msg('pushes.owner-changed', { stack }));
+  const remote = await remoteOf(deps, loginStack, settings, signal);
   return team ? { ...remote, team, allowList: allowListOf(deps.records, 'team', team) } : remote;
 }
 
 /** Looks up the commit that a stack should run. @throws ShoalError not-found, or the error of git */
-export async function findHead(deps: GitStacksDeps, stack: Connection, signal: AbortSignal): Promise<GitHead> {
-  const { group, pin, settings } = stack;
-  const head = pin ?? (await deps.git.findRef(await repositoryOf(deps, stack, signal), followedRef(settings), signal));
+export async function findHead(deps: GitStacksDeps, gitStack: Connection, signal: AbortSignal): Promise<GitHead> {
+  const { stack, pin, settings } = gitStack;
+  const head =
+    pin ?? (await deps.git.findRef(await repositoryOf(deps, gitStack, signal), followedRef(settings), signal));
   if (head !== undefined) return { ref: head.ref, commit: head.commit };
   const { branch } = settings;
   throw new ShoalError(
     'not-found',
-    branch ? msg('pushes.no-branch', { stack: group, branch }) : msg('pushes.no-default-branch', { stack: group }),
+    branch ? msg('pushes.no-branch', { stack, branch }) : msg('pushes.no-default-branch', { stack }),
   );
 }

@@ -18,9 +18,9 @@ import { addDeliveryRoute } from '../triggers/routes.ts';
 import type { GitStacksApi } from './api.ts';
 
 const tags = ['stacks'];
-const path = '/v1/stacks/:group/git';
-const params = Type.Object({ group: Name });
-const pushParams = Type.Object({ group: Name, push: PushIdSchema });
+const path = '/v1/stacks/:stack/git';
+const params = Type.Object({ stack: Name });
+const pushParams = Type.Object({ stack: Name, push: PushIdSchema });
 const withStack = responses({ 200: ref(GitStack) });
 const withPlan = responses({ 200: ref(GitStackPlan) });
 const withWebhook = responses({ 200: ref(BuildWebhook) });
@@ -31,7 +31,7 @@ export const gitStackRoutes: Routes<GitStacksApi & CatalogApi> = (app, { platfor
   app.get(
     path,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'getGitStack',
         summary: "Get a stack's repository and its latest pushes",
@@ -41,17 +41,17 @@ export const gitStackRoutes: Routes<GitStacksApi & CatalogApi> = (app, { platfor
       },
     },
     (request) => {
-      const { group } = request.params;
-      const stack = platform.gitStacks.get(group);
-      const { compose: _compose, dockerfiles: _dockerfiles, ...settings } = stack.settings;
-      return request.may('config.read', { type: 'group', group }) ? stack : { ...stack, settings };
+      const { stack } = request.params;
+      const gitStack = platform.gitStacks.get(stack);
+      const { compose: _compose, dockerfiles: _dockerfiles, ...settings } = gitStack.settings;
+      return request.may('config.read', { type: 'stack', stack }) ? gitStack : { ...gitStack, settings };
     },
   );
 
   app.put(
     path,
     {
-      config: requires('git-stack.put', 'group'),
+      config: requires('git-stack.put', 'stack'),
       bodyLimit: limits.apiSpecBodyBytes,
       schema: {
         operationId: 'connectStack',
@@ -65,17 +65,17 @@ export const gitStackRoutes: Routes<GitStacksApi & CatalogApi> = (app, { platfor
       },
     },
     async (request, reply) => {
-      const { group } = request.params;
-      for (const command of await platform.gitStacks.connectCommands(group, request.body, contextOf(request)))
+      const { stack } = request.params;
+      for (const command of await platform.gitStacks.connectCommands(stack, request.body, contextOf(request)))
         await run(platform, request, reply, command);
-      return reply.removeHeader('etag').send(platform.gitStacks.get(group));
+      return reply.removeHeader('etag').send(platform.gitStacks.get(stack));
     },
   );
 
   app.post(
     `${path}/plan`,
     {
-      config: { ...requires('git-stack.put', 'group'), isNoCommand: true },
+      config: { ...requires('git-stack.put', 'stack'), isNoCommand: true },
       bodyLimit: limits.apiSpecBodyBytes,
       schema: {
         operationId: 'planGitStack',
@@ -86,13 +86,13 @@ export const gitStackRoutes: Routes<GitStacksApi & CatalogApi> = (app, { platfor
         response: withPlan,
       },
     },
-    (request) => platform.gitStacks.plan(request.params.group, request.body, contextOf(request)),
+    (request) => platform.gitStacks.plan(request.params.stack, request.body, contextOf(request)),
   );
 
   app.delete(
     path,
     {
-      config: requires('git-stack.delete', 'group'),
+      config: requires('git-stack.delete', 'stack'),
       schema: {
         operationId: 'disconnectStack',
         summary: 'Stop following a repository',
@@ -111,7 +111,7 @@ export const gitStackRoutes: Routes<GitStacksApi & CatalogApi> = (app, { platfor
   app.get(
     `${path}/pushes/:push/plan`,
     {
-      config: requires('git-stack.confirm', 'group'),
+      config: requires('git-stack.confirm', 'stack'),
       schema: {
         operationId: 'getPushPlan',
         summary: 'Get the plan of a push',
@@ -120,13 +120,13 @@ export const gitStackRoutes: Routes<GitStacksApi & CatalogApi> = (app, { platfor
         response: withPlan,
       },
     },
-    (request) => platform.gitStacks.planPush(request.params.group, request.params.push, contextOf(request)),
+    (request) => platform.gitStacks.planPush(request.params.stack, request.params.push, contextOf(request)),
   );
 
   app.post(
     `${path}/pushes/:push/confirm`,
     {
-      config: requires('git-stack.confirm', 'group'),
+      config: requires('git-stack.confirm', 'stack'),
       schema: {
         operationId: 'confirmPush',
         summary: 'Confirm the plan of a waiting push',
@@ -138,9 +138,9 @@ export const gitStackRoutes: Routes<GitStacksApi & CatalogApi> = (app, { platfor
       },
     },
     async (request, reply) => {
-      const { group, push: id } = request.params;
-      await run(platform, request, reply, { kind: 'git-stack.confirm', group, id, ...request.body });
-      return reply.removeHeader('etag').send(platform.gitStacks.get(group));
+      const { stack, push: id } = request.params;
+      await run(platform, request, reply, { kind: 'git-stack.confirm', stack, id, ...request.body });
+      return reply.removeHeader('etag').send(platform.gitStacks.get(stack));
     },
   );
 };
@@ -149,7 +149,7 @@ export const stackWebhookRoutes: Routes<GitStacksApi & CatalogApi> = (app, { pla
   app.get(
     `${path}/webhook`,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'getStackWebhook',
         summary: "Get a stack's webhook and its latest deliveries",
@@ -158,13 +158,13 @@ export const stackWebhookRoutes: Routes<GitStacksApi & CatalogApi> = (app, { pla
         response: withWebhook,
       },
     },
-    (request) => platform.stackWebhooks.get(request.params.group),
+    (request) => platform.stackWebhooks.get(request.params.stack),
   );
 
   app.put(
     `${path}/webhook`,
     {
-      config: requires('git-stack.set-webhook', 'group'),
+      config: requires('git-stack.set-webhook', 'stack'),
       schema: {
         operationId: 'setStackWebhook',
         summary: "Enable a stack's webhook, or replace its secret",
@@ -175,17 +175,17 @@ export const stackWebhookRoutes: Routes<GitStacksApi & CatalogApi> = (app, { pla
       },
     },
     async (request, reply) => {
-      const { group } = request.params;
-      const { secret, encrypted } = platform.stackWebhooks.generate(group);
-      await run(platform, request, reply, { kind: 'git-stack.set-webhook', group, encrypted });
-      return reply.header('cache-control', 'no-store').send({ ...platform.stackWebhooks.get(group), secret });
+      const { stack } = request.params;
+      const { secret, encrypted } = platform.stackWebhooks.generate(stack);
+      await run(platform, request, reply, { kind: 'git-stack.set-webhook', stack, encrypted });
+      return reply.header('cache-control', 'no-store').send({ ...platform.stackWebhooks.get(stack), secret });
     },
   );
 
   app.delete(
     `${path}/webhook`,
     {
-      config: requires('git-stack.set-webhook', 'group'),
+      config: requires('git-stack.set-webhook', 'stack'),
       schema: {
         operationId: 'deleteStackWebhook',
         summary: "Disable a stack's webhook",
@@ -200,7 +200,7 @@ export const stackWebhookRoutes: Routes<GitStacksApi & CatalogApi> = (app, { pla
     },
   );
 
-  addDeliveryRoute(app, { operationId: 'deliverStackWebhook', tags }, ['group'], ({ group }, request, signal) =>
-    platform.stackWebhooks.receive(group, request, signal),
+  addDeliveryRoute(app, { operationId: 'deliverStackWebhook', tags }, ['stack'], ({ stack }, request, signal) =>
+    platform.stackWebhooks.receive(stack, request, signal),
   );
 };

@@ -7,21 +7,21 @@ import {
   pushStateWrite,
   readPushState,
 } from '../../deploys/git-records.ts';
-import { stackRecords } from '../../deploys/records.ts';
+import { deployStateRecords } from '../../deploys/records.ts';
 import type { GitStacksDeps } from './deps.ts';
 
 export const RETRY = { firstMs: 2_000, maxMs: 30_000 } as const;
 
 /** A slow forge must not hold up other stacks. The git port limits how many requests run, and lets teams take turns. */
 export const onStackSteward = {
-  stewardKey: stackRecords.key,
+  stewardKey: deployStateRecords.key,
   requires: ['synced', 'connected', 'resumed'],
-  concurrency: limits.groups,
+  concurrency: limits.stacks,
   debounceMs: 10,
 } as const;
 
-/** Returns the group in the key of a record, as a list of controller keys. */
-export const groupIn = (key: string): string[] => key.split('/').slice(1, 2);
+/** Returns the stack in the key of a record, as a list of controller keys. */
+export const stackIn = (key: string): string[] => key.split('/').slice(1, 2);
 
 /** Stores a stack's pushes, and returns whether they differ. Nothing is stored if the settings are no longer those of `stack`. */
 export async function changePushes(
@@ -30,8 +30,8 @@ export async function changePushes(
   change: (state: PushState) => PushState,
 ): Promise<boolean> {
   let isChanged = false;
-  await steward.change(stackRecords.key(stack.group), () => {
-    if (records.get(gitStackRecords.key(stack.group))?.updatedAt !== stack.updatedAt) return [];
+  await steward.change(deployStateRecords.key(stack.stack), () => {
+    if (records.get(gitStackRecords.key(stack.stack))?.updatedAt !== stack.updatedAt) return [];
     const state = readPushState(records, stack);
     const changed = change(state);
     isChanged = canonicalJson(changed) !== canonicalJson(state);

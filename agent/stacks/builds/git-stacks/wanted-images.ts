@@ -6,7 +6,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { BuildRecipe } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { notice } from '../../deploys/core/draft.ts';
 import { keyedHash } from '../../deploys/resolve-document.ts';
 import { inputHashes } from '../input-hashes.ts';
@@ -37,12 +37,12 @@ export async function dockerfileOf({ tree }: Commit, recipe: BuildRecipe): Promi
 /** Lists the distinct images that a commit builds, with the hashes of their inputs. What cannot be built is an error notice. */
 export async function wantedImages(
   deps: GitStacksDeps,
-  stack: Connection,
+  gitStack: Connection,
   commit: Commit,
   { builds, project }: LoadedCommit,
   signal: AbortSignal,
 ) {
-  const { group, settings } = stack;
+  const { stack, settings } = gitStack;
   const edits = new Map(Object.entries(settings.dockerfiles ?? {}));
   const [wanted, notices]: [WantedImage[], StackNotice[]] = [[], []];
   const shared = Map.groupBy(builds, ({ service: _service, image: _image, ...rest }) => keyedHash(deps, rest));
@@ -61,8 +61,8 @@ export async function wantedImages(
       edits.delete(edited ?? '');
       const { noCache = false } = build;
       // In the dry run of a new stack, no team's rights would apply to the base images.
-      const canReuse = !noCache && readGroup(deps.records, group) !== undefined;
-      const hashes = canReuse ? await inputHashes(deps, { group, recipe }, commit, signal) : [];
+      const canReuse = !noCache && readStack(deps.records, stack) !== undefined;
+      const hashes = canReuse ? await inputHashes(deps, { stack, recipe }, commit, signal) : [];
       const key = keyedHash(deps, [recipe, noCache]);
       wanted.push({ key, services, recipe, hashes, noCache, hasDockerfile, repository: build.image });
     } catch (error) {

@@ -11,7 +11,7 @@ import { isPending } from '../triggers/core/deliveries.ts';
 import { withHead, withProblem } from './core/heads.ts';
 import type { GitStacksDeps } from './deps.ts';
 import { findHead } from './repository.ts';
-import { changePushes, groupIn, onStackSteward, RETRY } from './steward.ts';
+import { changePushes, onStackSteward, RETRY, stackIn } from './steward.ts';
 
 /** One failed request is not worth an alert. */
 const FAILURES_BEFORE_PROBLEM = 3;
@@ -30,23 +30,23 @@ export function watchHeads(deps: GitStacksDeps): void {
   controllers.define({
     ...onStackSteward,
     name: 'stack-heads',
-    watches: [watchRecords(catalog, [gitStackRecords, pushRecords], groupIn), watchRecords(catalog, [restoreRecord])],
-    keys: () => catalog.keys(gitStackRecords.prefix()).flatMap(groupIn),
-    forget: (group) => schedules.delete(group),
-    async reconcile(group, signal) {
-      const stack = records.get(gitStackRecords.key(group));
-      if (stack === undefined || stack.pin || isRestoreWaiting(records)) return void schedules.delete(group);
-      const known = schedules.get(group);
-      const { updatedAt } = stack;
+    watches: [watchRecords(catalog, [gitStackRecords, pushRecords], stackIn), watchRecords(catalog, [restoreRecord])],
+    keys: () => catalog.keys(gitStackRecords.prefix()).flatMap(stackIn),
+    forget: (stack) => schedules.delete(stack),
+    async reconcile(stack, signal) {
+      const gitStack = records.get(gitStackRecords.key(stack));
+      if (gitStack === undefined || gitStack.pin || isRestoreWaiting(records)) return void schedules.delete(stack);
+      const known = schedules.get(stack);
+      const { updatedAt } = gitStack;
       const schedule = known?.updatedAt === updatedAt ? known : { updatedAt, checkedMs: -Infinity, failures: 0 };
-      schedules.set(group, schedule);
-      const pauseMs = pauseOf(deps, stack, schedule);
+      schedules.set(stack, schedule);
+      const pauseMs = pauseOf(deps, gitStack, schedule);
       if (pauseMs === undefined) return;
       const leftMs = schedule.checkedMs + pauseMs - clock.monotonicMs();
       if (leftMs > 0) return { requeueAfterMs: leftMs };
       // The majority may have removed the stack, and deploys the same commits.
       if (!hasHalf(deps)) return { requeueAfterMs: RETRY.maxMs };
-      await checkHead(deps, stack, schedule, signal);
+      await checkHead(deps, gitStack, schedule, signal);
       return { requeueAfterMs: 0 };
     },
   });
@@ -62,26 +62,26 @@ function pauseOf({ records }: GitStacksDeps, stack: GitStackRecord, { failures }
   return (stack.settings.pollIntervalMs ?? STACK_POLL_MS) || (problem || !head ? STACK_POLL_MS : undefined);
 }
 
-async function checkHead(deps: GitStacksDeps, stack: GitStackRecord, schedule: Schedule, signal: AbortSignal) {
+async function checkHead(deps: GitStacksDeps, gitStack: GitStackRecord, schedule: Schedule, signal: AbortSignal) {
   const { records, clock, events } = deps;
-  const { group } = stack;
-  const before = readPushState(records, stack);
-  const head = await findHead(deps, stack, signal).catch((error: unknown) =>
+  const { stack } = gitStack;
+  const before = readPushState(records, gitStack);
+  const head = await findHead(deps, gitStack, signal).catch((error: unknown) =>
     error instanceof ShoalError && !signal.aborted ? error : Promise.reject(error),
   );
   schedule.checkedMs = clock.monotonicMs();
   if (!(head instanceof ShoalError)) {
     schedule.failures = 0;
     const context = { nowMs: clock.nowMs(), rng: () => clock.random() };
-    await changePushes(deps, stack, (state) => withHead(state, before, head, context));
+    await changePushes(deps, gitStack, (state) => withHead(state, before, head, context));
   } else if (++schedule.failures >= FAILURES_BEFORE_PROBLEM) {
     const reason = head.codedMessage;
-    const isChanged = await changePushes(deps, stack, (state) => withProblem(state, reason));
+    const isChanged = await changePushes(deps, gitStack, (state) => withProblem(state, reason));
     if (isChanged && before.problem === undefined)
       events.record({
         kind: 'git-stack.unreadable',
-        message: msg('pushes.event-unreadable', { stack: group, reason }),
-        group,
+        message: msg('pushes.event-unreadable', { stack, reason }),
+        stack,
       });
   }
 }

@@ -10,7 +10,7 @@ import { pushActor } from './core/push-rights.ts';
 import type { GitStacksDeps } from './deps.ts';
 import { connectedStack } from './repository.ts';
 
-export const webhookPurposeOf = (group: string) => `webhook ${group}`;
+export const webhookPurposeOf = (stack: string) => `webhook ${stack}`;
 
 /** Manages the webhooks of stacks and receives their deliveries, on any member. */
 export const createStackWebhooks = ({
@@ -20,35 +20,35 @@ export const createStackWebhooks = ({
   clock,
   hooks,
 }: GitStacksDeps): GitStacksApi['stackWebhooks'] => ({
-  get(group) {
-    const stack = connectedStack(records, group);
-    const { deliveries, problem } = readPushState(records, stack);
+  get(stack) {
+    const gitStack = connectedStack(records, stack);
+    const { deliveries, problem } = readPushState(records, gitStack);
     return {
-      path: `/v1/webhooks/${group}`,
-      isEnabled: stack.webhookSecret !== undefined,
+      path: `/v1/webhooks/${stack}`,
+      isEnabled: gitStack.webhookSecret !== undefined,
       deliveries: deliveries.toReversed(),
       ...(problem && { pollProblem: problem }),
     };
   },
 
-  generate(group) {
+  generate(stack) {
     const secret = newWebhookSecret();
-    return { secret, encrypted: cipher.encrypt(secret, webhookPurposeOf(group)) };
+    return { secret, encrypted: cipher.encrypt(secret, webhookPurposeOf(stack)) };
   },
 
-  async receive(group, request, signal) {
-    const stack = records.get(gitStackRecords.key(group));
+  async receive(stack, request, signal) {
+    const gitStack = records.get(gitStackRecords.key(stack));
     // One error for all cases, so that the response does not reveal which stacks exist.
     if (
-      !stack?.webhookSecret ||
-      !isSigned(request, cipher.decrypt(stack.webhookSecret, webhookPurposeOf(group)), clock.nowMs())
+      !gitStack?.webhookSecret ||
+      !isSigned(request, cipher.decrypt(gitStack.webhookSecret, webhookPurposeOf(stack)), clock.nowMs())
     )
-      throw new ShoalError('unauthenticated', msg('pushes.wrong-signature', { stack: group }));
+      throw new ShoalError('unauthenticated', msg('pushes.wrong-signature', { stack }));
     checkResumed(records);
-    if (await hooks.onDelivery?.(stack, request, signal)) return { status: 'accepted' };
+    if (await hooks.onDelivery?.(gitStack, request, signal)) return { status: 'accepted' };
     const { body } = await runner.submit(
-      { kind: 'git-stack.deliver', group, ...deliveryOf(request, (ref) => mayFollow(stack, ref)) },
-      { actor: pushActor(records, stack), signal },
+      { kind: 'git-stack.deliver', stack, ...deliveryOf(request, (ref) => mayFollow(gitStack, ref)) },
+      { actor: pushActor(records, gitStack), signal },
     );
     return body as WebhookReceipt;
   },

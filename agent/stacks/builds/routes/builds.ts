@@ -7,28 +7,28 @@ import { DigestSchema, RepositoryName } from '../../../../protocol/schemas/image
 import { Build, BuildIdSchema, BuildLog } from '../../../../protocol/schemas/stacks/build.ts';
 import { run } from '../../../foundation/http/command.ts';
 import { pageOfItems } from '../../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../../foundation/http/schemas.ts';
 import type { BuildsPlatform } from '../api.ts';
 
 const tags = ['builds'];
-const path = '/v1/groups/:group/builds/:build';
-const params = Type.Object({ group: Name, build: BuildIdSchema });
+const path = '/v1/stacks/:stack/builds/:build';
+const params = Type.Object({ stack: Name, build: BuildIdSchema });
 
-const identify = ({ group, definition, id }: Build) => ({ group, id, ...(definition && { definition }) });
+const identify = ({ stack, definition, id }: Build) => ({ stack, id, ...(definition && { definition }) });
 
 export const buildRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
-  const find = ({ group, build: id }: Type.Static<typeof params>): Build => {
-    const found = platform.builds.list(group).find((build) => build.id === id);
-    if (found === undefined) throw new ShoalError('not-found', msg('builds.not-found', { group, id }));
+  const find = ({ stack, build: id }: Type.Static<typeof params>): Build => {
+    const found = platform.builds.list(stack).find((build) => build.id === id);
+    if (found === undefined) throw new ShoalError('not-found', msg('builds.not-found', { stack, id }));
     return found;
   };
 
   app.get(
     '/v1/builds',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listBuilds',
         description:
@@ -36,7 +36,7 @@ export const buildRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
         tags,
         querystring: query({
           ...pageQuery,
-          group: Type.Optional(Name),
+          stack: Type.Optional(Name),
           definition: Type.Optional(Name),
           repository: Type.Optional(RepositoryName),
           digest: Type.Optional(DigestSchema),
@@ -45,20 +45,20 @@ export const buildRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
       },
     },
     (request) => {
-      const { group, definition, repository, digest } = request.query;
+      const { stack, definition, repository, digest } = request.query;
       const builds = platform.builds
-        .list(group)
+        .list(stack)
         .filter((build) => definition === undefined || build.definition === definition)
         .filter((build) => repository === undefined || build.repository === repository)
         .filter((build) => digest === undefined || build.result?.digest === digest);
-      return pageOfItems(inReadableGroups(request, builds), ({ id }) => id, request.query, 'descending');
+      return pageOfItems(inReadableStacks(request, builds), ({ id }) => id, request.query, 'descending');
     },
   );
 
   app.get(
     path,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: { operationId: 'getBuild', tags, params, response: responses({ 200: ref(Build) }) },
     },
     (request) => find(request.params),
@@ -67,7 +67,7 @@ export const buildRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
   app.get(
     `${path}/log`,
     {
-      config: requires('config.read', 'group'),
+      config: requires('config.read', 'stack'),
       schema: {
         operationId: 'readBuildLog',
         description:
@@ -84,7 +84,7 @@ export const buildRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
   app.post(
     `${path}/cancel`,
     {
-      config: requires('build.cancel', 'group'),
+      config: requires('build.cancel', 'stack'),
       schema: {
         operationId: 'cancelBuild',
         description: 'Stops a queued or running build. Has no effect on a finished build.',
@@ -103,7 +103,7 @@ export const buildRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
   app.post(
     `${path}/rerun`,
     {
-      config: requires('build.rerun', 'group'),
+      config: requires('build.rerun', 'stack'),
       schema: {
         operationId: 'rerunBuild',
         description: "Queues a new build of the same commit or upload, with the definition's current settings.",

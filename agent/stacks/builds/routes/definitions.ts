@@ -7,7 +7,7 @@ import { BuildDefinition, BuildDefinitionSpec } from '../../../../protocol/schem
 import { DetectBuildRequest, Detection } from '../../../../protocol/schemas/stacks/build-detection.ts';
 import { actorOf, run, sendItem } from '../../../foundation/http/command.ts';
 import { pageOfItems } from '../../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../../foundation/http/schemas.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
@@ -15,34 +15,34 @@ import type { BuildsPlatform } from '../api.ts';
 import { definitionNotFound } from '../core/queue.ts';
 
 const tags = ['builds'];
-const path = '/v1/groups/:group/build-definitions/:definition';
-const params = Type.Object({ group: Name, definition: Name });
+const path = '/v1/stacks/:stack/build-definitions/:definition';
+const params = Type.Object({ stack: Name, definition: Name });
 
 export const definitionRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
-  const find = ({ group, definition }: Type.Static<typeof params>) =>
-    platform.builds.definitions(group).find(({ item }) => item.name === definition);
+  const find = ({ stack, definition }: Type.Static<typeof params>) =>
+    platform.builds.definitions(stack).find(({ item }) => item.name === definition);
 
   app.get(
     '/v1/build-definitions',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listBuildDefinitions',
         tags,
-        querystring: query({ ...pageQuery, group: Type.Optional(Name) }),
+        querystring: query({ ...pageQuery, stack: Type.Optional(Name) }),
         response: responses({ 200: pageOf(BuildDefinition) }),
       },
     },
     (request) => {
-      const all = platform.builds.definitions(request.query.group).map(({ item }) => item);
-      return pageOfItems(inReadableGroups(request, all), ({ group, name }) => `${group}/${name}`, request.query);
+      const all = platform.builds.definitions(request.query.stack).map(({ item }) => item);
+      return pageOfItems(inReadableStacks(request, all), ({ stack, name }) => `${stack}/${name}`, request.query);
     },
   );
 
   app.get(
     path,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: { operationId: 'getBuildDefinition', tags, params, response: responses({ 200: ref(BuildDefinition) }) },
     },
     (request, reply) => sendItem(reply, find(request.params), definitionNotFound(request.params)),
@@ -51,11 +51,11 @@ export const definitionRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
   app.put(
     path,
     {
-      config: requires('build-definition.put', 'group'),
+      config: requires('build-definition.put', 'stack'),
       schema: {
         operationId: 'putBuildDefinition',
         description:
-          'Creates or replaces a definition, and creates its group if needed. It starts no build. For a `deploy-key` login without ' +
+          'Creates or replaces a definition, and creates its stack if needed. It starts no build. For a `deploy-key` login without ' +
           'a secret, Shoal generates a key once and returns its public half in `spec.git.auth.publicKey`.',
         tags,
         params,
@@ -64,8 +64,8 @@ export const definitionRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
       },
     },
     async (request, reply) => {
-      const { group, definition: name } = request.params;
-      const command = { kind: 'build-definition.put', group, name, spec: request.body } as const;
+      const { stack, definition: name } = request.params;
+      const command = { kind: 'build-definition.put', stack, name, spec: request.body } as const;
       const { body, isNew } = await run(platform, request, reply, command);
       return reply.code(isNew ? 201 : 200).send(body as BuildDefinition);
     },
@@ -74,7 +74,7 @@ export const definitionRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
   app.delete(
     path,
     {
-      config: requires('build-definition.delete', 'group'),
+      config: requires('build-definition.delete', 'stack'),
       schema: {
         operationId: 'deleteBuildDefinition',
         description:
@@ -85,33 +85,33 @@ export const definitionRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
       },
     },
     async (request, reply) => {
-      const { group, definition: name } = request.params;
-      await run(platform, request, reply, { kind: 'build-definition.delete', group, name });
+      const { stack, definition: name } = request.params;
+      await run(platform, request, reply, { kind: 'build-definition.delete', stack, name });
       return reply.code(204).removeHeader('etag').send();
     },
   );
 
   app.post(
-    '/v1/groups/:group/build-detections',
+    '/v1/stacks/:stack/build-detections',
     {
-      config: requires('build-definition.put', 'group'),
+      config: requires('build-definition.put', 'stack'),
       schema: {
         operationId: 'detectBuild',
         description:
           'Returns the Dockerfile that a build of a repository would generate. It stores and builds nothing.',
         tags,
-        params: Type.Object({ group: Name }),
+        params: Type.Object({ stack: Name }),
         body: ref(DetectBuildRequest),
         response: responses({ 200: ref(Detection) }),
       },
     },
-    (request) => platform.builds.detect(request.params.group, request.body, actorOf(request), request.signal),
+    (request) => platform.builds.detect(request.params.stack, request.body, actorOf(request), request.signal),
   );
 
   app.post(
     `${path}/builds`,
     {
-      config: requires('build.start', 'group'),
+      config: requires('build.start', 'stack'),
       schema: {
         operationId: 'startBuild',
         description:

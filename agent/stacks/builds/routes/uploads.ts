@@ -10,13 +10,13 @@ import { untilClosed, uploadOf } from '../../../foundation/http/upload.ts';
 import type { BuildsPlatform } from '../api.ts';
 
 const tags = ['builds'];
-const params = Type.Object({ group: Name });
+const params = Type.Object({ stack: Name });
 
 export const uploadRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
   app.post(
-    '/v1/groups/:group/build-contexts',
+    '/v1/stacks/:stack/build-contexts',
     {
-      config: { ...requires('build.upload', 'group'), isNoCommand: true, isUpload: true },
+      config: { ...requires('build.upload', 'stack'), isNoCommand: true, isUpload: true },
       schema: {
         operationId: 'uploadBuildContext',
         description:
@@ -28,7 +28,7 @@ export const uploadRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
     },
     async (request, reply) => {
       const ticket = await platform.buildContexts.add(
-        request.params.group,
+        request.params.stack,
         uploadOf(request, reply),
         untilClosed(reply),
         request.tenant(),
@@ -38,14 +38,14 @@ export const uploadRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
   );
 
   app.post(
-    '/v1/groups/:group/builds',
+    '/v1/stacks/:stack/builds',
     {
-      config: requires('build.upload', 'group'),
+      config: requires('build.upload', 'stack'),
       schema: {
         operationId: 'buildUpload',
         summary: 'Build an image from an uploaded context',
         description:
-          'Queues a build of an uploaded context, and creates the group if needed. `recipe.context` has no effect.',
+          'Queues a build of an uploaded context, and creates the stack if needed. `recipe.context` has no effect.',
         tags,
         params,
         body: ref(BuildUploadRequest),
@@ -53,10 +53,10 @@ export const uploadRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
       },
     },
     async (request, reply) => {
-      const { group } = request.params;
+      const { stack } = request.params;
       const { ticket, ...settings } = request.body;
-      const blob = platform.buildContexts.redeem(group, ticket);
-      const { body } = await run(platform, request, reply, { kind: 'build.upload', group, ...settings, ...blob });
+      const blob = platform.buildContexts.redeem(stack, ticket);
+      const { body } = await run(platform, request, reply, { kind: 'build.upload', stack, ...settings, ...blob });
       return reply.code(201).send(body as Build);
     },
   );

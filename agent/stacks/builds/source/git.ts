@@ -12,7 +12,7 @@ export interface GitRemote {
   readonly team?: string | undefined;
   readonly url: string;
   readonly login?: GitLogin | undefined;
-  /** The allow-list of the group's team. It also applies to submodules. */
+  /** The allow-list of the stack's team. It also applies to submodules. */
   readonly allowList?: AllowList | undefined;
 }
 

@@ -17,9 +17,9 @@ import { buildRecords } from '../records.ts';
 /** A random prefix. Without it, uploading a copy of an image layer would hide that layer from the registry. */
 const SALT_BYTES = 16;
 const TICKET_MS = 600_000;
-/** How many finished uploads of a group can be built again. */
-const KEPT_PER_GROUP = 5;
-/** For each group on this host. */
+/** How many finished uploads of a stack can be built again. */
+const KEPT_PER_STACK = 5;
+/** For each stack on this host. */
 const PARALLEL_MAX = 8;
 /** A part of the uploads that the blob store allows. */
 const UPLOADS_MAX = 48;
@@ -29,13 +29,13 @@ export interface UploadedContextsDeps extends Pick<CatalogServices, 'catalog' | 
   readonly clock: Clock;
 }
 
-const purposeOf = (group: string) => `build-context/${group}`;
+const purposeOf = (stack: string) => `build-context/${stack}`;
 
 /** Stores uploaded build contexts as replicated blobs, so that any host can build them. */
 export class UploadedContexts {
   readonly #deps: UploadedContextsDeps;
   readonly #pool = new SharedPool('build-uploads', UPLOADS_MAX, { hasOuterLimit: true });
-  readonly #receiving = new Set<{ readonly group: string }>();
+  readonly #receiving = new Set<{ readonly stack: string }>();
 
   constructor(deps: UploadedContextsDeps) {
     this.#deps = deps;
@@ -51,27 +51,27 @@ export class UploadedContexts {
   }
 
   /** Stores a .tar.gz file. Returns a ticket, because a digest would let a caller name any blob of the mesh. */
-  async add(group: string, file: Archive, signal: AbortSignal, tenant?: Tenant): Promise<string> {
+  async add(stack: string, file: Archive, signal: AbortSignal, tenant?: Tenant): Promise<string> {
     const { privateBlobs, cipher, clock } = this.#deps;
-    if ([...this.#receiving].filter((each) => each.group === group).length >= PARALLEL_MAX)
-      throw new ShoalError('rate-limited', msg('build-source.too-many-uploads', { group }));
+    if ([...this.#receiving].filter((each) => each.stack === stack).length >= PARALLEL_MAX)
+      throw new ShoalError('rate-limited', msg('build-source.too-many-uploads', { stack }));
     using _slot = this.#pool.take(tenant);
-    const upload = { group };
+    const upload = { stack };
     this.#receiving.add(upload);
     try {
       using blob = await privateBlobs.write(withSalt(limited(file)));
       await privateBlobs.replicate(blob, signal);
-      return cipher.encrypt(JSON.stringify({ ...blob, expiresAtMs: clock.nowMs() + TICKET_MS }), purposeOf(group));
+      return cipher.encrypt(JSON.stringify({ ...blob, expiresAtMs: clock.nowMs() + TICKET_MS }), purposeOf(stack));
     } finally {
       this.#receiving.delete(upload);
     }
   }
 
-  /** Returns the blob of a ticket. @throws ShoalError invalid-request if it has expired or belongs to another group */
-  redeem(group: string, ticket: string): SizedBlob {
+  /** Returns the blob of a ticket. @throws ShoalError invalid-request if it has expired or belongs to another stack */
+  redeem(stack: string, ticket: string): SizedBlob {
     const { cipher, clock } = this.#deps;
     try {
-      const { digest, sizeBytes, expiresAtMs } = JSON.parse(cipher.decrypt(ticket, purposeOf(group)));
+      const { digest, sizeBytes, expiresAtMs } = JSON.parse(cipher.decrypt(ticket, purposeOf(stack)));
       if (clock.nowMs() < expiresAtMs) return { digest, sizeBytes };
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
@@ -96,10 +96,10 @@ export class UploadedContexts {
 
 function contextsToKeep(builds: readonly Build[]): Map<Digest, number> {
   const uploads = builds.flatMap(({ source, ...build }) => (source.type === 'upload' ? { ...build, ...source } : []));
-  const kept = [...Map.groupBy(uploads, ({ group }) => group).values()].flatMap((all) =>
+  const kept = [...Map.groupBy(uploads, ({ stack }) => stack).values()].flatMap((all) =>
     all
       .sort((a, b) => b.number - a.number)
-      .filter(({ finishedAt }, index) => index < KEPT_PER_GROUP || finishedAt === undefined),
+      .filter(({ finishedAt }, index) => index < KEPT_PER_STACK || finishedAt === undefined),
   );
   return new Map(kept.map(({ digest, sizeBytes }) => [digest, sizeBytes]));
 }

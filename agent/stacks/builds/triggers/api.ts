@@ -6,10 +6,10 @@ import type { WebhookRequest } from './webhook-request.ts';
 export interface BuildTriggersApi {
   readonly webhooks: {
     /** Describes a definition's webhook, without its secret. @throws ShoalError not-found */
-    get(group: string, name: string): BuildWebhook;
+    get(stack: string, name: string): BuildWebhook;
     /** Generates a secret, and the command that stores it. */
-    generate(group: string, name: string): { secret: string; command: CommandOf<'build-webhook.set'> };
+    generate(stack: string, name: string): { secret: string; command: CommandOf<'build-webhook.set'> };
     /** Verifies a forge's request and stores it for the definition's steward. @throws ShoalError unauthenticated, invalid-request */
-    receive(group: string, name: string, request: WebhookRequest, signal: AbortSignal): Promise<WebhookReceipt>;
+    receive(stack: string, name: string, request: WebhookRequest, signal: AbortSignal): Promise<WebhookReceipt>;
   };
 }

@@ -20,7 +20,7 @@ const eventCodes = {
 } as const;
 
 interface Named {
-  readonly group: string;
+  readonly stack: string;
   readonly name: string;
 }
 
@@ -29,25 +29,25 @@ const onDefinition = <C extends Named>(
   event: 'set' | 'deleted' | 'delivered',
   decide: (definition: BuildDefinition, command: C, view: CatalogView, context: DecideContext) => Verdict,
 ) => ({
-  resource: ({ group }: C): Resource => ({ type: 'group', group }),
-  stewardKey: ({ group, name }: C) => definitionRecords.key(group, name),
-  references: ({ group, name }: C) => [definitionRecords.key(group, name)],
+  resource: ({ stack }: C): Resource => ({ type: 'stack', stack }),
+  stewardKey: ({ stack, name }: C) => definitionRecords.key(stack, name),
+  references: ({ stack, name }: C) => [definitionRecords.key(stack, name)],
   decide(command: C, view: CatalogView, context: DecideContext): Verdict {
-    const { group, name } = command;
-    const definition = view.get(definitionRecords.key(group, name));
-    if (definition === undefined) return refuse('not-found', definitionNotFound({ group, definition: name }));
+    const { stack, name } = command;
+    const definition = view.get(definitionRecords.key(stack, name));
+    if (definition === undefined) return refuse('not-found', definitionNotFound({ stack, definition: name }));
     return decide(definition, command, view, context);
   },
-  event: ({ group, name }: C) => ({
+  event: ({ stack, name }: C) => ({
     kind: `build-webhook.${event}`,
-    message: msg(eventCodes[event], { definition: `${group}/${name}` }),
-    group,
+    message: msg(eventCodes[event], { definition: `${stack}/${name}` }),
+    stack,
   }),
 });
 
-function storeSecret({ group, name, uid }: BuildDefinition, { encrypted }: Named & { encrypted?: string }): Verdict {
-  const key = webhookRecords.key(group, name);
-  const value = encrypted === undefined ? undefined : { group, name, uid, encrypted };
+function storeSecret({ stack, name, uid }: BuildDefinition, { encrypted }: Named & { encrypted?: string }): Verdict {
+  const key = webhookRecords.key(stack, name);
+  const value = encrypted === undefined ? undefined : { stack, name, uid, encrypted };
   return { ok: true, writes: [{ key, value }], body: {}, primaryKey: key };
 }
 

@@ -11,7 +11,7 @@ import { localContext, predictVerdict } from '../../../workloads/apps/local-deci
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { resolveSpec } from '../../../workloads/apps/routes/resolve-image.ts';
 import { runningOperationOf } from '../../deploys/core/stacks.ts';
-import { stackRecords } from '../../deploys/records.ts';
+import { deployStateRecords } from '../../deploys/records.ts';
 import { deployedServices } from '../../deploys/stored-changes.ts';
 import { withDeploys } from '../core/progress.ts';
 import { buildRecords } from '../records.ts';
@@ -42,7 +42,7 @@ export const hasDeployWork = (task: TriggerTask): boolean =>
 
 /** A running operation of the app's stack goes first. It would fail if a deploy superseded one of its steps. */
 function isDue({ deps: { records }, definition }: TriggerTask, { state }: BuildDeploy): boolean {
-  return state === 'pending' && !runningOperationOf(records, records.get(stackRecords.key(definition.group)));
+  return state === 'pending' && !runningOperationOf(records, records.get(deployStateRecords.key(definition.stack)));
 }
 
 /** Records finished rollouts, and starts those of new images, newest first. @throws ShoalError if it should be retried */
@@ -69,7 +69,7 @@ export async function deployBuilds(task: TriggerTask): Promise<void> {
 /** Returns undefined if the app has changed meanwhile, so that the decision must be made again. */
 async function startRollout(task: TriggerTask, build: GitBuild, deploy: BuildDeploy): Promise<DeployStep | undefined> {
   const { deps, definition, actor, signal } = task;
-  const { group, repository, result } = build;
+  const { stack, repository, result } = build;
   const { app } = deploy;
   if (!deployedApps(definition.spec.deploy).includes(app) || result === undefined)
     return { state: 'skipped', reason: msg('triggers.deploy-turned-off') };
@@ -81,31 +81,31 @@ async function startRollout(task: TriggerTask, build: GitBuild, deploy: BuildDep
   const pinned = await resolveSpec(
     deps.platform,
     { image: resolvedImage(repository, result.digest) },
-    { actor, group, signal },
+    { actor, stack, signal },
   );
   const target = deployTarget(deps.records, definition, app);
   if (!isDue(task, deploy) || target?.image !== before) return undefined;
   const image = `${repository}:${result.tag}`;
   const cluster = target?.cluster ?? definition.spec.deploy?.cluster ?? 'default';
-  const command = { kind: 'app.deploy', group, app, cluster, ...pinned } as const;
-  const ifMatch = deps.catalog.get(appRecords.key(group, app))?.revision;
+  const command = { kind: 'app.deploy', stack, app, cluster, ...pinned } as const;
+  const ifMatch = deps.catalog.get(appRecords.key(stack, app))?.revision;
   if (ifMatch === undefined) return createApp(task, build, { ...command, spec: { image } });
   if (target === undefined)
-    return { state: 'failed', reason: msg('triggers.no-deployment', { app: `${group}/${app}`, image }) };
+    return { state: 'failed', reason: msg('triggers.no-deployment', { app: `${stack}/${app}`, image }) };
   if (target.image !== pinned.resolvedImage)
     return submit(task, build, withRolloutOptions(task, { ...command, image }), { ifMatch });
   const { operationId } = target;
   return operationId ? { state: 'deploying', operationId } : { state: 'succeeded', reason: msg('triggers.same-image') };
 }
 
-/** Deploys one replica with the group's defaults. A push does not bring back an app that a user has deleted. */
+/** Deploys one replica with the stack's defaults. A push does not bring back an app that a user has deleted. */
 async function createApp(task: TriggerTask, build: GitBuild, command: CommandOf<'app.deploy'>): Promise<DeployStep> {
-  const { group, name } = task.definition;
+  const { stack, name } = task.definition;
   // Another member may just have created the app. An older steward would take the condition for a mismatch.
   const condition = isFeatureUsable(task.deps.records, STACK_SOURCES) ? { ifMatch: '' } : {};
   if (build.trigger === 'manual' || !hasDeployedTo(task.deps.records, task.definition, command.app))
     return submit(task, build, command, condition);
-  return { state: 'failed', reason: msg('triggers.app-deleted', { definition: `${group}/${name}` }) };
+  return { state: 'failed', reason: msg('triggers.app-deleted', { definition: `${stack}/${name}` }) };
 }
 
 async function submit(
@@ -153,7 +153,7 @@ async function isOlder(task: TriggerTask, built: BuiltCommit, deployed: BuiltCom
 
 /** Adds the canary of the definition, and the rollout options of a stack's service, which the app itself does not store. */
 function withRolloutOptions({ deps, definition, actor }: TriggerTask, command: CommandOf<'app.deploy'>) {
-  const service = deployedServices(deps, command.group).find(({ name }) => name === command.app);
+  const service = deployedServices(deps, command.stack).find(({ name }) => name === command.app);
   const { rollout, canary, traffic } = { ...service, ...definition.spec.deploy };
   const plain = { ...command, ...(rollout && { rollout }) };
   if (canary === undefined) return plain;
@@ -184,11 +184,11 @@ async function record(
     ];
   });
   if (step.state !== 'failed' || reason === undefined) return;
-  const { group, definition, number } = build;
+  const { stack, definition, number } = build;
   const message = msg('triggers.event-deploy-failed', {
-    definition: `${group}/${definition}`,
+    definition: `${stack}/${definition}`,
     number,
     reason: msg('common.labelled', { label: app, text: reason }),
   });
-  deps.events.record({ kind: 'build.deploy-failed', message, group, build: build.id });
+  deps.events.record({ kind: 'build.deploy-failed', message, stack, build: build.id });
 }

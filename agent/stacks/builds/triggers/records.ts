@@ -6,12 +6,12 @@ import { TriggerProblem, WebhookDelivery } from '../../../../protocol/schemas/st
 import { defineRecordKind, type RecordKind } from '../../../foundation/catalog/core/record-kind.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 
-const Owner = Type.Pick(BuildDefinition, ['group', 'name', 'uid']);
+const Owner = Type.Pick(BuildDefinition, ['stack', 'name', 'uid']);
 type Owner = Type.Static<typeof Owner>;
 
 const perDefinition = {
-  path: (group: string, name: string) => `${group}/${name}`,
-  idOf: ({ group, name }: Owner) => [group, name] as const,
+  path: (stack: string, name: string) => `${stack}/${name}`,
+  idOf: ({ stack, name }: Owner) => [stack, name] as const,
   topics: ['builds'],
 } as const;
 
@@ -46,13 +46,13 @@ export const triggerRecords = defineRecordKind({ ...perDefinition, name: 'buildt
 export function readOwned<T extends Owner>(
   view: CatalogView,
   kind: RecordKind<T, [string, string]>,
-  { group, name, uid }: Owner,
+  { stack, name, uid }: Owner,
 ): T | undefined {
-  const record = view.get(kind.key(group, name));
+  const record = view.get(kind.key(stack, name));
   return record?.uid === uid ? record : undefined;
 }
 
-export const readState = (view: CatalogView, { group, name, uid }: Owner): TriggerState =>
-  readOwned(view, triggerRecords, { group, name, uid }) ?? { group, name, uid, deliveries: [] };
+export const readState = (view: CatalogView, { stack, name, uid }: Owner): TriggerState =>
+  readOwned(view, triggerRecords, { stack, name, uid }) ?? { stack, name, uid, deliveries: [] };
 
-export const stateWrite = (value: TriggerState): Write => ({ key: triggerRecords.key(value.group, value.name), value });
+export const stateWrite = (value: TriggerState): Write => ({ key: triggerRecords.key(value.stack, value.name), value });

@@ -13,15 +13,15 @@ import type { BuildTriggersApi } from './api.ts';
 import type { WebhookRequest } from './webhook-request.ts';
 
 const tags = ['builds'];
-const path = '/v1/groups/:group/build-definitions/:definition/webhook';
-const params = Type.Object({ group: Name, definition: Name });
+const path = '/v1/stacks/:stack/build-definitions/:definition/webhook';
+const params = Type.Object({ stack: Name, definition: Name });
 
 /** Registers the routes that manage a definition's webhook. */
 export const webhookRoutes: Routes<BuildTriggersApi & CatalogApi> = (app, { platform }) => {
   app.get(
     path,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'getBuildWebhook',
         summary: "Get a build definition's webhook and its latest deliveries",
@@ -30,13 +30,13 @@ export const webhookRoutes: Routes<BuildTriggersApi & CatalogApi> = (app, { plat
         response: responses({ 200: ref(BuildWebhook) }),
       },
     },
-    ({ params: { group, definition } }) => platform.webhooks.get(group, definition),
+    ({ params: { stack, definition } }) => platform.webhooks.get(stack, definition),
   );
 
   app.put(
     path,
     {
-      config: requires('build-webhook.set', 'group'),
+      config: requires('build-webhook.set', 'stack'),
       schema: {
         operationId: 'setBuildWebhook',
         summary: 'Enable a webhook, or replace its secret',
@@ -47,17 +47,17 @@ export const webhookRoutes: Routes<BuildTriggersApi & CatalogApi> = (app, { plat
       },
     },
     async (request, reply) => {
-      const { group, definition } = request.params;
-      const { secret, command } = platform.webhooks.generate(group, definition);
+      const { stack, definition } = request.params;
+      const { secret, command } = platform.webhooks.generate(stack, definition);
       await run(platform, request, reply, command);
-      return reply.header('cache-control', 'no-store').send({ ...platform.webhooks.get(group, definition), secret });
+      return reply.header('cache-control', 'no-store').send({ ...platform.webhooks.get(stack, definition), secret });
     },
   );
 
   app.delete(
     path,
     {
-      config: requires('build-webhook.delete', 'group'),
+      config: requires('build-webhook.delete', 'stack'),
       schema: {
         operationId: 'deleteBuildWebhook',
         summary: 'Disable a webhook',
@@ -67,16 +67,16 @@ export const webhookRoutes: Routes<BuildTriggersApi & CatalogApi> = (app, { plat
       },
     },
     async (request, reply) => {
-      const { group, definition: name } = request.params;
-      await run(platform, request, reply, { kind: 'build-webhook.delete', group, name });
+      const { stack, definition: name } = request.params;
+      await run(platform, request, reply, { kind: 'build-webhook.delete', stack, name });
       return reply.code(204).removeHeader('etag').send();
     },
   );
 };
 
 export const deliveryRoutes: Routes<BuildTriggersApi> = (app, { platform }) =>
-  addDeliveryRoute(app, { operationId: 'deliverBuildWebhook', tags }, ['group', 'definition'], (names, ...delivery) =>
-    platform.webhooks.receive(names.group, names.definition, ...delivery),
+  addDeliveryRoute(app, { operationId: 'deliverBuildWebhook', tags }, ['stack', 'definition'], (names, ...delivery) =>
+    platform.webhooks.receive(names.stack, names.definition, ...delivery),
   );
 
 /** Registers a route that forges call. It has its own scope, in which bodies are not parsed. */

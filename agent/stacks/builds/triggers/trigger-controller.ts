@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
-import { tenantOfGroup } from '../../../foundation/access/core/tenants.ts';
+import { tenantOfStack } from '../../../foundation/access/core/tenants.ts';
 import { RecordIndex } from '../../../foundation/catalog/record-index.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
@@ -10,7 +10,7 @@ import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
 import { tagRecords } from '../../../images/registry/records.ts';
 import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
 import { restoreRecord } from '../../../workloads/apps/records.ts';
-import { stackRecords } from '../../deploys/records.ts';
+import { deployStateRecords } from '../../deploys/records.ts';
 import { isDeploying } from '../core/progress.ts';
 import { buildRecords, definitionRecords, queueIn, queueKey } from '../records.ts';
 import { rebuildCandidate } from './core/build-history.ts';
@@ -25,9 +25,9 @@ import { forgetPoll, handleDeliveries, poll } from './watch-refs.ts';
 /** Upstream registries do not report changes. A push to the mesh is noticed at once. */
 const CHECK_BASES_EVERY_MS = 3_600_000;
 const RECHECK_BASES_MS = 300_000;
-/** A group whose forge hangs cannot take all slots. */
+/** A stack whose forge hangs cannot take all slots. */
 const RUNNING_MAX = 16;
-const RUNNING_PER_GROUP_MAX = 4;
+const RUNNING_PER_STACK_MAX = 4;
 const DEBOUNCE_MS = 20;
 const RETRY_MS = 1_000;
 const RETRY_MAX_MS = 30_000;
@@ -67,7 +67,7 @@ export class TriggerController {
       watches: [
         watchRecords(catalog, [...kinds, buildRecords], (key) => this.#onRecord(key)),
         watchRecords(catalog, [tagRecords], (key) => this.#onTag(key)),
-        watchRecords(catalog, [operationRecords, stackRecords], () => deploying.terms()),
+        watchRecords(catalog, [operationRecords, deployStateRecords], () => deploying.terms()),
         watchRecords(catalog, [restoreRecord]),
       ],
       keys: () => kinds.flatMap((kind) => catalog.keys(kind.prefix())).map((key) => queueKey(queueIn(key))),
@@ -103,9 +103,9 @@ export class TriggerController {
     if (isRestoreWaiting(records)) return;
     const definition = records.get(queueKey(queueIn(key)));
     if (definition === undefined) return this.#deleteOrphans(key);
-    const tenant = tenantOfGroup(records, definition.group);
-    const inGroup = [...this.#running].filter(({ group }) => group === definition.group);
-    if (inGroup.length >= RUNNING_PER_GROUP_MAX || !this.#pool.hasRoomFor(tenant)) return void this.#waiting.add(key);
+    const tenant = tenantOfStack(records, definition.stack);
+    const inStack = [...this.#running].filter(({ stack }) => stack === definition.stack);
+    if (inStack.length >= RUNNING_PER_STACK_MAX || !this.#pool.hasRoomFor(tenant)) return void this.#waiting.add(key);
     const schedule: Schedule = this.#schedules.get(key) ?? {
       definition,
       abort: new AbortController(),
@@ -171,9 +171,9 @@ export class TriggerController {
   /** Deletes the records of a deleted definition. It needs the tombstone, because a missing definition may still be replicating. */
   #deleteOrphans(owner: string): Promise<void> {
     const { catalog, steward } = this.#deps;
-    const { group, definition = '' } = queueIn(owner);
+    const { stack, definition = '' } = queueIn(owner);
     const orphans = () =>
-      [webhookRecords, triggerRecords].flatMap((kind) => catalog.get<unknown>(kind.key(group, definition)) ?? []);
+      [webhookRecords, triggerRecords].flatMap((kind) => catalog.get<unknown>(kind.key(stack, definition)) ?? []);
     return steward.change(owner, () =>
       catalog.record(owner)?.deleted ? orphans().map(({ key }) => ({ key, value: undefined })) : [],
     );

@@ -26,7 +26,7 @@ export class TriggerTask {
     this.deps = deps;
     this.definition = definition;
     this.signal = signal;
-    this.stewardKey = definitionRecords.key(definition.group, definition.name);
+    this.stewardKey = definitionRecords.key(definition.stack, definition.name);
   }
 
   get actor(): Actor {
@@ -42,10 +42,10 @@ export class TriggerTask {
   }
 
   async remote(): Promise<GitRemote> {
-    const { group, spec } = this.definition;
+    const { stack, spec } = this.definition;
     // The new owner's secrets must not be sent to a URL that the previous owner chose.
-    if (this.actor.teams?.length === 0) throw new ShoalError('conflict', msg('builds.owner-changed', { group }));
-    return remoteOf(this.deps, group, spec.git, this.signal);
+    if (this.actor.teams?.length === 0) throw new ShoalError('conflict', msg('builds.owner-changed', { stack }));
+    return remoteOf(this.deps, stack, spec.git, this.signal);
   }
 
   /** Stores the state if it differs, so that an idle poll writes nothing. */
@@ -58,7 +58,7 @@ export class TriggerTask {
 
   async startBuild(trigger: BuildTrigger, { ref, commit }: GitRef): Promise<void> {
     const { actor, signal } = this;
-    const { group, name: definition } = this.definition;
-    await this.deps.runner.run({ kind: 'build.start', group, definition, trigger, ref, commit }, { actor, signal });
+    const { stack, name: definition } = this.definition;
+    await this.deps.runner.run({ kind: 'build.start', stack, definition, trigger, ref, commit }, { actor, signal });
   }
 }

@@ -17,7 +17,7 @@ export async function checkBases(task: TriggerTask): Promise<void> {
   if (build?.source.url !== task.definition.spec.git.url) return;
   const moved: string[] = [];
   for (const base of basesOf(build)) {
-    const found = await deps.platform.images.resolve(base.image, { actor, group: build.group, signal });
+    const found = await deps.platform.images.resolve(base.image, { actor, stack: build.stack, signal });
     const current = found && resolvedImage(found.repository, found.digest);
     if (current !== undefined && current !== base.resolvedImage) moved.push(current);
   }

@@ -85,7 +85,7 @@ function settle(
   }));
 }
 
-function report({ deps, definition: { group, name } }: TriggerTask, reason: Message): void {
-  const message = msg('triggers.event-failed', { definition: `${group}/${name}`, reason });
-  deps.events.record({ kind: 'build.trigger-failed', message, group });
+function report({ deps, definition: { stack, name } }: TriggerTask, reason: Message): void {
+  const message = msg('triggers.event-failed', { definition: `${stack}/${name}`, reason });
+  deps.events.record({ kind: 'build.trigger-failed', message, stack });
 }

@@ -11,42 +11,42 @@ import type { TriggersDeps } from './deps.ts';
 import { readOwned, readState, webhookRecords } from './records.ts';
 import { deliveryOf, isSigned, newWebhookSecret } from './webhook-request.ts';
 
-const purposeOf = (group: string, name: string) => `webhook ${group}/${name}`;
+const purposeOf = (stack: string, name: string) => `webhook ${stack}/${name}`;
 
 /** Manages webhooks and receives their deliveries, on any member. */
 export const createWebhooks = ({ records, cipher, runner, clock }: TriggersDeps): BuildTriggersApi['webhooks'] => ({
-  get(group, name) {
-    const definition = records.get(definitionRecords.key(group, name));
-    if (definition === undefined) throw new ShoalError('not-found', definitionNotFound({ group, definition: name }));
+  get(stack, name) {
+    const definition = records.get(definitionRecords.key(stack, name));
+    if (definition === undefined) throw new ShoalError('not-found', definitionNotFound({ stack, definition: name }));
     const { deliveries, pollProblem } = readState(records, definition);
     return {
-      path: `/v1/webhooks/${group}/${name}`,
+      path: `/v1/webhooks/${stack}/${name}`,
       isEnabled: readOwned(records, webhookRecords, definition) !== undefined,
       deliveries: deliveries.toReversed(),
       ...(pollProblem && { pollProblem }),
     };
   },
 
-  generate(group, name) {
+  generate(stack, name) {
     const secret = newWebhookSecret();
-    const encrypted = cipher.encrypt(secret, purposeOf(group, name));
-    return { secret, command: { kind: 'build-webhook.set', group, name, encrypted } };
+    const encrypted = cipher.encrypt(secret, purposeOf(stack, name));
+    return { secret, command: { kind: 'build-webhook.set', stack, name, encrypted } };
   },
 
-  async receive(group, name, request, signal) {
-    const definition = records.get(definitionRecords.key(group, name));
+  async receive(stack, name, request, signal) {
+    const definition = records.get(definitionRecords.key(stack, name));
     const webhook = definition && readOwned(records, webhookRecords, definition);
     // One error for all cases, so that the response does not reveal which definitions exist.
     if (
       !definition ||
       !webhook ||
-      !isSigned(request, cipher.decrypt(webhook.encrypted, purposeOf(group, name)), clock.nowMs())
+      !isSigned(request, cipher.decrypt(webhook.encrypted, purposeOf(stack, name)), clock.nowMs())
     )
-      throw new ShoalError('unauthenticated', msg('triggers.wrong-signature', { definition: `${group}/${name}` }));
+      throw new ShoalError('unauthenticated', msg('triggers.wrong-signature', { definition: `${stack}/${name}` }));
     checkResumed(records);
     const delivery = deliveryOf(request, (ref) => matchesRef(definition.spec.git, ref));
     const { body } = await runner.submit(
-      { kind: 'build-webhook.deliver', group, name, ...delivery },
+      { kind: 'build-webhook.deliver', stack, name, ...delivery },
       { actor: buildActor(records, definition), signal },
     );
     return body as WebhookReceipt;

@@ -91,7 +91,7 @@ export interface ChangeSet {
   readonly undoLast: readonly Command[];
   /** What the stack consisted of before. */
   readonly before: Objects;
-  /** The names of the group's volumes before the deploy. Absent in the revisions of 0.2.0. */
+  /** The names of the stack's volumes before the deploy. Absent in the revisions of 0.2.0. */
   readonly existingVolumes?: readonly string[];
 }
 

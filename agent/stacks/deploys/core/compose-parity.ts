@@ -13,11 +13,11 @@ import { notice } from './draft.ts';
 /** Deploys a stack by the rules of 0.2.0 while a member still runs that release. Afterwards, says what its next deploy changes. */
 export function adaptToRelease(
   view: CatalogView,
-  group: string,
+  stack: string,
   document: StackDocument,
 ): { document: StackDocument; notices: StackNotice[] } {
   if (!isFeatureUsable(view, CPU_RESERVATIONS) && featuresUsed(StackDocument, document).includes(CPU_RESERVATIONS)) {
-    const older = adaptToRelease(view, group, withoutFeature(StackDocument, document, CPU_RESERVATIONS));
+    const older = adaptToRelease(view, stack, withoutFeature(StackDocument, document, CPU_RESERVATIONS));
     return { ...older, notices: [...older.notices, notice('warning', msg('stacks.cpu-needs-upgrade'))] };
   }
   if (!isFeatureUsable(view, COMPOSE_PARITY) && featuresUsed(StackDocument, document).includes(COMPOSE_PARITY)) {
@@ -25,7 +25,7 @@ export function adaptToRelease(
     return { document: withoutFeature(StackDocument, document, COMPOSE_PARITY), notices };
   }
   const switched = document.services.flatMap(({ name, spec }) => {
-    const app = readApp(view, group, name);
+    const app = readApp(view, stack, name);
     const deployed = app?.deployments[0] && readVersion(view, app, app.deployments[0].version)?.spec;
     return deployed !== undefined && deployed.compose !== spec.compose ? { name, deployed } : [];
   });

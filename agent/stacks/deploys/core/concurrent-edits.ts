@@ -11,7 +11,7 @@ import { currentSecret } from './plan-objects.ts';
 /** Returns a digest of what users can edit, by the name of the app or secret. The autoscaler's changes do not affect it. */
 export function editableStateOf(
   view: CatalogView,
-  group: string,
+  stack: string,
   { before, services, setup }: ChangeSet,
   hash: (value: unknown) => string,
 ): Record<string, string> {
@@ -20,14 +20,14 @@ export function editableStateOf(
     services.map(({ name }) => name),
   );
   const ofServices = names.map((name) => {
-    const { fields = {} } = readService(view, group, name) ?? {};
+    const { fields = {} } = readService(view, stack, name) ?? {};
     const keepsCount = services.some((each) => each.name === name && each.deploy.replicas === undefined);
     const isCountIgnored = keepsCount || (fields.autoscale !== undefined && fields.replicas !== '0');
     const isCount = (key: string) => key.startsWith('clusters.') || (key === 'replicas' && isCountIgnored);
-    return [`${group}/${name}`, hash(filterFields(fields, (key) => !isCount(key)))];
+    return [`${stack}/${name}`, hash(filterFields(fields, (key) => !isCount(key)))];
   });
   const ofSecrets = setup.flatMap((command) =>
-    command.kind === 'secret.set' ? [[command.secret, hash(currentSecret(view, group, command.secret) ?? '')]] : [],
+    command.kind === 'secret.set' ? [[command.secret, hash(currentSecret(view, stack, command.secret) ?? '')]] : [],
   );
   return Object.fromEntries([...ofServices, ...ofSecrets]);
 }
@@ -46,7 +46,7 @@ export function targetsOf(command: Command): string[] {
       ];
     }
     case 'app.put': {
-      const { kind: _kind, group: _group, app, ...settings } = command;
+      const { kind: _kind, stack: _stack, app, ...settings } = command;
       return givenOf(settings, `apps/${app}`);
     }
     case 'app.rollback':
@@ -75,9 +75,9 @@ const givenOf = (settings: object, parent: string): string[] =>
   Object.entries(settings).flatMap(([name, value]) => (value === undefined ? [] : `${parent}/${name}/`));
 
 /** Lists the commands that a running deploy may still send, including those that undo it after a failure. */
-function pendingCommands({ group, phase, services: steps }: StackOperationRecord, changes: ChangeSet): Command[] {
+function pendingCommands({ stack, phase, services: steps }: StackOperationRecord, changes: ChangeSet): Command[] {
   const stepOf = (service: string) => steps.find(({ name }) => name === service);
-  const deletionOf = (app: string): Command => ({ kind: 'app.delete', group, app });
+  const deletionOf = (app: string): Command => ({ kind: 'app.delete', stack, app });
   const removals = steps.flatMap(({ name, change }) => (change === 'remove' ? deletionOf(name) : []));
   if (phase === 'removing') return removals;
   const undo = [

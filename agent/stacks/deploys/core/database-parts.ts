@@ -11,20 +11,20 @@ import { releaseJobOf } from './release-jobs.ts';
 
 type Part = 'app' | 'volume' | 'secret';
 
-/** Returns the database that an app, volume or secret of a group belongs to, as `group/name`. */
-function databaseOf(view: CatalogView, group: string, part: Part, name: string): string | undefined {
-  const found = view.list(databaseRecords.prefix(group)).find(({ value: database }) => {
+/** Returns the database that an app, volume or secret of a stack belongs to, as `stack/name`. */
+function databaseOf(view: CatalogView, stack: string, part: Part, name: string): string | undefined {
+  const found = view.list(databaseRecords.prefix(stack)).find(({ value: database }) => {
     if (part !== 'volume') return name === (part === 'app' ? database.name : database.passwordSecret);
     return [database, ...database.keptVolumes, databaseOperationOf(view, database)?.to].some(
       (data) => data?.volume === name,
     );
   });
-  return found && `${group}/${found.value.name}`;
+  return found && `${stack}/${found.value.name}`;
 }
 
 /** Drops the names that a database has taken since a user deleted the stack's own service, volume or secret. */
-export function withoutDatabases(view: CatalogView, group: string, inventory: StackInventory): StackInventory {
-  const own = (part: Part, names: readonly string[]) => names.filter((name) => !databaseOf(view, group, part, name));
+export function withoutDatabases(view: CatalogView, stack: string, inventory: StackInventory): StackInventory {
+  const own = (part: Part, names: readonly string[]) => names.filter((name) => !databaseOf(view, stack, part, name));
   const { services, volumes, secrets } = inventory;
   return {
     ...inventory,
@@ -37,12 +37,12 @@ export function withoutDatabases(view: CatalogView, group: string, inventory: St
 /** Refuses a document that would replace a part of a database, or make it the stack's own. */
 export function checkDatabaseNames(
   view: CatalogView,
-  group: string,
+  stack: string,
   { services, volumes = [], secrets = [] }: PinnedDocument,
 ): StackNotice[] {
   const check = (part: Part, { name, at }: { readonly name: string; readonly at?: StackNotice['at'] }) => {
-    const database = databaseOf(view, group, part, name);
-    return database ? notice('error', msg('links.name-of-database', { name, database, stack: group }), at) : [];
+    const database = databaseOf(view, stack, part, name);
+    return database ? notice('error', msg('links.name-of-database', { name, database, stack }), at) : [];
   };
   return [
     ...services.flatMap((service) => check('app', service)),
@@ -53,13 +53,13 @@ export function checkDatabaseNames(
 }
 
 /** Returns the part of a database that a stack's command would change. The database was then created after the plan. */
-export function databasePartOf(view: CatalogView, group: string, command: Command) {
+export function databasePartOf(view: CatalogView, stack: string, command: Command) {
   const [part, name] =
     'app' in command
       ? ['app' as const, command.app]
       : 'volume' in command
         ? ['volume' as const, command.volume]
         : ['secret' as const, 'secret' in command ? command.secret : undefined];
-  const database = name && databaseOf(view, group, part, name);
+  const database = name && databaseOf(view, stack, part, name);
   return database ? { name, database } : undefined;
 }

@@ -10,7 +10,7 @@ import { contains } from './nest-mounts.ts';
 const DIRECTORIES_LABEL = 'stack.shoal.directories';
 
 interface Directories {
-  readonly group: string;
+  readonly stack: string;
   /** The user's files. The document of a rollback has its labels already, and lists no entries. */
   readonly document: PinnedDocument;
   /** What each volume holds after the deploy. */
@@ -21,11 +21,11 @@ interface Directories {
 /** Labels a service with a digest of the files that it sees. Each volume of which it sees only parts has its own label. */
 export function withDirectoryLabels(
   view: CatalogView,
-  { group, document, volumes, outdated }: Directories,
+  { stack, document, volumes, outdated }: Directories,
   service: PinnedService,
 ): PinnedService {
   const { spec } = service;
-  const app = readApp(view, group, service.name);
+  const app = readApp(view, stack, service.name);
   const deployed = app?.deployments[0] && readVersion(view, app, app.deployments[0].version)?.spec;
   const labels: Record<string, string> = {};
   const whole: string[] = [];

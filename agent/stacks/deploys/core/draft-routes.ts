@@ -31,7 +31,7 @@ import {
 import { restorationOf } from './route-changes.ts';
 
 export interface RoutesInput {
-  readonly group: string;
+  readonly stack: string;
   readonly usedPorts: UsedPorts;
   readonly autoPorts?: boolean | undefined;
 }
@@ -46,8 +46,8 @@ function replaces(put: Put, old: RouteRecord): boolean {
 }
 
 /** Lists the routes of a service's source, without those that stay removed. */
-function routesOf(group: string, service: StackService, drifts: Drifts): WantedRoute[] {
-  const [all, drift] = [wantedRoutes(group, service), drifts.get(service.name)];
+function routesOf(stack: string, service: StackService, drifts: Drifts): WantedRoute[] {
+  const [all, drift] = [wantedRoutes(stack, service), drifts.get(service.name)];
   // A port extends the route of `x-shoal` with the same address. Alone, that route would turn off what the port has set.
   const complete = (put: Put) =>
     valueAt(drift?.baseline.declared ?? {}, [routeKeyOf(put), 'default']) === undefined
@@ -64,7 +64,7 @@ function commandOf(draft: Draft, put: Put, drifts: Drifts, leaving: readonly Rou
   const old = stored ?? leaving.find((each) => each.protocol === 'http' && replaces(put, each));
   const command = old ? mergeRoute(put, old, drifts.get(old.app)) : put;
   if (stored === undefined) return command;
-  if (stored.appUid === readApp(draft.view, put.group, put.app)?.uid) return command;
+  if (stored.appUid === readApp(draft.view, put.stack, put.app)?.uid) return command;
   const restored = restorationOf(stored, undefined, isFeatureUsable(draft.before, ROUTE_POLICIES));
   const setsRedirect = command.options?.redirectHttps !== undefined && restored.options?.autoRedirectHttps;
   const options = { ...restored.options, ...(setsRedirect && { autoRedirectHttps: false }), ...command.options };
@@ -78,21 +78,21 @@ function commandOf(draft: Draft, put: Put, drifts: Drifts, leaving: readonly Rou
 function earlyProtectionOf({ before }: Draft, put: Put): Put[] {
   const stored = readRoute(before, put);
   const { policies = [] } = put.options ?? {};
-  const isActive = (app: string, group = put.group) => readApp(before, group, app)?.state === 'active';
+  const isActive = (app: string, stack = put.stack) => readApp(before, stack, app)?.state === 'active';
   const isEarly =
     isProtected(put) &&
     isActive(put.app) &&
-    policies.every(({ forwardAuth }) => forwardAuth === undefined || isActive(forwardAuth.app, forwardAuth.group)) &&
+    policies.every(({ forwardAuth }) => forwardAuth === undefined || isActive(forwardAuth.app, forwardAuth.stack)) &&
     describeRemovedRules('', stored?.options?.policies, policies).length === 0;
   if (stored === undefined || !isEarly) return [];
-  return [{ kind: 'route.put', group: put.group, app: put.app, ...normalizeAddress(stored), options: { policies } }];
+  return [{ kind: 'route.put', stack: put.stack, app: put.app, ...normalizeAddress(stored), options: { policies } }];
 }
 
 /** Protected routes go first, so that an open route never serves their paths meanwhile. */
 const protectedFirst = (a: Put | undefined, b: Put | undefined) => Number(isProtected(b)) - Number(isProtected(a));
 
 /** Warns of the policies that the deploy removes, and of the ways around those that remain. */
-function reportAccess(draft: Draft, group: string, old: readonly RouteRecord[], puts: readonly Put[]): void {
+function reportAccess(draft: Draft, stack: string, old: readonly RouteRecord[], puts: readonly Put[]): void {
   const { all, served } = readRouteTable(draft.view);
   for (const route of old) {
     const { policies = [] } = route.options ?? {};
@@ -104,7 +104,7 @@ function reportAccess(draft: Draft, group: string, old: readonly RouteRecord[], 
     else if (policies.some(hasAccessRule))
       draft.report('warning', msg('stacks.protected-route-removed', { route: formatRoute(route), app: route.app }));
   }
-  const own = served.filter((route) => route.group === group);
+  const own = served.filter((route) => route.stack === stack);
   for (const { message } of findBypasses(own, draft.view)) draft.report('warning', message);
 }
 
@@ -115,27 +115,27 @@ function reportAccess(draft: Draft, group: string, old: readonly RouteRecord[], 
  */
 export function draftRoutes(
   draft: Draft,
-  { group, usedPorts, autoPorts = false, drifts }: RoutesInput & { readonly drifts: Drifts },
+  { stack, usedPorts, autoPorts = false, drifts }: RoutesInput & { readonly drifts: Drifts },
   services: readonly StackService[],
   owned: readonly string[],
   pruned: readonly string[],
 ) {
-  const inFile = services.flatMap((service) => routesOf(group, service, drifts));
+  const inFile = services.flatMap((service) => routesOf(stack, service, drifts));
   const possible = new Set(inFile.flatMap(choicesOf).map(inventoryIdOf));
   const managed = [...pruned, ...services.map(({ name }) => name)];
   const old = draft.before
-    .list(routeRecords.prefix(group))
+    .list(routeRecords.prefix(stack))
     .map(({ value }) => value)
     .filter(({ app }) => managed.includes(app));
   const isKept = (route: RouteRecord) => !pruned.includes(route.app) && isAddedIn(drifts.get(route.app)?.wanted, route);
   const isOwned = (route: RouteRecord) =>
     owned.includes(idOf(route)) || (isAddedIn(drifts.get(route.app)?.overrides, route) && !isKept(route));
   const ownedBut = (ids: ReadonlySet<string>) => old.filter((route) => isOwned(route) && !ids.has(idOf(route)));
-  const current = ({ app, id }: RouteRecord) => draft.view.get(routeRecords.key(group, app, id));
+  const current = ({ app, id }: RouteRecord) => draft.view.get(routeRecords.key(stack, app, id));
   const deleteAll = (routes: readonly RouteRecord[]) =>
     routes
       .filter(current)
-      .map(({ app, id: route }) => ({ kind: 'route.delete', group, app, route }) as const)
+      .map(({ app, id: route }) => ({ kind: 'route.delete', stack, app, route }) as const)
       .filter((command) => draft.apply(command));
   const leaving = ownedBut(possible);
   const unwanted = deleteAll(leaving);
@@ -153,11 +153,11 @@ export function draftRoutes(
   const carried = old
     .filter(
       (route) =>
-        isKept(route) && !isOwned(route) && current(route)?.appUid !== readApp(draft.view, group, route.app)?.uid,
+        isKept(route) && !isOwned(route) && current(route)?.appUid !== readApp(draft.view, stack, route.app)?.uid,
     )
     .map((route) => restorationOf(route, undefined, canUseNewFields))
     .filter((put) => draft.apply(put));
-  reportAccess(draft, group, old, chosen);
+  reportAccess(draft, stack, old, chosen);
   const changed = [...all, ...carried.map((put) => [put])]
     .filter(([put]) => put !== undefined && hasChanged(draft, put))
     .sort(([a], [b]) => protectedFirst(a, b));

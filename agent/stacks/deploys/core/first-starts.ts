@@ -11,11 +11,11 @@ import { readVersion } from '../../../workloads/apps/core/versions.ts';
 /** Returns a container of a service that is still in its first start, if there is one. */
 export function firstStartOf(
   view: CatalogView,
-  group: string,
+  stack: string,
   name: string,
   all: readonly Reported[],
 ): Reported | undefined {
-  const app = readApp(view, group, name);
+  const app = readApp(view, stack, name);
   const deployment = app?.deployments[0];
   if (app?.state !== 'active' || deployment === undefined || isJob(app)) return undefined;
   const containers = all.filter(({ appUid }) => appUid === app.uid);
@@ -23,10 +23,10 @@ export function firstStartOf(
 }
 
 /** Checks whether a service can write to storage that outlives its containers. */
-export const hasData = (view: CatalogView, group: string, { name, spec, dataPaths = [] }: StackService): boolean =>
+export const hasData = (view: CatalogView, stack: string, { name, spec, dataPaths = [] }: StackService): boolean =>
   dataPaths.length > 0 ||
   fromAllContainers(spec, ({ volumes }) => volumes).some(({ readOnly }) => readOnly !== true) ||
-  view.list(volumeRecords.prefix(group)).some(({ value }) => value.image?.app === name);
+  view.list(volumeRecords.prefix(stack)).some(({ value }) => value.image?.app === name);
 
 /**
  * Returns the services that a failed deploy does not undo. A first start is kept if it has data or has passed its deadline. So is

@@ -5,8 +5,8 @@ import type { RestoreTarget } from '../../../../protocol/schemas/stacks/stack-sn
 export type StoredData = Pick<RestoreTarget, 'source' | 'sizeBytes'>;
 
 /** A volume of a fork, and the host that gets it. */
-export interface ForkVolume extends Pick<RestoreTarget, 'group' | 'volume' | 'hostId' | 'settings'> {
-  /** The volume of the source, as `GROUP/VOLUME`. */
+export interface ForkVolume extends Pick<RestoreTarget, 'stack' | 'volume' | 'hostId' | 'settings'> {
+  /** The volume of the source, as `STACK/VOLUME`. */
   readonly from: string;
   /** Absent if the data comes from a snapshot that the fork takes of its source. */
   readonly data?: StoredData;

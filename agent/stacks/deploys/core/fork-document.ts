@@ -7,7 +7,7 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { ingressSettingsRecord } from '../../../traffic/ingress/records.ts';
 import { hostAccessFields, isDefaultCapability } from '../../../workloads/apps/core/capabilities.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { notice } from './draft.ts';
 import { ownObjectsOf, withoutCritical } from './preview-document.ts';
 import { previewNetworkOf } from './preview-names.ts';
@@ -50,23 +50,23 @@ export function withoutHostAccess<T extends Container>(container: T): T {
   return Object.assign(result, Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)));
 }
 
-/** A fork asks its own authentication app. A route that asks one of another group is for team members instead, and never open. */
-function ownPolicyOf({ forwardAuth, ...rules }: RoutePolicy, groups: readonly string[]): RoutePolicy {
+/** A fork asks its own authentication app. A route that asks one of another stack is for team members instead, and never open. */
+function ownPolicyOf({ forwardAuth, ...rules }: RoutePolicy, stacks: readonly string[]): RoutePolicy {
   if (forwardAuth === undefined) return rules;
-  const { group, ...target } = forwardAuth;
-  return group === undefined || groups.includes(group)
+  const { stack, ...target } = forwardAuth;
+  return stack === undefined || stacks.includes(stack)
     ? { ...rules, forwardAuth: target }
     : { ...rules, teamOnly: true };
 }
 
-function confine({ dataPaths: _, ...service }: StackService, group: string, source: string): StackService {
+function confine({ dataPaths: _, ...service }: StackService, stack: string, source: string): StackService {
   const { affinity, networks, ...spec } = withoutHostAccess(service.spec);
-  // A rule about an app of another group would also restrict where that app may run.
+  // A rule about an app of another stack would also restrict where that app may run.
   const rules = affinity
-    ?.map((rule) => ({ ...rule, app: rule.app.replace(new RegExp(`^(${source}|${group})/`), '') }))
+    ?.map((rule) => ({ ...rule, app: rule.app.replace(new RegExp(`^(${source}|${stack})/`), '') }))
     .filter(({ app }) => !app.includes('/'));
   const routes = service.routes?.map((route) => {
-    const policies = route.options?.policies?.map((policy) => ownPolicyOf(policy, [group, source]));
+    const policies = route.options?.policies?.map((policy) => ownPolicyOf(policy, [stack, source]));
     return policies ? { ...route, options: { ...route.options, policies } } : route;
   });
   return {
@@ -76,7 +76,7 @@ function confine({ dataPaths: _, ...service }: StackService, group: string, sour
       ...spec,
       ...mapExtras(spec, withoutHostAccess),
       ...(rules?.length ? { affinity: rules } : {}),
-      ...(networks && { networks: networks.map((each) => ({ ...each, name: previewNetworkOf(group, each.name) })) }),
+      ...(networks && { networks: networks.map((each) => ({ ...each, name: previewNetworkOf(stack, each.name) })) }),
     },
   };
 }
@@ -94,21 +94,21 @@ function reportLeftOut({ name, spec, ports = [], at }: StackService): StackNotic
 
 /**
  * Adapts a document that was written for production to a fork, so that it shares nothing with it and takes nothing from it.
- * Any other group's document is returned as it is. The fork's limits do not depend on this.
+ * Any other stack's document is returned as it is. The fork's limits do not depend on this.
  */
 export function adaptToFork(
   view: CatalogView,
-  group: string,
+  stack: string,
   document: StackDocument,
 ): { document: StackDocument; notices: StackNotice[] } {
-  const { fork, preview } = readGroup(view, group) ?? {};
+  const { fork, preview } = readStack(view, stack) ?? {};
   if (fork === undefined) return { document, notices: [] };
   const notices = document.services.flatMap(reportLeftOut);
-  const confined = document.services.map((service) => confine(withoutCritical(service, notices), group, fork.source));
+  const confined = document.services.map((service) => confine(withoutCritical(service, notices), stack, fork.source));
   // A preview that started as a fork gets its names, networks and volumes as any other preview does.
   if (preview !== undefined) return { document: { ...document, services: confined }, notices };
   const domain = view.get(ingressSettingsRecord.key())?.domain;
-  const { routesOf, notices: ofRoutes } = previewRoutes(confined, [], { group, domain: domain ?? '', isFork: true });
+  const { routesOf, notices: ofRoutes } = previewRoutes(confined, [], { stack, domain: domain ?? '', isFork: true });
   const isServed = ({ internal }: { readonly internal?: boolean }) => domain !== undefined || internal === true;
   const services = confined.map(({ ports: _, spec: { ports: __, ...spec }, ...service }) => ({
     ...service,
@@ -117,6 +117,6 @@ export function adaptToFork(
   }));
   if (confined.some(({ name }) => !routesOf(name).every(isServed)))
     notices.push(notice('warning', msg('forks.no-domain')));
-  const { notices: ofObjects, ...objects } = ownObjectsOf(document, group, 'forks.own-copy');
+  const { notices: ofObjects, ...objects } = ownObjectsOf(document, stack, 'forks.own-copy');
   return { document: { ...document, ...objects, services }, notices: [...notices, ...ofRoutes, ...ofObjects] };
 }

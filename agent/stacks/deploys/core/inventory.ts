@@ -7,17 +7,17 @@ import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
-import { stackRecords } from '../records.ts';
+import { deployStateRecords } from '../records.ts';
 import { withoutDatabases } from './database-parts.ts';
 import { hasReleaseJob, releaseJobOf } from './release-jobs.ts';
 
 export const union = (...lists: readonly (readonly string[])[]): string[] => [...new Set(lists.flat())];
 
-export const inventoryOf = (view: CatalogView, group: string): StackInventory =>
+export const inventoryOf = (view: CatalogView, stack: string): StackInventory =>
   withoutDatabases(
     view,
-    group,
-    view.get(stackRecords.key(group))?.inventory ?? {
+    stack,
+    view.get(deployStateRecords.key(stack))?.inventory ?? {
       services: [],
       routes: [],
       networks: [],
@@ -30,11 +30,11 @@ export const inventoryOf = (view: CatalogView, group: string): StackInventory =>
 /** Lists the volumes that a stack's files declare, and those that the images of its services declare. */
 export const volumesOf = (
   view: CatalogView,
-  group: string,
+  stack: string,
   { volumes, services, releases = [] }: StackInventory,
 ): VolumeRecord[] =>
   view
-    .list(volumeRecords.prefix(group))
+    .list(volumeRecords.prefix(stack))
     .map(({ value }) => value)
     .filter(
       ({ name, image }) =>
@@ -43,11 +43,11 @@ export const volumesOf = (
     );
 
 /** Drops what no longer exists, so that the stack never deletes something that a user creates later under the same name. */
-export function remainingOf(view: CatalogView, group: string, stored: StackInventory): StackInventory {
-  const inventory = withoutDatabases(view, group, stored);
-  const routes = new Set(view.list(routeRecords.prefix(group)).map(({ value }) => `${value.app}/${value.id}`));
-  const services = inventory.services.filter((name) => readApp(view, group, name)?.state === 'active');
-  const releases = inventory.releases?.filter((name) => services.includes(name) || hasReleaseJob(view, group, name));
+export function remainingOf(view: CatalogView, stack: string, stored: StackInventory): StackInventory {
+  const inventory = withoutDatabases(view, stack, stored);
+  const routes = new Set(view.list(routeRecords.prefix(stack)).map(({ value }) => `${value.app}/${value.id}`));
+  const services = inventory.services.filter((name) => readApp(view, stack, name)?.state === 'active');
+  const releases = inventory.releases?.filter((name) => services.includes(name) || hasReleaseJob(view, stack, name));
   return {
     services,
     ...(releases && { releases }),
@@ -56,9 +56,9 @@ export function remainingOf(view: CatalogView, group: string, stored: StackInven
     // A cron job creates its volumes only when it first runs.
     volumes: union(
       services.length > 0 ? inventory.volumes : [],
-      volumesOf(view, group, inventory).map(({ name }) => baseName(name)),
+      volumesOf(view, stack, inventory).map(({ name }) => baseName(name)),
     ),
-    secrets: inventory.secrets.filter((name) => liveSecret(view, group, name) !== undefined),
+    secrets: inventory.secrets.filter((name) => liveSecret(view, stack, name) !== undefined),
     pins: inventory.pins,
   };
 }

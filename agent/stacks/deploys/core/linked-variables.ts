@@ -49,10 +49,10 @@ function otherTextOf({ spec, ...service }: StackService): string {
 /** Reports the services whose own value a link replaces, and the uses of linked variables that would get no value. */
 export function checkLinkedDocument(
   view: CatalogView,
-  { group, isRollback }: { readonly group: string; readonly isRollback?: boolean },
+  { stack, isRollback }: { readonly stack: string; readonly isRollback?: boolean },
   { services, secrets = [] }: { readonly services: readonly StackService[] } & Pick<StackDocument, 'secrets'>,
 ): StackNotice[] {
-  const all = linksOf(view, group);
+  const all = linksOf(view, stack);
   const ofServices = services.flatMap((service) => {
     const { name, spec, at } = service;
     const links = all.filter((link) => covers(link, name));
@@ -67,9 +67,7 @@ export function checkLinkedDocument(
       ...[...new Set(used)]
         .filter((env) => links.every((link) => link.env !== env))
         // A rollback may be urgent, and its files cannot be changed.
-        .map((env) =>
-          notice(isRollback ? 'warning' : 'error', msg('links.not-linked', { name, env, stack: group }), at),
-        ),
+        .map((env) => notice(isRollback ? 'warning' : 'error', msg('links.not-linked', { name, env, stack }), at)),
     ];
   });
   return [...ofServices, ...secrets.flatMap(({ valueBase64, at }) => misplaced(decode(valueBase64), at))];

@@ -14,7 +14,7 @@ type Parent = LocalMount['parents'][number];
 
 interface Nesting {
   readonly draft: Draft;
-  readonly group: string;
+  readonly stack: string;
   readonly document: PinnedDocument;
   readonly outdated: ReadonlySet<string>;
   readonly deployed: readonly VolumeSpec[];
@@ -38,13 +38,13 @@ function mapContainers(
  */
 export function nestMounts(
   draft: Draft,
-  group: string,
+  stack: string,
   document: PinnedDocument,
   outdated: ReadonlySet<string>,
   written: WrittenFiles,
 ): PinnedDocument {
-  const deployed = workloadsOf(draft.view, group).flatMap(({ mounts }) => mounts);
-  const nesting = { draft, group, document, outdated, deployed };
+  const deployed = workloadsOf(draft.view, stack).flatMap(({ mounts }) => mounts);
+  const nesting = { draft, stack, document, outdated, deployed };
   const isWritten = (name: string, { sidecar, target, isFile, isReadOnly }: LocalMount) =>
     isFile &&
     !isReadOnly &&
@@ -95,11 +95,11 @@ function nest<T extends Mounts>(nesting: Nesting, spec: T, mount: Mount): T {
 
 /** Returns the directory from whose volume a path is mounted, and reports why. `own` is absent if the path would be shipped. */
 function homeOf(
-  { draft, group, document, outdated, deployed }: Nesting,
+  { draft, stack, document, outdated, deployed }: Nesting,
   { path, parents, at, isWritten }: Mount,
   own?: string,
 ): Parent | undefined {
-  const exists = (volume: string) => currentCopy(draft.view, group, volume) !== undefined;
+  const exists = (volume: string) => currentCopy(draft.view, stack, volume) !== undefined;
   const sourceOf = ({ volume }: Parent) => document.volumes?.find(({ name }) => name === volume)?.source;
   const declared = parents.filter(sourceOf);
   const current = (own === undefined && declared.length === 0 ? [] : parents).find((parent) =>

@@ -17,7 +17,7 @@ type Restore = CommandOf<'snapshot.restore'>;
 export type Comparison = Readonly<Record<'conflicts' | 'written' | 'removed', string[]>> | { readonly reason: Message };
 
 export interface DirectoriesInput {
-  readonly group: string;
+  readonly stack: string;
   readonly document: PinnedDocument;
   readonly overwrite?: readonly string[];
   readonly isRollback?: boolean;
@@ -27,22 +27,22 @@ export interface DirectoriesInput {
 
 const plain = (path: string): string => pathParts(path).join('/');
 
-const storedSeed = (view: CatalogView, group: string, { name, source }: Volume): string | undefined =>
-  seedsOf(view, group, name).find(({ digest }) => digest === source?.listing?.digest)?.id;
+const storedSeed = (view: CatalogView, stack: string, { name, source }: Volume): string | undefined =>
+  seedsOf(view, stack, name).find(({ digest }) => digest === source?.listing?.digest)?.id;
 
 /** Lists the existing volumes whose directory the user has changed, or wants to overwrite. */
 export const pendingUpdates = (
   view: CatalogView,
-  { group, document, overwrite = [], isRollback }: Omit<DirectoriesInput, 'comparisons'>,
+  { stack, document, overwrite = [], isRollback }: Omit<DirectoriesInput, 'comparisons'>,
 ) =>
   (document.volumes ?? []).flatMap((volume) => {
     const { name, seed, at, source: { path = '', listing } = {} } = volume;
-    const copy = currentCopy(view, group, name);
-    const [base] = seedsOf(view, group, name);
+    const copy = currentCopy(view, stack, name);
+    const [base] = seedsOf(view, stack, name);
     const overwrites = overwrite.map(plain).includes(plain(path));
     if (listing === undefined || copy === undefined || (base?.digest === listing.digest && !overwrites)) return [];
     // The digest does not cover owners, which an overwrite sets.
-    const stored = overwrites ? undefined : storedSeed(view, group, volume);
+    const stored = overwrites ? undefined : storedSeed(view, stack, volume);
     return {
       name,
       path,
@@ -58,7 +58,7 @@ export const pendingUpdates = (
 type Update = ReturnType<typeof pendingUpdates>[number];
 
 /** Decides whether a directory is copied, and reports what that does or what prevents it. */
-function review(draft: Draft, { group, comparisons, isRollback }: DirectoriesInput, update: Update): boolean {
+function review(draft: Draft, { stack, comparisons, isRollback }: DirectoriesInput, update: Update): boolean {
   const { name, path, at, base, overwrites, listing } = update;
   const refuse = (message: Message) => {
     draft.report('warning', message, at);
@@ -69,7 +69,7 @@ function review(draft: Draft, { group, comparisons, isRollback }: DirectoriesInp
   if ('reason' in comparison) return overwrites || refuse(msg('stacks.directory-unchecked', { path, ...comparison }));
   const { conflicts, written, removed } = comparison;
   const names = listing.isComplete || update.stored ? written : [...written, '...'];
-  const { isAutomatic, plannedHostId } = readVolume(draft.view, group, name) ?? {};
+  const { isAutomatic, plannedHostId } = readVolume(draft.view, stack, name) ?? {};
   const beganEmpty = isAutomatic === true || plannedHostId !== undefined;
   if (!overwrites && base === undefined && !beganEmpty && names.length > 0)
     return refuse(msg('stacks.directory-untracked', { path, names }));
@@ -83,11 +83,11 @@ function review(draft: Draft, { group, comparisons, isRollback }: DirectoriesInp
 
 /** Plans what a deploy copies to existing volumes. The returned document says what each volume holds afterwards. */
 export function draftDirectories(draft: Draft, input: DirectoriesInput, written: WrittenFiles) {
-  const { group, overwrite = [] } = input;
+  const { stack, overwrite = [] } = input;
   const [commands, undo, seeds]: [Restore[], Restore[], string[]] = [[], [], []];
   const outdated = new Set(
     (input.document.volumes ?? []).flatMap(({ name, source }) =>
-      !source?.listing && currentCopy(draft.view, group, name) ? name : [],
+      !source?.listing && currentCopy(draft.view, stack, name) ? name : [],
     ),
   );
   for (const { name: volume, seed, source, at } of input.document.volumes ?? [])
@@ -100,7 +100,7 @@ export function draftDirectories(draft: Draft, input: DirectoriesInput, written:
     else {
       const command: Restore = {
         kind: 'snapshot.restore',
-        group,
+        stack,
         volume,
         snapshot,
         toHostId,
@@ -110,7 +110,7 @@ export function draftDirectories(draft: Draft, input: DirectoriesInput, written:
       if (base) undo.push({ ...command, snapshot: base.id, seed: { digest: base.digest, mode: 'update' } });
     }
   }
-  const nested = nestMounts(draft, group, input.document, outdated, written);
+  const nested = nestMounts(draft, stack, input.document, outdated, written);
   for (const path of overwrite) {
     if (!nested.volumes?.some(({ source }) => source?.listing && plain(source.path) === plain(path)))
       draft.report('error', msg('stacks.directory-unknown', { path }));
@@ -124,16 +124,16 @@ export function draftDirectories(draft: Draft, input: DirectoriesInput, written:
 
 function resultOf(
   view: CatalogView,
-  { group, isRollback }: DirectoriesInput,
+  { stack, isRollback }: DirectoriesInput,
   volume: Volume,
   isOutdated: boolean,
 ): Volume {
   const { name, source, seed } = volume;
   if (source === undefined) return volume;
   const { path } = source;
-  const digest = isOutdated ? seedsOf(view, group, name)[0]?.digest : source.listing?.digest;
+  const digest = isOutdated ? seedsOf(view, stack, name)[0]?.digest : source.listing?.digest;
   if (digest === undefined) return { ...volume, source: { path } };
-  const snapshot = isRollback ? storedSeed(view, group, volume) : seed?.snapshot;
+  const snapshot = isRollback ? storedSeed(view, stack, volume) : seed?.snapshot;
   return {
     ...volume,
     source: { path, listing: { digest, entries: [], isComplete: false } },

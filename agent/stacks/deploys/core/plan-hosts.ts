@@ -10,7 +10,7 @@ import { readCluster } from '../../../foundation/hosts/core/clusters.ts';
 import { readVolume } from '../../../storage/volumes/core/copies.ts';
 import { pluginsOf } from '../../../storage/volumes/core/mounts.ts';
 import type { ReplicaVolumes, VolumePlacement } from '../../../workloads/apps/core/deploy/version-volumes.ts';
-import { previewParentOf } from '../../../workloads/apps/core/groups.ts';
+import { previewParentOf } from '../../../workloads/apps/core/stacks.ts';
 import { type HostLimits, type HostView, refuseHost } from '../../../workloads/placement/core/filter.ts';
 import { portKey } from '../../../workloads/placement/core/ports.ts';
 import { outrankedAmong } from '../../../workloads/placement/core/preemption.ts';
@@ -53,7 +53,7 @@ export const overlaps = (a: string, b: string): boolean => `${a}/`.startsWith(`$
 /** Lists the local volumes that all replicas of a service share. */
 export const sharedVolumesOf = ({ view }: Draft, { app, service }: DraftedService): string[] =>
   fromAllContainers(service.spec, ({ volumes }) => volumes)
-    .filter(({ name, sharing }) => sharing !== 'per-replica' && !isRemote(readVolume(view, app.group, name)))
+    .filter(({ name, sharing }) => sharing !== 'per-replica' && !isRemote(readVolume(view, app.stack, name)))
     .map(({ name }) => name);
 
 /** Groups the replicas that must run on one host, because they share a volume or a path, directly or through other services. */
@@ -101,10 +101,10 @@ function displaceableIn(
   byHost: ReadonlyMap<HostId, readonly Container[]>,
   isLeaving: (container: Container) => boolean,
 ): DisplaceableOn {
-  const teamOf = (group: string) => ownerOf(view, 'group', group);
-  return (host, { group, priority }) => {
-    const others = previewParentOf(view, group) === undefined ? (byHost.get(host.id) ?? []) : [];
-    const victims = outrankedAmong(others, { priority, team: teamOf(group) }, teamOf).filter(
+  const teamOf = (stack: string) => ownerOf(view, 'stack', stack);
+  return (host, { stack, priority }) => {
+    const others = previewParentOf(view, stack) === undefined ? (byHost.get(host.id) ?? []) : [];
+    const victims = outrankedAmong(others, { priority, team: teamOf(stack) }, teamOf).filter(
       (each) => !isLeaving(each),
     );
     return {
@@ -212,7 +212,7 @@ function newMachineTaker(
  *
  * @param isLeaving whether a container is replaced or removed, so that its resources count as free
  * @param seeded the volumes that are filled before their service starts
- * @returns a host for each service, and for each replica as `SERVICE@NUMBER`. One that is not in the group of the first is `GROUP/APP`
+ * @returns a host for each service, and for each replica as `SERVICE@NUMBER`. One that is not in the stack of the first is `STACK/APP`
  */
 export function planHosts(
   draft: Draft,
@@ -235,7 +235,7 @@ export function planHosts(
       ),
     );
   const nameOf = ({ app }: DraftedService) =>
-    app.group === services[0]?.app.group ? app.name : `${app.group}/${app.name}`;
+    app.stack === services[0]?.app.stack ? app.name : `${app.stack}/${app.name}`;
   const chosen = new Map<string, Host>();
   const reported = new Set<DraftedService>();
   const displacing = new Set<DraftedService>();

@@ -6,7 +6,7 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { secretVersionRecords } from '../../../workloads/secrets/records.ts';
 import type { PinnedDocument } from './change-set.ts';
@@ -25,14 +25,14 @@ export type PluginEncryptor = (volume: string, plugin: PluginRequest) => StoredP
 const applied = (draft: Draft, command: Command, origin?: Origin): Command[] =>
   draft.apply(command, origin) ? [command] : [];
 
-/** Creates the group, the networks and the NFS and plugin volumes that are missing, and checks that the others are as the file says. */
+/** Creates the stack, the networks and the NFS and plugin volumes that are missing, and checks that the others are as the file says. */
 export function draftObjects(
   draft: Draft,
-  group: string,
+  stack: string,
   { networks = [], volumes = [] }: PinnedDocument,
   encryptPlugin: PluginEncryptor,
 ): Command[] {
-  const commands = readGroup(draft.view, group) === undefined ? applied(draft, { kind: 'group.put', group }) : [];
+  const commands = readStack(draft.view, stack) === undefined ? applied(draft, { kind: 'stack.put', stack }) : [];
   for (const { name, external, at, ...options } of networks) {
     const old = draft.view.get(networkRecords.key(name));
     const settingsOf = ({ internal = false, macvlan }: typeof options) => canonicalJson([internal, macvlan ?? null]);
@@ -44,19 +44,19 @@ export function draftObjects(
   }
   for (const { name, external, nfs, plugin: given, at } of volumes) {
     const plugin = given && encryptPlugin(name, given);
-    const old = readVolume(draft.view, group, name);
+    const old = readVolume(draft.view, stack, name);
     if (old === undefined && external)
-      draft.report('error', msg('stacks.no-volume', { volume: `${group}/${name}` }), at);
+      draft.report('error', msg('stacks.no-volume', { volume: `${stack}/${name}` }), at);
     else if (old === undefined && (nfs || plugin))
       commands.push(
         ...applied(
           draft,
-          { kind: 'volume.create', group, volume: name, ...(nfs && { nfs }), ...(plugin && { plugin }) },
+          { kind: 'volume.create', stack, volume: name, ...(nfs && { nfs }), ...(plugin && { plugin }) },
           { at },
         ),
       );
     else if (old && !external && old.plugin?.dockerName !== plugin?.dockerName)
-      draft.report('error', msg('volumes.plugin-differs', { volume: `${group}/${name}` }), at);
+      draft.report('error', msg('volumes.plugin-differs', { volume: `${stack}/${name}` }), at);
     else if (old && !external && canonicalJson(old.nfs ?? null) !== canonicalJson(nfs ?? null))
       draft.report('error', msg('stacks.differs', { name }), at);
   }
@@ -64,19 +64,19 @@ export function draftObjects(
 }
 
 /** Returns the encrypted value of a secret. */
-export const currentSecret = (view: CatalogView, group: string, secret: string): string | undefined =>
-  liveSecret(view, group, secret) && view.list(secretVersionRecords.prefix(group, secret)).at(-1)?.value.encrypted;
+export const currentSecret = (view: CatalogView, stack: string, secret: string): string | undefined =>
+  liveSecret(view, stack, secret) && view.list(secretVersionRecords.prefix(stack, secret)).at(-1)?.value.encrypted;
 
 /** Sets the secrets whose values are new. Returns those commands, and the ones that set the old values again. */
-export function draftSecrets(draft: Draft, group: string, { secrets = [] }: PinnedDocument, codec: SecretCodec) {
+export function draftSecrets(draft: Draft, stack: string, { secrets = [] }: PinnedDocument, codec: SecretCodec) {
   const [commands, undo]: [Command[], Command[]] = [[], []];
   for (const { name: secret, valueBase64, at } of secrets) {
-    const old = currentSecret(draft.view, group, secret);
+    const old = currentSecret(draft.view, stack, secret);
     if (valueBase64 === undefined || (old !== undefined && codec.decrypt(secret, old) === valueBase64)) continue;
     commands.push(
-      ...applied(draft, { kind: 'secret.set', group, secret, encrypted: codec.encrypt(secret, valueBase64) }, { at }),
+      ...applied(draft, { kind: 'secret.set', stack, secret, encrypted: codec.encrypt(secret, valueBase64) }, { at }),
     );
-    if (old !== undefined) undo.push({ kind: 'secret.set', group, secret, encrypted: old });
+    if (old !== undefined) undo.push({ kind: 'secret.set', stack, secret, encrypted: old });
   }
   return { commands, undo };
 }
@@ -84,7 +84,7 @@ export function draftSecrets(draft: Draft, group: string, { secrets = [] }: Pinn
 /** Puts new volumes on the hosts of their services, if they are seeded or shared. Also lists the seeds that are still needed. */
 export function draftVolumes(
   draft: Draft,
-  group: string,
+  stack: string,
   { volumes = [] }: PinnedDocument,
   services: readonly DraftedService[],
   hosts: ReadonlyMap<string, Host>,
@@ -102,39 +102,39 @@ export function draftVolumes(
     const host = hosts.get(names[0] ?? '');
     if (host === undefined) continue;
     if (names.length > 1) draft.report('note', msg('stacks.together', { names, host: host.name, volume }), at);
-    if (currentCopy(draft.view, group, volume) !== undefined) continue;
+    if (currentCopy(draft.view, stack, volume) !== undefined) continue;
     if (seed?.snapshot !== undefined) {
       const tracked = source?.listing && { seed: { digest: source.listing.digest, mode: 'create' as const } };
       commands.push(
         ...applied(
           draft,
-          { kind: 'snapshot.restore', group, volume, snapshot: seed.snapshot, toHostId: host.id, ...tracked },
+          { kind: 'snapshot.restore', stack, volume, snapshot: seed.snapshot, toHostId: host.id, ...tracked },
           { at },
         ),
       );
     } else if (seed) seeds.push(volume);
     else if (
-      readVolume(draft.view, group, volume) === undefined &&
+      readVolume(draft.view, stack, volume) === undefined &&
       (names.length > 1 || users.some(({ service }) => service.deployment.replicas > 1))
     )
-      commands.push(...applied(draft, { kind: 'volume.create', group, volume, plannedHostId: host.id }, { at }));
+      commands.push(...applied(draft, { kind: 'volume.create', stack, volume, plannedHostId: host.id }, { at }));
   }
-  return { commands: [...commands, ...volumes.flatMap((volume) => draftStandby(draft, group, volume))], seeds };
+  return { commands: [...commands, ...volumes.flatMap((volume) => draftStandby(draft, stack, volume))], seeds };
 }
 
 /** Applies the standby settings that a file states. One that it omits keeps its value, so a redeploy never drops a standby. */
 function draftStandby(
   draft: Draft,
-  group: string,
+  stack: string,
   declared: NonNullable<PinnedDocument['volumes']>[number],
 ): Command[] {
   const { name: volume, standbyIntervalMs, autoFailover, at } = declared;
-  const old = readVolume(draft.view, group, volume);
+  const old = readVolume(draft.view, stack, volume);
   const settings = {
     ...(standbyIntervalMs !== undefined &&
       standbyIntervalMs !== (old?.standbyIntervalMs ?? 0) && { standbyIntervalMs }),
     ...(autoFailover !== undefined && autoFailover !== (old?.autoFailover ?? false) && { autoFailover }),
   };
   if (Object.keys(settings).length === 0) return [];
-  return applied(draft, { kind: old ? 'volume.update' : 'volume.create', group, volume, ...settings }, { at });
+  return applied(draft, { kind: old ? 'volume.update' : 'volume.create', stack, volume, ...settings }, { at });
 }

@@ -12,10 +12,10 @@ export function withAwaitedPorts(
   service: PinnedService,
   changes: ServiceChanges,
 ): ServiceChanges {
-  const { group, app } = changes.deploy;
-  const namedIds = (service.routes ?? []).map((route) => routeIdOf({ group, app }, route));
-  const ports = portsToAwait(routesOfApp(view, group, app), namedIds);
-  const field = awaitedPortsField(before, routesOfApp(before, group, app), ports);
+  const { stack, app } = changes.deploy;
+  const namedIds = (service.routes ?? []).map((route) => routeIdOf({ stack, app }, route));
+  const ports = portsToAwait(routesOfApp(view, stack, app), namedIds);
+  const field = awaitedPortsField(before, routesOfApp(before, stack, app), ports);
   if (!('awaitedPorts' in field)) return changes;
   return {
     ...changes,

@@ -8,7 +8,7 @@ import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.t
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { containerMounts } from '../../../storage/volumes/core/mounts.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { previewParentOf } from '../../../workloads/apps/core/groups.ts';
+import { previewParentOf } from '../../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import type { Deploy, PinnedService } from './change-set.ts';
 import { isServing } from './dependencies.ts';
@@ -20,7 +20,7 @@ import { hasReleaseJob, releaseJobOf, releaseJobsOf, releaseSpecOf } from './rel
 import { orderReleases } from './release-order.ts';
 
 export interface ReleasesInput {
-  readonly group: string;
+  readonly stack: string;
   readonly isRollback?: boolean;
   /** Reads the services of the latest revision. */
   readonly latestServices: () => readonly PinnedService[];
@@ -35,10 +35,10 @@ export function draftReleases(
   services: readonly DraftedService[],
   pruned: readonly string[],
 ) {
-  const { group } = input;
-  const before = inventoryOf(draft.before, group);
+  const { stack } = input;
+  const before = inventoryOf(draft.before, stack);
   const byName = new Map(services.map((each) => [each.app.name, each]));
-  const declared = services.filter(({ service }) => service.release && checkRelease(draft, group, service));
+  const declared = services.filter(({ service }) => service.release && checkRelease(draft, stack, service));
   const known = union(
     before.releases ?? [],
     declared.map(({ app }) => app.name),
@@ -49,7 +49,7 @@ export function draftReleases(
     const dependency = byName.get(name);
     if (dependency === undefined || isJob(dependency.app) || dependency.change === 'recreate') return false;
     const isOptional = dependency.change === 'unchanged' || isRebuilt(draft, dependency, byName.get(owner));
-    return isOptional && isServing(readApp(draft.before, group, name), input.fleet.containers);
+    return isOptional && isServing(readApp(draft.before, stack, name), input.fleet.containers);
   };
   const releases = orderReleases(
     services.map(({ service }) => service),
@@ -70,7 +70,7 @@ export function draftReleases(
       release.at,
     );
     // The data of a preview is disposable.
-    const snapshotsKept = previewParentOf(draft.view, group) === undefined && release.snapshotsKept;
+    const snapshotsKept = previewParentOf(draft.view, stack) === undefined && release.snapshotsKept;
     if (snapshotsKept && !isFeatureUsable(draft.view, POINT_IN_TIME))
       draft.report('error', msg('release-commands.snapshot-needs-upgrade'), release.at);
     else if (snapshotsKept)
@@ -81,13 +81,13 @@ export function draftReleases(
   const stale = known.filter((name) =>
     byName.has(name) ? !byName.get(name)?.service.release : pruned.includes(name) || !before.services.includes(name),
   );
-  const staleJobs = releaseJobsOf(draft.before, group, { releases: stale }).filter((job) => !byName.has(job));
+  const staleJobs = releaseJobsOf(draft.before, stack, { releases: stale }).filter((job) => !byName.has(job));
   return { changes: { releases, staleJobs }, inventory: { releases: known } };
 }
 
-function checkRelease(draft: Draft, group: string, { name, release }: PinnedService): boolean {
+function checkRelease(draft: Draft, stack: string, { name, release }: PinnedService): boolean {
   const job = releaseJobOf(name);
-  const isTaken = readApp(draft.view, group, job) !== undefined && !hasReleaseJob(draft.view, group, name);
+  const isTaken = readApp(draft.view, stack, job) !== undefined && !hasReleaseJob(draft.view, stack, name);
   const error = isFeatureUsable(draft.view, STACK_SOURCES)
     ? isTaken && msg('release-commands.name-taken', { name, job })
     : msg('release-commands.needs-upgrade');
@@ -99,9 +99,9 @@ const imageOf = ({ resolvedImage, spec }: Version): string => resolvedImage ?? s
 
 function deployedVersionOf(
   { before }: Draft,
-  { app: { group, name }, deployment }: DraftedService,
+  { app: { stack, name }, deployment }: DraftedService,
 ): Version | undefined {
-  const app = readApp(before, group, name);
+  const app = readApp(before, stack, name);
   const old = app?.deployments.find(({ cluster }) => cluster === deployment.cluster);
   return app && old && readVersion(before, app, old.version);
 }
@@ -149,11 +149,11 @@ function draftJob(
   { service, deploy }: DraftedService,
   spec: VersionSpec,
 ): Deploy & { spec: VersionSpec } {
-  const { group, cluster, resolvedImage, platforms } = deploy;
+  const { stack, cluster, resolvedImage, platforms } = deploy;
   const images = { ...(resolvedImage && { resolvedImage }), ...(platforms && { platforms }) };
   const job = {
     kind: 'app.deploy',
-    group,
+    stack,
     app: releaseJobOf(service.name),
     cluster,
     mode: 'job',

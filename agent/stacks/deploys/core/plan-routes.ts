@@ -28,12 +28,12 @@ export interface WantedRoute {
   readonly at: SourceLocation | undefined;
 }
 
-export function wantedRoutes(group: string, { name, routes = [], ports = [] }: StackService): WantedRoute[] {
-  const put = (route: RouteRequest): Put => ({ kind: 'route.put', group, app: name, ...route });
+export function wantedRoutes(stack: string, { name, routes = [], ports = [] }: StackService): WantedRoute[] {
+  const put = (route: RouteRequest): Put => ({ kind: 'route.put', stack, app: name, ...route });
   const hasTlsRoute = routes.some(({ protocol }) => protocol === 'tls');
   const onFreePorts = (protocol: 'tcp' | 'udp', targetPort: number, published = 0, role?: string | null) =>
     Array.from({ length: FREE_PORTS_TRIED }, (_, attempt) => {
-      const hash = Number.parseInt(hashHex(`${group}/${name} ${targetPort} ${published} ${attempt}`).slice(0, 8), 16);
+      const hash = Number.parseInt(hashHex(`${stack}/${name} ${targetPort} ${published} ${attempt}`).slice(0, 8), 16);
       return put({
         protocol,
         targetPort,
@@ -78,11 +78,11 @@ export const choicesOf = ({ first, others }: WantedRoute): RouteChoices => (firs
 /** Identifies a route in a stack's inventory. */
 export const inventoryIdOf = (put: Put): string => `${put.app}/${routeIdOf(put, put)}`;
 export const readRoute = (view: CatalogView, put: Put) =>
-  view.get(routeRecords.key(put.group, put.app, routeIdOf(put, put)));
+  view.get(routeRecords.key(put.stack, put.app, routeIdOf(put, put)));
 
 export const deletionOf = (put: Put): Command => ({
   kind: 'route.delete',
-  group: put.group,
+  stack: put.stack,
   app: put.app,
   route: routeIdOf(put, put),
 });

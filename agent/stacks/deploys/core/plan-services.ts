@@ -41,16 +41,16 @@ export interface CopyInput {
 export type FileReader = (app: string, sha256: string) => string;
 
 /** Removes an app from the draft, as its controller does once its containers are gone. */
-export function dropApp(draft: Draft, group: string, name: string): void {
+export function dropApp(draft: Draft, stack: string, name: string): void {
   const parts = [
-    ...draft.view.list(versionRecords.prefix(group, name)),
-    ...draft.view.list(fileRecords.prefix(group, name)),
+    ...draft.view.list(versionRecords.prefix(stack, name)),
+    ...draft.view.list(fileRecords.prefix(stack, name)),
   ];
-  draft.write([appRecords.key(group, name), ...parts.map(({ key }) => key)].map((key) => ({ key, value: undefined })));
+  draft.write([appRecords.key(stack, name), ...parts.map(({ key }) => key)].map((key) => ({ key, value: undefined })));
 }
 
 /** The stack decides the replica count and the autoscaling policy, so that removing them from the file takes effect. */
-function commandOf(group: string, service: PinnedService, old: App | undefined): Omit<Deploy, 'spec'> {
+function commandOf(stack: string, service: PinnedService, old: App | undefined): Omit<Deploy, 'spec'> {
   const {
     name: app,
     cluster = 'default',
@@ -66,7 +66,7 @@ function commandOf(group: string, service: PinnedService, old: App | undefined):
   const scaling = (mode === 'replicated' || replicas !== 1 || autoscale !== null) && { replicas, autoscale };
   return {
     kind: 'app.deploy',
-    group,
+    stack,
     app,
     cluster,
     mode,
@@ -86,7 +86,7 @@ export function settingsOf(app: App, { cluster, replicas, autoscale }: Deploymen
   const cron = app.cron && { schedule: app.cron.schedule, timeZone: app.cron.timeZone };
   return {
     kind: 'app.deploy',
-    group: app.group,
+    stack: app.stack,
     app: app.name,
     cluster,
     mode,
@@ -106,27 +106,27 @@ const metricsChange = (wanted: App['metrics'], current: App['metrics']) =>
 const sleepChange = (wantedMs = 0, currentMs = 0) => wantedMs + currentMs > 0 && { sleepAfterMs: wantedMs };
 
 /** Deploys a service in the draft. Returns undefined if that is refused. */
-export function draftService(draft: Draft, group: string, service: PinnedService): DraftedService | undefined {
+export function draftService(draft: Draft, stack: string, service: PinnedService): DraftedService | undefined {
   const { name, spec, canary, traffic } = service;
-  const old = readApp(draft.view, group, name);
-  const plain = commandOf(group, service, old);
+  const old = readApp(draft.view, stack, name);
+  const plain = commandOf(stack, service, old);
   const deploymentOf = (app: App | undefined) => app?.deployments.find(({ cluster }) => cluster === plain.cluster);
   const oldDeployment = deploymentOf(old);
   const isRecreated =
     old !== undefined &&
     (old.state === 'deleting' || modeOf(old) !== plain.mode || (old.deployments.length > 0 && !oldDeployment));
-  if (isRecreated) dropApp(draft, group, name);
+  if (isRecreated) dropApp(draft, stack, name);
   const withCanary = { ...plain, ...(canary && { canary }), ...(traffic && { traffic }) };
   const tried = canary && draft.decide({ ...withCanary, spec });
   // A canary applies only when there is an older version to compare it with.
   const deploy = tried?.ok === false && tried.codedDetail.code === 'apps.nothing-to-roll-out' ? plain : withCanary;
   const command = { ...deploy, spec };
   const verdict = draft.apply(command, service, (view) => {
-    checkSecretsExist(view, group, spec);
+    checkSecretsExist(view, stack, spec);
     checkAttachments(command, view);
     checkSharing(view, command);
   });
-  const app = readApp(draft.view, group, name);
+  const app = readApp(draft.view, stack, name);
   const deployment = deploymentOf(app);
   const version = app && deployment && readVersion(draft.view, app, deployment.version);
   if (verdict === undefined || app === undefined || deployment === undefined || version === undefined) return undefined;
@@ -150,7 +150,7 @@ export function withoutKeptScaling(
   { app, deployment, change }: DraftedService,
   command: Omit<Deploy, 'spec'>,
 ): Omit<Deploy, 'spec'> {
-  const old = readApp(before, app.group, app.name)?.deployments.find(({ cluster }) => cluster === deployment.cluster);
+  const old = readApp(before, app.stack, app.name)?.deployments.find(({ cluster }) => cluster === deployment.cluster);
   const scalingOf = ({ replicas, autoscale }: Deployment) => canonicalJson([replicas, autoscale ?? null]);
   if (old === undefined || change === 'recreate' || scalingOf(old) !== scalingOf(deployment)) return command;
   // The deployment may be gone when the command is sent.
@@ -160,8 +160,8 @@ export function withoutKeptScaling(
 }
 
 /** Returns the commands that bring back an app after it was deleted. A job is not brought back, because that would run it again. */
-export function recreation(view: CatalogView, group: string, name: string, readFile: FileReader): Command[] {
-  const app = readApp(view, group, name);
+export function recreation(view: CatalogView, stack: string, name: string, readFile: FileReader): Command[] {
+  const app = readApp(view, stack, name);
   if (app?.state !== 'active' || app.mode === 'job') return [];
   const withContents = <T extends { readonly files?: StoredFile[] }>({ files, ...rest }: T) => ({
     ...rest,
@@ -191,13 +191,13 @@ export function replacedRunsOf(before: CatalogView, { app, change }: DraftedServ
 /** Returns the commands that put a service back as it is in `before`. A job runs again only if the deploy interrupts it. */
 export function undoOf(before: CatalogView, service: DraftedService, readFile: FileReader): Command[] {
   const { change } = service;
-  const { group, app, cluster, rollout, alerts } = service.deploy;
+  const { stack, app, cluster, rollout, alerts } = service.deploy;
   const stopFirst = rollout?.maxSurge === 0 && {
     rollout: { maxSurge: 0, maxUnavailable: rollout.maxUnavailable ?? 1 },
   };
-  const old = readApp(before, group, app);
+  const old = readApp(before, stack, app);
   if (old === undefined || change === 'recreate')
-    return [{ kind: 'app.delete', group, app }, ...recreation(before, group, app, readFile)];
+    return [{ kind: 'app.delete', stack, app }, ...recreation(before, stack, app, readFile)];
   if (change === 'unchanged' || (old.mode === 'job' && replacedRunsOf(before, service).length === 0)) return [];
   const deployment = old.deployments.find((each) => each.cluster === cluster);
   return [
@@ -210,6 +210,6 @@ export function undoOf(before: CatalogView, service: DraftedService, readFile: F
           version: deployment.version,
           ...stopFirst,
         })
-      : { kind: 'app.undeploy', group, app, cluster },
+      : { kind: 'app.undeploy', stack, app, cluster },
   ];
 }

@@ -71,24 +71,24 @@ export interface PlannedStack {
 
 /** Plans the deploy of a stack. Errors and notes are reported to the draft. The result must not be used if there are errors. */
 export function planStack(draft: Draft, given: PlanInput): PlannedStack {
-  const written = writtenFilesOf(draft.before, given.group, given.fleet.containers);
+  const written = writtenFilesOf(draft.before, given.stack, given.fleet.containers);
   const directories = draftDirectories(draft, given, written);
   const drifts = findOverrides(draft.before, given);
   const input = { ...given, document: directories.document, drifts };
-  const { group, document, readFile } = input;
-  const before = inventoryOf(draft.before, group);
-  draft.notices.push(...checkDependencies(document.services), ...checkDatabaseNames(draft.before, group, document));
-  const objects = draftObjects(draft, group, document, input.encryptPlugin);
+  const { stack, document, readFile } = input;
+  const before = inventoryOf(draft.before, stack);
+  draft.notices.push(...checkDependencies(document.services), ...checkDatabaseNames(draft.before, stack, document));
+  const objects = draftObjects(draft, stack, document, input.encryptPlugin);
   const secrets = draftSecrets(
     draft,
-    group,
+    stack,
     { ...document, secrets: secretsToSet(input, document, drifts.get(STACK)) },
     input.secrets,
   );
   const { pruned, blocking } = draftOrphans(draft, input, before);
   const { services, declared, hosts, pins } = draftServices(draft, input, before.pins, blocking);
   const settings = services.flatMap((each) => draftAppSettings(draft, each, drifts.get(each.app.name)));
-  const volumes = draftVolumes(draft, group, document, services, hosts);
+  const volumes = draftVolumes(draft, stack, document, services, hosts);
   const routes = draftRoutes(
     draft,
     input,
@@ -123,7 +123,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
       ...settings.map(({ command }) => command),
       ...routes.protections,
       ...routes.deletions,
-      ...blocking.map((app): Command => ({ kind: 'app.delete', group, app })),
+      ...blocking.map((app): Command => ({ kind: 'app.delete', stack, app })),
     ],
     services: services.map((each) =>
       withAwaitedPorts(draft, each.service, {
@@ -138,9 +138,9 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     baselines,
     rollsBack: input.rollback ?? true,
     undoFirst: [...secrets.undo, ...directories.undo, ...settings.map(({ undo }) => undo)],
-    undoLast: [...blocking.flatMap((name) => recreation(draft.before, group, name, readFile)), ...routes.undo],
+    undoLast: [...blocking.flatMap((name) => recreation(draft.before, stack, name, readFile)), ...routes.undo],
     before,
-    existingVolumes: draft.before.list(volumeRecords.prefix(group)).map(({ value }) => value.name),
+    existingVolumes: draft.before.list(volumeRecords.prefix(stack)).map(({ value }) => value.name),
   };
   warnOfInterruptions(draft, input, services);
   const steps = [
@@ -151,7 +151,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     ...pruned.map((name) => ({ name, change: 'remove' as const })),
   ];
   return {
-    changes: { ...changes, plannedOn: editableStateOf(draft.before, group, changes, input.keyedHash) },
+    changes: { ...changes, plannedOn: editableStateOf(draft.before, stack, changes, input.keyedHash) },
     review,
     steps,
     inventory: {
@@ -166,10 +166,10 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
   };
 }
 
-function warnOfInterruptions(draft: Draft, { group, fleet }: PlanInput, services: readonly DraftedService[]): void {
+function warnOfInterruptions(draft: Draft, { stack, fleet }: PlanInput, services: readonly DraftedService[]): void {
   for (const { service, version } of services) {
-    const starting = firstStartOf(draft.before, group, service.name, fleet.containers);
-    if (starting !== undefined && starting.specHash !== version.specHash && hasData(draft.before, group, service))
+    const starting = firstStartOf(draft.before, stack, service.name, fleet.containers);
+    if (starting !== undefined && starting.specHash !== version.specHash && hasData(draft.before, stack, service))
       draft.report('warning', msg('stacks.interrupts-first-start', { name: service.name }), service.at);
   }
 }
@@ -213,17 +213,17 @@ function withDocument(
 }
 
 /** Finds the services to prune. They go last, unless they hold a volume or host port that the stack needs, as after a rename. */
-function draftOrphans(draft: Draft, { group, document, prune }: PlanInput, before: StackInventory) {
+function draftOrphans(draft: Draft, { stack, document, prune }: PlanInput, before: StackInventory) {
   const kept = [...document.services.map(({ name }) => name), ...(document.inactive ?? [])];
   const orphans = before.services.flatMap((name) =>
-    kept.includes(name) ? [] : (readApp(draft.view, group, name) ?? []),
+    kept.includes(name) ? [] : (readApp(draft.view, stack, name) ?? []),
   );
   const names = orphans.map(({ name }) => name);
   const stale = (document.inactive ?? []).filter((name) => {
-    const app = before.services.includes(name) ? readApp(draft.view, group, name) : undefined;
+    const app = before.services.includes(name) ? readApp(draft.view, stack, name) : undefined;
     return app !== undefined && app.mode !== 'job';
   });
-  if (stale.length > 0) draft.report('warning', msg('stacks.inactive', { names: stale, stack: group }));
+  if (stale.length > 0) draft.report('warning', msg('stacks.inactive', { names: stale, stack }));
   if (prune !== true && names.length > 0) draft.report('warning', msg('stacks.orphans', { names }));
   if (prune !== true) return { pruned: [], blocking: [] };
   const exclusiveResourcesOf = (spec: VersionSpec) => [
@@ -240,7 +240,7 @@ function draftOrphans(draft: Draft, { group, document, prune }: PlanInput, befor
         .some((resource) => needed.has(resource)),
     )
     .map(({ name }) => name);
-  for (const name of blocking) dropApp(draft, group, name);
+  for (const name of blocking) dropApp(draft, stack, name);
   return { pruned: names, blocking };
 }
 
@@ -264,7 +264,7 @@ function draftServices(
   known: StackInventory['pins'],
   removed: readonly string[],
 ) {
-  const { group, document, fleet, drifts } = input;
+  const { stack, document, fleet, drifts } = input;
   const pins = { ...known };
   const draftAll = (into: Draft) =>
     document.services.flatMap((service) => {
@@ -273,10 +273,10 @@ function draftServices(
       const merged =
         input.overridden?.find((each) => each.name === name) ??
         mergeService(draft.before, input, declared, drifts.get(name));
-      const drafted = draftService(into, group, merged);
+      const drafted = draftService(into, stack, merged);
       const fields = drifts.get(name)?.wanted.map(fieldNameOf) ?? [];
       if (!drafted && merged !== declared && !input.overridden)
-        into.report('error', msg('overrides.may-conflict', { stack: group, name, fields }), at);
+        into.report('error', msg('overrides.may-conflict', { stack, name, fields }), at);
       return drafted ? { ...drafted, declared } : [];
     });
   const trial = draftAll(draft.fork());
@@ -285,7 +285,7 @@ function draftServices(
     draft,
     [...trial, ...(input.companions ?? [])],
     fleet,
-    (container) => container.group === group && leaving.includes(container.app),
+    (container) => container.stack === stack && leaving.includes(container.app),
     (document.volumes ?? []).flatMap(({ name, seed, source }) => (seed || source ? name : [])),
   );
   for (const { name, dataPaths: paths = [], mode, at } of document.services) {

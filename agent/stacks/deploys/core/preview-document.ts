@@ -5,7 +5,7 @@ import { SLEEP_AFTER_MS } from '../../../../protocol/sleep.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import { ingressSettingsRecord, routeRecords } from '../../../traffic/ingress/records.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { notice } from './draft.ts';
 import { inventoryIdOf, wantedRoutes } from './plan-routes.ts';
@@ -15,7 +15,7 @@ import { previewRoutes } from './preview-routes.ts';
 /** Gives a preview or a fork its own networks and volumes in place of shared ones. */
 export function ownObjectsOf(
   { networks = [], volumes = [] }: StackDocument,
-  group: string,
+  stack: string,
   code: 'previews.own-copy' | 'forks.own-copy',
 ) {
   const shared = [
@@ -25,7 +25,7 @@ export function ownObjectsOf(
   return {
     networks: networks.map(({ external: _, macvlan: __, ...network }) => ({
       ...network,
-      name: previewNetworkOf(group, network.name),
+      name: previewNetworkOf(stack, network.name),
     })),
     volumes: volumes.map(
       ({ external: _, nfs: __, plugin: ___, standbyIntervalMs: _interval, autoFailover: _auto, ...volume }) => volume,
@@ -43,18 +43,18 @@ export function withoutCritical(service: StackService, notices: StackNotice[]): 
 }
 
 /**
- * Adapts a document that was written for production to a preview. Any other group's document is returned as it is.
+ * Adapts a document that was written for production to a preview. Any other stack's document is returned as it is.
  * This only makes ordinary files work: the guard of the `teams` module is what keeps a preview from production.
  *
  * @param servicesOf returns the services of a stack's latest revision
  */
 export function adaptToPreview(
   view: CatalogView,
-  group: string,
+  stack: string,
   document: StackDocument,
   servicesOf: (stack: string) => readonly StackService[],
 ): { document: StackDocument; notices: StackNotice[] } {
-  const origin = readGroup(view, group)?.preview;
+  const origin = readStack(view, stack)?.preview;
   if (origin === undefined) return { document, notices: [] };
   const { parent, number } = origin;
   const domain = view.get(ingressSettingsRecord.key())?.domain;
@@ -64,7 +64,7 @@ export function adaptToPreview(
     .flatMap(({ first, at }) => (first && at ? inventoryIdOf(first) : []));
   const ofParent = view.list(routeRecords.prefix(parent)).map(({ value }) => value);
   const added = ofParent.filter(({ app, id }) => !declared.includes(`${app}/${id}`));
-  const { routesOf, notices } = previewRoutes(document.services, added, { group, domain });
+  const { routesOf, notices } = previewRoutes(document.services, added, { stack, domain });
   if (ofParent.length === 0) notices.push(notice('warning', msg('previews.parent-has-no-route', { parent })));
   const lowered = document.services.map((service) => withoutCritical(service, notices));
   // A preview deploys unattended, so a canary would never be promoted.
@@ -72,16 +72,16 @@ export function adaptToPreview(
     const { ports: onHost = [], ...spec } = service.spec;
     if (ports.length + onHost.length > 0)
       notices.push(notice('note', msg('previews.ports-left-out', { name: service.name }), ports[0]?.at ?? service.at));
-    const networks = spec.networks?.map((each) => ({ ...each, name: previewNetworkOf(group, each.name) }));
-    const env = { ...previewVariablesOf(group, number, domain), ...spec.env };
+    const networks = spec.networks?.map((each) => ({ ...each, name: previewNetworkOf(stack, each.name) }));
+    const env = { ...previewVariablesOf(stack, number, domain), ...spec.env };
     const routes = routesOf(service.name);
     const isSite = routes.length > 0 && (service.mode ?? 'replicated') === 'replicated' && !service.schedule;
     const sleep = isSite && isFeatureUsable(view, SCALE_TO_ZERO) && { sleepAfterMs: SLEEP_AFTER_MS.ofPreviews };
     return { ...sleep, ...service, spec: { ...spec, env, ...(networks && { networks }) }, routes };
   });
   for (const { name, valueBase64, at } of document.secrets ?? [])
-    if (valueBase64 === undefined && !liveSecret(view, group, name) && liveSecret(view, parent, name))
+    if (valueBase64 === undefined && !liveSecret(view, stack, name) && liveSecret(view, parent, name))
       notices.push(notice('error', msg('previews.secret-missing', { name, parent }), at));
-  const { notices: ofObjects, ...objects } = ownObjectsOf(document, group, 'previews.own-copy');
+  const { notices: ofObjects, ...objects } = ownObjectsOf(document, stack, 'previews.own-copy');
   return { document: { ...document, ...objects, services }, notices: [...notices, ...ofObjects] };
 }

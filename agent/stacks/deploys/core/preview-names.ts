@@ -7,40 +7,40 @@ const PARENT_LENGTH_MAX = 30;
 
 const cut = (text: string, length: number): string => text.slice(0, length).replace(/-+$/, '');
 
-/** Returns the name of a preview's stack and group. It needs a suffix only if the plain name is taken. */
+/** Returns the name of a preview's stack and stack. It needs a suffix only if the plain name is taken. */
 export const previewNameOf = (parent: string, number: number, suffix?: string): string =>
   `${cut(parent, PARENT_LENGTH_MAX)}-pr-${number}${suffix === undefined ? '' : `-${suffix}`}`;
 
 /** Checks whether `previewNameOf` could have returned a name. */
-export const isPreviewName = (group: string): boolean => /-pr-\d+(-[0-9a-f]{5})?$/.test(group);
+export const isPreviewName = (stack: string): boolean => /-pr-\d+(-[0-9a-f]{5})?$/.test(stack);
 
 /** Returns a DNS label for a further site of a preview. `count` tells apart those that would get the same one. */
-export function siteLabelOf(group: string, service: string, count: number): string {
-  const end = `${count > 1 ? `-${count}` : ''}-${group}`;
+export function siteLabelOf(stack: string, service: string, count: number): string {
+  const end = `${count > 1 ? `-${count}` : ''}-${stack}`;
   return `${cut(toDnsLabel(service), LABEL_LENGTH_MAX - end.length)}${end}`;
 }
 
-/** Checks whether a host name is GROUP.DOMAIN or SERVICE-GROUP.DOMAIN. */
-export function isPreviewHost(group: string, domain: string | undefined, host = ''): boolean {
+/** Checks whether a host name is STACK.DOMAIN or SERVICE-STACK.DOMAIN. */
+export function isPreviewHost(stack: string, domain: string | undefined, host = ''): boolean {
   const [label = '', ...rest] = host.split('.');
-  return rest.join('.') === domain && (label === group || label.endsWith(`-${group}`));
+  return rest.join('.') === domain && (label === stack || label.endsWith(`-${stack}`));
 }
 
-/** Checks whether a host name is SERVICE-GROUP.DOMAIN. Users choose the names of forks, so they do not get GROUP.DOMAIN, which could be `www`. */
-export const isForkHost = (group: string, domain: string | undefined, host = ''): boolean =>
-  isPreviewHost(group, domain, host) && host !== `${group}.${domain}`;
+/** Checks whether a host name is SERVICE-STACK.DOMAIN. Users choose the names of forks, so they do not get STACK.DOMAIN, which could be `www`. */
+export const isForkHost = (stack: string, domain: string | undefined, host = ''): boolean =>
+  isPreviewHost(stack, domain, host) && host !== `${stack}.${domain}`;
 
 /** Checks whether a network has a name that Compose files give to those of this stack. */
-export const isPreviewNetwork = (group: string, name: string): boolean =>
-  name.startsWith(`${group}--`) && !name.slice(group.length + 2).includes('--');
+export const isPreviewNetwork = (stack: string, name: string): boolean =>
+  name.startsWith(`${stack}--`) && !name.slice(stack.length + 2).includes('--');
 
 /** Returns the network that a preview gets in place of the one that its file names. */
-export const previewNetworkOf = (group: string, name: string): string =>
-  name === 'default' || isPreviewNetwork(group, name) ? name : `${group}--${hashHex(name).slice(0, 8)}`;
+export const previewNetworkOf = (stack: string, name: string): string =>
+  name === 'default' || isPreviewNetwork(stack, name) ? name : `${stack}--${hashHex(name).slice(0, 8)}`;
 
 /** Returns the variables that tell a preview about itself. Its Compose files and its containers get them. */
-export const previewVariablesOf = (group: string, number: number, domain: string) => ({
+export const previewVariablesOf = (stack: string, number: number, domain: string) => ({
   SHOAL_PULL_REQUEST: String(number),
-  SHOAL_PREVIEW_HOST: `${group}.${domain}`,
-  SHOAL_PREVIEW_URL: `https://${group}.${domain}`,
+  SHOAL_PREVIEW_HOST: `${stack}.${domain}`,
+  SHOAL_PREVIEW_URL: `https://${stack}.${domain}`,
 });

@@ -18,7 +18,7 @@ interface Entry {
 
 /** The preview or fork that gets the routes. */
 interface Target {
-  readonly group: string;
+  readonly stack: string;
   readonly domain: string;
   readonly isFork?: boolean;
 }
@@ -52,37 +52,37 @@ function portEntryOf({ name: app, ports = [] }: StackService, routed: readonly E
 }
 
 /** Gives each site its host name. The most likely front page gets the preview's own name, unless the file has chosen. */
-function hostsOf(entries: readonly Entry[], { group, domain, isFork }: Target): ReadonlyMap<string, string> {
-  const chosen = entries.map(siteOf).filter((site) => (isFork ? isForkHost : isPreviewHost)(group, domain, site));
+function hostsOf(entries: readonly Entry[], { stack, domain, isFork }: Target): ReadonlyMap<string, string> {
+  const chosen = entries.map(siteOf).filter((site) => (isFork ? isForkHost : isPreviewHost)(stack, domain, site));
   const [hosts, taken] = [new Map(chosen.map((site) => [site, site])), new Set(chosen)];
-  if (isFork) taken.add(`${group}.${domain}`);
+  if (isFork) taken.add(`${stack}.${domain}`);
   const rankOf = ({ app, route }: Entry) =>
     (normalizeAddress(route).path ? 1_000 : 0) +
     (MAIN_SERVICES.includes(app) ? 0 : 200) +
     (route.host?.split('.').length ?? 128);
   for (const entry of entries.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     if (hosts.has(siteOf(entry))) continue;
-    let host = `${group}.${domain}`;
-    for (let count = 1; taken.has(host); count++) host = `${siteLabelOf(group, entry.app, count)}.${domain}`;
+    let host = `${stack}.${domain}`;
+    for (let count = 1; taken.has(host); count++) host = `${siteLabelOf(stack, entry.app, count)}.${domain}`;
     hosts.set(siteOf(entry), host);
     taken.add(host);
   }
   return hosts;
 }
 
-/** Leaves out what only the parent's route can supply: an authentication app of another group, and stored passwords. */
-function ownRulesOf({ forwardAuth, basicAuth = [], ...rules }: RoutePolicy, group: string): RoutePolicy[] {
+/** Leaves out what only the parent's route can supply: an authentication app of another stack, and stored passwords. */
+function ownRulesOf({ forwardAuth, basicAuth = [], ...rules }: RoutePolicy, stack: string): RoutePolicy[] {
   const users = basicAuth.filter(({ password, passwordHash }) => password ?? passwordHash);
   const policy = {
     ...rules,
-    ...(forwardAuth && (forwardAuth.group ?? group) === group && { forwardAuth }),
+    ...(forwardAuth && (forwardAuth.stack ?? stack) === stack && { forwardAuth }),
     ...(users.length > 0 && { basicAuth: users }),
   };
   return ruleNamesOf(policy).length > 0 ? [policy] : [];
 }
 
-function confined({ default: _, ...route }: Route, group: string): Route {
-  const policies = route.options?.policies?.flatMap((policy) => ownRulesOf(policy, group));
+function confined({ default: _, ...route }: Route, stack: string): Route {
+  const policies = route.options?.policies?.flatMap((policy) => ownRulesOf(policy, stack));
   return policies === undefined ? route : { ...route, options: { ...route.options, policies } };
 }
 
@@ -96,7 +96,7 @@ export function previewRoutes(
   added: readonly RouteRecord[],
   target: Target,
 ): { routesOf(service: string): Route[]; notices: StackNotice[] } {
-  const { group, isFork } = target;
+  const { stack, isFork } = target;
   const inFile = services.flatMap(({ name: app, routes = [] }) => routes.map((route) => ({ app, route })));
   const copied = added
     .filter((route) => isSite(route) && services.some(({ name }) => name === route.app))
@@ -112,7 +112,7 @@ export function previewRoutes(
     ...inFile.filter(({ route }) => route.internal),
   ];
   return {
-    routesOf: (service) => entries.flatMap(({ app, route }) => (app === service ? confined(route, group) : [])),
+    routesOf: (service) => entries.flatMap(({ app, route }) => (app === service ? confined(route, stack) : [])),
     notices: [
       ...inFile
         .filter(({ route }) => !route.internal && !isSite(route))

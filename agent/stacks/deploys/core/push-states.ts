@@ -4,7 +4,7 @@ import type { GitAuth } from '../../../../protocol/schemas/stacks/build-definiti
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { type CatalogView, type Refused, refuse, type Write } from '../../../foundation/catalog/core/verdict.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { type GitStackRecord, gitStackRecords, type PushState, pushStateWrite, readPushState } from '../git-records.ts';
 
 const DETAIL_LENGTH = 2_048;
@@ -36,12 +36,12 @@ export function withPush(state: PushState, id: string, change: Partial<Push>, re
 export function startPush(
   view: CatalogView,
   id: string,
-  { group, id: operationId }: StackOperationRecord,
+  { stack, id: operationId }: StackOperationRecord,
 ): Write[] | Refused {
-  const stack = view.get(gitStackRecords.key(group));
-  const state = stack && readPushState(view, stack);
+  const gitStack = view.get(gitStackRecords.key(stack));
+  const state = gitStack && readPushState(view, gitStack);
   if (!state?.pushes.some((push) => push.id === id && isOpen(push)))
-    return refuse('conflict', msg('stacks.changed', { stack: group }));
+    return refuse('conflict', msg('stacks.changed', { stack }));
   return [pushStateWrite(withPush(state, id, { state: 'deploying', operationId }))];
 }
 
@@ -74,9 +74,9 @@ export function withGitStacks(view: CatalogView, deployed: readonly Stack[]): St
   const names = new Set(deployed.map(({ name }) => name));
   const others = view
     .list(gitStackRecords.prefix())
-    .filter(({ value }) => !names.has(value.group))
+    .filter(({ value }) => !names.has(value.stack))
     .map(
-      ({ value: { group: name, createdAt } }): Stack => ({
+      ({ value: { stack: name, createdAt } }): Stack => ({
         name,
         createdAt,
         revisions: [],
@@ -85,7 +85,7 @@ export function withGitStacks(view: CatalogView, deployed: readonly Stack[]): St
       }),
     );
   return [...deployed, ...others].map((stack) => {
-    const { preview, fork } = readGroup(view, stack.name) ?? {};
+    const { preview, fork } = readStack(view, stack.name) ?? {};
     return withGit(view, { ...stack, ...(preview && { preview }), ...(fork && { fork }) });
   });
 }

@@ -14,17 +14,17 @@ const DEFAULT_TIMEOUT_MS = 30 * 60_000;
 export const releaseJobOf = (service: string): string =>
   `${service.length <= 55 ? service : `${service.slice(0, 47)}${hashHex(service).slice(0, 8)}`}-release`;
 
-export function hasReleaseJob(view: CatalogView, group: string, service: string): boolean {
-  const job = readApp(view, group, releaseJobOf(service));
+export function hasReleaseJob(view: CatalogView, stack: string, service: string): boolean {
+  const job = readApp(view, stack, releaseJobOf(service));
   return job?.mode === 'job' && latestVersion(view, job)?.spec.labels?.[RELEASE_LABEL] !== undefined;
 }
 
 /** Lists the existing jobs of a stack's release commands. */
 export const releaseJobsOf = (
   view: CatalogView,
-  group: string,
+  stack: string,
   { releases = [] }: Pick<StackInventory, 'releases'>,
-): string[] => releases.filter((service) => hasReleaseJob(view, group, service)).map(releaseJobOf);
+): string[] => releases.filter((service) => hasReleaseJob(view, stack, service)).map(releaseJobOf);
 
 /** The settings that would give the job the service's traffic, or that only a server needs. */
 const SERVICE_FIELDS = [

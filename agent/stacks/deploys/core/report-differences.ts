@@ -8,7 +8,7 @@ export function reportDifferences(draft: Draft, services: readonly DraftedServic
   const fromCompose = services.filter(({ service }) => service.spec.compose);
   if (fromCompose.some(({ change }) => change === 'create')) draft.report('note', msg('stacks.differences'));
   for (const { app, service } of fromCompose.filter(({ change }) => change === 'unchanged')) {
-    const names = { group: app.group, name: app.name };
+    const names = { stack: app.stack, name: app.name };
     if (app.mode === 'job') draft.report('note', msg('stacks.job-not-repeated', names), service.at);
     else if (countFinished(app) > 0) draft.report('note', msg('stacks.finished-not-repeated', names), service.at);
   }

@@ -14,11 +14,11 @@ export function reportFailing(draft: Draft, services: readonly DraftedService[],
   for (const { app, deployment, service, change } of services) {
     if (change !== 'unchanged' || isJob(app)) continue;
     const own = byApp.get(app.uid) ?? [];
-    if (firstStartOf(draft.before, app.group, app.name, own) !== undefined) continue;
+    if (firstStartOf(draft.before, app.stack, app.name, own) !== undefined) continue;
     const [reason] = own.flatMap((container) => failureOf(container, nowMs) ?? []);
     if (endedOf(deployment).failed.length > 0) draft.report('warning', msg('stacks.started-again'), service.at);
     else if (reason)
-      draft.report('warning', msg('stacks.still-failing', { app: `${app.group}/${app.name}`, reason }), service.at);
+      draft.report('warning', msg('stacks.still-failing', { app: `${app.stack}/${app.name}`, reason }), service.at);
   }
 }
 

@@ -10,9 +10,9 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 /** Drills act for the team of their stack. No user or robot can have this name. */
 export const DRILL_ACTOR_ID = 'shoal:drill';
 
-/** Makes an actor acquire a stack's new networks for the team that owns its group. */
-export function actingFor(view: CatalogView, group: string, actor: Actor): Actor {
-  const chosenTeam = ownerOf(view, 'group', group);
+/** Makes an actor acquire a stack's new networks for the team that owns its stack. */
+export function actingFor(view: CatalogView, stack: string, actor: Actor): Actor {
+  const chosenTeam = ownerOf(view, 'stack', stack);
   return chosenTeam === undefined ? actor : { ...actor, chosenTeam };
 }
 
@@ -22,11 +22,11 @@ export function actingFor(view: CatalogView, group: string, actor: Actor): Actor
  */
 export function operationActor(
   view: CatalogView,
-  { group, actor: id, actorRole }: StackOperationRecord,
+  { stack, actor: id, actorRole }: StackOperationRecord,
   nowMs: number,
 ): Actor {
-  if (actorRole === 'admin') return actingFor(view, group, { id, role: 'admin' });
-  const team = ownerOf(view, 'group', group);
+  if (actorRole === 'admin') return actingFor(view, stack, { id, role: 'admin' });
+  const team = ownerOf(view, 'stack', stack);
   if (team !== undefined && id === teamPushActor(team).id) return teamPushActor(team);
   if (team !== undefined && id === DRILL_ACTOR_ID) return { id, role: 'member', teams: [{ team, role: 'developer' }] };
   const user = findUser(view, id);
@@ -39,6 +39,6 @@ export function operationActor(
         )
         .find((robot) => robot.id === id);
   const isAllowed =
-    team !== undefined && current !== undefined && may(current, 'stack.deploy', { type: 'group', group }, view).ok;
+    team !== undefined && current !== undefined && may(current, 'stack.deploy', { type: 'stack', stack }, view).ok;
   return { id, role: 'member', teams: isAllowed ? [{ team, role: 'developer' }] : [] };
 }

@@ -2,7 +2,7 @@ import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { isStackOperation, type StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { StackRecord } from '../../../../protocol/schemas/stacks/stack.ts';
+import type { DeployState } from '../../../../protocol/schemas/stacks/stack.ts';
 import {
   accept,
   type CatalogView,
@@ -21,9 +21,9 @@ import {
   requestCancel,
   supersedeOperation,
 } from '../../../foundation/operations/core/lifecycle.ts';
-import { forkOf } from '../../../workloads/apps/core/groups.ts';
+import { forkOf } from '../../../workloads/apps/core/stacks.ts';
 import { type GitStackRecord, gitStackRecords } from '../git-records.ts';
-import { chunkRecords, settingsRecords, stackRecords } from '../records.ts';
+import { chunkRecords, deployStateRecords, settingsRecords } from '../records.ts';
 import { inventoryOf, remainingOf, union } from './inventory.ts';
 import { generatedKeyOf, startPush } from './push-states.ts';
 import { releaseJobsOf } from './release-jobs.ts';
@@ -33,14 +33,14 @@ const EPOCH = timestamp({ nowMs: 0 });
 
 export function runningOperationOf(
   view: CatalogView,
-  stack: StackRecord | undefined,
+  stack: DeployState | undefined,
 ): StackOperationRecord | undefined {
   const operation = stack && view.get(operationRecords.key(stack.operationId));
   return operation?.state === 'running' && isStackOperation(operation) ? operation : undefined;
 }
 
 function newOperation(
-  fields: Pick<StackOperationRecord, 'kind' | 'group' | 'phase' | 'digest' | 'volumesSince'>,
+  fields: Pick<StackOperationRecord, 'kind' | 'stack' | 'phase' | 'digest' | 'volumesSince'>,
   steps: CommandOf<'stack.deploy'>['services'],
   context: DecideContext,
 ): StackOperationRecord {
@@ -56,7 +56,7 @@ const accepted = (operation: StackOperationRecord, writes: readonly Write[]): Ve
   ok: true,
   writes,
   body: operation,
-  primaryKey: stackRecords.key(operation.group),
+  primaryKey: deployStateRecords.key(operation.stack),
   operation,
 });
 
@@ -70,25 +70,25 @@ export function deployStack(
     phase: 'preparing',
   },
 ): Verdict {
-  const { group, digest, content, inventory, ttlMs, source } = command;
-  const key = stackRecords.key(group);
+  const { stack, digest, content, inventory, ttlMs, source } = command;
+  const key = deployStateRecords.key(stack);
   const before = view.get(key);
   const running = runningOperationOf(view, before);
   if (running?.digest === digest && command.pushId === undefined) return accepted(running, []);
-  if (running !== undefined) return refuse('in-progress', msg('stacks.in-progress', { stack: group, id: running.id }));
-  const savedId = view.get(settingsRecords.key(group))?.id ?? '';
+  if (running !== undefined) return refuse('in-progress', msg('stacks.in-progress', { stack, id: running.id }));
+  const savedId = view.get(settingsRecords.key(stack))?.id ?? '';
   const lacksSettings = (source?.settingsId ?? savedId) !== savedId;
   if (before?.operationId !== command.basedOn || content === '' || lacksSettings)
-    return refuse('conflict', msg('stacks.changed', { stack: group }));
-  const operation = newOperation({ ...start, group, digest }, command.services, context);
+    return refuse('conflict', msg('stacks.changed', { stack }));
+  const operation = newOperation({ ...start, stack, digest }, command.services, context);
   const pushed = command.pushId === undefined ? [] : startPush(view, command.pushId, operation);
   if ('ok' in pushed) return pushed;
   const expiresAt =
     ttlMs === undefined
       ? !before?.isRemoved && before?.expiresAt
       : ttlMs > 0 && timestamp({ nowMs: context.nowMs + ttlMs });
-  const stack: StackRecord = {
-    name: group,
+  const deployState: DeployState = {
+    name: stack,
     revisions: before?.revisions ?? [],
     createdAt: before && !before.isRemoved ? before.createdAt : operation.createdAt,
     operationId: operation.id,
@@ -101,41 +101,41 @@ export function deployStack(
   };
   const count = Math.ceil(content.length / CHUNK_LENGTH);
   const chunks = Array.from({ length: count }, (_, index) => ({
-    key: chunkRecords.key(group, operation.id, index),
+    key: chunkRecords.key(stack, operation.id, index),
     value: { text: content.slice(index * CHUNK_LENGTH, (index + 1) * CHUNK_LENGTH), count },
   }));
-  return accepted(operation, [...chunks, ...pushed, { key, value: stack }, operationWrite(operation)]);
+  return accepted(operation, [...chunks, ...pushed, { key, value: deployState }, operationWrite(operation)]);
 }
 
 /** Replaces the saved settings, unless another request has changed them since they were read. */
-export function saveSettings({ group, id, encrypted, basedOn }: CommandOf<'stack.save'>, view: CatalogView): Verdict {
-  const key = settingsRecords.key(group);
-  if (![basedOn, id].includes(view.get(key)?.id)) return refuse('conflict', msg('stacks.changed', { stack: group }));
+export function saveSettings({ stack, id, encrypted, basedOn }: CommandOf<'stack.save'>, view: CatalogView): Verdict {
+  const key = settingsRecords.key(stack);
+  if (![basedOn, id].includes(view.get(key)?.id)) return refuse('conflict', msg('stacks.changed', { stack }));
   return accept({}, { key, value: { id, encrypted } });
 }
 
 /** Starts removing a stack. That supersedes any running operation, and disconnects its repository. */
 export function deleteStack(
-  { group, volumes, isExpiry }: CommandOf<'stack.delete'>,
+  { stack, volumes, isExpiry }: CommandOf<'stack.delete'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const key = stackRecords.key(group);
-  const git = view.get(gitStackRecords.key(group));
-  const saved = view.get(settingsRecords.key(group));
-  const stack = git || saved ? withConnection(view, group, git, context) : view.get(key);
-  if (stack === undefined || (stack.isRemoved && !git && !saved && !stack.attemptId && !volumes && !isExpiry))
-    return refuse('not-found', msg('stacks.not-found', { stack: group }));
-  if (isExpiry && !(timeToLiveMs(view, stack, context.nowSinceMs ?? (() => context.nowMs)) <= 0))
-    return refuse('conflict', msg('stacks.changed', { stack: group }));
-  const { expiresAt: _expiry, nextSource: _source, temporarySince, ...kept } = stack;
+  const key = deployStateRecords.key(stack);
+  const git = view.get(gitStackRecords.key(stack));
+  const saved = view.get(settingsRecords.key(stack));
+  const gitStack = git || saved ? withConnection(view, stack, git, context) : view.get(key);
+  if (gitStack === undefined || (gitStack.isRemoved && !git && !saved && !gitStack.attemptId && !volumes && !isExpiry))
+    return refuse('not-found', msg('stacks.not-found', { stack }));
+  if (isExpiry && !(timeToLiveMs(view, gitStack, context.nowSinceMs ?? (() => context.nowMs)) <= 0))
+    return refuse('conflict', msg('stacks.changed', { stack }));
+  const { expiresAt: _expiry, nextSource: _source, temporarySince, ...kept } = gitStack;
   const volumesSince = isExpiry ? temporarySince : volumes ? EPOCH : undefined;
-  const running = runningOperationOf(view, stack);
+  const running = runningOperationOf(view, gitStack);
   if (running?.kind === 'stack-remove' && running.volumesSince === volumesSince) return accepted(running, []);
-  const apps = [...inventoryOf(view, group).services, ...releaseJobsOf(view, group, stack.inventory)];
+  const apps = [...inventoryOf(view, stack).services, ...releaseJobsOf(view, stack, gitStack.inventory)];
   const steps = apps.map((name) => ({ name, change: 'remove' as const }));
   const operation = newOperation(
-    { kind: 'stack-remove', group, phase: 'removing', ...(volumesSince && { volumesSince }) },
+    { kind: 'stack-remove', stack, phase: 'removing', ...(volumesSince && { volumesSince }) },
     steps,
     context,
   );
@@ -144,8 +144,8 @@ export function deleteStack(
     { key, value: { ...kept, operationId: operation.id } },
     operationWrite(operation),
     ...superseded,
-    ...(saved ? [{ key: settingsRecords.key(group), value: undefined }] : []),
-    ...(git ? [{ key: gitStackRecords.key(group), value: undefined }] : []),
+    ...(saved ? [{ key: settingsRecords.key(stack), value: undefined }] : []),
+    ...(git ? [{ key: gitStackRecords.key(stack), value: undefined }] : []),
   ]);
 }
 
@@ -155,9 +155,9 @@ function withConnection(
   name: string,
   git: GitStackRecord | undefined,
   context: DecideContext,
-): StackRecord {
+): DeployState {
   const createdAt = git?.createdAt ?? timestamp(context);
-  const stack = view.get(stackRecords.key(name)) ?? {
+  const stack = view.get(deployStateRecords.key(name)) ?? {
     name,
     createdAt,
     revisions: [],
@@ -173,24 +173,24 @@ export const superseding = (running: StackOperationRecord, nowMs: number): Write
   supersedeOperation(running, msg('stacks.superseded'), nowMs);
 
 /** Returns the time until a stack expires, or NaN if it never does. Steps of the clock since its last operation do not count. */
-export const timeToLiveMs = (view: CatalogView, stack: StackRecord, nowSinceMs: (start: string) => number): number =>
+export const timeToLiveMs = (view: CatalogView, stack: DeployState, nowSinceMs: (start: string) => number): number =>
   Date.parse(stack.expiresAt ?? '') - nowSinceMs((readOperation(view, stack.operationId) ?? stack).createdAt);
 
 export function cancelOperation(
-  { group, operationId: id }: CommandOf<'stack-operation.cancel'>,
+  { stack, operationId: id }: CommandOf<'stack-operation.cancel'>,
   view: CatalogView,
 ): Verdict {
-  const running = runningOperationOf(view, view.get(stackRecords.key(group)));
+  const running = runningOperationOf(view, view.get(deployStateRecords.key(stack)));
   if (running?.id !== id || running.phase === 'removing')
     return refuse('conflict', msg('stacks.cannot-cancel', { id }));
-  return requestCancel(running, stackRecords.key(group));
+  return requestCancel(running, deployStateRecords.key(stack));
 }
 
 /** Records which source the next deploy starts from. */
 function withSourceAfter(
-  { nextSource, ...stack }: StackRecord,
+  { nextSource, ...stack }: DeployState,
   outcome: 'removed' | 'deployed' | 'attempted' | 'unchanged',
-): StackRecord {
+): DeployState {
   if (outcome === 'unchanged') return stack;
   const { sourceDigest: _digest, attemptId: _id, ...rest } = stack;
   const sourceDigest = outcome !== 'removed' && nextSource?.sourceDigest;
@@ -208,48 +208,49 @@ function withSourceAfter(
  */
 export function finishWrites(
   view: CatalogView,
-  stack: StackRecord,
+  deployState: DeployState,
   operation: StackOperationRecord,
   revertedTo: string[] | undefined,
   nowMs: number,
 ): Write[] {
-  const { id: operationId, kind, problem, group, createdAt, actor: createdBy } = operation;
-  const inventory = { ...remainingOf(view, group, stack.inventory), ...(revertedTo && { services: revertedTo }) };
+  const { id: operationId, kind, problem, stack, createdAt, actor: createdBy } = operation;
+  const inventory = { ...remainingOf(view, stack, deployState.inventory), ...(revertedTo && { services: revertedTo }) };
   // A fork whose removal has failed stays, so that a user can remove it again.
-  const isDone = kind === 'stack-remove' && !(problem && forkOf(view, group));
+  const isDone = kind === 'stack-remove' && !(problem && forkOf(view, stack));
   const isRemoved = inventory.services.length === 0 && (isDone || revertedTo !== undefined);
-  const last = stack.revisions.at(-1);
-  const { sourceDigest, commit, settingsId } = stack.nextSource ?? {};
+  const last = deployState.revisions.at(-1);
+  const { sourceDigest, commit, settingsId } = deployState.nextSource ?? {};
   const isNew =
     last === undefined ||
-    stack.isIncomplete === true ||
-    (sourceDigest !== undefined && sourceDigest !== stack.sourceDigest) ||
+    deployState.isIncomplete === true ||
+    (sourceDigest !== undefined && sourceDigest !== deployState.sourceDigest) ||
     operation.services.some(({ change }) => change !== 'unchanged');
   const added =
     problem === undefined && isNew
       ? [{ number: (last?.number ?? 0) + 1, operationId, createdAt, createdBy, ...(commit && { commit }) }]
       : [];
-  const revisions = isRemoved ? [] : [...stack.revisions, ...added].slice(-limits.stackRevisions);
-  const isIncomplete = !isRemoved && (revertedTo === undefined ? problem !== undefined : stack.isIncomplete === true);
+  const revisions = isRemoved ? [] : [...deployState.revisions, ...added].slice(-limits.stackRevisions);
+  const isIncomplete =
+    !isRemoved && (revertedTo === undefined ? problem !== undefined : deployState.isIncomplete === true);
   const hasData =
     inventory.volumes.length > 0 || (Object.keys(inventory.pins).length > 0 && operation.volumesSince !== EPOCH);
   const isGone = isRemoved && (kind === 'stack-remove' || !hasData);
   const isAttempt =
     problem !== undefined && sourceDigest !== undefined && (revertedTo === undefined || last === undefined);
   const outcome = isGone ? 'removed' : added.length > 0 ? 'deployed' : isAttempt ? 'attempted' : 'unchanged';
-  const next: StackRecord = { ...withSourceAfter(stack, outcome), inventory, revisions, isIncomplete, isRemoved };
+  const next: DeployState = { ...withSourceAfter(deployState, outcome), inventory, revisions, isIncomplete, isRemoved };
   const isApplied =
     settingsId !== undefined &&
     (problem === undefined || outcome === 'attempted') &&
-    settingsId === view.get(settingsRecords.key(group))?.id;
+    settingsId === view.get(settingsRecords.key(stack))?.id;
   const needed = [...revisions.map((revision) => revision.operationId), ...(next.attemptId ? [next.attemptId] : [])];
   // The next deploy must tell what a failure has left behind from overrides.
   if (problem !== undefined && !isRemoved) needed.push(operationId);
-  const unneeded = view.list(chunkRecords.prefix(group)).filter(({ key }) => needed.every((id) => !key.includes(id)));
+  const unneeded = view.list(chunkRecords.prefix(stack)).filter(({ key }) => needed.every((id) => !key.includes(id)));
   return [
-    { key: stackRecords.key(group), value: isRemoved && !hasData ? undefined : next },
+    { key: deployStateRecords.key(stack), value: isRemoved && !hasData ? undefined : next },
     operationWrite(endOperation(operation, problem, nowMs)),
-    ...(isApplied ? [{ key: settingsRecords.key(group), value: undefined }] : []),
+    ...(isApplied ? [{ key: settingsRecords.key(stack), value: undefined }] : []),
     ...unneeded.map(({ key }) => ({ key, value: undefined })),
   ];
 }

@@ -8,10 +8,10 @@ import type { PinnedDocument } from './change-set.ts';
 import type { Draft } from './draft.ts';
 import type { DraftedService } from './plan-services.ts';
 
-/** Lists the writable files of a group that hold an app's changes, once for each service. */
-export function writtenFilesOf(view: CatalogView, group: string, containers: readonly Container[]) {
+/** Lists the writable files of a stack that hold an app's changes, once for each service. */
+export function writtenFilesOf(view: CatalogView, stack: string, containers: readonly Container[]) {
   const all = containers.flatMap((container) => {
-    const app = container.changedFiles && container.group === group ? readApp(view, group, container.app) : undefined;
+    const app = container.changedFiles && container.stack === stack ? readApp(view, stack, container.app) : undefined;
     const spec = app?.uid === container.appUid ? readVersion(view, app, container.version)?.spec : undefined;
     return spec ? changedFilesOf(spec, container).map((each) => ({ ...each, service: container.app })) : [];
   });

@@ -4,64 +4,64 @@ import type { Resource } from '../../../foundation/catalog/core/permission.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
-import { groupRecords } from '../../../workloads/apps/records.ts';
-import { stackRecords } from '../records.ts';
+import { stackRecords } from '../../../workloads/apps/records.ts';
+import { deployStateRecords } from '../records.ts';
 import { deleteStackSnapshot } from './core/stack-snapshots.ts';
 import { cancelOperation, startRestore, startSnapshot } from './core/start-operations.ts';
 
-const inGroup = {
-  resource: ({ group }: { readonly group: string }): Resource => ({ type: 'group', group }),
-  stewardKey: ({ group }: { readonly group: string }) => stewardKeyOf(group),
+const inStack = {
+  resource: ({ stack }: { readonly stack: string }): Resource => ({ type: 'stack', stack }),
+  stewardKey: ({ stack }: { readonly stack: string }) => stewardKeyOf(stack),
 };
 
 export const stackSnapshotCommands = [
   defineCommand('stack-snapshot.create', {
-    ...inGroup,
+    ...inStack,
     action: 'snapshot.create',
-    references: ({ group }) => [stackRecords.key(group)],
+    references: ({ stack }) => [deployStateRecords.key(stack)],
     decide: startSnapshot,
-    event: ({ group }) => ({
+    event: ({ stack }) => ({
       kind: 'stack-snapshot.requested',
-      message: msg('stack-snapshots.event-requested', { stack: group }),
-      group,
+      message: msg('stack-snapshots.event-requested', { stack }),
+      stack,
     }),
   }),
   defineCommand('stack-snapshot.restore', {
-    ...inGroup,
+    ...inStack,
     action: 'snapshot.restore',
     references: ({ targets }) =>
-      targets.flatMap(({ group, volume, source }) => [
-        groupRecords.key(group),
-        volumeRecords.key(group, volume),
-        ...(source.type === 'snapshot' ? [snapshotRecords.key(source.group, source.id)] : []),
+      targets.flatMap(({ stack, volume, source }) => [
+        stackRecords.key(stack),
+        volumeRecords.key(stack, volume),
+        ...(source.type === 'snapshot' ? [snapshotRecords.key(source.stack, source.id)] : []),
       ]),
     decide: startRestore,
-    event: ({ group, targets }) => ({
+    event: ({ stack, targets }) => ({
       kind: 'stack-snapshot.restore-requested',
-      message: msg('stack-snapshots.event-restore', { stack: group, count: targets.length }),
-      group,
+      message: msg('stack-snapshots.event-restore', { stack, count: targets.length }),
+      stack,
     }),
   }),
   defineCommand('stack-snapshot.delete', {
-    ...inGroup,
+    ...inStack,
     action: 'snapshot.delete',
-    references: ({ group, snapshot }) => [stackSnapshotRecords.key(group, snapshot)],
+    references: ({ stack, snapshot }) => [stackSnapshotRecords.key(stack, snapshot)],
     decide: deleteStackSnapshot,
-    event: ({ group, snapshot: id }) => ({
+    event: ({ stack, snapshot: id }) => ({
       kind: 'stack-snapshot.deleted',
       message: msg('snapshots.event-deleted', { id }),
-      group,
+      stack,
     }),
   }),
   defineCommand('stack-snapshot.cancel', {
-    ...inGroup,
+    ...inStack,
     action: 'volume-operation.cancel',
     references: ({ operationId }) => [operationRecords.key(operationId)],
     decide: cancelOperation,
-    event: ({ group, operationId: id }) => ({
+    event: ({ stack, operationId: id }) => ({
       kind: 'operation.cancel',
       message: msg('volumes.event-cancel', { id }),
-      group,
+      stack,
     }),
   }),
 ];

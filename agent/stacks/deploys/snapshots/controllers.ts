@@ -32,13 +32,13 @@ const RECORDS_MS = 30_000;
 /** Nothing announces that a host has been down for too long. */
 const POLL = { requeueAfterMs: 1_000 };
 
-const groupOfKey = (key: string) => stewardKeyOf(key.split('/')[0] ?? '');
+const stackOfKey = (key: string) => stewardKeyOf(key.split('/')[0] ?? '');
 const idOfKey = (key: string) => key.split('/')[1] ?? '';
 
-/** Moves operations through their phases, on the steward of the stack's volumes. The key is `GROUP/OPERATION`. */
+/** Moves operations through their phases, on the steward of the stack's volumes. The key is `STACK/OPERATION`. */
 export function coordinateOperations(deps: StackSnapshotsDeps): void {
   const { controllers, runningOperations, records, view, clock, volumeHost } = deps;
-  const keyOf = (operation?: StackDataOperationRecord) => (operation ? [`${operation.group}/${operation.id}`] : []);
+  const keyOf = (operation?: StackDataOperationRecord) => (operation ? [`${operation.stack}/${operation.id}`] : []);
   const meshFor = (operation: StackDataOperationRecord): MeshState => ({
     nowMs: clock.nowMs(),
     nameOf: (hostId) => view.nameOf(hostId),
@@ -54,12 +54,12 @@ export function coordinateOperations(deps: StackSnapshotsDeps): void {
       runningOperations.watch(isVolumeOperation, ({ parentId }) => keyOf(readStackDataOperation(records, parentId))),
     ],
     keys: () => runningOperations.list(isStackDataOperation).flatMap(keyOf),
-    stewardKey: groupOfKey,
+    stewardKey: stackOfKey,
     requires: ['synced', 'connected'],
     debounceMs: 10,
     async reconcile(key) {
       const read = () => readStackDataOperation(records, idOfKey(key));
-      await changeOperation(deps, groupOfKey(key), () => {
+      await changeOperation(deps, stackOfKey(key), () => {
         const operation = read();
         return operation?.state === 'running' ? nextWrites(records, operation, meshFor(operation)) : [];
       });
@@ -82,7 +82,7 @@ export function performParts(deps: StackSnapshotsDeps, fill: RestoreFiller): voi
     keys,
     requires: ['synced'],
     // A part waits for other hosts, which must not hold up the parts that they wait for.
-    concurrency: limits.groups,
+    concurrency: limits.stacks,
     debounceMs: 10,
     reconcile(key, signal) {
       const [id, hostId] = key.split('/') as [OperationId, HostId];
@@ -133,15 +133,15 @@ async function perform(
   await work.end();
 }
 
-/** Deletes the members of a stack snapshot that was never finished, even those that arrive late. The key is `GROUP/SNAPSHOT`. */
+/** Deletes the members of a stack snapshot that was never finished, even those that arrive late. The key is `STACK/SNAPSHOT`. */
 export function deleteUnfinished(deps: StackSnapshotsDeps): void {
   const { controllers, runningOperations, catalog, records, steward } = deps;
-  const keyOf = (set?: { readonly group: string; readonly id: string }) => (set ? [`${set.group}/${set.id}`] : []);
+  const keyOf = (set?: { readonly stack: string; readonly id: string }) => (set ? [`${set.stack}/${set.id}`] : []);
   const members = new RecordIndex(catalog, snapshotRecords.prefix(), ({ partOf }) => keyOf(partOf));
   const isAbandoned = (key: string) => {
-    const [group = '', id = ''] = key.split('/');
+    const [stack = '', id = ''] = key.split('/');
     const hasFailed = readStackDataOperation(records, operationIdOf(id))?.problem !== undefined;
-    return hasFailed && records.get(stackSnapshotRecords.key(group, id)) === undefined;
+    return hasFailed && records.get(stackSnapshotRecords.key(stack, id)) === undefined;
   };
   controllers.define({
     name: 'unfinished-stack-snapshots',
@@ -152,10 +152,10 @@ export function deleteUnfinished(deps: StackSnapshotsDeps): void {
       ),
     ],
     keys: () => members.terms().filter(isAbandoned),
-    stewardKey: groupOfKey,
+    stewardKey: stackOfKey,
     requires: ['synced', 'connected'],
     reconcile: (key) =>
-      steward.change(groupOfKey(key), () =>
+      steward.change(stackOfKey(key), () =>
         isAbandoned(key)
           ? members.get(key).flatMap(({ value }) => (isBeingRestored(records, value) ? [] : dropSnapshot(value)))
           : [],

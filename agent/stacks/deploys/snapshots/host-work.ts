@@ -49,12 +49,12 @@ export class HostWork {
   }
 
   report(
-    { group, volume }: { readonly group: string; readonly volume: string },
+    { stack, volume }: { readonly stack: string; readonly volume: string },
     bytes: number,
     totalBytes: number,
   ): void {
     const { clock, log } = this.deps;
-    this.#progress.set(`${group}/${volume}`, { bytes, totalBytes });
+    this.#progress.set(`${stack}/${volume}`, { bytes, totalBytes });
     if (bytes === 0 || clock.monotonicMs() < this.#nextReportMs) return;
     this.#nextReportMs = clock.monotonicMs() + PROGRESS_MS;
     this.#update({}).catch((error: unknown) =>
@@ -98,7 +98,7 @@ export class HostWork {
   }
 
   #withProgress(part: Part): Part {
-    const known = part.volumes.flatMap((name) => this.#progress.get(`${part.group}/${name}`) ?? []);
+    const known = part.volumes.flatMap((name) => this.#progress.get(`${part.stack}/${name}`) ?? []);
     const sum = (field: 'bytes' | 'totalBytes') => known.reduce((total, each) => total + each[field], 0);
     return known.length === 0 ? part : { ...part, bytes: sum('bytes'), totalBytes: sum('totalBytes') };
   }

@@ -32,7 +32,7 @@ import { stackSnapshotRoutes } from './routes.ts';
 
 export const stackSnapshotsModule = { commands: stackSnapshotCommands, routes: [stackSnapshotRoutes] };
 
-/** What later modules use to restore volumes as one, in any group. They then send `stack-snapshot.restore` with the targets. */
+/** What later modules use to restore volumes as one, in any stack. They then send `stack-snapshot.restore` with the targets. */
 export interface StackRestores {
   /** Replaces the `hostId` of each target, which is only a preference. The apps need not exist yet. @throws ShoalError unplaceable */
   place(targets: readonly RestoreTarget[], signal: AbortSignal): Promise<RestoreTarget[]>;
@@ -51,8 +51,8 @@ export function createStackSnapshotsModule(base: StackSnapshotsModuleDeps) {
     place: (targets, signal) => placeTargets(deps, targets, signal),
     addSource: (type, fill) => void fillers.set(type, fill as RestoreFiller),
   };
-  stackRestores.addSource('snapshot', async ({ group, id }, host, dockerName, onProgress, signal) => {
-    const { archive } = await deps.snapshotStore.open(group, id, signal);
+  stackRestores.addSource('snapshot', async ({ stack, id }, host, dockerName, onProgress, signal) => {
+    const { archive } = await deps.snapshotStore.open(stack, id, signal);
     await host.volumeFiles.extract(dockerName, counted(archive, onProgress), signal);
   });
   coordinateOperations(deps);
@@ -79,14 +79,14 @@ function createApi(deps: StackSnapshotsDeps): StackSnapshotsApi {
       list: (stack) => listStackSnapshots(records, stack),
       planRestore(...args) {
         const { targets, errors, notices } = plan(...args);
-        const volumes = targets.map(({ group, volume }) => ({ group, volume }));
+        const volumes = targets.map(({ stack, volume }) => ({ stack, volume }));
         return { volumes, errors: toNotices(errors), notices: toNotices(notices) };
       },
-      async restoreCommand(group, snapshot, request, signal) {
-        const { targets, errors, notices } = plan(group, snapshot, request);
+      async restoreCommand(stack, snapshot, request, signal) {
+        const { targets, errors, notices } = plan(stack, snapshot, request);
         if (errors.length > 0) throw new ShoalError('conflict', msg('common.lines', { lines: errors }));
         const placed = await placeTargets(deps, targets, signal);
-        return { kind: 'stack-snapshot.restore', group, snapshot, targets: placed, notices: toNotices(notices) };
+        return { kind: 'stack-snapshot.restore', stack, snapshot, targets: placed, notices: toNotices(notices) };
       },
     },
   };
@@ -95,10 +95,10 @@ function createApi(deps: StackSnapshotsDeps): StackSnapshotsApi {
 function addChecks({ runner, records, runningOperations, volumeHost }: StackSnapshotsDeps): void {
   // Parts wait for each other outside the hosts' pools, so they are limited here. A second one for a stack finds its volumes busy.
   for (const kind of ['stack-snapshot.create', 'stack-snapshot.restore'] as const) {
-    runner.check(kind, ({ group }) => {
+    runner.check(kind, ({ stack }) => {
       const others = runningOperations
         .list(isStackDataOperation)
-        .filter((each) => each.group !== group && isSameTeam(records, group, each.group));
+        .filter((each) => each.stack !== stack && isSameTeam(records, stack, each.stack));
       if (others.length >= limits.stackDataOperationsPerTeam)
         throw new ShoalError(
           'in-progress',
@@ -106,8 +106,8 @@ function addChecks({ runner, records, runningOperations, volumeHost }: StackSnap
         );
     });
   }
-  runner.check('stack-snapshot.create', ({ group }) => {
-    for (const { copy } of stackDataOf(records, group).volumes) {
+  runner.check('stack-snapshot.create', ({ stack }) => {
+    for (const { copy } of stackDataOf(records, stack).volumes) {
       const problem = problemOfCopy(copy, volumeHost.stateOf);
       if (problem?.status === 'missing') throw new ShoalError('conflict', problem.reason);
       if (problem !== undefined)
@@ -117,15 +117,15 @@ function addChecks({ runner, records, runningOperations, volumeHost }: StackSnap
         );
     }
   });
-  runner.check('group.delete', ({ group }) => {
-    const count = stackSnapshotsOf(records, group).length;
-    if (count > 0) throw new ShoalError('conflict', msg('stack-snapshots.group-not-empty', { group, count }));
+  runner.check('stack.discard', ({ stack }) => {
+    const count = stackSnapshotsOf(records, stack).length;
+    if (count > 0) throw new ShoalError('conflict', msg('stack-snapshots.stack-not-empty', { stack, count }));
   });
   for (const kind of ['database.import', 'database.upgrade'] as const) {
-    runner.check(kind, ({ group, database }) => {
-      const record = readDatabase(records, group, database);
-      const id = record && runningOperationOf(records, readVolume(records, group, record.volume))?.parentId;
-      if (id) throw new ShoalError('in-progress', msg('databases.busy', { database: `${group}/${database}`, id }));
+    runner.check(kind, ({ stack, database }) => {
+      const record = readDatabase(records, stack, database);
+      const id = record && runningOperationOf(records, readVolume(records, stack, record.volume))?.parentId;
+      if (id) throw new ShoalError('in-progress', msg('databases.busy', { database: `${stack}/${database}`, id }));
     });
   }
 }

@@ -19,13 +19,13 @@ export async function placeTargets(
   const chosen = new Map<string, HostId>();
   const placed: RestoreTarget[] = [];
   for (const target of targets) {
-    const { group, volume } = target;
-    const linked = linkedVolumes(records, group, volume);
+    const { stack, volume } = target;
+    const linked = linkedVolumes(records, stack, volume);
     const holder = linked
-      .flatMap((name) => currentCopy(records, group, name)?.hostId ?? [])
+      .flatMap((name) => currentCopy(records, stack, name)?.hostId ?? [])
       .find((hostId) => volumeHost.stateOf(hostId) === 'up');
-    const key = usesOfAll(records, group, [volume]).length > 0 ? `${group}/${linked.toSorted()[0]}` : target.hostId;
-    const choose = (wanted?: HostId) => platform.volumes.chooseHost(group, volume, wanted, signal);
+    const key = usesOfAll(records, stack, [volume]).length > 0 ? `${stack}/${linked.toSorted()[0]}` : target.hostId;
+    const choose = (wanted?: HostId) => platform.volumes.chooseHost(stack, volume, wanted, signal);
     const orAny = (error: unknown) => (error instanceof ShoalError ? choose() : Promise.reject(error));
     const hostId = holder ?? chosen.get(key) ?? (await choose(target.hostId).catch(orAny));
     if (holder === undefined) chosen.set(key, hostId);

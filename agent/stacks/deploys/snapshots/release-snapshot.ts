@@ -36,13 +36,13 @@ async function take(
   { service, deploy }: ReleaseChanges,
   keep: number,
 ): Promise<void> {
-  const { group, deps } = run;
+  const { stack, deps } = run;
   const { app } = deploy;
   const hadData = () =>
-    stackDataOf(deps.records, group).volumes.some(
+    stackDataOf(deps.records, stack).volumes.some(
       ({ volume, database }) => database ?? existingVolumes?.includes(volume.name),
     );
-  const command = { kind: 'stack-snapshot.create', group, release: { service, keep } } as const;
+  const command = { kind: 'stack-snapshot.create', stack, release: { service, keep } } as const;
   const dueMs = deps.clock.monotonicMs() + BUSY_MS;
   const mustWait = (refusal?: ShoalError) => refusal?.code === 'in-progress' && deps.clock.monotonicMs() < dueMs;
   const start = async () => {
@@ -81,28 +81,28 @@ export async function cancelSnapshot(run: Execution, app: string): Promise<void>
     snapshot === undefined ? undefined : readStackDataOperation(run.deps.records, operationIdOf(snapshot));
   if (operation?.state !== 'running') return;
   await failureOf(
-    run.send(`cancel snapshot ${app}`, { kind: 'stack-snapshot.cancel', group: run.group, operationId: operation.id }),
+    run.send(`cancel snapshot ${app}`, { kind: 'stack-snapshot.cancel', stack: run.stack, operationId: operation.id }),
   );
 }
 
 /** Lists the operations that are restoring the stack. */
-export const runningRestoresOf = ({ deps, group }: Execution): string[] =>
+export const runningRestoresOf = ({ deps, stack }: Execution): string[] =>
   deps.runningOperations
     .list(isStackDataOperation)
-    .flatMap((each) => (each.kind === 'restore-stack' && each.group === group ? each.id : []));
+    .flatMap((each) => (each.kind === 'restore-stack' && each.stack === stack ? each.id : []));
 
 /** Names the command that undoes each release command that has begun. Reverting a deploy does not undo them. */
-export const restoreAdviceOf = ({ group: stack, services }: StackOperationRecord): Message[] =>
+export const restoreAdviceOf = ({ stack, services }: StackOperationRecord): Message[] =>
   services.flatMap(({ snapshot: id, releaseOf: name, attempts }) =>
     id && name && attempts > 0 ? msg('release-commands.restore', { name, stack, id }) : [],
   );
 
 /** Deletes the snapshots that release commands have taken during a stack's time to live. Any other removal keeps all snapshots. */
 export async function deleteExpiredSnapshots(run: Execution): Promise<void> {
-  const { group, deps } = run;
+  const { stack, deps } = run;
   const { volumesSince } = run.operation;
   if (volumesSince === undefined || Date.parse(volumesSince) === 0) return;
-  for (const { id: snapshot, releaseOf, createdAt } of stackSnapshotsOf(deps.records, group))
+  for (const { id: snapshot, releaseOf, createdAt } of stackSnapshotsOf(deps.records, stack))
     if (releaseOf !== undefined && createdAt >= volumesSince)
-      await run.deleteIfUnused(snapshot, { kind: 'stack-snapshot.delete', group, snapshot });
+      await run.deleteIfUnused(snapshot, { kind: 'stack-snapshot.delete', stack, snapshot });
 }

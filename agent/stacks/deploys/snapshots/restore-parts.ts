@@ -45,7 +45,7 @@ export async function restoreParts(work: HostWork, fill: RestoreFiller, agentSig
   await work.setPhase('stopping');
   await volumeHost.waitUntil(() => work.parent.phase !== 'copying', FOREVER, signal);
   const replaced = targets
-    .flatMap(({ group, volume }) => currentCopy(records, group, volume) ?? [])
+    .flatMap(({ stack, volume }) => currentCopy(records, stack, volume) ?? [])
     .filter((copy) => copy.hostId === hostId);
   const replicasOn = (copies: readonly VolumeCopy[]) => work.host.replicasOn(copies, agentSignal);
   const readyOn = async (copies: readonly VolumeCopy[]) =>
@@ -74,21 +74,21 @@ async function fillCopies(work: HostWork, targets: readonly RestoreTarget[], fil
   const { records, volumeTasks, volumeHost } = deps;
   const { hostId, name: hostName, localCopies } = work.host;
   for (const target of targets) {
-    const { group, volume } = target;
-    if (currentCopy(records, group, volume)?.hostId !== hostId && !mayHold(records, hostId, group, volume, true))
+    const { stack, volume } = target;
+    if (currentCopy(records, stack, volume)?.hostId !== hostId && !mayHold(records, hostId, stack, volume, true))
       throw new ShoalError(
         'conflict',
-        msg('worker-data.not-allowed', { host: hostName, volume: `${group}/${volume}` }),
+        msg('worker-data.not-allowed', { host: hostName, volume: `${stack}/${volume}` }),
       );
-    const reason = whyStranded(records, { group, name: volume }, { hostId, hostName }, volumeHost.stateOf);
+    const reason = whyStranded(records, { stack, name: volume }, { hostId, hostName }, volumeHost.stateOf);
     if (reason !== undefined) throw new ShoalError('conflict', reason);
     work.report(target, 0, target.sizeBytes);
   }
   // The slot is released before this host waits for any other.
-  using _slot = await volumeTasks.takeSlot(work.parent.group, signal);
+  using _slot = await volumeTasks.takeSlot(work.parent.stack, signal);
   for (const part of work.parts) {
-    for (const target of targets.filter(({ group }) => group === part.group)) {
-      const { dockerName } = await localCopies.stage(target.group, target.volume, part.id, signal);
+    for (const target of targets.filter(({ stack }) => stack === part.stack)) {
+      const { dockerName } = await localCopies.stage(target.stack, target.volume, part.id, signal);
       await fill(target.source, work.host, dockerName, (bytes) => work.report(target, bytes, target.sizeBytes), signal);
       signal.throwIfAborted();
     }

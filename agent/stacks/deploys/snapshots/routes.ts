@@ -18,15 +18,15 @@ import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { StackSnapshotsPlatform } from './api.ts';
 
 const tags = ['snapshots'];
-const path = '/v1/stacks/:group/snapshots';
-const params = Type.Object({ group: Name });
+const path = '/v1/stacks/:stack/snapshots';
+const params = Type.Object({ stack: Name });
 const CHOOSE_HOSTS_MS = 25_000;
 
 export const stackSnapshotRoutes: Routes<StackSnapshotsPlatform> = (app, { platform }) => {
   app.get(
     path,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listStackSnapshots',
         description: 'Lists the snapshots of a stack, oldest first, also after the stack was removed.',
@@ -36,13 +36,13 @@ export const stackSnapshotRoutes: Routes<StackSnapshotsPlatform> = (app, { platf
         response: responses({ 200: pageOf(StackSnapshot) }),
       },
     },
-    (request) => pageOfItems(platform.stackSnapshots.list(request.params.group), ({ id }) => id, request.query),
+    (request) => pageOfItems(platform.stackSnapshots.list(request.params.stack), ({ id }) => id, request.query),
   );
 
   app.post(
     path,
     {
-      config: requires('snapshot.create', 'group'),
+      config: requires('snapshot.create', 'stack'),
       schema: {
         operationId: 'createStackSnapshot',
         description: 'Copies the local volumes of a stack and of its linked databases within one pause.',
@@ -59,7 +59,7 @@ export const stackSnapshotRoutes: Routes<StackSnapshotsPlatform> = (app, { platf
   app.post(
     `${path}/:snapshot/restore/plan`,
     {
-      config: { ...requires('snapshot.restore', 'group'), isNoCommand: true },
+      config: { ...requires('snapshot.restore', 'stack'), isNoCommand: true },
       schema: {
         operationId: 'planStackRestore',
         description: 'Says what a restore would do, and changes nothing.',
@@ -69,13 +69,13 @@ export const stackSnapshotRoutes: Routes<StackSnapshotsPlatform> = (app, { platf
         response: responses({ 200: ref(StackRestorePlan) }),
       },
     },
-    ({ params: { group, snapshot }, body }) => platform.stackSnapshots.planRestore(group, snapshot, body),
+    ({ params: { stack, snapshot }, body }) => platform.stackSnapshots.planRestore(stack, snapshot, body),
   );
 
   app.post(
     `${path}/:snapshot/restore`,
     {
-      config: requires('snapshot.restore', 'group'),
+      config: requires('snapshot.restore', 'stack'),
       schema: {
         operationId: 'restoreStackSnapshot',
         description: 'Replaces the data of all volumes in the snapshot, or of none. It does not change the services.',
@@ -86,9 +86,9 @@ export const stackSnapshotRoutes: Routes<StackSnapshotsPlatform> = (app, { platf
       },
     },
     async (request, reply) => {
-      const { group, snapshot } = request.params;
+      const { stack, snapshot } = request.params;
       const signal = deadlineAfter(CHOOSE_HOSTS_MS);
-      const command = await platform.stackSnapshots.restoreCommand(group, snapshot, request.body, signal);
+      const command = await platform.stackSnapshots.restoreCommand(stack, snapshot, request.body, signal);
       return runOperation(platform, request, reply, command);
     },
   );
@@ -96,7 +96,7 @@ export const stackSnapshotRoutes: Routes<StackSnapshotsPlatform> = (app, { platf
   app.delete(
     `${path}/:snapshot`,
     {
-      config: requires('snapshot.delete', 'group'),
+      config: requires('snapshot.delete', 'stack'),
       schema: {
         operationId: 'deleteStackSnapshot',
         description: 'Deletes a stack snapshot, with the snapshots of its volumes.',

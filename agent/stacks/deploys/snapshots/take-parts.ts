@@ -12,12 +12,12 @@ export async function takeParts(work: HostWork, draft: StackSnapshotRecord): Pro
   await work.begin();
   const members = draft.members.filter((member) => member.hostId === hostId);
   const { createdAt, createdBy } = draft;
-  const partOf = { group: draft.group, id: draft.id };
-  const recordOf = ({ snapshot: id, group, volume }: StackSnapshotMember) =>
-    ({ id, group, volume, origin: 'manual', createdAt, createdBy, partOf }) as const;
+  const partOf = { stack: draft.stack, id: draft.id };
+  const recordOf = ({ snapshot: id, stack, volume }: StackSnapshotMember) =>
+    ({ id, stack, volume, origin: 'manual', createdAt, createdBy, partOf }) as const;
   for (const member of members) snapshotStore.checkQuota(recordOf(member), 1);
   const together = { id: parent.id, hostIds: [...new Set(parent.parts.map((part) => part.hostId))] };
-  const volumes = members.map(({ group, volume }) => ({ group, name: volume }));
+  const volumes = members.map(({ stack, volume }) => ({ stack, name: volume }));
   // It waits for other hosts, so it must not hold a slot: two snapshots could each hold what the other needs.
   await using copy = await pointInTime
     .take(volumes, { together, stop: parent.stop === true }, signal)
@@ -25,11 +25,11 @@ export async function takeParts(work: HostWork, draft: StackSnapshotRecord): Pro
       if (!(cause instanceof ShoalError && cause.codedMessage.code === 'volumes.pause-too-short')) throw cause;
       throw new ShoalError(cause.code, msg('stack-snapshots.use-stop', { reason: cause.codedMessage }), { cause });
     });
-  for (const { group, name, sizeBytes } of copy.volumes) work.report({ group, volume: name }, 0, sizeBytes);
-  using _slot = await volumeTasks.takeSlot(draft.group, signal);
+  for (const { stack, name, sizeBytes } of copy.volumes) work.report({ stack, volume: name }, 0, sizeBytes);
+  using _slot = await volumeTasks.takeSlot(draft.stack, signal);
   for (const member of members) {
-    const frozen = copy.volumes.find(({ group, name }) => group === member.group && name === member.volume);
-    if (frozen === undefined) throw new Error(`the point-in-time copy lacks ${member.group}/${member.volume}`);
+    const frozen = copy.volumes.find(({ stack, name }) => stack === member.stack && name === member.volume);
+    if (frozen === undefined) throw new Error(`the point-in-time copy lacks ${member.stack}/${member.volume}`);
     const { dockerName, isEmpty, dataSince } = frozen;
     const report = (bytes: number) => work.report(member, bytes, Math.max(bytes, frozen.sizeBytes));
     const { sizeBytes } = await snapshotStore.add(

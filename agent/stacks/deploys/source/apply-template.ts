@@ -14,7 +14,7 @@ import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { declaredDocumentOf } from '../core/change-set.ts';
 import type { Risk } from '../core/review/risk.ts';
 import type { TemplateState } from '../core/template-state.ts';
-import { stackRecords } from '../records.ts';
+import { deployStateRecords } from '../records.ts';
 import type { PlanRequest } from './plan-request.ts';
 import { readOrigin } from './promotion-origin.ts';
 import type { LoadedStack, StackLoader } from './stack-loader.ts';
@@ -65,15 +65,15 @@ function convert({ deps }: StackLoader, { id, text }: TemplateChoice, { compose 
 }
 
 /** Lists what a document uses beyond its own stack. */
-const needsOf = ({ deps, group }: StackLoader, document: StackDocument): string[] => [
-  ...deps.needsOfStack(deps.records, group, document),
+const needsOf = ({ deps, stack }: StackLoader, document: StackDocument): string[] => [
+  ...deps.needsOfStack(deps.records, stack, document),
   ...(document.volumes ?? []).flatMap(({ name, external }) => (external ? `volume:${name}` : [])),
   ...(document.secrets ?? []).flatMap(({ name, valueBase64 }) => (valueBase64 === undefined ? `secret:${name}` : [])),
 ];
 
 /** A mesh admin may deploy anything, so the rights of the user alone do not protect a host from a hostile template. */
 function installRisks(loader: StackLoader, id: string, { document }: LoadedStack): Risk[] {
-  const { changes, group: stack } = loader;
+  const { changes, stack } = loader;
   const { source } = changes ?? {};
   const previous = changes && declaredDocumentOf(changes);
   const earlier = previous ? needsOf(loader, { ...previous, services: [...previous.services] }) : [];
@@ -86,8 +86,8 @@ function installRisks(loader: StackLoader, id: string, { document }: LoadedStack
 }
 
 /** Removing a stack deletes its variables and keeps its volumes. New passwords would lock the apps out of that data. */
-function checkOldVolumes({ deps, group: stack, changes }: StackLoader, { document }: LoadedStack, names: string[]) {
-  const kept = changes ? [] : (deps.records.get(stackRecords.key(stack))?.inventory.volumes ?? []);
+function checkOldVolumes({ deps, stack, changes }: StackLoader, { document }: LoadedStack, names: string[]) {
+  const kept = changes ? [] : (deps.records.get(deployStateRecords.key(stack))?.inventory.volumes ?? []);
   const volumes = (document?.volumes ?? []).flatMap(({ name }) => (kept.includes(name) ? name : []));
   return noticeOf('error', volumes.length > 0 ? names : [], () =>
     msg('templates.old-volumes', { names, volumes, stack }),
@@ -109,7 +109,7 @@ function withValues(variables: readonly StoredVariable[], values: ReadonlyMap<st
  * @throws ShoalError if the template or the request is invalid
  */
 export async function applyTemplate(loader: StackLoader, given: PlanRequest, context: PlanContext): Promise<Applied> {
-  const { deps, group, stored, changes } = loader;
+  const { deps, stack, stored, changes } = loader;
   const install = given.template && convert(loader, given.template, given);
   const inherited = given.promote ? readOrigin(deps, given.promote).source.template : stored.template;
   const definition = install?.template ?? (given.tree ? undefined : inherited);
@@ -125,9 +125,9 @@ export async function applyTemplate(loader: StackLoader, given: PlanRequest, con
     routes: stored.template?.routes ?? [],
     derived: stored.template?.derived ?? {},
   };
-  const { routes, urls, notices } = await planSites(deps, group, before, current.routes, context);
+  const { routes, urls, notices } = await planSites(deps, stack, before, current.routes, context);
   const deployed = new Set(changes?.source?.variables.flatMap(({ name, value }) => (value ? name : [])));
-  const attempted = new Map([...attemptedValues(deps, group)].filter(([name]) => !deployed.has(name)));
+  const attempted = new Map([...attemptedValues(deps, stack)].filter(([name]) => !deployed.has(name)));
   const { values, derived, generated } = fillValues(before, { variables: current.variables, attempted, urls });
   const isStale = (text: string) =>
     before.routes.includes(text) && !routes.includes(text) && current.routes.includes(text);

@@ -12,7 +12,7 @@ import { containerImagesOf, type ImagePin, pinsOf } from '../core/image-pins.ts'
 import { suggestRoute } from '../core/suggest-route.ts';
 import type { StacksDeps } from '../deps.ts';
 import { withListings } from '../directories.ts';
-import { stackRecords } from '../records.ts';
+import { deployStateRecords } from '../records.ts';
 import { deployedVersion } from '../resolve-document.ts';
 import { applyTemplate } from './apply-template.ts';
 import { checkLostVariables } from './lost-variables.ts';
@@ -51,15 +51,15 @@ function directoriesOf(request: PlanRequest, { source, project }: LoadedStack): 
 
 /** A change of variables must not also deploy a tag that has moved, or undo a manual upgrade. */
 function runningImagesOf(
-  { deps, group, changes }: StackLoader,
+  { deps, stack, changes }: StackLoader,
   { compose = {}, tree, promote, pull, template }: PlanRequest,
 ): ImagePin[] {
   const { set = {}, setFromText, unset = [] } = compose;
   const isEdit = Object.keys(set).length + unset.length > 0 || setFromText;
-  const isSettled = deps.records.get(stackRecords.key(group))?.attemptId === undefined;
+  const isSettled = deps.records.get(deployStateRecords.key(stack))?.attemptId === undefined;
   if (!isEdit || !isSettled || promote || pull || template || replacesFiles({ ...compose, tree })) return [];
   return (changes?.document.services ?? []).flatMap(({ name, spec, imageInFile: image = spec.image }) => {
-    const version = deployedVersion(deps, group, name);
+    const version = deployedVersion(deps, stack, name);
     return version ? pinsOf([{ name, spec: { ...spec, image } }], containerImagesOf(name, version)) : [];
   });
 }
@@ -67,11 +67,11 @@ function runningImagesOf(
 /** Loads a request that changes a stack's source. It reads no path on this host. */
 export async function loadRequest(
   deps: StacksDeps,
-  group: string,
+  stack: string,
   given: PlanRequest,
   context: PlanContext,
 ): Promise<LoadedRequest> {
-  const loader = new StackLoader(deps, group);
+  const loader = new StackLoader(deps, stack);
   const { request, review } = await applyTemplate(loader, given, context);
   const { changes, stored, saved } = loader;
   const promoted = request.promote && loadPromotion(loader, request.promote, request.compose ?? {}, context);
@@ -81,7 +81,7 @@ export async function loadRequest(
   const unbuilt = loaded.builds.filter((build) => !source.images.some(({ service }) => service === build.service));
   for (const { service } of request.skipsBuilds ? [] : unbuilt) {
     const isStale = stored.images.some((image) => image.service === service);
-    const message = isStale ? msg('sources.image-stale', { service, stack: group }) : msg('stacks.build-needs-cli');
+    const message = isStale ? msg('sources.image-stale', { service, stack }) : msg('stacks.build-needs-cli');
     notices.push(notice('error', message, project?.locate(['services', service, 'build'])));
   }
   const facts = {

@@ -63,7 +63,7 @@ export async function checkLostVariables(
     ? changed.flatMap((path) => (!now.has(path) && /\/env\/([^/]+)$/.exec(path)?.[1]) || [])
     : [];
   lost.push(...new Set(ofEnvFile.filter((name) => !stillSet.has(name) && !accepted.includes(name))));
-  const stack = loader.group;
+  const stack = loader.stack;
   return [
     ...noticeOf('error', lost, (names) => msg('sources.value-lost', { names, stack })),
     ...noticeOf('warning', unknown, (names) => msg('sources.value-unknown', { names })),

@@ -11,20 +11,20 @@ import { notice } from '../core/draft.ts';
 import { containerImagesOf } from '../core/image-pins.ts';
 import { runningOperationOf } from '../core/stacks.ts';
 import type { StacksDeps } from '../deps.ts';
-import { stackRecords } from '../records.ts';
+import { deployStateRecords } from '../records.ts';
 import { deployedVersion, keyedHash } from '../resolve-document.ts';
 import { readChanges } from '../stored-changes.ts';
 
 export type Origin = ReturnType<typeof readOrigin>;
 
-const isRollingOut = ({ records }: StacksDeps, group: string, app: string): boolean =>
-  readApp(records, group, app)?.deployments.some(
+const isRollingOut = ({ records }: StacksDeps, stack: string, app: string): boolean =>
+  readApp(records, stack, app)?.deployments.some(
     ({ rollout, operationId }) => rollout && operationId && readOperation(records, operationId)?.state === 'running',
   ) === true;
 
 /** Reads what a promotion takes. Without a revision number, the images are those that run, because those were tested. */
 export function readOrigin(deps: StacksDeps, { from, revision: wanted, fingerprint: planned }: Promotion) {
-  const stack = deps.records.get(stackRecords.key(from));
+  const stack = deps.records.get(deployStateRecords.key(from));
   if (stack === undefined || stack.isRemoved)
     throw new ShoalError('not-found', msg('stacks.not-found', { stack: from }));
   const isUnsettled =

@@ -103,13 +103,13 @@ function directoriesOf(
 
 /** Reports the values that the origin has and the target lacks. The target must not fall back to a default that it never chose. */
 function checkValues(
-  { group: stack, stored, deps }: StackLoader,
+  { stack, stored, deps }: StackLoader,
   origin: Origin,
   loaded: LoadedStack,
   { unset = [] }: ComposeSource,
 ): StackNotice[] {
   const { from } = origin.promotion;
-  const linkedIn = (group: string) => linksOf(deps.records, group).map(({ env }) => env);
+  const linkedIn = (stack: string) => linksOf(deps.records, stack).map(({ env }) => env);
   const settled = new Set([
     ...unset,
     ...linkedIn(stack),
@@ -150,11 +150,7 @@ function checkValues(
 }
 
 /** Returns the Compose files to merge. An override file for one environment must neither be dropped nor reach another by accident. */
-function composeFilesOf(
-  { stored, group: stack }: StackLoader,
-  origin: Origin,
-  { composeFiles }: ComposeSource,
-): string[] {
+function composeFilesOf({ stored, stack }: StackLoader, origin: Origin, { composeFiles }: ComposeSource): string[] {
   const names = stored.composeFiles
     .slice(1)
     .filter((path) => !origin.source.files.some((file) => file.path === posix.normalize(path)));
@@ -165,7 +161,7 @@ function composeFilesOf(
 
 /** Loads the files and images of another stack with the target's own values. The caller must have checked the rights on both. */
 export function loadPromotion(loader: StackLoader, promotion: Promotion, compose: ComposeSource, context: PlanContext) {
-  const { stored, changes, group: stack } = loader;
+  const { stored, changes, stack } = loader;
   const { from } = promotion;
   if (
     from === stack ||

@@ -8,10 +8,10 @@ import type { Routes } from '../../../foundation/http/route-context.ts';
 import { ref, responses } from '../../../foundation/http/schemas.ts';
 import type { StacksPlatform } from '../api.ts';
 
-const path = '/v1/stacks/:group';
+const path = '/v1/stacks/:stack';
 const shared = {
   tags: ['stacks'],
-  params: Type.Object({ group: Name }),
+  params: Type.Object({ stack: Name }),
   response: responses({ 200: ref(StackExport) }),
 };
 
@@ -19,7 +19,7 @@ export const sourceRoutes: Routes<StacksPlatform> = (app, { platform }) => {
   app.get(
     `${path}/source`,
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         ...shared,
         operationId: 'getStackSource',
@@ -28,15 +28,15 @@ export const sourceRoutes: Routes<StacksPlatform> = (app, { platform }) => {
       },
     },
     (request) => {
-      const { group } = request.params;
-      return platform.stacks.source(group, request.may('config.read', { type: 'group', group }) ? 'files' : 'names');
+      const { stack } = request.params;
+      return platform.stacks.source(stack, request.may('config.read', { type: 'stack', stack }) ? 'files' : 'names');
     },
   );
 
   app.get(
     `${path}/source/values`,
     {
-      config: requires('config.read', 'group'),
+      config: requires('config.read', 'stack'),
       schema: {
         ...shared,
         operationId: 'getStackValues',
@@ -44,13 +44,13 @@ export const sourceRoutes: Routes<StacksPlatform> = (app, { platform }) => {
           'Like `getStackSource`, with env files and the values of variables, but no secrets. The request is audited.',
       },
     },
-    ({ params }) => platform.stacks.source(params.group, 'values'),
+    ({ params }) => platform.stacks.source(params.stack, 'values'),
   );
 
   app.put(
     `${path}/settings`,
     {
-      config: requires('stack.deploy', 'group'),
+      config: requires('stack.deploy', 'stack'),
       bodyLimit: limits.apiSpecBodyBytes,
       schema: {
         ...shared,
@@ -62,7 +62,7 @@ export const sourceRoutes: Routes<StacksPlatform> = (app, { platform }) => {
       },
     },
     async (request, reply) => {
-      await run(platform, request, reply, await platform.stacks.settingsCommand(request.params.group, request.body));
+      await run(platform, request, reply, await platform.stacks.settingsCommand(request.params.stack, request.body));
       return {};
     },
   );

@@ -24,7 +24,7 @@ import { notice } from '../core/draft.ts';
 import { checkLinkedBuilds, checkLinkedSource } from '../core/linked-variables.ts';
 import { type Promoted, withOwnSettings } from '../core/promoted.ts';
 import type { StacksDeps } from '../deps.ts';
-import { stackRecords } from '../records.ts';
+import { deployStateRecords } from '../records.ts';
 import { keyedHash } from '../resolve-document.ts';
 import type { PlanRequest } from './plan-request.ts';
 import { currentChanges, encryptSettings, savedSettings, sourceOf } from './stored-source.ts';
@@ -41,24 +41,24 @@ const SECRET_LENGTH_MIN = 6;
 /** Reads a stack's source once, and then loads, changes or exports it. */
 export class StackLoader {
   readonly deps: StacksDeps;
-  readonly group: string;
+  readonly stack: string;
   readonly changes: ChangeSet | undefined;
   readonly saved: ReturnType<typeof savedSettings>;
   /** The current source, with the saved settings. `applyTemplate` adds what a template needs. */
   stored: StoredSource;
 
   /** @throws ShoalError not-ready */
-  constructor(deps: StacksDeps, group: string) {
+  constructor(deps: StacksDeps, stack: string) {
     this.deps = deps;
-    this.group = group;
-    this.changes = currentChanges(deps, group);
-    this.saved = savedSettings(deps, group);
+    this.stack = stack;
+    this.changes = currentChanges(deps, stack);
+    this.saved = savedSettings(deps, stack);
     this.stored = applySettings(sourceOf(this.changes), this.saved.settings);
   }
 
   /** Returns the error for a stack whose files are needed, and not stored. */
   noFiles(): ShoalError {
-    const stack = this.group;
+    const stack = this.stack;
     return this.changes
       ? new ShoalError('conflict', msg('sources.none', { stack }))
       : new ShoalError('not-found', msg('sources.not-deployed', { stack }));
@@ -72,7 +72,7 @@ export class StackLoader {
 
   /** Loads the source with the changes of a request. Problems of the files are notices. @throws ShoalError if the request is invalid */
   load({ compose = {}, tree, commit }: PlanRequest, stored = this.stored): LoadedStack {
-    const { group: stack, deps } = this;
+    const { stack, deps } = this;
     const change = { ...this.check(compose), tree, commit };
     if (!replacesFiles(change) && !hasFiles(stored)) throw this.noFiles();
     const hasSecret = (name: string) => liveSecret(deps.records, stack, name) !== undefined;
@@ -98,19 +98,19 @@ export class StackLoader {
 
   /** Returns the command that adds to the saved settings. @throws ShoalError invalid-request, too-large */
   saveCommand(given: StackSettings): CommandOf<'stack.save'> {
-    const { deps, group, saved } = this;
+    const { deps, stack, saved } = this;
     const settings = combineSettings(saved.settings, checkSettings(this.stored, given));
     // Settings that exceed a limit would fail every later deploy.
     applySettings(sourceOf(this.changes), settings);
-    const encrypted = encryptSettings(deps, group, settings);
+    const encrypted = encryptSettings(deps, stack, settings);
     if (encrypted.length > limits.recordBytes / 2) throw new ShoalError('too-large', msg('sources.settings-too-large'));
-    const id = keyedHash(deps, [group, settings]);
-    return { kind: 'stack.save', group, id, encrypted, ...(saved.id && { basedOn: saved.id }) };
+    const id = keyedHash(deps, [stack, settings]);
+    return { kind: 'stack.save', stack, id, encrypted, ...(saved.id && { basedOn: saved.id }) };
   }
 
   /** Returns the source as a user may see it. No level includes a secret. @throws ShoalError not-found */
   export(level: 'names' | 'files' | 'values'): StackExport {
-    const { stored, group: stack } = this;
+    const { stored, stack } = this;
     if (this.changes === undefined && this.saved.id === undefined)
       throw new ShoalError('not-found', msg('stacks.not-found', { stack }));
     const contents = stored.variables
@@ -141,7 +141,7 @@ export class StackLoader {
         : secretFiles.has(contentBase64);
       return { ...file, ...(isShown && !isCopy && contentBase64 !== undefined && { contentBase64 }) };
     });
-    const revision = this.deps.records.get(stackRecords.key(stack))?.revisions.at(-1)?.number;
+    const revision = this.deps.records.get(deployStateRecords.key(stack))?.revisions.at(-1)?.number;
     const { template } = stored;
     // Descriptions are part of the files.
     const described = template?.variables.map((each) =>

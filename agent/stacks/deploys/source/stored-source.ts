@@ -7,16 +7,16 @@ import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-docu
 import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import type { ChangeSet, StoredSource } from '../core/change-set.ts';
 import type { StacksDeps } from '../deps.ts';
-import { settingsRecords, stackRecords } from '../records.ts';
+import { deployStateRecords, settingsRecords } from '../records.ts';
 import { keyedHash } from '../resolve-document.ts';
 import { latestChanges, readChanges } from '../stored-changes.ts';
 
 type Reader = Pick<StacksDeps, 'cipher' | 'records'>;
 
 /** Returns the change set that a stack's next deploy starts from. @throws ShoalError not-ready */
-export function currentChanges(deps: Reader, group: string): ChangeSet | undefined {
-  const attemptId = deps.records.get(stackRecords.key(group))?.attemptId;
-  return attemptId === undefined ? latestChanges(deps, group) : readChanges(deps, group, attemptId);
+export function currentChanges(deps: Reader, stack: string): ChangeSet | undefined {
+  const attemptId = deps.records.get(deployStateRecords.key(stack))?.attemptId;
+  return attemptId === undefined ? latestChanges(deps, stack) : readChanges(deps, stack, attemptId);
 }
 
 /** Returns the source of a change set. If no files are stored, the routes of `--route` are recognized by having no place in a file. */
@@ -30,12 +30,12 @@ export function sourceOf(changes: ChangeSet | undefined): StoredSource {
 }
 
 /** Returns the source that a stack's next deploy starts from, without its saved settings. @throws ShoalError not-ready */
-export const currentSource = (deps: Reader, group: string): StoredSource => sourceOf(currentChanges(deps, group));
+export const currentSource = (deps: Reader, stack: string): StoredSource => sourceOf(currentChanges(deps, stack));
 
 /** Like {@link currentSource}, for a rollback or a document. Those must work even if the latest revision is damaged. */
-export function readableSource(deps: Reader, group: string): StoredSource {
+export function readableSource(deps: Reader, stack: string): StoredSource {
   try {
-    return currentSource(deps, group);
+    return currentSource(deps, stack);
   } catch (error) {
     if (error instanceof ShoalError) return EMPTY_SOURCE;
     throw error;
@@ -87,15 +87,15 @@ export function reportRestored({ variables }: StackSource, current: StackSource)
   return noticeOf('warning', changed, (names) => msg('sources.values-restored', { names }));
 }
 
-const contextOf = (group: string): string => `stack settings ${group}`;
+const contextOf = (stack: string): string => `stack settings ${stack}`;
 
-export const encryptSettings = ({ cipher }: Reader, group: string, settings: StackSettings): string =>
-  cipher.encrypt(JSON.stringify(settings), contextOf(group));
+export const encryptSettings = ({ cipher }: Reader, stack: string, settings: StackSettings): string =>
+  cipher.encrypt(JSON.stringify(settings), contextOf(stack));
 
 /** Returns the settings that wait for a stack's next deploy. */
-export function savedSettings({ cipher, records }: Reader, group: string): { id?: string; settings: StackSettings } {
-  const record = records.get(settingsRecords.key(group));
+export function savedSettings({ cipher, records }: Reader, stack: string): { id?: string; settings: StackSettings } {
+  const record = records.get(settingsRecords.key(stack));
   return record
-    ? { id: record.id, settings: JSON.parse(cipher.decrypt(record.encrypted, contextOf(group))) }
+    ? { id: record.id, settings: JSON.parse(cipher.decrypt(record.encrypted, contextOf(stack))) }
     : { settings: {} };
 }

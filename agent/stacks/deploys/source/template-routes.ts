@@ -33,9 +33,9 @@ function chosenRouteOf(site: TemplateSite, sites: readonly TemplateSite[], texts
 }
 
 /** Returns the routes without a name as the deploy will add them. A route that cannot be added is reported by the plan. */
-async function predict(deps: StacksDeps, group: string, service: string, texts: string[], { actor }: PlanContext) {
+async function predict(deps: StacksDeps, stack: string, service: string, texts: string[], { actor }: PlanContext) {
   const routes = publicRoutesOf(service, [...new Set(texts)]).filter(({ host }) => host === undefined);
-  const request = { group, app: appNameOf(service), routes, usedPorts: await deps.usedPorts(routes) };
+  const request = { stack, app: appNameOf(service), routes, usedPorts: await deps.usedPorts(routes) };
   const planned = planRoutes(request, deps.records, localContext(deps, actor));
   return planned.ok ? planned.routes.map((route) => deps.platform.ingress.describe(route)) : [];
 }
@@ -54,7 +54,7 @@ function urlOf({ urls }: Route, { path = '' }: TemplateSite, { derived }: Templa
  */
 export async function planSites(
   deps: StacksDeps,
-  group: string,
+  stack: string,
   template: TemplateState,
   current: readonly string[],
   context: PlanContext,
@@ -71,12 +71,12 @@ export async function planSites(
   for (const { site, chosen } of mains) {
     const { name, service, path = '' } = site;
     const port = chosen?.targetPort ?? site.port;
-    const planned = chosen?.host ? [] : await predict(deps, group, service, served, context);
+    const planned = chosen?.host ? [] : await predict(deps, stack, service, served, context);
     const route = planned.find(({ targetPort }) => targetPort === port);
     const url = chosen?.host ? `https://${chosen.host.toLowerCase()}` : route && urlOf(route, site, template);
     urls.set(name, (url ?? `http://${service}:${port}`) + (chosen?.path ?? path));
     const others = sites.filter((each) => each.name === name && each !== site);
-    const params = { service, port: String(port), stack: group };
+    const params = { service, port: String(port), stack };
     if (url?.startsWith('https:'))
       routes.push(...others.map((each) => `${each.service}=${withoutScheme(url)}${each.path}:${each.port}`));
     else if (url && others.length > 0) notices.push(notice('error', msg('templates.needs-name', params)));

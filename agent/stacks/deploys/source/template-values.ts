@@ -9,17 +9,17 @@ import {
 } from '../../../../protocol/templates/magic-variables.ts';
 import type { TemplateState } from '../core/template-state.ts';
 import type { StacksDeps } from '../deps.ts';
-import { chunkRecords, stackRecords } from '../records.ts';
+import { chunkRecords, deployStateRecords } from '../records.ts';
 import { readChanges } from '../stored-changes.ts';
 
 /**
  * Returns the generated values of a stack's latest operation. It may still be running, or it may have been undone after a new
  * volume was initialized with them. @throws ShoalError not-ready
  */
-export function attemptedValues(deps: StacksDeps, group: string): Map<string, string> {
-  const id = deps.records.get(stackRecords.key(group))?.operationId;
-  const isStored = id !== undefined && deps.records.list(chunkRecords.prefix(group, id)).length > 0;
-  const { template, variables = [] } = (isStored && readChanges(deps, group, id).source) || {};
+export function attemptedValues(deps: StacksDeps, stack: string): Map<string, string> {
+  const id = deps.records.get(deployStateRecords.key(stack))?.operationId;
+  const isStored = id !== undefined && deps.records.list(chunkRecords.prefix(stack, id)).length > 0;
+  const { template, variables = [] } = (isStored && readChanges(deps, stack, id).source) || {};
   return new Map(
     variables.flatMap(({ name, value }) => (template && value && isRandomVariable(name) ? [[name, value]] : [])),
   );

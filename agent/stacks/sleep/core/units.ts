@@ -7,16 +7,16 @@ import { activeSchedule } from '../../../workloads/apps/core/autoscale-policy.ts
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { runningOperationOf } from '../../deploys/core/stacks.ts';
-import { stackRecords } from '../../deploys/records.ts';
+import { deployStateRecords } from '../../deploys/records.ts';
 
 /** Apps that sleep and wake together, because they may call each other by name: those of a stack, or else one app. */
 export interface Unit {
-  /** The name of the stack, or `group/app`. */
+  /** The name of the stack, or `stack/app`. */
   readonly name: string;
   readonly apps: readonly App[];
 }
 
-export const keyOf = ({ group, name }: App): string => `${group}/${name}`;
+export const keyOf = ({ stack, name }: App): string => `${stack}/${name}`;
 
 export const desiredReplicas = ({ deployments }: App): number =>
   deployments.reduce((sum, { replicas }) => sum + replicas, 0);
@@ -24,10 +24,10 @@ export const desiredReplicas = ({ deployments }: App): number =>
 /** Checks whether an app may sleep, or must still be woken. */
 export const usesSleep = ({ sleepAfterMs, sleep }: App): boolean => (sleepAfterMs ?? sleep) !== undefined;
 
-/** Divides the apps of one group that use sleep into units. An app that is scaled to 0 is in none, so no request waits for it. */
-export function unitsOf(view: CatalogView, group: string, apps: readonly App[]): Unit[] {
+/** Divides the apps of one stack that use sleep into units. An app that is scaled to 0 is in none, so no request waits for it. */
+export function unitsOf(view: CatalogView, stack: string, apps: readonly App[]): Unit[] {
   const deployed = apps.filter((app) => desiredReplicas(app) > 0 && app.mode === undefined);
-  if (view.get(stackRecords.key(group)) !== undefined) return [{ name: group, apps: deployed }];
+  if (view.get(deployStateRecords.key(stack)) !== undefined) return [{ name: stack, apps: deployed }];
   return deployed.map((app) => ({ name: keyOf(app), apps: [app] }));
 }
 
@@ -48,7 +48,7 @@ export const httpRoutesOf = ({ apps }: Unit, { served }: Pick<RouteTable, 'serve
 export function needOf(view: CatalogView, app: App, unit: Unit, nowMs: number): Message | undefined {
   if (app.sleepAfterMs === undefined) return msg('sleep.turned-off');
   const isBusy =
-    runningOperationOf(view, view.get(stackRecords.key(app.group))) !== undefined ||
+    runningOperationOf(view, view.get(deployStateRecords.key(app.stack))) !== undefined ||
     unit.apps.some(({ deployments }) => deployments.some((each) => each.rollout ?? runningOperation(view, each)));
   if (isBusy) return msg('sleep.busy');
   const isScheduled = unit.apps.some(({ deployments }) =>
@@ -66,9 +66,9 @@ export function obstacleOf(view: CatalogView, app: App, unit: Unit, table: Route
   });
   if (isOnHost || table.served.some(({ appUid, protocol }) => appUid === app.uid && protocol !== 'http'))
     return msg('sleep.other-traffic');
-  const user = table.served.find(({ group, options: { fallback, policies = [] } = {} }) =>
+  const user = table.served.find(({ stack, options: { fallback, policies = [] } = {} }) =>
     [fallback, ...policies.map(({ forwardAuth }) => forwardAuth)].some(
-      (target) => target !== undefined && 'app' in target && serviceOf({ group, ...target }) === keyOf(app),
+      (target) => target !== undefined && 'app' in target && serviceOf({ stack, ...target }) === keyOf(app),
     ),
   );
   return user && msg('sleep.serves-route', { app: serviceOf(user) });

@@ -74,14 +74,14 @@ function folderItem(folder: Measured, facts: HostFacts): DiskItem {
 }
 
 function copyItem({ disk, sizeBytes }: Measured, copy: VolumeCopy, records: CatalogView): DiskItem {
-  const name = `${copy.group}/${copy.volume}`;
+  const name = `${copy.stack}/${copy.volume}`;
   const item = { disk, name, sizeBytes, automaticBytes: copy.expiresAt === undefined ? 0 : sizeBytes };
   const commands = (verb: string, rest = '', generalRest = rest) => ({
     command: `shoal volume ${verb} ${name}${rest}`,
-    generalCommand: `shoal volume ${verb} GROUP/VOLUME${generalRest}`,
+    generalCommand: `shoal volume ${verb} STACK/VOLUME${generalRest}`,
   });
   if (isCurrent(records, copy))
-    return usesOfAll(records, copy.group, [copy.volume]).length > 0
+    return usesOfAll(records, copy.stack, [copy.volume]).length > 0
       ? { ...item, kind: 'volumes', automaticBytes: 0, ...commands('move', ' --to HOST') }
       : { ...item, kind: 'unused-volumes', automaticBytes: 0, ...commands('rm') };
   if (isOldCopy(records, copy))

@@ -16,9 +16,9 @@ export const operationIdOf = (stackSnapshotId: string) =>
   (idPrefix.operation + stackSnapshotId.slice(idPrefix.stackSnapshot.length)) as OperationId;
 
 /** Returns the stack snapshot that needs a snapshot, even while it is being taken. Another team's cannot hold on to it. */
-export function stackSnapshotOf(view: CatalogView, { group, partOf }: SnapshotRecord): SnapshotRecord['partOf'] {
-  if (partOf === undefined || ownerOf(view, 'group', group) !== ownerOf(view, 'group', partOf.group)) return undefined;
-  const exists = view.get(stackSnapshotRecords.key(partOf.group, partOf.id)) !== undefined;
+export function stackSnapshotOf(view: CatalogView, { stack, partOf }: SnapshotRecord): SnapshotRecord['partOf'] {
+  if (partOf === undefined || ownerOf(view, 'stack', stack) !== ownerOf(view, 'stack', partOf.stack)) return undefined;
+  const exists = view.get(stackSnapshotRecords.key(partOf.stack, partOf.id)) !== undefined;
   return exists || readOperation(view, operationIdOf(partOf.id))?.state === 'running' ? partOf : undefined;
 }
 
@@ -27,5 +27,5 @@ export function restoreTargetOf(view: CatalogView, volume: VolumeRecord): Restor
   const parentId = runningOperationOf(view, volume)?.parentId;
   const parent = parentId && readOperation(view, parentId);
   const targets = parent?.kind === 'restore-stack' ? parent.targets : undefined;
-  return targets?.find((target) => target.group === volume.group && target.volume === volume.name);
+  return targets?.find((target) => target.stack === volume.stack && target.volume === volume.name);
 }

@@ -14,7 +14,7 @@ import {
   type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { currentCopy, readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
 import { refuseRemote, refuseUnknown } from '../../volumes/core/start-operation.ts';
 import { volumeRecords } from '../../volumes/records.ts';
@@ -23,12 +23,12 @@ import { scheduleRecords, tickRecords } from '../records.ts';
 const mountNameOf = (volume: string): string => volume.replace(/@.*/, '');
 
 /** Returns the schedule that applies to a volume: its own, or that of its per-replica mount. */
-export const scheduleOf = (view: CatalogView, group: string, volume: string): SnapshotSchedule | undefined =>
-  view.get(scheduleRecords.key(group, volume)) ?? view.get(scheduleRecords.key(group, mountNameOf(volume)));
+export const scheduleOf = (view: CatalogView, stack: string, volume: string): SnapshotSchedule | undefined =>
+  view.get(scheduleRecords.key(stack, volume)) ?? view.get(scheduleRecords.key(stack, mountNameOf(volume)));
 
-const volumesNamed = (view: CatalogView, group: string, volume: string): readonly VolumeRecord[] =>
+const volumesNamed = (view: CatalogView, stack: string, volume: string): readonly VolumeRecord[] =>
   view
-    .list(volumeRecords.prefix(group))
+    .list(volumeRecords.prefix(stack))
     .map(({ value }) => value)
     .filter(({ name }) => name === volume || mountNameOf(name) === volume);
 
@@ -40,29 +40,29 @@ export function setSchedule(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const { group, volume } = fields;
+  const { stack, volume } = fields;
   const problem = checkSchedule(fields.schedule, context.nowMs);
   if (problem !== undefined) return refuse('invalid-request', problem.message);
-  const [first] = volumesNamed(view, group, volume);
-  if (first === undefined) return refuseUnknown(group, volume);
+  const [first] = volumesNamed(view, stack, volume);
+  if (first === undefined) return refuseUnknown(stack, volume);
   const refused = refuseRemote(first) ?? refuseBothModes(fields);
   if (refused !== undefined) return refused;
-  const key = scheduleRecords.key(group, volume);
-  if (view.get(key) === undefined && view.list(scheduleRecords.prefix(group)).length >= limits.volumesPerGroup)
-    return refuse('conflict', msg('snapshots.too-many-schedules', { max: limits.volumesPerGroup }));
+  const key = scheduleRecords.key(stack, volume);
+  if (view.get(key) === undefined && view.list(scheduleRecords.prefix(stack)).length >= limits.volumesPerStack)
+    return refuse('conflict', msg('snapshots.too-many-schedules', { max: limits.volumesPerStack }));
   const value: SnapshotSchedule = { ...fields, updatedAt: timestamp(context) };
   return { ok: true, writes: [{ key, value }], body: value, primaryKey: key };
 }
 
-export function deleteSchedule({ group, volume }: CommandOf<'snapshot.unschedule'>, view: CatalogView): Verdict {
-  const key = scheduleRecords.key(group, volume);
+export function deleteSchedule({ stack, volume }: CommandOf<'snapshot.unschedule'>, view: CatalogView): Verdict {
+  const key = scheduleRecords.key(stack, volume);
   if (view.get(key) === undefined)
-    return refuse('not-found', msg('snapshots.no-schedule', { volume: `${group}/${volume}` }));
+    return refuse('not-found', msg('snapshots.no-schedule', { volume: `${stack}/${volume}` }));
   return { ok: true, writes: [{ key, value: undefined }], body: {}, primaryKey: key };
 }
 
-export const hasStarted = (view: CatalogView, group: string, volume: string, tickAt: string): boolean =>
-  (view.get(tickRecords.key(group, volume))?.tickAt ?? '') >= tickAt;
+export const hasStarted = (view: CatalogView, stack: string, volume: string, tickAt: string): boolean =>
+  (view.get(tickRecords.key(stack, volume))?.tickAt ?? '') >= tickAt;
 
 /**
  * Returns the next snapshot that a schedule must start. Its volumes take turns, so that `stop` never stops all replicas at once.
@@ -70,29 +70,29 @@ export const hasStarted = (view: CatalogView, group: string, volume: string, tic
  */
 export function dueSnapshot(
   view: CatalogView,
-  { group, volume, schedule, updatedAt, stop, live, exec }: SnapshotSchedule,
+  { stack, volume, schedule, updatedAt, stop, live, exec }: SnapshotSchedule,
   alive: readonly HostId[],
   nowMs: number,
 ): CommandOf<'snapshot.create'> | undefined {
   const tickAt = timestamp({ nowMs: previousTick(schedule, nowMs) ?? 0 });
   if (tickAt <= updatedAt) return undefined;
-  const volumes = volumesNamed(view, group, volume).filter(({ name }) => {
-    const copy = currentCopy(view, group, name);
-    return copy && !copy.isMissing && alive.includes(copy.hostId) && scheduleOf(view, group, name)?.volume === volume;
+  const volumes = volumesNamed(view, stack, volume).filter(({ name }) => {
+    const copy = currentCopy(view, stack, name);
+    return copy && !copy.isMissing && alive.includes(copy.hostId) && scheduleOf(view, stack, name)?.volume === volume;
   });
   if (volumes.some((each) => runningOperationOf(view, each)?.kind === 'volume-snapshot')) return undefined;
   const lastTickMs = ({ name }: VolumeRecord) =>
-    Date.parse(view.get(tickRecords.key(group, name))?.tickAt ?? updatedAt);
+    Date.parse(view.get(tickRecords.key(stack, name))?.tickAt ?? updatedAt);
   const [due] = volumes
     .filter(
       (each) =>
-        each.createdAt < tickAt && !runningOperationOf(view, each) && !hasStarted(view, group, each.name, tickAt),
+        each.createdAt < tickAt && !runningOperationOf(view, each) && !hasStarted(view, stack, each.name, tickAt),
     )
     .sort((a, b) => lastTickMs(a) - lastTickMs(b));
   return (
     due && {
       kind: 'snapshot.create',
-      group,
+      stack,
       volume: due.name,
       tickAt,
       ...(stop && { stop }),
@@ -107,23 +107,23 @@ export function dueSnapshot(
  * or unreachable. A volume that has no data yet, or that waits for its turn, is not overdue.
  */
 export function overdueVolumes(view: CatalogView, dueByMs: number): readonly VolumeRecord[] {
-  return view.list(scheduleRecords.prefix()).flatMap(({ value: { group, volume, schedule, updatedAt } }) => {
+  return view.list(scheduleRecords.prefix()).flatMap(({ value: { stack, volume, schedule, updatedAt } }) => {
     const tickAt = timestamp({ nowMs: previousTick(schedule, dueByMs) ?? 0 });
     if (tickAt <= updatedAt) return [];
-    const volumes = volumesNamed(view, group, volume).filter(
-      ({ name }) => scheduleOf(view, group, name)?.volume === volume,
+    const volumes = volumesNamed(view, stack, volume).filter(
+      ({ name }) => scheduleOf(view, stack, name)?.volume === volume,
     );
     if (volumes.some((each) => runningOperationOf(view, each)?.kind === 'volume-snapshot')) return [];
     return volumes.filter(
       ({ name, createdAt }) =>
-        createdAt < tickAt && currentCopy(view, group, name) !== undefined && !hasStarted(view, group, name, tickAt),
+        createdAt < tickAt && currentCopy(view, stack, name) !== undefined && !hasStarted(view, stack, name, tickAt),
     );
   });
 }
 
-/** Returns the writes that delete the ticks of deleted volumes, and the schedules of a deleted group. */
-export const dropOrphans = (view: CatalogView, group: string): readonly Write[] =>
+/** Returns the writes that delete the ticks of deleted volumes, and the schedules of a deleted stack. */
+export const dropOrphans = (view: CatalogView, stack: string): readonly Write[] =>
   [
-    ...view.list(tickRecords.prefix(group)).filter(({ value }) => readVolume(view, group, value.volume) === undefined),
-    ...(readGroup(view, group) === undefined ? view.list(scheduleRecords.prefix(group)) : []),
+    ...view.list(tickRecords.prefix(stack)).filter(({ value }) => readVolume(view, stack, value.volume) === undefined),
+    ...(readStack(view, stack) === undefined ? view.list(scheduleRecords.prefix(stack)) : []),
   ].map(({ key }) => ({ key, value: undefined }));

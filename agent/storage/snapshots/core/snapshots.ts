@@ -14,7 +14,7 @@ import {
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { hideBlob } from '../../../images/blobs/records.ts';
-import { putGroup, readGroup } from '../../../workloads/apps/core/groups.ts';
+import { putStack, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { currentCopy, dataSinceOf, readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
 import { refuseRemote, refuseUnknown, startOperation } from '../../volumes/core/start-operation.ts';
 import { volumeRecords } from '../../volumes/records.ts';
@@ -23,25 +23,25 @@ import { type DataPoint, lastWithData } from './last-with-data.ts';
 import { restoreTargetOf, stackSnapshotOf } from './members.ts';
 import { hasStarted, refuseBothModes, scheduleOf } from './schedules.ts';
 
-/** Lists snapshots by group, oldest first. */
-export const snapshotsOf = (view: CatalogView, group?: string, volume?: string): readonly SnapshotRecord[] =>
+/** Lists snapshots by stack, oldest first. */
+export const snapshotsOf = (view: CatalogView, stack?: string, volume?: string): readonly SnapshotRecord[] =>
   view
-    .list(group === undefined ? snapshotRecords.prefix() : snapshotRecords.prefix(group))
+    .list(stack === undefined ? snapshotRecords.prefix() : snapshotRecords.prefix(stack))
     .map(({ value }) => value)
     .filter((snapshot) => volume === undefined || snapshot.volume === volume);
 
 /** Lists the versions of a directory that a stack has copied to a volume, the current one first. */
-export const seedsOf = (view: CatalogView, group: string, volume: string) =>
-  snapshotsOf(view, group, volume)
+export const seedsOf = (view: CatalogView, stack: string, volume: string) =>
+  snapshotsOf(view, stack, volume)
     .flatMap(({ id, seeded }) => (seeded ? { id, ...seeded } : []))
     .sort((a, b) => b.sequence - a.sequence);
 
 /** Returns a snapshot without its key and digest. */
 export function describeSnapshot(record: SnapshotRecord, lastBefore?: DataLoss): Snapshot {
-  const { id, group, volume, origin, createdAt, createdBy, sizeBytes, storedBytes, pausedMs, partOf } = record;
+  const { id, stack, volume, origin, createdAt, createdBy, sizeBytes, storedBytes, pausedMs, partOf } = record;
   return {
     id,
-    group,
+    stack,
     volume,
     origin,
     createdAt,
@@ -58,59 +58,59 @@ export function describeSnapshot(record: SnapshotRecord, lastBefore?: DataLoss):
 const isOfVolume = ({ origin, seeded }: SnapshotRecord): boolean => origin !== 'imported' && seeded === undefined;
 
 /** Lists snapshots as the API returns them. */
-export function listSnapshots(view: CatalogView, group?: string, volume?: string): readonly Snapshot[] {
-  const all = snapshotsOf(view, group, volume);
-  const byVolume = Map.groupBy(all.filter(isOfVolume), (each) => `${each.group}/${each.volume}`);
+export function listSnapshots(view: CatalogView, stack?: string, volume?: string): readonly Snapshot[] {
+  const all = snapshotsOf(view, stack, volume);
+  const byVolume = Map.groupBy(all.filter(isOfVolume), (each) => `${each.stack}/${each.volume}`);
   const losses = new Map([...byVolume.values()].flatMap((points) => [...lastWithData(points)]));
   return all.map((record) => describeSnapshot(record, losses.get(record)));
 }
 
-const notFound = (group: string, id: string): Refused => refuse('not-found', msg('snapshots.not-found', { group, id }));
+const notFound = (stack: string, id: string): Refused => refuse('not-found', msg('snapshots.not-found', { stack, id }));
 
-const refuseFull = (view: CatalogView, group: string): Refused | undefined =>
-  snapshotsOf(view, group).length < limits.snapshotsPerGroup
+const refuseFull = (view: CatalogView, stack: string): Refused | undefined =>
+  snapshotsOf(view, stack).length < limits.volumeSnapshotsPerStack
     ? undefined
-    : refuse('conflict', msg('snapshots.too-many', { max: limits.snapshotsPerGroup }));
+    : refuse('conflict', msg('snapshots.too-many', { max: limits.volumeSnapshotsPerStack }));
 
 /** Starts the operation that takes a snapshot. */
 export function createSnapshot(
-  { kind: _kind, group, volume: name, tickAt, ...preparation }: CommandOf<'snapshot.create'>,
+  { kind: _kind, stack, volume: name, tickAt, ...preparation }: CommandOf<'snapshot.create'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const volume = readVolume(view, group, name);
-  if (volume === undefined) return refuseUnknown(group, name);
-  const names = { volume: `${group}/${name}` };
+  const volume = readVolume(view, stack, name);
+  if (volume === undefined) return refuseUnknown(stack, name);
+  const names = { volume: `${stack}/${name}` };
   const refused = refuseRemote(volume) ?? refuseBothModes(preparation);
   if (refused !== undefined) return refused;
-  const copy = currentCopy(view, group, name);
+  const copy = currentCopy(view, stack, name);
   if (copy === undefined || copy.isMissing) return refuse('conflict', msg('snapshots.no-data', names));
   const isScheduled = tickAt !== undefined;
   const snapshot = { id: newId('snapshot', context.nowMs, context.rng), isScheduled, ...preparation };
   const started = startOperation([volume], { kind: 'volume-snapshot', hostId: copy.hostId, snapshot }, view, context);
   if (!started.ok) return started;
-  if (!isScheduled) return refuseFull(view, group) ?? started;
-  if (hasStarted(view, group, name, tickAt)) return { ok: true, writes: [], body: {}, primaryKey: started.primaryKey };
-  const tick = { key: tickRecords.key(group, name), value: { group, volume: name, tickAt } };
+  if (!isScheduled) return refuseFull(view, stack) ?? started;
+  if (hasStarted(view, stack, name, tickAt)) return { ok: true, writes: [], body: {}, primaryKey: started.primaryKey };
+  const tick = { key: tickRecords.key(stack, name), value: { stack, volume: name, tickAt } };
   return { ...started, writes: [...started.writes, tick] };
 }
 
-/** Records a snapshot whose blob is replicated, and applies retention. Creates its group if needed. */
+/** Records a snapshot whose blob is replicated, and applies retention. Creates its stack if needed. */
 export function addSnapshot(
-  { group, record }: CommandOf<'snapshot.add'>,
+  { stack, record }: CommandOf<'snapshot.add'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
   const expired = expiredBy(record, view);
-  const full = expired.length > 0 ? undefined : refuseFull(view, group);
+  const full = expired.length > 0 ? undefined : refuseFull(view, stack);
   if (full !== undefined) return full;
-  const newGroup =
-    readGroup(view, group) === undefined ? putGroup({ kind: 'group.put', group }, view, context) : undefined;
-  if (newGroup?.ok === false) return newGroup;
-  const volume = readVolume(view, group, record.volume);
-  const key = snapshotRecords.key(group, record.id);
+  const newStack =
+    readStack(view, stack) === undefined ? putStack({ kind: 'stack.put', stack }, view, context) : undefined;
+  if (newStack?.ok === false) return newStack;
+  const volume = readVolume(view, stack, record.volume);
+  const key = snapshotRecords.key(stack, record.id);
   const value: SnapshotRecord = { ...record, ...(volume && { settings: settingsOf(volume) }) };
-  const writes = [...(newGroup?.writes ?? []), { key, value }, ...expired.flatMap(dropSnapshot)];
+  const writes = [...(newStack?.writes ?? []), { key, value }, ...expired.flatMap(dropSnapshot)];
   return { ok: true, writes, body: {}, primaryKey: key };
 }
 
@@ -122,13 +122,13 @@ const settingsOf = ({ sharing, multiWriter, image }: VolumeRecord) => ({
 
 /** Only a new scheduled snapshot expires older ones, so a schedule that keeps failing deletes nothing. The last with data stays. */
 export function expiredBy(
-  added: Pick<Snapshot, 'id' | 'group' | 'volume' | 'origin'> & DataPoint,
+  added: Pick<Snapshot, 'id' | 'stack' | 'volume' | 'origin'> & DataPoint,
   view: CatalogView,
 ): readonly SnapshotRecord[] {
-  const { id, group, volume, origin } = added;
-  const schedule = scheduleOf(view, group, volume);
+  const { id, stack, volume, origin } = added;
+  const schedule = scheduleOf(view, stack, volume);
   if (origin !== 'scheduled' || schedule === undefined) return [];
-  const others = snapshotsOf(view, group, volume).filter((earlier) => earlier.id !== id);
+  const others = snapshotsOf(view, stack, volume).filter((earlier) => earlier.id !== id);
   const scheduled = others.filter((earlier) => earlier.origin === 'scheduled');
   // The list marks by all snapshots, but another kind may expire or be deleted first.
   const kept = [others.filter(isOfVolume), scheduled].flatMap((points) => [...lastWithData([...points, added]).keys()]);
@@ -138,26 +138,26 @@ export function expiredBy(
     .filter((earlier) => !kept.includes(earlier) && !isBeingRestored(view, earlier));
 }
 
-/** Checks whether a restore reads a snapshot. A member of a stack snapshot may be restored into any group. */
-export const isBeingRestored = (view: CatalogView, { group, id, partOf }: SnapshotRecord): boolean =>
-  view.list(partOf ? volumeRecords.prefix() : volumeRecords.prefix(group)).some(({ value }) => {
+/** Checks whether a restore reads a snapshot. A member of a stack snapshot may be restored into any stack. */
+export const isBeingRestored = (view: CatalogView, { stack, id, partOf }: SnapshotRecord): boolean =>
+  view.list(partOf ? volumeRecords.prefix() : volumeRecords.prefix(stack)).some(({ value }) => {
     const operation = runningOperationOf(view, value);
     if (operation?.kind !== 'volume-restore') return false;
     const source = restoreTargetOf(view, value)?.source;
     return (source?.type === 'snapshot' ? source : operation.snapshot)?.id === id;
   });
 
-export const dropSnapshot = ({ group, id, digest }: SnapshotRecord): readonly Write[] => [
-  { key: snapshotRecords.key(group, id), value: undefined },
+export const dropSnapshot = ({ stack, id, digest }: SnapshotRecord): readonly Write[] => [
+  { key: snapshotRecords.key(stack, id), value: undefined },
   hideBlob(digest, true),
 ];
 
-export function deleteSnapshot({ group, snapshot: id }: CommandOf<'snapshot.delete'>, view: CatalogView): Verdict {
-  const key = snapshotRecords.key(group, id);
+export function deleteSnapshot({ stack, snapshot: id }: CommandOf<'snapshot.delete'>, view: CatalogView): Verdict {
+  const key = snapshotRecords.key(stack, id);
   const snapshot = view.get(key);
-  if (snapshot === undefined) return notFound(group, id);
+  if (snapshot === undefined) return notFound(stack, id);
   const set = stackSnapshotOf(view, snapshot);
-  if (set) return refuse('conflict', msg('stack-snapshots.is-member', { id, set: set.id, stack: set.group }));
+  if (set) return refuse('conflict', msg('stack-snapshots.is-member', { id, set: set.id, stack: set.stack }));
   if (isBeingRestored(view, snapshot)) return refuse('in-progress', msg('snapshots.being-restored', { id }));
   return { ok: true, writes: dropSnapshot(snapshot), body: {}, primaryKey: key };
 }
@@ -168,26 +168,26 @@ export function restoreSnapshot(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const { group, volume: name, toHostId: hostId, seed } = command;
+  const { stack, volume: name, toHostId: hostId, seed } = command;
   // A stack's directory has none of the app's data, so it is restored only by its ID.
-  const id = command.snapshot ?? snapshotsOf(view, group, name).findLast(({ seeded }) => !seeded)?.id;
-  if (id === undefined) return refuse('not-found', msg('snapshots.none', { volume: `${group}/${name}` }));
-  const snapshot = view.get(snapshotRecords.key(group, id));
-  if (snapshot === undefined) return notFound(group, id);
+  const id = command.snapshot ?? snapshotsOf(view, stack, name).findLast(({ seeded }) => !seeded)?.id;
+  if (id === undefined) return refuse('not-found', msg('snapshots.none', { volume: `${stack}/${name}` }));
+  const snapshot = view.get(snapshotRecords.key(stack, id));
+  if (snapshot === undefined) return notFound(stack, id);
   const isGuessed = command.snapshot === undefined && snapshot.origin !== 'imported';
-  const earlier = isGuessed && listSnapshots(view, group, name).findLast(({ lastBefore }) => lastBefore);
+  const earlier = isGuessed && listSnapshots(view, stack, name).findLast(({ lastBefore }) => lastBefore);
   if (earlier)
     return refuse(
       'conflict',
-      msg('snapshots.latest-lacks-data', { volume: `${group}/${name}`, earlier: earlier.id, latest: id }),
+      msg('snapshots.latest-lacks-data', { volume: `${stack}/${name}`, earlier: earlier.id, latest: id }),
     );
-  const existing = readVolume(view, group, name);
-  if (existing === undefined && view.list(volumeRecords.prefix(group)).length >= limits.volumesPerGroup)
-    return refuse('conflict', msg('snapshots.too-many-volumes', { max: limits.volumesPerGroup }));
+  const existing = readVolume(view, stack, name);
+  if (existing === undefined && view.list(volumeRecords.prefix(stack)).length >= limits.volumesPerStack)
+    return refuse('conflict', msg('snapshots.too-many-volumes', { max: limits.volumesPerStack }));
   const volume: VolumeRecord = existing ?? {
     sharing: name.includes('@') ? 'per-replica' : 'shared',
     ...(snapshot.volume === name && snapshot.settings),
-    group,
+    stack,
     name,
     createdAt: timestamp(context),
   };
@@ -202,10 +202,10 @@ export function restoreSnapshot(
 /** Returns the volume's new `dataSince` if this snapshot is from before a reset, so that the reset no longer counts as a loss. */
 export function dataSinceAfterRestore(
   view: CatalogView,
-  { group, volume, id }: Pick<Snapshot, 'group' | 'volume' | 'id'>,
+  { stack, volume, id }: Pick<Snapshot, 'stack' | 'volume' | 'id'>,
 ): string | undefined {
-  const snapshot = view.get(snapshotRecords.key(group, id));
+  const snapshot = view.get(snapshotRecords.key(stack, id));
   if (snapshot?.volume !== volume || !isOfVolume(snapshot)) return undefined;
   const since = snapshot.dataSince ?? snapshot.createdAt;
-  return since < (dataSinceOf(view, group, volume) ?? '') ? since : undefined;
+  return since < (dataSinceOf(view, stack, volume) ?? '') ? since : undefined;
 }

@@ -12,9 +12,9 @@ const tags = ['snapshots'];
 
 export const archiveRoutes: Routes<SnapshotsPlatform> = (app, { platform, streams }) => {
   app.get(
-    '/v1/groups/:group/snapshots/:snapshot/archive',
+    '/v1/stacks/:stack/volume-snapshots/:snapshot/archive',
     {
-      config: requires('snapshot.export', 'group'),
+      config: requires('snapshot.export', 'stack'),
       schema: {
         operationId: 'exportSnapshot',
         description: 'Returns a snapshot as an unencrypted .tar.gz file.',
@@ -26,16 +26,16 @@ export const archiveRoutes: Routes<SnapshotsPlatform> = (app, { platform, stream
       },
     },
     async (request, reply) => {
-      const { group, snapshot } = request.params;
-      const archive = await platform.snapshots.export(group, snapshot, actorOf(request), untilClosed(reply));
+      const { stack, snapshot } = request.params;
+      const archive = await platform.snapshots.export(stack, snapshot, actorOf(request), untilClosed(reply));
       return streams.sendText(reply, UPLOAD_TYPE, () => toArchiveFile(archive));
     },
   );
 
   app.post(
-    '/v1/groups/:group/volumes/:volume/import',
+    '/v1/stacks/:stack/volumes/:volume/import',
     {
-      config: { ...requires('snapshot.add', 'group'), isNoCommand: true, isUpload: true },
+      config: { ...requires('snapshot.add', 'stack'), isNoCommand: true, isUpload: true },
       schema: {
         operationId: 'importSnapshot',
         description:
@@ -46,11 +46,11 @@ export const archiveRoutes: Routes<SnapshotsPlatform> = (app, { platform, stream
       },
     },
     async (request, reply) => {
-      const { group, volume } = request.params;
+      const { stack, volume } = request.params;
       const archive = fromArchiveFile(uploadOf(request, reply));
       return reply
         .code(201)
-        .send(await platform.snapshots.import(group, volume, archive, actorOf(request), untilClosed(reply)));
+        .send(await platform.snapshots.import(stack, volume, archive, actorOf(request), untilClosed(reply)));
     },
   );
 };

@@ -12,7 +12,7 @@ import {
 } from '../../../../protocol/schemas/storage/snapshot.ts';
 import { run } from '../../../foundation/http/command.ts';
 import { pageOfItems } from '../../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../../foundation/http/schemas.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
@@ -20,15 +20,15 @@ import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { SnapshotsPlatform } from '../api.ts';
 
 const tags = ['snapshots'];
-const path = '/v1/groups/:group/volumes/:volume';
-const querystring = query({ ...pageQuery, group: Type.Optional(Name), volume: Type.Optional(VolumeName) });
+const path = '/v1/stacks/:stack/volumes/:volume';
+const querystring = query({ ...pageQuery, stack: Type.Optional(Name), volume: Type.Optional(VolumeName) });
 const CHOOSE_HOST_MS = 15_000;
 
 export const snapshotRoutes: Routes<SnapshotsPlatform> = (app, { platform }) => {
   app.get(
     '/v1/snapshots',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listSnapshots',
         description: 'Lists snapshots, oldest first, including those of deleted volumes.',
@@ -39,7 +39,7 @@ export const snapshotRoutes: Routes<SnapshotsPlatform> = (app, { platform }) => 
     },
     (request) =>
       pageOfItems(
-        inReadableGroups(request, platform.snapshots.list(request.query.group, request.query.volume)),
+        inReadableStacks(request, platform.snapshots.list(request.query.stack, request.query.volume)),
         ({ id }) => id,
         request.query,
       ),
@@ -48,7 +48,7 @@ export const snapshotRoutes: Routes<SnapshotsPlatform> = (app, { platform }) => 
   app.post(
     `${path}/snapshots`,
     {
-      config: requires('snapshot.create', 'group'),
+      config: requires('snapshot.create', 'stack'),
       schema: {
         operationId: 'createSnapshot',
         tags,
@@ -64,7 +64,7 @@ export const snapshotRoutes: Routes<SnapshotsPlatform> = (app, { platform }) => 
   app.post(
     `${path}/restore`,
     {
-      config: requires('snapshot.restore', 'group'),
+      config: requires('snapshot.restore', 'stack'),
       schema: {
         operationId: 'restoreSnapshot',
         description: "Replaces a volume's data with a snapshot. Creates the volume if needed.",
@@ -75,17 +75,17 @@ export const snapshotRoutes: Routes<SnapshotsPlatform> = (app, { platform }) => 
       },
     },
     async (request, reply) => {
-      const { group, volume } = request.params;
+      const { stack, volume } = request.params;
       const { to, ...source } = request.body;
-      const toHostId = await platform.volumes.chooseHost(group, volume, to, deadlineAfter(CHOOSE_HOST_MS));
-      return runOperation(platform, request, reply, { kind: 'snapshot.restore', group, volume, toHostId, ...source });
+      const toHostId = await platform.volumes.chooseHost(stack, volume, to, deadlineAfter(CHOOSE_HOST_MS));
+      return runOperation(platform, request, reply, { kind: 'snapshot.restore', stack, volume, toHostId, ...source });
     },
   );
 
   app.delete(
-    '/v1/groups/:group/snapshots/:snapshot',
+    '/v1/stacks/:stack/volume-snapshots/:snapshot',
     {
-      config: requires('snapshot.delete', 'group'),
+      config: requires('snapshot.delete', 'stack'),
       schema: {
         operationId: 'deleteSnapshot',
         tags,
@@ -102,7 +102,7 @@ export const snapshotRoutes: Routes<SnapshotsPlatform> = (app, { platform }) => 
   app.get(
     '/v1/snapshot-schedules',
     {
-      config: requires('read', 'group'),
+      config: requires('read', 'stack'),
       schema: {
         operationId: 'listSnapshotSchedules',
         description: 'Lists schedules. With `volume`, returns the one that applies to it.',
@@ -113,8 +113,8 @@ export const snapshotRoutes: Routes<SnapshotsPlatform> = (app, { platform }) => 
     },
     (request) =>
       pageOfItems(
-        inReadableGroups(request, platform.snapshots.schedules(request.query.group, request.query.volume)),
-        ({ group, volume }) => `${group}/${volume}`,
+        inReadableStacks(request, platform.snapshots.schedules(request.query.stack, request.query.volume)),
+        ({ stack, volume }) => `${stack}/${volume}`,
         request.query,
       ),
   );
@@ -122,7 +122,7 @@ export const snapshotRoutes: Routes<SnapshotsPlatform> = (app, { platform }) => 
   app.put(
     `${path}/schedule`,
     {
-      config: requires('snapshot.schedule', 'group'),
+      config: requires('snapshot.schedule', 'stack'),
       schema: {
         operationId: 'setSnapshotSchedule',
         description: 'Sets a schedule. That of `data` also applies to each `data@N` that has none of its own.',
@@ -139,7 +139,7 @@ export const snapshotRoutes: Routes<SnapshotsPlatform> = (app, { platform }) => 
   app.delete(
     `${path}/schedule`,
     {
-      config: requires('snapshot.unschedule', 'group'),
+      config: requires('snapshot.unschedule', 'stack'),
       schema: {
         operationId: 'deleteSnapshotSchedule',
         description: 'Deletes a schedule. Its snapshots are kept.',

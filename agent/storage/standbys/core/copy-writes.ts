@@ -34,7 +34,7 @@ export function mustKeep(
 ): boolean {
   if (!isFinishedStandby(copy) || copy.standby.finished.isEmpty) return false;
   const { sourceId } = copy.standby.finished;
-  const copies = copiesOf(view, copy.group, copy.volume);
+  const copies = copiesOf(view, copy.stack, copy.volume);
   if (successor?.sourceId === sourceId)
     return successor.isEmpty && copies.filter((c) => c.standby?.isRetired && !c.expiresAt).length < RETIRED_MAX;
   const source = copies.find(({ id, generation }) => id === sourceId && generation > 0);
@@ -45,7 +45,7 @@ export function mustKeep(
 export function successorOf(view: CatalogView, own: readonly StandbyCopy[], stateOf: HostStates) {
   const [first] = own;
   if (first === undefined) return undefined;
-  return finishedStandbys(view, first.group, first.volume).find(
+  return finishedStandbys(view, first.stack, first.volume).find(
     ({ hostId, standby }) =>
       hostId !== first.hostId && stateOf(hostId) === 'up' && own.every((c) => c.standby.sequence < standby.sequence),
   );
@@ -55,11 +55,11 @@ export function successorOf(view: CatalogView, own: readonly StandbyCopy[], stat
 export function promotion(view: CatalogView, standby: Standby, nowMs: number, operationId?: OperationId): Write[] {
   const now = timestamp({ nowMs });
   return standby.copies.flatMap(({ standby: _standby, standbyProblem: _problem, ...copy }) => {
-    const { group, volume, hostId, id } = copy;
-    const replaced = currentCopy(view, group, volume);
-    const spares = copiesOf(view, group, volume).filter((c) => isStandby(c) && c.hostId === hostId && c.id !== id);
+    const { stack, volume, hostId, id } = copy;
+    const replaced = currentCopy(view, stack, volume);
+    const spares = copiesOf(view, stack, volume).filter((c) => isStandby(c) && c.hostId === hostId && c.id !== id);
     // One generation is skipped, so that it also wins against a move or restore that the lost host has made unnoticed.
-    const generation = nextGeneration(view, group, volume) + 1;
+    const generation = nextGeneration(view, stack, volume) + 1;
     return [
       copyWrite({
         ...copy,

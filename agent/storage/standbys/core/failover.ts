@@ -22,11 +22,11 @@ import { type Standby, type StandbySet, standbyOf, standbySetsOf } from './sets.
 /** Returns the standby that a user's failover would promote, or why there must be none. */
 export function planFailover(
   view: CatalogView,
-  { group, volume: name }: { readonly group: string; readonly volume: string },
+  { stack, volume: name }: { readonly stack: string; readonly volume: string },
   stateOf: HostStates,
 ): { readonly set: StandbySet; readonly standby: Standby } | { readonly reason: Message } {
-  const volume = `${group}/${name}`;
-  const set = standbySetsOf(view, group).get(name);
+  const volume = `${stack}/${name}`;
+  const set = standbySetsOf(view, stack).get(name);
   const standby = set && standbyOf(view, set, name);
   if (set === undefined || standby === undefined) return { reason: msg('standbys.none', { volume }) };
   if (set.sources.every((copy) => problemOfCopy(copy, stateOf) === undefined))
@@ -40,27 +40,27 @@ export function planFailover(
 
 /** Starts a failover on the standby's host, which checks again that the volume is unavailable. */
 export function failOver(command: CommandOf<'volume.failover'>, view: CatalogView, context: DecideContext): Verdict {
-  const { group, volume: name } = command;
-  const record = readVolume(view, group, name);
-  if (record === undefined) return refuseUnknown(group, name);
-  const set = standbySetsOf(view, group).get(name);
+  const { stack, volume: name } = command;
+  const record = readVolume(view, stack, name);
+  if (record === undefined) return refuseUnknown(stack, name);
+  const set = standbySetsOf(view, stack).get(name);
   const standby = set && standbyOf(view, set, name);
-  if (standby === undefined) return refuse('conflict', msg('standbys.none', { volume: `${group}/${name}` }));
+  if (standby === undefined) return refuse('conflict', msg('standbys.none', { volume: `${stack}/${name}` }));
   const others = standby.copies.flatMap(({ volume }) =>
-    volume === name ? [] : (readVolume(view, group, volume) ?? []),
+    volume === name ? [] : (readVolume(view, stack, volume) ?? []),
   );
   return startOperation([record, ...others], { kind: 'volume-failover', hostId: standby.hostId }, view, context);
 }
 
 function findOldCopy(
   view: CatalogView,
-  { group, volume: name, copy: id }: Omit<CommandOf<'volume-copy.delete'>, 'kind'>,
+  { stack, volume: name, copy: id }: Omit<CommandOf<'volume-copy.delete'>, 'kind'>,
 ): { readonly ok: true; readonly copy: VolumeCopy } | Refused {
-  const volume = readVolume(view, group, name);
-  if (volume === undefined) return refuseUnknown(group, name);
-  const copy = view.get(copyRecords.key(group, name, id));
+  const volume = readVolume(view, stack, name);
+  if (volume === undefined) return refuseUnknown(stack, name);
+  const copy = view.get(copyRecords.key(stack, name, id));
   if (copy === undefined || !isOldCopy(view, copy))
-    return refuse('not-found', msg('standbys.no-old-copy', { volume: `${group}/${name}`, id }));
+    return refuse('not-found', msg('standbys.no-old-copy', { volume: `${stack}/${name}`, id }));
   return refuseBusy(view, volume) ?? { ok: true, copy };
 }
 
@@ -80,16 +80,16 @@ export function recoverOldCopy(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const { group, name } = command;
+  const { stack, name } = command;
   const found = findOldCopy(view, command);
   if (!found.ok) return found;
-  if (readVolume(view, group, name) !== undefined)
-    return refuseField('already-exists', '/name', msg('volumes.exists', { volume: `${group}/${name}` }));
-  if (view.list(volumeRecords.prefix(group)).length >= limits.volumesPerGroup)
-    return refuse('conflict', msg('volumes.too-many', { max: limits.volumesPerGroup }));
+  if (readVolume(view, stack, name) !== undefined)
+    return refuseField('already-exists', '/name', msg('volumes.exists', { volume: `${stack}/${name}` }));
+  if (view.list(volumeRecords.prefix(stack)).length >= limits.volumesPerStack)
+    return refuse('conflict', msg('volumes.too-many', { max: limits.volumesPerStack }));
   const { id, hostId, hostName, dockerName, sizeBytes = 0, isAdopted } = found.copy;
-  const volume: VolumeRecord = { group, name, sharing: 'shared', createdAt: timestamp(context) };
-  const copy = { group, volume: name, id, hostId, hostName, dockerName, sizeBytes, ...(isAdopted && { isAdopted }) };
+  const volume: VolumeRecord = { stack, name, sharing: 'shared', createdAt: timestamp(context) };
+  const copy = { stack, volume: name, id, hostId, hostName, dockerName, sizeBytes, ...(isAdopted && { isAdopted }) };
   return accept({}, volumeWrite(volume), copyWrite({ ...copy, generation: 1 }), {
     key: copyKey(found.copy),
     value: undefined,

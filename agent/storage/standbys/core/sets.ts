@@ -15,7 +15,7 @@ import { volumeRecords } from '../../volumes/records.ts';
 
 /** Volumes on one host that replicas mount together, of which at least one has a standby. They are copied and fail over as one. */
 export interface StandbySet {
-  readonly group: string;
+  readonly stack: string;
   /** Sorted. The first one stands for the set. */
   readonly names: readonly [string, ...string[]];
   readonly hostId: HostId;
@@ -28,15 +28,15 @@ export interface StandbySet {
   readonly isAutomatic: boolean;
 }
 
-/** Returns the set of each volume of a group that is in one. */
-export function standbySetsOf(view: CatalogView, group: string): ReadonlyMap<string, StandbySet> {
+/** Returns the set of each volume of a stack that is in one. */
+export function standbySetsOf(view: CatalogView, stack: string): ReadonlyMap<string, StandbySet> {
   const sets = new Map<string, StandbySet>();
-  for (const { value: volume } of view.list(volumeRecords.prefix(group))) {
+  for (const { value: volume } of view.list(volumeRecords.prefix(stack))) {
     if (sets.has(volume.name) || standbyPolicyOf(view, volume).standbyIntervalMs === 0) continue;
-    const linked = linkedVolumes(view, group, volume.name).sort();
-    if (usesOfAll(view, group, linked).some(({ app }) => app.mode === 'global')) continue;
+    const linked = linkedVolumes(view, stack, volume.name).sort();
+    if (usesOfAll(view, stack, linked).some(({ app }) => app.mode === 'global')) continue;
     const policies = linked
-      .flatMap((name) => readVolume(view, group, name) ?? [])
+      .flatMap((name) => readVolume(view, stack, name) ?? [])
       .map((each) => standbyPolicyOf(view, each))
       .filter(({ standbyIntervalMs }) => standbyIntervalMs > 0);
     const wantsAutoFailover = policies.some(({ autoFailover }) => autoFailover);
@@ -45,23 +45,23 @@ export function standbySetsOf(view: CatalogView, group: string): ReadonlyMap<str
       wantsAutoFailover,
       isAutomatic: wantsAutoFailover && canFailOverAutomatically(view),
     };
-    const copies = linked.flatMap((name) => currentCopy(view, group, name) ?? []);
+    const copies = linked.flatMap((name) => currentCopy(view, stack, name) ?? []);
     for (const [hostId, [first, ...rest]] of Map.groupBy(copies, (copy) => copy.hostId)) {
       if (first === undefined || [first, ...rest].every(({ isDisposable }) => isDisposable)) continue;
       const names = [first.volume, ...rest.map((copy) => copy.volume)] as const;
-      const set = { group, names, hostId, sources: [first, ...rest] as const, ...policy };
+      const set = { stack, names, hostId, sources: [first, ...rest] as const, ...policy };
       for (const name of names) sets.set(name, set);
     }
   }
   return sets;
 }
 
-/** Returns `GROUP/NAME` of the volume that stands for a set. */
-export const keyOf = ({ group, names }: Pick<StandbySet, 'group' | 'names'>): string => `${group}/${names[0]}`;
+/** Returns `STACK/NAME` of the volume that stands for a set. */
+export const keyOf = ({ stack, names }: Pick<StandbySet, 'stack' | 'names'>): string => `${stack}/${names[0]}`;
 
 /** Lists the standby copies of a set on all hosts, finished or not. */
-export const standbyCopiesOf = (view: CatalogView, { group, names }: StandbySet): StandbyCopy[] =>
-  names.flatMap((name) => copiesOf(view, group, name).filter(isStandby));
+export const standbyCopiesOf = (view: CatalogView, { stack, names }: StandbySet): StandbyCopy[] =>
+  names.flatMap((name) => copiesOf(view, stack, name).filter(isStandby));
 
 /** The finished copies of one update. */
 export interface Standby {
@@ -80,11 +80,11 @@ export function standbyOf(
   name = set.names[0],
   isUsable = (hostId: HostId) => hostId !== set.hostId,
 ): Standby | undefined {
-  const newest = finishedStandbys(view, set.group, name).find(({ hostId }) => isUsable(hostId));
+  const newest = finishedStandbys(view, set.stack, name).find(({ hostId }) => isUsable(hostId));
   if (newest === undefined) return undefined;
   const { hostId, hostName, standby } = newest;
   const copies = set.names
-    .flatMap((each) => finishedStandbys(view, set.group, each))
+    .flatMap((each) => finishedStandbys(view, set.stack, each))
     .filter(
       (copy) =>
         copy.hostId === hostId &&

@@ -23,11 +23,11 @@ export function decideAssignment(
   { volume, copy, isJob }: VolumeAssignment,
   stateOf: HostStates,
 ): Write[] {
-  const { group, name } = volume;
-  const record = readVolume(view, group, name) ?? volume;
+  const { stack, name } = volume;
+  const record = readVolume(view, stack, name) ?? volume;
   if (isRemote(record) || runningOperationOf(view, record) !== undefined) return [];
-  if (mustRestore(view, group, name)) return [];
-  const current = currentCopy(view, group, name);
+  if (mustRestore(view, stack, name)) return [];
+  const current = currentCopy(view, stack, name);
   if (current !== undefined) {
     const isEmpty = current.isDisposable === true && record.image !== undefined;
     const isAbandoned = isJob || ['down', 'gone'].includes(stateOf(current.hostId));
@@ -35,6 +35,6 @@ export function decideAssignment(
   }
   return [
     volumeWrite(record),
-    copyWrite({ ...copy, generation: nextGeneration(view, group, name), isDisposable: true }),
+    copyWrite({ ...copy, generation: nextGeneration(view, stack, name), isDisposable: true }),
   ];
 }

@@ -4,9 +4,9 @@ import { volumeRecords } from '../records.ts';
 import { copiesMadeBy, currentCopy, expiry, hasTakenEffect, readVolume } from './copies.ts';
 
 /** Checks whether a volume was created by the command that started an operation, and has not been used since. */
-function existsOnlyFor(view: CatalogView, { id, group, createdAt }: VolumeOperationRecord, name: string): boolean {
-  const volume = readVolume(view, group, name);
-  return volume?.createdAt === createdAt && volume.operationId === id && currentCopy(view, group, name) === undefined;
+function existsOnlyFor(view: CatalogView, { id, stack, createdAt }: VolumeOperationRecord, name: string): boolean {
+  const volume = readVolume(view, stack, name);
+  return volume?.createdAt === createdAt && volume.operationId === id && currentCopy(view, stack, name) === undefined;
 }
 
 /** Returns the writes that discard an operation's unfinished work. Only its own host knows for sure that it is unfinished. */
@@ -15,6 +15,6 @@ export function cleanupWrites(view: CatalogView, operation: VolumeOperationRecor
   const created = operation.volumes.filter((name) => existsOnlyFor(view, operation, name));
   return [
     ...copiesMadeBy(view, operation).map((copy) => expiry(copy, nowMs)),
-    ...created.map((name) => ({ key: volumeRecords.key(operation.group, name), value: undefined })),
+    ...created.map((name) => ({ key: volumeRecords.key(operation.stack, name), value: undefined })),
   ];
 }

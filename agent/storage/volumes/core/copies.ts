@@ -6,18 +6,18 @@ import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { copyRecords, volumeRecords } from '../records.ts';
 
-export const readVolume = (view: CatalogView, group: string, name: string): VolumeRecord | undefined =>
-  view.get(volumeRecords.key(group, name));
+export const readVolume = (view: CatalogView, stack: string, name: string): VolumeRecord | undefined =>
+  view.get(volumeRecords.key(stack, name));
 
-export const copiesOf = (view: CatalogView, group: string, name: string): readonly VolumeCopy[] =>
-  view.list(copyRecords.prefix(group, name)).map(({ value }) => value);
+export const copiesOf = (view: CatalogView, stack: string, name: string): readonly VolumeCopy[] =>
+  view.list(copyRecords.prefix(stack, name)).map(({ value }) => value);
 
 /**
  * Returns the copy that containers must mount: the latest generation, but never a disposable copy in place of one with data. If
  * both sides of a partition created the same generation, the older copy wins.
  */
-export const currentCopy = (view: CatalogView, group: string, name: string): VolumeCopy | undefined =>
-  copiesOf(view, group, name)
+export const currentCopy = (view: CatalogView, stack: string, name: string): VolumeCopy | undefined =>
+  copiesOf(view, stack, name)
     .filter(({ generation }) => generation > 0)
     .sort(
       (a, b) =>
@@ -26,13 +26,13 @@ export const currentCopy = (view: CatalogView, group: string, name: string): Vol
         compareText(a.id, b.id),
     )[0];
 
-export const nextGeneration = (view: CatalogView, group: string, name: string): number =>
-  1 + Math.max(0, ...copiesOf(view, group, name).map(({ generation }) => generation));
+export const nextGeneration = (view: CatalogView, stack: string, name: string): number =>
+  1 + Math.max(0, ...copiesOf(view, stack, name).map(({ generation }) => generation));
 
-export const copyKey = ({ group, volume, id }: VolumeCopy) => copyRecords.key(group, volume, id);
+export const copyKey = ({ stack, volume, id }: VolumeCopy) => copyRecords.key(stack, volume, id);
 export const copyWrite = (copy: VolumeCopy): Write => ({ key: copyKey(copy), value: copy });
 export const volumeWrite = (volume: VolumeRecord): Write => ({
-  key: volumeRecords.key(volume.group, volume.name),
+  key: volumeRecords.key(volume.stack, volume.name),
   value: volume,
 });
 
@@ -50,31 +50,31 @@ export function runningOperationOf(
 }
 
 /** Checks whether a volume's host has stopped its containers for the restore of a stack, and does not know yet which copy they get. */
-export function isAwaitingSwitch(view: CatalogView, group: string, name: string): boolean {
-  const part = runningOperationOf(view, readVolume(view, group, name));
+export function isAwaitingSwitch(view: CatalogView, stack: string, name: string): boolean {
+  const part = runningOperationOf(view, readVolume(view, stack, name));
   return part?.parentId !== undefined && part.kind === 'volume-restore' && part.phase === 'finalizing';
 }
 
 /** Checks whether a move may switch away from a copy at any moment. On a worker this stops all starts, because a member decides that. */
 export function isHandingOver(view: CatalogView, copy: VolumeCopy): boolean {
-  const move = runningOperationOf(view, readVolume(view, copy.group, copy.volume));
+  const move = runningOperationOf(view, readVolume(view, copy.stack, copy.volume));
   const isLate = move?.kind === 'volume-move' && ['finalizing', 'starting', 'switched'].includes(move.phase);
   return isLate && move.hostId === copy.hostId;
 }
 
-export const isCurrent = (view: CatalogView, { group, volume, id }: VolumeCopy): boolean =>
-  currentCopy(view, group, volume)?.id === id;
+export const isCurrent = (view: CatalogView, { stack, volume, id }: VolumeCopy): boolean =>
+  currentCopy(view, stack, volume)?.id === id;
 
 /** Checks whether containers may use a copy. Among copies without data, any will do. */
 export const isUsable = (view: CatalogView, copy: VolumeCopy): boolean =>
   isCurrent(view, copy) ||
   (copy.generation > 0 &&
-    readVolume(view, copy.group, copy.volume)?.image !== undefined &&
-    currentCopy(view, copy.group, copy.volume)?.isDisposable === true);
+    readVolume(view, copy.stack, copy.volume)?.image !== undefined &&
+    currentCopy(view, copy.stack, copy.volume)?.isDisposable === true);
 
 /** Lists the copies that an operation has created. */
-export const copiesMadeBy = (view: CatalogView, { id, group, volumes }: VolumeOperationRecord): VolumeCopy[] =>
-  volumes.flatMap((name) => copiesOf(view, group, name)).filter(({ operationId }) => operationId === id);
+export const copiesMadeBy = (view: CatalogView, { id, stack, volumes }: VolumeOperationRecord): VolumeCopy[] =>
+  volumes.flatMap((name) => copiesOf(view, stack, name)).filter(({ operationId }) => operationId === id);
 
 /** Checks whether an operation has made its copies current. */
 export const hasTakenEffect = (view: CatalogView, operation: VolumeOperationRecord): boolean =>
@@ -82,17 +82,17 @@ export const hasTakenEffect = (view: CatalogView, operation: VolumeOperationReco
 
 /** Returns the write that makes a copy current. */
 export function activation(view: CatalogView, copy: VolumeCopy): Write {
-  const dataSince = copy.dataSince ?? currentCopy(view, copy.group, copy.volume)?.dataSince;
+  const dataSince = copy.dataSince ?? currentCopy(view, copy.stack, copy.volume)?.dataSince;
   return copyWrite({
     ...copy,
-    generation: nextGeneration(view, copy.group, copy.volume),
+    generation: nextGeneration(view, copy.stack, copy.volume),
     ...(dataSince && { dataSince }),
   });
 }
 
 /** Returns when a volume last started without data: at its creation, or at a reset that no restore has undone. */
-export const dataSinceOf = (view: CatalogView, group: string, name: string): string | undefined =>
-  currentCopy(view, group, name)?.dataSince ?? readVolume(view, group, name)?.createdAt;
+export const dataSinceOf = (view: CatalogView, stack: string, name: string): string | undefined =>
+  currentCopy(view, stack, name)?.dataSince ?? readVolume(view, stack, name)?.createdAt;
 
 /** How long a copy is kept after a move or restore has replaced it. */
 export const KEEP_REPLACED_MS = 24 * 3_600_000;

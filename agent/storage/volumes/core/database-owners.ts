@@ -8,8 +8,8 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { databaseRecords } from '../records.ts';
 
-export const readDatabase = (view: CatalogView, group: string, name: string): DatabaseRecord | undefined =>
-  view.get(databaseRecords.key(group, name));
+export const readDatabase = (view: CatalogView, stack: string, name: string): DatabaseRecord | undefined =>
+  view.get(databaseRecords.key(stack, name));
 
 /** Returns the operation that is running on a database, if there is one. */
 export function databaseOperationOf(

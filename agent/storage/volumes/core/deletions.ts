@@ -9,7 +9,7 @@ import { usesOfAll } from './mounts.ts';
 
 /** Returns the uids of the apps that would use a deleted volume if it still existed. */
 export function usersOf(view: CatalogView, { volume }: VolumeDeletion): string[] {
-  const uses = usesOfAll(overlay(view, [volumeWrite(volume)]), volume.group, [volume.name]);
+  const uses = usesOfAll(overlay(view, [volumeWrite(volume)]), volume.stack, [volume.name]);
   return [...new Set(uses.flatMap(({ app }) => (app.state === 'active' ? app.uid : [])))];
 }
 
@@ -18,42 +18,42 @@ export function usersOf(view: CatalogView, { volume }: VolumeDeletion): string[]
  * must start empty, from one on the other side of a partition, which must keep its data.
  */
 export function acknowledgeDeletions(view: CatalogView, writes: readonly Write[]): Write[] {
-  const groups = writes.flatMap(({ key }) =>
+  const stacks = writes.flatMap(({ key }) =>
     appRecords.owns(key) || runRecords.owns(key) ? key.split('/').slice(1, 2) : [],
   );
-  return [...new Set(groups)]
-    .flatMap((group) => view.list(deletionRecords.prefix(group)))
+  return [...new Set(stacks)]
+    .flatMap((stack) => view.list(deletionRecords.prefix(stack)))
     .flatMap(({ key, value }) => {
       const unaware = usersOf(overlay(view, writes), value).filter((uid) => !value.seenBy.includes(uid));
       const added = unaware.filter((uid) => !usersOf(view, value).includes(uid));
-      const seenBy = [...value.seenBy, ...added].slice(-limits.appsPerGroup);
+      const seenBy = [...value.seenBy, ...added].slice(-limits.appsPerStack);
       return added.length === 0 ? [] : { key, value: { ...value, seenBy }, isFollowUp: true };
     });
 }
 
 /** Checks whether a volume was deleted although apps that have not seen the deletion use it. */
-export function mustRestore(view: CatalogView, group: string, name: string): boolean {
-  const deletion = view.get(deletionRecords.key(group, name));
+export function mustRestore(view: CatalogView, stack: string, name: string): boolean {
+  const deletion = view.get(deletionRecords.key(stack, name));
   if (deletion === undefined) return false;
   const users = usersOf(view, deletion);
   return users.length > 0 && !users.some((uid) => deletion.seenBy.includes(uid));
 }
 
 /** Checks whether an expired copy may still be restored. The record of its deletion can arrive later than the copy's own. */
-export function mayBeRestored(view: CatalogView, { group, volume, wasCurrent }: VolumeCopy): boolean {
+export function mayBeRestored(view: CatalogView, { stack, volume, wasCurrent }: VolumeCopy): boolean {
   if (wasCurrent !== true) return false;
-  if (view.get(deletionRecords.key(group, volume)) !== undefined) return mustRestore(view, group, volume);
-  return currentCopy(view, group, volume) === undefined && usesOfAll(view, group, [volume]).length > 0;
+  if (view.get(deletionRecords.key(stack, volume)) !== undefined) return mustRestore(view, stack, volume);
+  return currentCopy(view, stack, volume) === undefined && usesOfAll(view, stack, [volume]).length > 0;
 }
 
 /** Undoes a deletion. A copy that its host has already removed comes back as missing, so that replicas wait instead of starting empty. */
 export function restoreVolume(view: CatalogView, { volume, copy }: VolumeDeletion): Write[] {
-  const { group, name } = volume;
+  const { stack, name } = volume;
   const writes = [
-    volumeWrite(readVolume(view, group, name) ?? volume),
-    { key: deletionRecords.key(group, name), value: undefined },
+    volumeWrite(readVolume(view, stack, name) ?? volume),
+    { key: deletionRecords.key(stack, name), value: undefined },
   ];
   if (copy === undefined) return writes;
   if (view.get(copyKey(copy)) !== undefined) return [...writes, copyWrite(copy)];
-  return currentCopy(view, group, name) === undefined ? [...writes, copyWrite({ ...copy, isMissing: true })] : writes;
+  return currentCopy(view, stack, name) === undefined ? [...writes, copyWrite({ ...copy, isMissing: true })] : writes;
 }

@@ -29,23 +29,23 @@ export function planDrain(
   primaries: readonly ContainerState[] = [],
 ): DrainVolumes & { readonly next?: NextMove } {
   if (moves.some(({ state }) => state === 'running')) return { state: 'moving' };
-  const isFromImage = ({ group, volume }: VolumeCopy) => readVolume(view, group, volume)?.image !== undefined;
+  const isFromImage = ({ stack, volume }: VolumeCopy) => readVolume(view, stack, volume)?.image !== undefined;
   const copies = view
     .list(copyRecords.prefix())
     .map(({ value }) => value)
     .filter((copy) => copy.hostId === drain.hostId && copy.isMissing !== true && isCurrent(view, copy))
-    .filter(({ group, volume }) => usesOfAll(view, group, [volume]).every(({ app }) => app.mode !== 'global'));
+    .filter(({ stack, volume }) => usesOfAll(view, stack, [volume]).every(({ app }) => app.mode !== 'global'));
   const { empty = [], kept = [] } = Object.groupBy(copies, (copy) =>
     copy.isDisposable && isFromImage(copy) ? 'empty' : 'kept',
   );
-  const isOfPrimary = ({ group, volume }: VolumeCopy) =>
-    primaries.some((c) => c.group === group && usesOfAll(view, group, [volume]).some((use) => isContainerOf(use, c)));
+  const isOfPrimary = ({ stack, volume }: VolumeCopy) =>
+    primaries.some((c) => c.stack === stack && usesOfAll(view, stack, [volume]).some((use) => isContainerOf(use, c)));
   const left = kept
     .filter((copy) => drain.moveVolumes === true || (isFromImage(copy) && (copy.keptSince ?? '') >= drain.createdAt))
     .sort((a, b) => Number(isOfPrimary(a)) - Number(isOfPrimary(b)))
     .map((copy) => ({
       copy,
-      attempts: moves.filter(({ group, volumes }) => group === copy.group && volumes.includes(copy.volume)),
+      attempts: moves.filter(({ stack, volumes }) => stack === copy.stack && volumes.includes(copy.volume)),
     }));
   const next = left.find(({ attempts }) => attempts.length < ATTEMPTS_MAX && attempts.at(-1)?.state !== 'cancelled');
   if (next !== undefined) return { state: 'moving', next };
@@ -55,6 +55,6 @@ export function planDrain(
   const reason = fromDetail(failed.problem ?? { detail: '' });
   return {
     state: 'failed',
-    reason: msg('volumes.drain-failed', { volume: `${failed.group}/${failed.volumes[0]}`, reason }),
+    reason: msg('volumes.drain-failed', { volume: `${failed.stack}/${failed.volumes[0]}`, reason }),
   };
 }

@@ -21,7 +21,7 @@ export function isExpiredCopy(view: CatalogView, copy: VolumeCopy, context: Expi
   if (copy.generation === 0)
     return copy.expiresAt !== undefined || (isUnfinished(copy) && isAbandoned(view, copy, context));
   // A replaced copy is kept beyond its time while the current one is unavailable, because it may be all that is left.
-  const current = currentCopy(view, copy.group, copy.volume);
+  const current = currentCopy(view, copy.stack, copy.volume);
   const isReplaced = current !== undefined && current.id !== copy.id && problemOfCopy(current, stateOf) === undefined;
   return isReplaced && elapsedMs(Date.parse(copy.expiresAt ?? '') - KEEP_REPLACED_MS) >= KEEP_REPLACED_MS;
 }

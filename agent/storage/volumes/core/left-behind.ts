@@ -10,14 +10,14 @@ import { currentCopy } from './copies.ts';
 import { baseName, replicaMounts, usesOfAll, volumeNameOf } from './mounts.ts';
 
 /** Checks whether a volume is that of a global app on a host that is no longer a member, so that no replica can mount it. */
-export function isLeftBehind(view: CatalogView, group: string, name: string): boolean {
-  const copy = currentCopy(view, group, name);
+export function isLeftBehind(view: CatalogView, stack: string, name: string): boolean {
+  const copy = currentCopy(view, stack, name);
   if (copy === undefined || baseName(name) === name || (!copy.awaited && activeMember(view, copy.hostId).ok))
     return false;
   const members = view
     .list(memberRecords.prefix())
     .filter(({ value }) => activeMember(view, value.hostId as HostId).ok);
-  const uses = usesOfAll(view, group, [name]);
+  const uses = usesOfAll(view, stack, [name]);
   return (
     uses.length > 0 &&
     uses.every(
@@ -35,20 +35,20 @@ export function whyHeldBack(
   { spec }: Version,
   host: string,
 ): Message | undefined {
-  const { group } = app;
+  const { stack } = app;
   if (app.mode !== 'global') return undefined;
   for (const mount of replicaMounts(view, app, spec)) {
     const own = volumeNameOf(mount, cluster, host);
-    if (currentCopy(view, group, own) !== undefined) continue;
+    if (currentCopy(view, stack, own) !== undefined) continue;
     const old = view
-      .list(volumeRecords.prefix(group))
+      .list(volumeRecords.prefix(stack))
       .map(({ value }) => value.name)
       .find(
         (name) =>
-          baseName(name) === mount.name && currentCopy(view, group, name)?.awaited && isLeftBehind(view, group, name),
+          baseName(name) === mount.name && currentCopy(view, stack, name)?.awaited && isLeftBehind(view, stack, name),
       );
     if (old !== undefined)
-      return msg('recovery.global-held', { volume: `${group}/${own}`, old: `${group}/${old}`, host });
+      return msg('recovery.global-held', { volume: `${stack}/${own}`, old: `${stack}/${old}`, host });
   }
   return undefined;
 }

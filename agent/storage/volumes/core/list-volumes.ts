@@ -15,10 +15,10 @@ const placeOf = ({ hostId, hostName, dockerName, sizeBytes }: VolumeCopy) => ({
   ...(sizeBytes !== undefined && { sizeBytes }),
 });
 
-/** Returns why the given apps of a group cannot use a volume plugin. */
-export type PluginProblems = (driver: string, group: string, apps: readonly string[]) => Message | undefined;
+/** Returns why the given apps of a stack cannot use a volume plugin. */
+export type PluginProblems = (driver: string, stack: string, apps: readonly string[]) => Message | undefined;
 
-/** Builds the API view of the volumes of one group, or of all groups. */
+/** Builds the API view of the volumes of one stack, or of all stacks. */
 export function listVolumes(
   view: CatalogView,
   stateOf: HostStates,
@@ -26,11 +26,11 @@ export function listVolumes(
   only?: string,
 ): Volume[] {
   const records = view.list(only === undefined ? volumeRecords.prefix() : volumeRecords.prefix(only));
-  return [...Map.groupBy(records, ({ value }) => value.group)].flatMap(([group, inGroup]) => {
-    const workloads = workloadsOf(view, group);
-    return inGroup.map(({ value }): Volume => {
+  return [...Map.groupBy(records, ({ value }) => value.stack)].flatMap(([stack, inStack]) => {
+    const workloads = workloadsOf(view, stack);
+    return inStack.map(({ value }): Volume => {
       const { isAutomatic: _automatic, plannedHostId: _planned, operationId: _last, plugin, ...volume } = value;
-      const copy = currentCopy(view, group, volume.name);
+      const copy = currentCopy(view, stack, volume.name);
       const operation = runningOperationOf(view, value);
       const uses = usesOf(workloads, volume.name);
       const users = uses.map(({ app, mount }) => ({
@@ -42,7 +42,7 @@ export function listVolumes(
         plugin &&
         pluginProblemOf(
           plugin.driver,
-          group,
+          stack,
           users.map(({ app }) => app),
         );
       const problem = reason ? { status: 'unreachable' as const, reason } : copy && problemOfCopy(copy, stateOf, view);
@@ -59,7 +59,7 @@ export function listVolumes(
         ...(problem && toDetail(problem.reason, 1_024)),
         ...(operation && { operationId: operation.id }),
         users: [...new Map(users.map((user) => [`${user.app} ${user.target}`, user])).values()],
-        oldCopies: copiesOf(view, group, volume.name)
+        oldCopies: copiesOf(view, stack, volume.name)
           .filter((old) => isOldCopy(view, old))
           .map((old) => ({ id: old.id, ...placeOf(old), ...(old.expiresAt && { expiresAt: old.expiresAt }) })),
       };

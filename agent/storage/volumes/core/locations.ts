@@ -34,13 +34,13 @@ export function problemOfCopy(
   stateOf: HostStates,
   view?: CatalogView,
 ): { readonly status: 'missing' | 'unreachable'; readonly reason: Message } | undefined {
-  const names = { volume: `${copy.group}/${copy.volume}`, host: copy.hostName };
+  const names = { volume: `${copy.stack}/${copy.volume}`, host: copy.hostName };
   if (copy.awaited !== undefined) {
     const code = copy.awaited.source === undefined ? 'recovery.volume-not-backed-up' : 'recovery.volume-awaited';
     return { status: 'missing', reason: msg(code, { volume: names.volume }) };
   }
   const [standby] = view
-    ? finishedStandbys(view, copy.group, copy.volume).filter((c) => stateOf(c.hostId) === 'up')
+    ? finishedStandbys(view, copy.stack, copy.volume).filter((c) => stateOf(c.hostId) === 'up')
     : [];
   const others = msg('volumes.ways-out', { volume: names.volume });
   const params = {
@@ -56,13 +56,13 @@ export function problemOfCopy(
 /** Returns the host on which a volume's replicas must run, or undefined if it does not tie them to one. */
 function locate(
   view: CatalogView,
-  group: string,
+  stack: string,
   name: string,
 ): { readonly hostId: HostId; readonly copy?: VolumeCopy } | undefined {
-  const volume = readVolume(view, group, name);
+  const volume = readVolume(view, stack, name);
   const operation = runningOperationOf(view, volume);
   const isArriving = operation?.phase === 'starting' || operation?.phase === 'switched';
-  const copy = currentCopy(view, group, name);
+  const copy = currentCopy(view, stack, name);
   if (isArriving && operation.toHostId !== undefined) return { hostId: operation.toHostId };
   if (copy === undefined) return operation && { hostId: operation.hostId };
   return copy.isDisposable === true && volume?.image !== undefined ? undefined : { hostId: copy.hostId, copy };
@@ -71,22 +71,22 @@ function locate(
 /** Returns why a volume's replicas could not mount it if it alone got a new copy on this host, as in a restore or reset. */
 export function whyStranded(
   view: CatalogView,
-  { group, name }: { readonly group: string; readonly name: string },
+  { stack, name }: { readonly stack: string; readonly name: string },
   target: Pick<VolumeCopy, 'hostId' | 'hostName'>,
   stateOf: HostStates,
 ): Message | undefined {
-  const volume = `${group}/${name}`;
-  if (currentCopy(view, group, name)?.hostId === target.hostId) return undefined;
-  const global = usesOfAll(view, group, [name]).filter(({ app }) => app.mode === 'global');
+  const volume = `${stack}/${name}`;
+  if (currentCopy(view, stack, name)?.hostId === target.hostId) return undefined;
+  const global = usesOfAll(view, stack, [name]).filter(({ app }) => app.mode === 'global');
   if (global.length > 0 && !global.some(({ mount, cluster }) => volumeNameOf(mount, cluster, target.hostName) === name))
     return msg('volumes.global-stays', { volume });
-  const others = linkedVolumes(view, group, name)
+  const others = linkedVolumes(view, stack, name)
     .slice(1)
-    .flatMap((other) => locate(view, group, other)?.copy ?? [])
+    .flatMap((other) => locate(view, stack, other)?.copy ?? [])
     .filter(({ hostId, isMissing }) => stateOf(hostId) === 'up' && isMissing !== true);
   const [other] = others;
   if (other === undefined || others.some(({ hostId }) => hostId === target.hostId)) return undefined;
-  return msg('volumes.would-split', { volume, other: `${group}/${other.volume}`, host: other.hostName });
+  return msg('volumes.would-split', { volume, other: `${stack}/${other.volume}`, host: other.hostName });
 }
 
 const waitFor = ({ hostId, hostName }: Pick<VolumeCopy, 'hostId' | 'hostName'>, reason: Message): ReplicaVolumes => ({
@@ -103,15 +103,15 @@ const waitFor = ({ hostId, hostName }: Pick<VolumeCopy, 'hostId' | 'hostName'>, 
 
 function locateReplica(
   view: CatalogView,
-  group: string,
+  stack: string,
   names: readonly string[],
   stateOf: HostStates,
 ): ReplicaVolumes {
-  const places = names.flatMap((name) => locate(view, group, name) ?? []);
+  const places = names.flatMap((name) => locate(view, stack, name) ?? []);
   const [first] = places;
   if (first === undefined) {
     const planned = names
-      .flatMap((name) => readVolume(view, group, name)?.plannedHostId ?? [])
+      .flatMap((name) => readVolume(view, stack, name)?.plannedHostId ?? [])
       .find((hostId) => stateOf(hostId) === 'up');
     return planned === undefined ? {} : { volumeHost: planned };
   }
@@ -121,7 +121,7 @@ function locateReplica(
     if (problem !== undefined) return waitFor(copy, problem.reason);
   }
   for (const copy of copies) {
-    const params = { volume: `${group}/${copy.volume}`, host: copy.hostName };
+    const params = { volume: `${stack}/${copy.volume}`, host: copy.hostName };
     if (stateOf(copy.hostId) === 'drained') return waitFor(copy, msg('volumes.host-drained', params));
     if (places.some(({ hostId }) => hostId !== copy.hostId)) return waitFor(copy, msg('volumes.split', params));
   }
@@ -138,28 +138,28 @@ export function versionVolumes(
 ): VersionVolumes {
   const mounts = version === undefined ? [] : replicaMounts(view, app, version.spec);
   if (mounts.length === 0) return NO_VOLUMES;
-  const { group } = app;
+  const { stack } = app;
   const { remote = [], local = [] } = Object.groupBy(mounts, ({ name }) =>
-    isRemote(readVolume(view, group, name)) ? 'remote' : 'local',
+    isRemote(readVolume(view, stack, name)) ? 'remote' : 'local',
   );
   // The replicas of a global app are tied to their hosts anyway.
   const pinning = app.mode === 'global' ? [] : local;
   const pause = outsidePauseOf(view);
-  const shared = pause && remote.find((mount) => changesRemote(view, group, mount));
-  const paused = shared && waitFor(pause, msg('recovery.volume-paused', { volume: `${group}/${shared.name}` }));
+  const shared = pause && remote.find((mount) => changesRemote(view, stack, mount));
+  const paused = shared && waitFor(pause, msg('recovery.volume-paused', { volume: `${stack}/${shared.name}` }));
   return {
-    isExclusive: mounts.some((mount) => isExclusive(view, group, mount)),
-    isSoleWriter: mounts.some((mount) => isSoleWriter(view, group, mount)),
+    isExclusive: mounts.some((mount) => isExclusive(view, stack, mount)),
+    isSoleWriter: mounts.some((mount) => isSoleWriter(view, stack, mount)),
     isPerReplica: pinning.some(({ sharing }) => sharing === 'per-replica'),
     isColocated: pinning.some(({ sharing }) => sharing !== 'per-replica'),
     isFailoverForbidden: remote.some(
-      (mount) => isExclusive(view, group, mount) && readVolume(view, group, mount.name)?.failover !== true,
+      (mount) => isExclusive(view, stack, mount) && readVolume(view, stack, mount.name)?.failover !== true,
     ),
     of: (replica) =>
       paused ??
       locateReplica(
         view,
-        group,
+        stack,
         pinning.map((mount) => volumeNameOf(mount, cluster, replica)),
         stateOf,
       ),

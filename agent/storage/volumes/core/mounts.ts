@@ -17,7 +17,7 @@ export interface Mount extends VolumeSpec {
   readonly isFromImage?: boolean;
 }
 
-type AppId = Pick<App, 'group' | 'name'>;
+type AppId = Pick<App, 'stack' | 'name'>;
 
 /** Returns the name of a volume without its replica suffix. */
 export const baseName = (name: string): string => name.replace(/@.*$/, '');
@@ -58,7 +58,7 @@ export function containerMounts(
   imagePaths: readonly string[] = [],
 ): Mount[] {
   const known = view
-    .list(volumeRecords.prefix(app.group))
+    .list(volumeRecords.prefix(app.stack))
     .flatMap(({ value: { name, image } }) =>
       image?.app === app.name && baseName(name) === imageVolumeName(app.name, extra, image.path) ? image.path : [],
     );
@@ -84,27 +84,27 @@ export const replicaMounts = (view: CatalogView, app: AppId, spec: VersionSpec):
 
 /** Checks whether a replica mounts a local volume, including one that its image declares, or writes to a path of its host. */
 export const hasLocalData = (view: CatalogView, app: AppId, spec: VersionSpec): boolean =>
-  replicaMounts(view, app, spec).some(({ name }) => !isRemote(readVolume(view, app.group, name))) ||
+  replicaMounts(view, app, spec).some(({ name }) => !isRemote(readVolume(view, app.stack, name))) ||
   fromAllContainers(spec, ({ binds }) => binds).some((bind) => !/:[^:]+:(.*,)?ro(,|$)/.test(bind));
 
 /** Lists the volume plugins that the containers of a replica need. */
-export function pluginsOf(view: CatalogView, { group }: AppId, { spec }: Pick<Version, 'spec'>): string[] {
+export function pluginsOf(view: CatalogView, { stack }: AppId, { spec }: Pick<Version, 'spec'>): string[] {
   const mounts = fromAllContainers(spec, ({ volumes }) => volumes);
-  return [...new Set(mounts.flatMap(({ name }) => readVolume(view, group, name)?.plugin?.driver ?? []))];
+  return [...new Set(mounts.flatMap(({ name }) => readVolume(view, stack, name)?.plugin?.driver ?? []))];
 }
 
 /** Checks whether a replica must stop before its replacement may start. */
-export const isExclusive = (view: CatalogView, group: string, mount: Mount): boolean =>
-  mount.readOnly !== true && mount.multiWriter !== true && readVolume(view, group, mount.name)?.multiWriter !== true;
+export const isExclusive = (view: CatalogView, stack: string, mount: Mount): boolean =>
+  mount.readOnly !== true && mount.multiWriter !== true && readVolume(view, stack, mount.name)?.multiWriter !== true;
 
 /** Checks whether a mount writes without allowing for other writers. A plugin may provide a block device, so `shared` is not enough there. */
-export const isSoleWriter = (view: CatalogView, group: string, mount: Mount): boolean =>
-  isExclusive(view, group, mount) &&
-  (mount.sharing !== 'shared' || readVolume(view, group, mount.name)?.plugin !== undefined);
+export const isSoleWriter = (view: CatalogView, stack: string, mount: Mount): boolean =>
+  isExclusive(view, stack, mount) &&
+  (mount.sharing !== 'shared' || readVolume(view, stack, mount.name)?.plugin !== undefined);
 
 /** Checks whether a mount could disturb another mesh that uses the same storage. A plugin may detach a block device even for a reader. */
-export function changesRemote(view: CatalogView, group: string, mount: Mount): boolean {
-  const { nfs, plugin } = readVolume(view, group, mount.name) ?? {};
+export function changesRemote(view: CatalogView, stack: string, mount: Mount): boolean {
+  const { nfs, plugin } = readVolume(view, stack, mount.name) ?? {};
   return plugin !== undefined || (nfs !== undefined && mount.readOnly !== true);
 }
 
@@ -117,8 +117,8 @@ export interface Workload {
   readonly mounts: readonly Mount[];
 }
 
-export function workloadsOf(view: CatalogView, group: string): Workload[] {
-  return view.list(appRecords.prefix(group)).flatMap(({ value: app }) => {
+export function workloadsOf(view: CatalogView, stack: string): Workload[] {
+  return view.list(appRecords.prefix(stack)).flatMap(({ value: app }) => {
     // The deployment of a one-off job only remembers its last version. Its containers come from its runs.
     const deployed = (app.mode === 'job' ? [] : app.deployments).flatMap((deployment) =>
       deployment.rollout === undefined ? deployment : [deployment, { ...deployment, ...deployment.rollout.from }],
@@ -157,21 +157,21 @@ export function usesOf(workloads: readonly Workload[], name: string): Use[] {
 }
 
 /** Returns a volume's name, followed by those of the local volumes that must be on the same host because replicas mount them together. */
-export function linkedVolumes(view: CatalogView, group: string, name: string): string[] {
-  const workloads = workloadsOf(view, group);
+export function linkedVolumes(view: CatalogView, stack: string, name: string): string[] {
+  const workloads = workloadsOf(view, stack);
   const linked = new Set([name]);
   for (const next of linked) {
     for (const { mounts, numbers, cluster } of usesOf(workloads, next)) {
-      const local = mounts.filter((mount) => !isRemote(readVolume(view, group, mount.name)));
+      const local = mounts.filter((mount) => !isRemote(readVolume(view, stack, mount.name)));
       for (const mount of local) for (const replica of numbers) linked.add(volumeNameOf(mount, cluster, replica));
     }
   }
   return [...linked];
 }
 
-/** Lists the uses of several volumes of a group. */
-export function usesOfAll(view: CatalogView, group: string, names: readonly string[]): Use[] {
-  const workloads = workloadsOf(view, group);
+/** Lists the uses of several volumes of a stack. */
+export function usesOfAll(view: CatalogView, stack: string, names: readonly string[]): Use[] {
+  const workloads = workloadsOf(view, stack);
   return names.flatMap((name) => usesOf(workloads, name));
 }
 

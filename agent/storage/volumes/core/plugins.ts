@@ -9,7 +9,7 @@ export const allowedPlugins = (view: CatalogView): readonly string[] =>
   view.get(pluginSettingsRecord.key())?.drivers ?? [];
 
 /** Binds the encrypted options to their volume, so that they cannot be copied to another one. */
-export const optionsPurposeOf = (group: string, name: string): string => `volume ${group}/${name}`;
+export const optionsPurposeOf = (stack: string, name: string): string => `volume ${stack}/${name}`;
 
 const isLocal = (driver: string): boolean => /^local(:|$)/i.test(driver);
 
@@ -37,7 +37,7 @@ export function disallowPlugin({ driver }: CommandOf<'volume-plugin.disallow'>, 
   if (!drivers.includes(driver)) return refuse('not-found', msg('volumes.plugin-unknown', { driver }));
   const names = view
     .list(volumeRecords.prefix())
-    .flatMap(({ value: { group, name, plugin } }) => (plugin?.driver === driver ? `${group}/${name}` : []));
+    .flatMap(({ value: { stack, name, plugin } }) => (plugin?.driver === driver ? `${stack}/${name}` : []));
   if (names.length > 0)
     return refuse(
       'conflict',

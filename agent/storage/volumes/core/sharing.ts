@@ -15,9 +15,9 @@ type WriterCommand = CommandOf<(typeof writerCommands)[number]>;
 
 /** Checks that a command makes no replica share data, or lose sight of it, without saying so. @throws ShoalError invalid-request */
 export function checkSharing(view: CatalogView, command: WriterCommand): void {
-  const { group, app, cluster } = command;
+  const { stack, app, cluster } = command;
   const isScaling = command.kind === 'app.scale' || command.kind === 'autoscale.set';
-  const spec = specOfCommand(isScaling ? { kind: 'app.deploy', group, app, cluster } : command, view);
+  const spec = specOfCommand(isScaling ? { kind: 'app.deploy', stack, app, cluster } : command, view);
   if (spec === undefined || (command.kind === 'app.scale' && command.replicas === 0)) return;
   const containers = [{ extra: spec, pointer: '/spec' }, ...extrasWithPointers<Pick<VersionSpec, 'volumes'>>(spec)];
   const fieldErrors = containers.flatMap(({ extra, pointer }) =>
@@ -34,7 +34,7 @@ export function checkSharing(view: CatalogView, command: WriterCommand): void {
 /** Returns the most replicas that the app can have in all clusters after the command. */
 function mostReplicas(view: CatalogView, command: WriterCommand): number {
   const { own: [own] = [], others = [] } = Object.groupBy(
-    readApp(view, command.group, command.app)?.deployments ?? [],
+    readApp(view, command.stack, command.app)?.deployments ?? [],
     ({ cluster }) => (cluster === command.cluster ? 'own' : 'others'),
   );
   const policy = 'policy' in command ? command.policy : 'autoscale' in command ? command.autoscale : own?.autoscale;
@@ -43,39 +43,39 @@ function mostReplicas(view: CatalogView, command: WriterCommand): number {
 }
 
 function whyNotDeclared(view: CatalogView, command: WriterCommand, mount: Mount): Message | undefined {
-  const { group, app } = command;
+  const { stack, app } = command;
   const { name, target, sharing } = mount;
-  const { nfs, plugin } = readVolume(view, group, name) ?? {};
+  const { nfs, plugin } = readVolume(view, stack, name) ?? {};
   const isNfs = nfs !== undefined;
-  const isGlobal = ('mode' in command ? command.mode : readApp(view, group, app)?.mode) === 'global';
+  const isGlobal = ('mode' in command ? command.mode : readApp(view, stack, app)?.mode) === 'global';
   if (isNfs && sharing === 'per-replica') return msg('volumes.nfs-per-replica', { name });
   if (plugin && sharing === 'per-replica') return msg('volumes.plugin-per-replica', { name });
   if (plugin && mount.subpath) return msg('volumes.plugin-subpath', { name });
   if (isGlobal && !isNfs && !plugin && sharing !== 'per-replica')
     return msg('volumes.global-sharing', { name, target });
-  if (!isSoleWriter(view, group, mount)) return undefined;
+  if (!isSoleWriter(view, stack, mount)) return undefined;
   const hasReplicas = isGlobal || mostReplicas(view, command) > 1;
   if (plugin && hasReplicas) return msg('volumes.plugin-writers', { name, target });
   if (sharing === undefined && hasReplicas)
     return msg(isNfs ? 'volumes.declare-nfs-sharing' : 'volumes.declare-sharing', { name, target });
-  const other = workloadsOf(view, group).find(
+  const other = workloadsOf(view, stack).find(
     (workload) =>
       workload.app.name !== app &&
-      workload.mounts.some((each) => each.name === name && isSoleWriter(view, group, each)),
+      workload.mounts.some((each) => each.name === name && isSoleWriter(view, stack, each)),
   );
   if (plugin && other) return msg('volumes.plugin-writers', { name, target });
   return other && msg('volumes.other-writer', { name, target, app: other.app.name });
 }
 
 /** A new volume would hide data if it covers an image's `VOLUME`, or if a change of `sharing` gives the first replica another volume. */
-function whyHidesData(view: CatalogView, { group, app, cluster }: WriterCommand, mount: Mount): Message | undefined {
+function whyHidesData(view: CatalogView, { stack, app, cluster }: WriterCommand, mount: Mount): Message | undefined {
   const name = volumeNameOf(mount, cluster, 0);
-  if (readVolume(view, group, name) !== undefined) return undefined;
-  const [hidden] = workloadsOf(view, group)
+  if (readVolume(view, stack, name) !== undefined) return undefined;
+  const [hidden] = workloadsOf(view, stack)
     .filter((workload) => workload.app.name === app && workload.cluster === cluster)
     .flatMap(({ mounts }) => mounts)
     .filter((old) => old.name === mount.name || (old.isFromImage === true && old.target === normalPath(mount.target)))
-    .flatMap((old) => currentCopy(view, group, volumeNameOf(old, cluster, 0)) ?? [])
+    .flatMap((old) => currentCopy(view, stack, volumeNameOf(old, cluster, 0)) ?? [])
     .filter(({ isDisposable }) => isDisposable !== true);
-  return hidden && msg('volumes.hides-data', { target: mount.target, old: hidden.volume, volume: `${group}/${name}` });
+  return hidden && msg('volumes.hides-data', { target: mount.target, old: hidden.volume, volume: `${stack}/${name}` });
 }

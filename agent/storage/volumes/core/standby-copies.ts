@@ -10,7 +10,7 @@ import { baseName, usesOfAll } from './mounts.ts';
 const AUTO_FAILOVER_MEMBERS = 3;
 
 type Settings = Pick<VolumeRecord, 'standbyIntervalMs' | 'autoFailover'>;
-type Subject = Pick<VolumeRecord, 'group' | 'name' | 'nfs' | 'plugin'> & Settings;
+type Subject = Pick<VolumeRecord, 'stack' | 'name' | 'nfs' | 'plugin'> & Settings;
 type Standby = NonNullable<VolumeCopy['standby']>;
 export type StandbyCopy = VolumeCopy & { readonly standby: Standby };
 export type FinishedStandby = VolumeCopy & { readonly standby: Standby & Required<Pick<Standby, 'finished'>> };
@@ -18,7 +18,7 @@ export type FinishedStandby = VolumeCopy & { readonly standby: Standby & Require
 /** Returns the standby settings of a volume. `data@1` has those of `data` unless it has its own. */
 export function standbyPolicyOf(view: CatalogView, volume: Subject): Required<Settings> {
   const base =
-    baseName(volume.name) === volume.name ? undefined : readVolume(view, volume.group, baseName(volume.name));
+    baseName(volume.name) === volume.name ? undefined : readVolume(view, volume.stack, baseName(volume.name));
   return {
     standbyIntervalMs: volume.standbyIntervalMs ?? base?.standbyIntervalMs ?? 0,
     autoFailover: volume.autoFailover ?? base?.autoFailover ?? false,
@@ -37,7 +37,7 @@ export function refuseStandby(view: CatalogView, volume: Subject, change: Settin
         'standbyIntervalMs',
         msg('standbys.interval-too-short', { seconds: standbyIntervalsMs.min / 1_000 }),
       );
-    if (isRemote(volume) || usesOfAll(view, volume.group, [volume.name]).some(({ app }) => app.mode === 'global'))
+    if (isRemote(volume) || usesOfAll(view, volume.stack, [volume.name]).some(({ app }) => app.mode === 'global'))
       return invalid('standbyIntervalMs', msg('standbys.not-local'));
   }
   if (change.autoFailover !== true) return undefined;
@@ -54,8 +54,8 @@ export const isFinishedStandby = (copy: VolumeCopy): copy is FinishedStandby =>
   isStandby(copy) && copy.standby.finished !== undefined;
 
 /** Lists the finished standbys of a volume, newest first. There are several only while the standby changes its host. */
-export const finishedStandbys = (view: CatalogView, group: string, name: string): FinishedStandby[] =>
-  copiesOf(view, group, name)
+export const finishedStandbys = (view: CatalogView, stack: string, name: string): FinishedStandby[] =>
+  copiesOf(view, stack, name)
     .filter(isFinishedStandby)
     .sort((a, b) => b.standby.sequence - a.standby.sequence);
 
@@ -66,24 +66,24 @@ export const isOldCopy = (view: CatalogView, copy: VolumeCopy): boolean =>
     : !isCurrent(view, copy) && !copy.isDisposable && !copy.isMissing;
 
 /** Returns the space that a volume's standby takes. Its two copies count from the moment that it is turned on. */
-export function standbyBytes(view: CatalogView, group: string, name: string, sizeBytes: number): number {
-  const volume = readVolume(view, group, name);
-  const copies = copiesOf(view, group, name);
+export function standbyBytes(view: CatalogView, stack: string, name: string, sizeBytes: number): number {
+  const volume = readVolume(view, stack, name);
+  const copies = copiesOf(view, stack, name);
   const isOn = copies.some(isStandby) || (volume !== undefined && standbyPolicyOf(view, volume).standbyIntervalMs > 0);
   const retired = copies.filter(({ standby, expiresAt }) => standby?.isRetired && expiresAt === undefined);
   return retired.reduce((sum, copy) => sum + (copy.sizeBytes ?? 0), isOn ? 2 * sizeBytes : 0);
 }
 
-/** Checks whether a container of the volume's group mounts a copy that a failover has replaced. */
+/** Checks whether a container of the volume's stack mounts a copy that a failover has replaced. */
 export function isOnReplacedCopy(
   view: CatalogView,
-  { group, volume, hostId }: VolumeCopy,
+  { stack, volume, hostId }: VolumeCopy,
   container: { readonly hostId: string; readonly app: string; readonly cluster: string; readonly replica: number },
 ): boolean {
-  if (container.hostId !== hostId || (currentCopy(view, group, volume)?.hostId ?? hostId) === hostId) return false;
+  if (container.hostId !== hostId || (currentCopy(view, stack, volume)?.hostId ?? hostId) === hostId) return false;
   // A move back to this host creates its containers before it switches.
-  if (runningOperationOf(view, readVolume(view, group, volume))?.toHostId === hostId) return false;
-  return usesOfAll(view, group, [volume]).some(
+  if (runningOperationOf(view, readVolume(view, stack, volume))?.toHostId === hostId) return false;
+  return usesOfAll(view, stack, [volume]).some(
     ({ app, cluster, numbers }) =>
       app.name === container.app && cluster === container.cluster && numbers.includes(container.replica),
   );

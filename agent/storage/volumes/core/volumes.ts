@@ -12,7 +12,7 @@ import {
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { requestCancel } from '../../../foundation/operations/core/lifecycle.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { deletionRecords, volumeRecords } from '../records.ts';
 import { copiesOf, copyWrite, currentCopy, readVolume, readVolumeOperation, volumeWrite } from './copies.ts';
 import { isLeftBehind } from './left-behind.ts';
@@ -30,7 +30,7 @@ function stored(volume: VolumeRecord): Verdict {
 }
 
 export function createVolume(command: CommandOf<'volume.create'>, view: CatalogView, context: DecideContext): Verdict {
-  const { kind: _kind, group, volume: name, hostId, adopt, ...settings } = command;
+  const { kind: _kind, stack, volume: name, hostId, adopt, ...settings } = command;
   const { nfs, plugin, failover } = settings;
   const isOfReplica = baseName(name) !== name;
   const option = nfs?.options?.find((each) => !isAllowedOption(each));
@@ -43,14 +43,14 @@ export function createVolume(command: CommandOf<'volume.create'>, view: CatalogV
   if (notAllowed !== undefined) return invalid('/plugin/driver', notAllowed);
   if (!isRemote(settings) && failover === true) return invalid('/failover', msg('volumes.failover-needs-nfs'));
   if (adopt !== undefined && hostId === undefined) return invalid('/host', msg('volumes.adopt-needs-host'));
-  if (readGroup(view, group) === undefined)
-    return { ...invalid('/group', msg('volumes.no-group', { group })), code: 'not-found' };
-  if (readVolume(view, group, name) !== undefined)
-    return refuse('already-exists', msg('volumes.exists', { volume: `${group}/${name}` }));
-  if (view.list(volumeRecords.prefix(group)).length >= limits.volumesPerGroup)
-    return refuse('conflict', msg('volumes.too-many', { max: limits.volumesPerGroup }));
+  if (readStack(view, stack) === undefined)
+    return { ...invalid('/stack', msg('volumes.no-stack', { stack })), code: 'not-found' };
+  if (readVolume(view, stack, name) !== undefined)
+    return refuse('already-exists', msg('volumes.exists', { volume: `${stack}/${name}` }));
+  if (view.list(volumeRecords.prefix(stack)).length >= limits.volumesPerStack)
+    return refuse('conflict', msg('volumes.too-many', { max: limits.volumesPerStack }));
   const volume: VolumeRecord = {
-    group,
+    stack,
     name,
     sharing: isOfReplica ? 'per-replica' : 'shared',
     ...settings,
@@ -63,11 +63,11 @@ export function createVolume(command: CommandOf<'volume.create'>, view: CatalogV
 }
 
 export function updateVolume(
-  { kind: _kind, group, volume: name, ...settings }: CommandOf<'volume.update'>,
+  { kind: _kind, stack, volume: name, ...settings }: CommandOf<'volume.update'>,
   view: CatalogView,
 ): Verdict {
-  const volume = readVolume(view, group, name);
-  if (volume === undefined) return refuseUnknown(group, name);
+  const volume = readVolume(view, stack, name);
+  if (volume === undefined) return refuseUnknown(stack, name);
   if (!isRemote(volume) && settings.failover === true) return invalid('/failover', msg('volumes.failover-needs-nfs'));
   const turnedOff = settings.standbyIntervalMs === 0 && { autoFailover: false };
   const updated = { ...volume, ...turnedOff, ...settings, isAutomatic: false };
@@ -76,23 +76,23 @@ export function updateVolume(
 
 /** Deletes a volume. Its copies expire at once, and their hosts delete them when they learn of it. */
 export function deleteVolume(
-  { group, volume: name }: CommandOf<'volume.delete'>,
+  { stack, volume: name }: CommandOf<'volume.delete'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const volume = readVolume(view, group, name);
-  if (volume === undefined) return refuseUnknown(group, name);
-  const uses = usesOfAll(view, group, [name]);
+  const volume = readVolume(view, stack, name);
+  if (volume === undefined) return refuseUnknown(stack, name);
+  const uses = usesOfAll(view, stack, [name]);
   const apps = [...new Set(uses.map(({ app }) => app.name))];
-  if (apps.length > 0 && !isLeftBehind(view, group, name))
-    return refuse('conflict', msg('volumes.in-use', { volume: `${group}/${name}`, apps }));
-  const primaryKey = volumeRecords.key(group, name);
-  const current = currentCopy(view, group, name);
+  if (apps.length > 0 && !isLeftBehind(view, stack, name))
+    return refuse('conflict', msg('volumes.in-use', { volume: `${stack}/${name}`, apps }));
+  const primaryKey = volumeRecords.key(stack, name);
+  const current = currentCopy(view, stack, name);
   const deletion = {
-    key: deletionRecords.key(group, name),
+    key: deletionRecords.key(stack, name),
     value: { volume, ...(current && { copy: current }), seenBy: [...new Set(uses.map(({ app }) => app.uid))] },
   };
-  const expired = copiesOf(view, group, name).map((copy) =>
+  const expired = copiesOf(view, stack, name).map((copy) =>
     copyWrite({ ...copy, generation: 0, expiresAt: timestamp(context), wasCurrent: copy.id === current?.id }),
   );
   return (
@@ -107,22 +107,22 @@ export function deleteVolume(
 
 /** Starts moving a volume, together with the volumes on its host that replicas mount with it. */
 export function moveVolume(
-  { group, volume: name, toHostId, drainId }: CommandOf<'volume.move'>,
+  { stack, volume: name, toHostId, drainId }: CommandOf<'volume.move'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const record = readVolume(view, group, name);
-  if (record === undefined) return refuseUnknown(group, name);
-  const volume = `${group}/${name}`;
-  const copy = currentCopy(view, group, name);
+  const record = readVolume(view, stack, name);
+  if (record === undefined) return refuseUnknown(stack, name);
+  const volume = `${stack}/${name}`;
+  const copy = currentCopy(view, stack, name);
   if (copy === undefined) return refuseRemote(record) ?? refuse('conflict', msg('volumes.unplaced', { volume }));
   const { hostId } = copy;
   if (hostId === toHostId) return refuse('conflict', msg('volumes.already-there', { volume, host: copy.hostName }));
-  if (usesOfAll(view, group, [name]).some(({ app }) => app.mode === 'global'))
+  if (usesOfAll(view, stack, [name]).some(({ app }) => app.mode === 'global'))
     return refuse('conflict', msg('volumes.global-stays', { volume }));
-  const others = linkedVolumes(view, group, name)
-    .filter((other) => other !== name && currentCopy(view, group, other)?.hostId === hostId)
-    .flatMap((other) => readVolume(view, group, other) ?? []);
+  const others = linkedVolumes(view, stack, name)
+    .filter((other) => other !== name && currentCopy(view, stack, other)?.hostId === hostId)
+    .flatMap((other) => readVolume(view, stack, other) ?? []);
   if (others.length >= limits.volumesPerMove)
     return refuse('conflict', msg('volumes.too-many-linked', { max: limits.volumesPerMove }));
   return startOperation(
@@ -134,21 +134,21 @@ export function moveVolume(
 }
 
 export function resetVolume(
-  { group, volume: name, toHostId }: CommandOf<'volume.reset'>,
+  { stack, volume: name, toHostId }: CommandOf<'volume.reset'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const volume = readVolume(view, group, name);
-  if (volume === undefined) return refuseUnknown(group, name);
+  const volume = readVolume(view, stack, name);
+  if (volume === undefined) return refuseUnknown(stack, name);
   return startOperation([volume], { kind: 'volume-reset', hostId: toHostId }, view, context);
 }
 
 export function cancelOperation(
-  { group, operationId: id }: CommandOf<'volume-operation.cancel'>,
+  { stack, operationId: id }: CommandOf<'volume-operation.cancel'>,
   view: CatalogView,
 ): Verdict {
   const before = readVolumeOperation(view, id);
-  if (before?.group !== group) return refuse('not-found', msg('operations.not-found', { id }));
+  if (before?.stack !== stack) return refuse('not-found', msg('operations.not-found', { id }));
   if (before.parentId) return refuse('conflict', msg('stack-snapshots.is-part', { id, parent: before.parentId }));
   return requestCancel(before);
 }

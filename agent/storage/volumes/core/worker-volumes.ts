@@ -19,8 +19,8 @@ const nameOf = (view: CatalogView, hostId: HostId): string => view.get(memberRec
 
 /** Lists the mounts of a replica that was placed on a worker. `imagePaths` are tried with each of its containers. */
 export function assignedMounts(view: CatalogView, assignment: WorkerAssignment, imagePaths: readonly string[] = []) {
-  const { group, cluster, hostId } = assignment;
-  const app = readApp(view, group, assignment.app);
+  const { stack, cluster, hostId } = assignment;
+  const app = readApp(view, stack, assignment.app);
   const version = app?.uid === assignment.appUid ? readVersion(view, app, assignment.version) : undefined;
   if (app === undefined || version?.specHash !== assignment.specHash) return [];
   const replica = app.mode === 'global' ? nameOf(view, hostId) : assignment.replica;
@@ -44,21 +44,21 @@ export function trustedOffer(
   { volume: name, id, dockerName, imagePath }: WorkerOffer,
   createdAt: string,
 ): VolumeAssignment | undefined {
-  const { group, app, hostId } = assignment;
+  const { stack, app, hostId } = assignment;
   const mounts = assignedMounts(view, assignment, imagePath === undefined ? [] : [imagePath]);
   const mount = mounts.find(({ volume }) => volume === name);
   if (mount === undefined) return undefined;
-  const copy = { group, volume: name, id, dockerName, hostId, hostName: nameOf(view, hostId), generation: 0 };
+  const copy = { stack, volume: name, id, dockerName, hostId, hostName: nameOf(view, hostId), generation: 0 };
   if ((view.get(copyKey(copy))?.hostId ?? hostId) !== hostId) return undefined;
-  const all = view.list(volumeRecords.prefix(group));
+  const all = view.list(volumeRecords.prefix(stack));
   const paths = new Set(all.flatMap(({ value: { image } }) => (image?.app === app ? image.path : [])));
   const isFull =
-    all.length >= limits.volumesPerGroup ||
+    all.length >= limits.volumesPerStack ||
     (mount.isFromImage && !paths.has(mount.target) && paths.size >= limits.volumes);
-  if (isFull && readVolume(view, group, name) === undefined) return undefined;
+  if (isFull && readVolume(view, stack, name) === undefined) return undefined;
   const image = mount.isFromImage && { image: { app, path: mount.target } };
   return {
-    volume: { group, name, sharing: mount.sharing ?? 'shared', ...image, isAutomatic: true, createdAt },
+    volume: { stack, name, sharing: mount.sharing ?? 'shared', ...image, isAutomatic: true, createdAt },
     copy: { ...copy, sizeBytes: 0 },
     isJob: mount.isJob,
   };
@@ -69,13 +69,13 @@ export function trustedOffer(
  *
  * @param isNamed true if a user has chosen the host. Otherwise a volume without apps goes only to its team's own workers
  */
-export function mayHold(view: CatalogView, hostId: HostId, group: string, name: string, isNamed: boolean): boolean {
+export function mayHold(view: CatalogView, hostId: HostId, stack: string, name: string, isNamed: boolean): boolean {
   const worker = workerRoleOf(view, hostId);
   if (worker === undefined) return true;
-  const uses = usesOfAll(view, group, linkedVolumes(view, group, name));
-  if (uses.length === 0) return worker.team === undefined ? isNamed : worker.team === ownerOf(view, 'group', group);
+  const uses = usesOfAll(view, stack, linkedVolumes(view, stack, name));
+  if (uses.length === 0) return worker.team === undefined ? isNamed : worker.team === ownerOf(view, 'stack', stack);
   return uses.every(({ cluster, version: { spec } }) =>
-    mayRunOn(view, hostId, { group, cluster, allowWorkers: spec.allowWorkers }),
+    mayRunOn(view, hostId, { stack, cluster, allowWorkers: spec.allowWorkers }),
   );
 }
 
@@ -84,4 +84,4 @@ export const mayReclaim = (view: CatalogView, hostId: HostId, copy: VolumeCopy):
   copy.hostName === nameOf(view, hostId) &&
   copy.awaited === undefined &&
   !activeMember(view, copy.hostId).ok &&
-  mayHold(view, hostId, copy.group, copy.volume, true);
+  mayHold(view, hostId, copy.stack, copy.volume, true);

@@ -22,7 +22,7 @@ export async function awaitCurrent(
 ) {
   await waitUntil(() => copies.every((copy) => isCurrent(records, copy)), VIEW_MS, signal);
   local.requireCurrent(copies);
-  return copies.map(({ group, volume }) => ({ group, name: volume }));
+  return copies.map(({ stack, volume }) => ({ stack, name: volume }));
 }
 
 /** Lets members use this worker as a `DataHost`. */
@@ -31,12 +31,12 @@ export function serveSteps(context: VolumesContext, local: LocalCopies, host: Da
   const { records, clock, waitUntil, volumeFiles, name } = context;
   const claims = new Set<string>();
   server.serve(steps.claim, async (id, { hold }) => {
-    if (claims.has(id) || claims.size >= limits.groups)
+    if (claims.has(id) || claims.size >= limits.stacks)
       throw new ShoalError('in-progress', msg('worker-data.claimed', { host: name }));
     claims.add(id);
     return hold(null).finally(() => claims.delete(id));
   });
-  server.serve(steps.create, ({ group, volume }, { signal }) => local.create(group, volume, signal));
+  server.serve(steps.create, ({ stack, volume }, { signal }) => local.create(stack, volume, signal));
   server.serve(steps.exists, (copy, { signal }) => local.exists(copy, signal));
   server.serve(steps.isPlain, async (dockerName, { signal }) => (await host.isPlain(dockerName, signal)) ?? null);
   server.serve(steps.replicas, async (copies, { signal }) => (await host.replicasOn(copies, signal)).map((c) => c.id));
@@ -49,7 +49,7 @@ export function serveSteps(context: VolumesContext, local: LocalCopies, host: Da
   server.serve(steps.confirmHandover, async (copies, { signal }) => {
     const isSeen = await waitUntil(() => copies.every((copy) => isHandingOver(records, copy)), VIEW_MS, signal);
     // The lock waits for a start that has passed its check.
-    for (const copy of copies) await local.exclusively(copy.group, [copy.volume], async () => {});
+    for (const copy of copies) await local.exclusively(copy.stack, [copy.volume], async () => {});
     const users = await local.users(copies, signal);
     if (isSeen && !users.some(({ isRunning, isWriter }) => isRunning && isWriter)) return null;
     throw new ShoalError('conflict', msg('volumes.still-running'));

@@ -25,7 +25,7 @@ export const steps = {
   claim: defineStep('claim', text, nothing),
   create: defineStep(
     'create',
-    Type.Object({ group: Name, volume: VolumeName }),
+    Type.Object({ stack: Name, volume: VolumeName }),
     Type.Pick(VolumeCopy, ['id', 'dockerName']),
   ),
   exists: defineStep('exists', VolumeCopy, flag),

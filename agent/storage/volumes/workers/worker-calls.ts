@@ -19,7 +19,7 @@ const CALL_MS = 15_000;
 /** A worker must not fill the catalog with changes. */
 const WRITES_PER_MINUTE_MAX = 600;
 
-const { group, volume, id, dockerName, sizeBytes, isMissing } = VolumeCopy.properties;
+const { stack, volume, id, dockerName, sizeBytes, isMissing } = VolumeCopy.properties;
 const flag = Type.Optional(Type.Boolean());
 const imagePath = Type.Optional(Type.String({ pattern: '^(/[^/\\u0000]+)+$', maxLength: 1_024 }));
 const done = { response: Type.Null(), timeoutMs: CALL_MS };
@@ -29,17 +29,17 @@ export const offerCall = defineCall('volumes.offer', {
   ...done,
 });
 export const reportCall = defineCall('volumes.report', {
-  request: Type.Object({ group, volume, id, sizeBytes, isMissing, isKept: flag, isFound: flag, isDeleted: flag }),
+  request: Type.Object({ stack, volume, id, sizeBytes, isMissing, isKept: flag, isFound: flag, isDeleted: flag }),
   ...done,
 });
 const fateCall = defineCall('volumes.fate', {
-  request: Type.Object({ group, volume, id, isDiskShort: Type.Boolean() }),
+  request: Type.Object({ stack, volume, id, isDiskShort: Type.Boolean() }),
   response: Type.Enum(['expired', 'kept', 'undecided']),
   timeoutMs: CALL_MS,
 });
 const takeOverCall = defineCall('volumes.take-over', { request: OperationIdSchema, ...done });
 
-type CopyRef = Pick<VolumeCopy, 'group' | 'volume' | 'id'>;
+type CopyRef = Pick<VolumeCopy, 'stack' | 'volume' | 'id'>;
 
 /** Returns the member that a worker asks. @throws ShoalError host-unreachable while it is cut off */
 function uplinkOf({ view, name }: VolumesContext): HostId {
@@ -51,7 +51,7 @@ function uplinkOf({ view, name }: VolumesContext): HostId {
 /** Creates the `CopyCatalog` of a worker. */
 export function createWorkerCopyCatalog(context: VolumesContext): CopyCatalog {
   const { calls, stopped: signal } = context;
-  const refOf = (copy: CopyRef) => ({ group: copy.group, volume: copy.volume, id: copy.id });
+  const refOf = (copy: CopyRef) => ({ stack: copy.stack, volume: copy.volume, id: copy.id });
   const report = async (request: RequestOf<typeof reportCall>) =>
     void (await calls.call(uplinkOf(context), reportCall, request, { signal }));
   return {
@@ -80,7 +80,7 @@ export const createWorkerArrivals = (context: VolumesContext): Arrivals => ({
 export function serveWorkerCalls(context: VolumesContext, copyCatalog: CopyCatalog, target: MoveTarget): void {
   const { calls, catalog, records, view, clock } = context;
   const now = () => timestamp({ nowMs: clock.nowMs() });
-  const read = (ref: CopyRef) => records.get(copyRecords.key(ref.group, ref.volume, ref.id));
+  const read = (ref: CopyRef) => records.get(copyRecords.key(ref.stack, ref.volume, ref.id));
   const isOwn = (ref: CopyRef, from: HostId) => (read(ref)?.hostId ?? from) === from;
   let window = { minute: 0, counts: new Map<HostId, number>() };
   const countWrite = (from: HostId) => {

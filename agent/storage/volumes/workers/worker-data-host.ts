@@ -27,9 +27,9 @@ class WorkerCopies extends LocalCopies {
     this.#client = client;
   }
 
-  override async create(group: string, volume: string, signal: AbortSignal): Promise<VolumeCopy> {
-    const { id, dockerName } = await this.#client.run(steps.create, { group, volume }, signal);
-    const copy = { ...this.describe(group, volume, dockerName), id };
+  override async create(stack: string, volume: string, signal: AbortSignal): Promise<VolumeCopy> {
+    const { id, dockerName } = await this.#client.run(steps.create, { stack, volume }, signal);
+    const copy = { ...this.describe(stack, volume, dockerName), id };
     if (this.#context.catalog.record(copyKey(copy)) === undefined) return copy;
     throw new ShoalError('conflict', msg('worker-data.bad-response', { host: this.#context.name }));
   }
@@ -66,19 +66,19 @@ export function workerDataHost(context: VolumesContext, copyCatalog: CopyCatalog
   async function take(refs: readonly VolumeRef[], options: TakeOptions, isInPlace: boolean, signal: AbortSignal) {
     const { stop = false, together, onProgress } = options;
     const copies: VolumeCopy[] = [];
-    for (const { group, name: volume } of refs) copies.push(await localCopies.current(group, volume, signal));
+    for (const { stack, name: volume } of refs) copies.push(await localCopies.current(stack, volume, signal));
     const others = together && { together: { id: together.id, hostIds: [...together.hostIds] } };
     const startMs = clock.nowMs();
     using stack = new DisposableStack();
     const step = stack.use(
       await client.open(steps.take, { copies, stop, isInPlace, ...others }, signal, { onProgress }),
     );
-    const volumes = copies.map(({ group, volume, id: copyId }, at) => {
+    const volumes = copies.map(({ stack, volume, id: copyId }, at) => {
       const frozen = step.result.volumes[at];
       if (frozen === undefined) throw new ShoalError('conflict', msg('worker-data.bad-response', { host: name }));
       const { dockerName, sizeBytes, isEmpty } = frozen;
-      const dataSince = dataSinceOf(records, group, volume);
-      return { group, name: volume, copyId, dockerName, sizeBytes, isEmpty, dataSince };
+      const dataSince = dataSinceOf(records, stack, volume);
+      return { stack, name: volume, copyId, dockerName, sizeBytes, isEmpty, dataSince };
     });
     const takenAt = timestamp({ nowMs: Math.max(startMs, clock.nowMs() - step.result.ageMs) });
     const resources = stack.move();

@@ -11,16 +11,16 @@ import { adoptVersions, pruneVersions, versionNumbersOf } from './versions.ts';
 /** Limits the size of one change. The next round continues. */
 const RESTORED_MAX = 8;
 
-interface Observed extends Pick<App, 'group' | 'name'> {
+interface Observed extends Pick<App, 'stack' | 'name'> {
   /** The versions that the app's containers run. */
   readonly running: readonly number[];
   readonly nowMs: number;
 }
 
 /** Returns the next change to the records of an app. Adoption comes first, because restoring a version may overwrite another. */
-export function nextRepair(view: RepairView, { group, name, running, nowMs }: Observed): Repair {
-  const app = readApp(view, group, name);
-  if (app === undefined) return repairDeleted(view, group, name);
+export function nextRepair(view: RepairView, { stack, name, running, nowMs }: Observed): Repair {
+  const app = readApp(view, stack, name);
+  if (app === undefined) return repairDeleted(view, stack, name);
   if (app.state !== 'active') return NO_REPAIR;
   const adopted = adoptVersions(view, app);
   if (adopted.writes.length > 0) return adopted;
@@ -30,7 +30,7 @@ export function nextRepair(view: RepairView, { group, name, running, nowMs }: Ob
     .slice(0, RESTORED_MAX);
   if (missing.length === 0) return pruneVersions(view, app, running, nowMs);
   const names = [...new Set(missing.map((each) => each.name))];
-  const message = msg('integrity.event-restored', { app: `${group}/${name}`, names });
+  const message = msg('integrity.event-restored', { app: `${stack}/${name}`, names });
   return { writes: missing.flatMap(({ writes }) => writes), events: [{ kind: 'app.restored', message }] };
 }
 
@@ -38,8 +38,8 @@ export function nextRepair(view: RepairView, { group, name, running, nowMs }: Ob
  * Restores an app that lost its name to a first deploy that then failed. If a user deleted the app instead, this deletes the
  * versions and files that the other side of a partition added.
  */
-function repairDeleted(view: RepairView, group: string, name: string): Repair {
-  const key = appRecords.key(group, name);
+function repairDeleted(view: RepairView, stack: string, name: string): Repair {
+  const key = appRecords.key(stack, name);
   const last = deletedValue(view, key);
   if (last === undefined) return NO_REPAIR;
   const deleted = view.list(deletedOf(key)).map(({ value }) => value);
@@ -49,9 +49,9 @@ function repairDeleted(view: RepairView, group: string, name: string): Repair {
     );
   const loser = view.list(historyOf(key)).findLast(({ value }) => value.state === 'active' && !wasDeleted(value));
   if (last.state === 'active' && loser !== undefined) {
-    const message = msg('integrity.event-app-restored', { app: `${group}/${name}` });
+    const message = msg('integrity.event-app-restored', { app: `${stack}/${name}` });
     return { writes: [{ key, value: loser.value }], events: [{ kind: 'app.restored', message }] };
   }
-  const left = [...view.list(versionRecords.prefix(group, name)), ...view.list(fileRecords.prefix(group, name))];
+  const left = [...view.list(versionRecords.prefix(stack, name)), ...view.list(fileRecords.prefix(stack, name))];
   return { writes: left.map((each) => ({ key: each.key, value: undefined })), events: [] };
 }

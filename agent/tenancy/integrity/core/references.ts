@@ -15,7 +15,7 @@ import { networkRecords } from '../../../traffic/network/records.ts';
 import { versionsInUse } from '../../../workloads/apps/core/delete-versions.ts';
 import { fileChunksOf } from '../../../workloads/apps/core/files.ts';
 import { readVersion, versionIdOf } from '../../../workloads/apps/core/versions.ts';
-import { appRecords, groupRecords, versionRecords } from '../../../workloads/apps/records.ts';
+import { appRecords, stackRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { appsBySecret, liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { deletedValue, type RepairView } from './repair.ts';
 
@@ -26,12 +26,12 @@ interface Missing extends Pick<DanglingReference, 'kind' | 'name'> {
 
 /** Lists what is missing for an app's deployments and for some of its versions, apart from secrets. */
 export function missingRecords(view: RepairView, app: App, numbers: Iterable<number>): Missing[] {
-  const { group, uid } = app;
+  const { stack, uid } = app;
   const volumes = view
-    .list(deletionRecords.prefix(group))
-    .filter(({ value }) => mustRestore(view, group, value.volume.name) && usersOf(view, value).includes(uid));
+    .list(deletionRecords.prefix(stack))
+    .filter(({ value }) => mustRestore(view, stack, value.volume.name) && usersOf(view, value).includes(uid));
   return [
-    ...ifMissing(view, 'group', group, groupRecords.key(group)),
+    ...ifMissing(view, 'stack', stack, stackRecords.key(stack)),
     ...app.deployments.flatMap(({ cluster }) =>
       cluster === 'default' ? [] : ifMissing(view, 'cluster', cluster, clusterRecords.key(cluster)),
     ),
@@ -55,7 +55,7 @@ function missingOfVersion(view: RepairView, app: App, number: number): Missing[]
   const named = { kind: 'version', name: `v${number}` } as const;
   const version = readVersion(view, app, number);
   if (version === undefined) return [{ ...named, writes: [] }];
-  const key = versionRecords.key(app.group, app.name, number);
+  const key = versionRecords.key(app.stack, app.name, number);
   const stored = view.get(key);
   const isStored = stored?.appUid === version.appUid && versionIdOf(stored) === versionIdOf(version);
   return [
@@ -84,16 +84,16 @@ export function danglingReferences(view: RepairView, nowMs: number): DanglingRef
   const apps = view.list(appRecords.prefix()).flatMap(({ value }) => (value.state === 'active' ? value : []));
   const records = apps.flatMap((app) =>
     missingRecords(view, app, versionsInUse(view, app, nowMs)).map(({ kind, name }) => ({
-      group: app.group,
+      stack: app.stack,
       app: app.name,
       kind,
       name,
     })),
   );
-  const secrets = [...new Set(apps.map(({ group }) => group))].flatMap((group) =>
-    [...appsBySecret(view, group)]
-      .filter(([name]) => liveSecret(view, group, name) === undefined)
-      .flatMap(([name, users]) => users.map((app) => ({ group, app, kind: 'secret', name }) as const)),
+  const secrets = [...new Set(apps.map(({ stack }) => stack))].flatMap((stack) =>
+    [...appsBySecret(view, stack)]
+      .filter(([name]) => liveSecret(view, stack, name) === undefined)
+      .flatMap(([name, users]) => users.map((app) => ({ stack, app, kind: 'secret', name }) as const)),
   );
   return [...new Map([...records, ...secrets].map((each) => [JSON.stringify(each), each])).values()];
 }

@@ -13,8 +13,8 @@ import { uniqueSizeBytes } from '../../../images/registry/core/sizes.ts';
 import { manifestRecords } from '../../../images/registry/records.ts';
 import { quotaOfOwner } from '../../../workloads/apps/core/team-quota.ts';
 import { appRecords, quotaRecords, runRecords, versionRecords } from '../../../workloads/apps/records.ts';
-import { appDemand, groupsDemand, hasGrown, sizesOf } from './demand.ts';
-import { groupsWrittenBy, type QuotaResource, quotaResources, usedBy } from './resource-usage.ts';
+import { appDemand, hasGrown, sizesOf, stacksDemand } from './demand.ts';
+import { type QuotaResource, quotaResources, stacksWrittenBy, usedBy } from './resource-usage.ts';
 
 /** A change that may use more of a team's quota. */
 export interface Growth {
@@ -42,9 +42,9 @@ const limitedResources = (quota: Quota): QuotaResource[] =>
   );
 
 function resourceGrowth(before: CatalogView, after: CatalogView, writes: readonly Write[]): Growth | undefined {
-  for (const group of groupsWrittenBy(writes)) {
-    const growth = growthIn(after, 'group', group);
-    const isLarger = (field: QuotaResource) => usedBy(after, [group], field) > usedBy(before, [group], field);
+  for (const stack of stacksWrittenBy(writes)) {
+    const growth = growthIn(after, 'stack', stack);
+    const isLarger = (field: QuotaResource) => usedBy(after, [stack], field) > usedBy(before, [stack], field);
     if (growth !== undefined && limitedResources(growth.quota).some(isLarger)) return growth;
   }
   return undefined;
@@ -62,15 +62,15 @@ function growthAt(before: CatalogView, after: CatalogView, key: string): Growth 
     return countedIn(namespace, [manifest]).length > 0 ? growthIn(after, 'namespace', namespace) : undefined;
   }
   const run = runRecords.owns(key) ? after.get(key) : undefined;
-  const appKey = run === undefined ? key : appRecords.key(run.group, run.app);
+  const appKey = run === undefined ? key : appRecords.key(run.stack, run.app);
   if (!appRecords.owns(appKey)) return undefined;
   const [was, app] = [before.get(appKey), after.get(appKey)];
-  const growth = app && growthIn(after, 'group', app.group);
+  const growth = app && growthIn(after, 'stack', app.stack);
   if (app === undefined || growth === undefined || !hasGrown(appDemand(before, was), appDemand(after, app)))
     return undefined;
   const versions = sizesOf(after, app)
     .flat()
-    .map(({ version }) => versionRecords.key(app.group, app.name, version));
+    .map(({ version }) => versionRecords.key(app.stack, app.name, version));
   const operations = (was?.deployments ?? []).map(({ operationId }) =>
     operationRecords.key(operationId as OperationId),
   );
@@ -81,8 +81,8 @@ function growthIn(view: CatalogView, kind: OwnedKind, name: string): Growth | un
   const quota = quotaOfOwner(view, kind, name);
   if (quota === undefined) return undefined;
   const isLimited =
-    (kind === 'group' && (quota.memoryBytes ?? quota.cpuMilli ?? quota.containers) !== undefined) ||
-    (kind === 'group' && limitedResources(quota).length > 0) ||
+    (kind === 'stack' && (quota.memoryBytes ?? quota.cpuMilli ?? quota.containers) !== undefined) ||
+    (kind === 'stack' && limitedResources(quota).length > 0) ||
     (kind === 'namespace' && quota.imageBytes !== undefined);
   return isLimited
     ? { quota, kind, references: [quotaRecords.key(quota.team), ownerRecords.key(kind, name)] }
@@ -135,7 +135,7 @@ export function refuseOverQuota(before: CatalogView, writes: readonly Write[]): 
     usedBy(after, owned(after), field),
   ]);
   if (overQuota !== undefined) return overQuota;
-  const [used, wanted] = [groupsDemand(before, owned(before)), groupsDemand(after, owned(after))];
+  const [used, wanted] = [stacksDemand(before, owned(before)), stacksDemand(after, owned(after))];
   if (quota.memoryBytes !== undefined && wanted.withoutMemoryLimit > used.withoutMemoryLimit)
     return refuse('quota-exceeded', msg('quotas.memory-limit-required', { team }));
   if (quota.cpuMilli !== undefined && wanted.withoutCpuLimit > used.withoutCpuLimit)

@@ -58,5 +58,5 @@ export function appDemand(view: CatalogView, app: App | undefined): Demand {
   return sum(sizesOf(view, app).map((sizes) => combine(sizes.map(demandOf), Math.max)));
 }
 
-export const groupsDemand = (view: CatalogView, groups: readonly string[]): Demand =>
-  sum(groups.flatMap((group) => view.list(appRecords.prefix(group))).map(({ value }) => appDemand(view, value)));
+export const stacksDemand = (view: CatalogView, stacks: readonly string[]): Demand =>
+  sum(stacks.flatMap((stack) => view.list(appRecords.prefix(stack))).map(({ value }) => appDemand(view, value)));

@@ -5,7 +5,7 @@ import { type Amounts, mergeRow } from './usage-days.ts';
 /** What one row of a usage record holds. */
 export interface DailyUsage {
   readonly day: string;
-  /** `team/group/app` or `team`. */
+  /** `team/stack/app` or `team`. */
   readonly name: string;
   readonly amounts: Amounts;
   /** The amounts are those of `STORAGE_AND_BUILDS_SHARD`. */
@@ -44,7 +44,7 @@ export function reportRows(usage: readonly DailyUsage[], by: UsageDetail, prices
   return [...sums]
     .sort(([a], [b]) => compareText(a, b))
     .map(([key, [memory, cpu, storage]]) => {
-      const [day, team = '', group, app] = key.split('/');
+      const [day, team = '', stack, app] = key.split('/');
       const memoryGibHours = rounded(memory / 1_024 / 3_600);
       const cpuHours = rounded(cpu / 1_000 / 3_600);
       const storageGibDays = gibDays(storage);
@@ -52,7 +52,7 @@ export function reportRows(usage: readonly DailyUsage[], by: UsageDetail, prices
       const cost = rounded(
         memoryGibHours * memoryGibHour + cpuHours * cpuHour + storageGibDays * storageGibDay + hostCost / 1e6,
       );
-      const names = { ...(day && { day }), team, ...(group && app && { group, app }) };
+      const names = { ...(day && { day }), team, ...(stack && app && { stack, app }) };
       return {
         ...names,
         memoryGibHours: rounded((memory + pricedMemory) / 1_024 / 3_600),
@@ -72,12 +72,12 @@ function csvCell(value: string | number = ''): string {
 
 export function reportCsv({ month, prices, rows }: UsageReport): string {
   const header =
-    'period,team,group,app,memory_gib_hours,cpu_hours,storage_gib_days,cost,currency,volume_gib_days,snapshot_gib_days,build_hours';
-  const lines = rows.map(({ day = month, team, group, app, memoryGibHours, cpuHours, storageGibDays, cost, ...held }) =>
+    'period,team,stack,app,memory_gib_hours,cpu_hours,storage_gib_days,cost,currency,volume_gib_days,snapshot_gib_days,build_hours';
+  const lines = rows.map(({ day = month, team, stack, app, memoryGibHours, cpuHours, storageGibDays, cost, ...held }) =>
     [
       day,
       team,
-      group,
+      stack,
       app,
       memoryGibHours,
       cpuHours,

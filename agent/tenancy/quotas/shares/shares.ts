@@ -11,7 +11,7 @@ import type { SentCommand, ShareGuard } from '../../../foundation/catalog/stewar
 import type { EventShares } from '../../../foundation/events/event-recorder.ts';
 import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import type { CatalogRecord } from '../../../foundation/mesh/core/records/record.ts';
-import { chunkRecords, stackRecords } from '../../../stacks/deploys/records.ts';
+import { chunkRecords, deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { accountOf, type Holder, holderOf } from './core/accounts.ts';
 import { canUseReserve, demandsOf, isAlwaysAccepted, sumByHolder } from './core/demands.ts';
 import { PoolLedger } from './core/pool-ledger.ts';
@@ -71,7 +71,7 @@ export class Shares implements ShareGuard, EventShares {
     return sumByHolder(state.view, charges).every((demand) => excessOf(state, demand) === undefined);
   }
 
-  holderOfEvent(event: Pick<Event, 'group' | 'actor'>): Holder | undefined {
+  holderOfEvent(event: Pick<Event, 'stack' | 'actor'>): Holder | undefined {
     const account = this.teamCount() <= 1 ? undefined : accountOf('events', () => event);
     return account && holderOf(catalogViewOf(this.#deps.catalog), account);
   }
@@ -103,8 +103,8 @@ export class Shares implements ShareGuard, EventShares {
   #lasting(command: AnyCommand, writes: readonly Write[]): readonly Write[] {
     if (command.kind !== 'stack.deploy' || command.services.some(({ change }) => change !== 'unchanged')) return writes;
     const { catalog } = this.#deps;
-    const stack = catalog.get(stackRecords.key(command.group))?.value;
-    const chunks = catalog.list(chunkRecords.prefix(command.group));
+    const stack = catalog.get(deployStateRecords.key(command.stack))?.value;
+    const chunks = catalog.list(chunkRecords.prefix(command.stack));
     const storedLength = chunks.reduce((sum, { value }) => sum + value.text.length, 0);
     const { sourceDigest = stack?.sourceDigest } = command.source ?? {};
     if (

@@ -27,15 +27,15 @@ const UNUSED_NAME_MS = 86_400_000;
 
 /** The action that a role must allow in order to acquire a name. */
 const creatingActions = {
-  group: 'group.put',
+  stack: 'stack.put',
   namespace: 'image.push',
   cluster: 'cluster.put',
   network: 'network.create',
 } as const;
 
-/** The actions that create a name, and those that a deploy or its dry run performs before the group exists. */
+/** The actions that create a name, and those that a deploy or its dry run performs before the stack exists. */
 const acquiringActions = new Set<AccessAction>([
-  'group.put',
+  'stack.put',
   'cluster.put',
   'network.create',
   'app.deploy',
@@ -57,10 +57,10 @@ export interface NamedThing {
   readonly name: string;
 }
 
-/** Returns the group, cluster or network that a resource is, or is in. */
+/** Returns the stack, cluster or network that a resource is, or is in. */
 export function namedBy(resource: Resource): NamedThing | undefined {
-  const kind = resource.type === 'app' ? 'group' : resource.type;
-  if (kind !== 'group' && kind !== 'cluster' && kind !== 'network') return undefined;
+  const kind = resource.type === 'app' ? 'stack' : resource.type;
+  if (kind !== 'stack' && kind !== 'cluster' && kind !== 'network') return undefined;
   const name = (resource as Partial<Record<typeof kind, string>>)[kind];
   return name === undefined ? undefined : { kind, name };
 }
@@ -90,7 +90,7 @@ export function acquireName(
   const primaryKey = ownerRecords.key(kind, name);
   const before = view.get(primaryKey);
   if (before?.team === team) return { ok: true, writes: [], body: before, primaryKey };
-  if (!isFree(view, kind, name, team) || (kind === 'group' && hasUnrecordedHistory(view, name)))
+  if (!isFree(view, kind, name, team) || (kind === 'stack' && hasUnrecordedHistory(view, name)))
     return refuse('conflict', msg('teams.name-taken', { kind, name }));
   const createdAt = timestamp(context);
   const write = ownerWrite({ kind, name, team, createdAt, claimedAt: createdAt });

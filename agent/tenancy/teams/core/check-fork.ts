@@ -10,36 +10,36 @@ import { type CatalogView, type Refused, refuse, refuseField } from '../../../fo
 import { isHarmlessBind } from '../../../stacks/deploys/core/fork-document.ts';
 import { isForkHost, isPreviewNetwork } from '../../../stacks/deploys/core/preview-names.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
-import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
 import { ingressSettingsRecord } from '../../../traffic/ingress/records.ts';
 import { labelled } from '../../../traffic/network/core/networks.ts';
 import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
-import { forkOf, hasForkLimit } from '../../../workloads/apps/core/groups.ts';
+import { forkOf, hasForkLimit } from '../../../workloads/apps/core/stacks.ts';
 import { refuseOwnRoute } from './check-preview.ts';
 import { needsOfSpec } from './check-spec.ts';
 
 const breaking = (stack: string, limit: ForkLimit) => msg('forks.breaks-limit', { stack, limit });
 
 /** Returns the fields with which the containers of a fork would get around one of its limits. */
-export function pointersAround(view: CatalogView, spec: VersionSpec, group: string, limit: ForkLimit): string[] {
+export function pointersAround(view: CatalogView, spec: VersionSpec, stack: string, limit: ForkLimit): string[] {
   if (limit === 'cron') return [];
   if (limit === 'url')
     return [
       ...(spec.ports?.length ? ['/spec/ports'] : []),
       ...(spec.networkMode === 'host' ? ['/spec/networkMode'] : []),
-      ...needsOfSpec(view, spec, group).flatMap(({ privilege, pointer }) => (privilege === 'macvlan' ? pointer : [])),
+      ...needsOfSpec(view, spec, stack).flatMap(({ privilege, pointer }) => (privilege === 'macvlan' ? pointer : [])),
     ];
   const harmless = [{ extra: spec, pointer: '/spec' }, ...extrasWithPointers<ExtraSpec>(spec)].flatMap(
     ({ extra: { binds = [] }, pointer }) =>
       binds.flatMap((bind, at) => (isHarmlessBind(bind) ? `${pointer}/binds/${at}` : [])),
   );
   return [
-    ...needsOfSpec(view, spec, group).flatMap(({ privilege, pointer }) =>
+    ...needsOfSpec(view, spec, stack).flatMap(({ privilege, pointer }) =>
       ['gpus', 'low-ports', 'critical'].includes(privilege) || harmless.includes(pointer) ? [] : pointer,
     ),
     ...(spec.networks ?? []).flatMap(({ name }, at) =>
-      name === 'default' || isPreviewNetwork(group, name) ? [] : `/spec/networks/${at}/name`,
+      name === 'default' || isPreviewNetwork(stack, name) ? [] : `/spec/networks/${at}/name`,
     ),
   ];
 }
@@ -52,18 +52,18 @@ export function canRequireSignIn(route: RouteRequest): boolean {
 
 /** Checks whether a route of a fork has one of the fork's own names. */
 export const isOwnForkRoute = (view: CatalogView, command: CommandOf<'route.put'>): boolean =>
-  forkOf(view, command.group) !== undefined &&
-  isForkHost(command.group, view.get(ingressSettingsRecord.key())?.domain, normalizeAddress(command).host);
+  forkOf(view, command.stack) !== undefined &&
+  isForkHost(command.stack, view.get(ingressSettingsRecord.key())?.domain, normalizeAddress(command).host);
 
-function faultsOf(view: CatalogView, spec: VersionSpec, group: string): FieldError[] {
-  const own = (forkOf(view, group)?.limits ?? []).flatMap((limit) =>
-    pointersAround(view, spec, group, limit).map((pointer) => ({ pointer, detail: breaking(group, limit) })),
+function faultsOf(view: CatalogView, spec: VersionSpec, stack: string): FieldError[] {
+  const own = (forkOf(view, stack)?.limits ?? []).flatMap((limit) =>
+    pointersAround(view, spec, stack, limit).map((pointer) => ({ pointer, detail: breaking(stack, limit) })),
   );
-  // A network works in both directions, so no other group may join one of a fork.
+  // A network works in both directions, so no other stack may join one of a fork.
   const joined = (spec.networks ?? []).flatMap(({ name }, at) => {
-    const stack = name.slice(0, Math.max(0, name.lastIndexOf('--')));
-    return stack !== '' && stack !== group && hasForkLimit(view, stack, 'network')
-      ? { pointer: `/spec/networks/${at}/name`, detail: breaking(stack, 'network') }
+    const prefix = name.slice(0, Math.max(0, name.lastIndexOf('--')));
+    return prefix !== '' && prefix !== stack && hasForkLimit(view, prefix, 'network')
+      ? { pointer: `/spec/networks/${at}/name`, detail: breaking(prefix, 'network') }
       : [];
   });
   return [...own, ...joined];
@@ -75,23 +75,23 @@ export function refuseForForks(command: AnyCommand, view: CatalogView): Refused 
     case 'app.deploy':
     case 'app.rollback': {
       const spec = specOfCommand(command, view);
-      const faults = spec ? faultsOf(view, spec, command.group) : [];
+      const faults = spec ? faultsOf(view, spec, command.stack) : [];
       return faults[0] && refuse('forbidden', msg('apps.invalid-spec', { errors: labelled(faults) }), faults);
     }
     case 'route.put':
-      if (hasForkLimit(view, command.group, 'url') && !canRequireSignIn(command))
-        return refuseField('forbidden', '/host', breaking(command.group, 'url'));
+      if (hasForkLimit(view, command.stack, 'url') && !canRequireSignIn(command))
+        return refuseField('forbidden', '/host', breaking(command.stack, 'url'));
       return isOwnForkRoute(view, command) ? refuseOwnRoute(view, command) : undefined;
     case 'volume.create':
-      return (command.nfs ?? command.plugin ?? command.adopt) && hasForkLimit(view, command.group, 'network')
-        ? refuse('forbidden', breaking(command.group, 'network'))
+      return (command.nfs ?? command.plugin ?? command.adopt) && hasForkLimit(view, command.stack, 'network')
+        ? refuse('forbidden', breaking(command.stack, 'network'))
         : undefined;
-    // The stack's next command would create the group again, without the limits.
-    case 'group.delete': {
-      const stack = forkOf(view, command.group) && view.get(stackRecords.key(command.group));
+    // The stack's next command would create the stack again, without the limits.
+    case 'stack.discard': {
+      const stack = forkOf(view, command.stack) && view.get(deployStateRecords.key(command.stack));
       const { kind, phase } = runningOperationOf(view, stack) ?? {};
       const isRemoval = kind === 'stack-remove' || (kind === 'stack-fork' && phase === 'reverting');
-      return stack && !isRemoval ? refuse('conflict', msg('forks.managed-group', { stack: command.group })) : undefined;
+      return stack && !isRemoval ? refuse('conflict', msg('forks.managed-stack', { stack: command.stack })) : undefined;
     }
     default:
       return undefined;

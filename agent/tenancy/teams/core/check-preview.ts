@@ -10,36 +10,36 @@ import { nameOf, readRouteTable } from '../../../traffic/ingress/core/route-tabl
 import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
 import { labelled } from '../../../traffic/network/core/networks.ts';
 import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
-import { readGroup } from '../../../workloads/apps/core/groups.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { excessesOf } from './ceilings.ts';
 import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
 
-function faultsOf(view: CatalogView, spec: VersionSpec, group: string): FieldError[] {
+function faultsOf(view: CatalogView, spec: VersionSpec, stack: string): FieldError[] {
   const { ports = [], networks = [], affinity = [] } = spec;
-  const excesses = excessesOf(spec, readGroup(view, group)?.defaultMemoryBytes);
+  const excesses = excessesOf(spec, readStack(view, stack)?.defaultMemoryBytes);
   const needs = [
-    ...needsOfSpec(view, spec, group),
+    ...needsOfSpec(view, spec, stack),
     ...gpuVariablesOf(spec).map((pointer) => ({ pointer, privilege: 'gpus' })),
     ...excesses.map(({ pointer }) => ({ pointer, privilege: 'kernel-tuning' })),
   ];
   const isOwnNetwork = (name: string) =>
     name === 'default' ||
-    (isPreviewNetwork(group, name) && ownerOf(view, 'network', name) === ownerOf(view, 'group', group));
+    (isPreviewNetwork(stack, name) && ownerOf(view, 'network', name) === ownerOf(view, 'stack', stack));
   const outside = (pointer: string, name: string) => ({ pointer, detail: msg('previews.outside', { name }) });
   return [
     ...needs.map(({ pointer, privilege }) => ({ pointer, detail: msg('previews.no-grants', { privilege }) })),
     ...(ports.length > 0 ? [{ pointer: '/spec/ports', detail: msg('previews.no-ports') }] : []),
     ...networks.flatMap(({ name }, at) => (isOwnNetwork(name) ? [] : outside(`/spec/networks/${at}/name`, name))),
     ...affinity.flatMap(({ app }, at) =>
-      app.includes('/') && !app.startsWith(`${group}/`) ? outside(`/spec/affinity/${at}/app`, app) : [],
+      app.includes('/') && !app.startsWith(`${stack}/`) ? outside(`/spec/affinity/${at}/app`, app) : [],
     ),
   ];
 }
 
 /** Checks a route under one of the names that a preview or a fork has without owning a domain. */
 export function refuseOwnRoute(view: CatalogView, command: CommandOf<'route.put'>): Refused | undefined {
-  const { group, options } = command;
-  const name = options?.policies?.map(({ forwardAuth }) => forwardAuth?.group ?? group).find((each) => each !== group);
+  const { stack, options } = command;
+  const name = options?.policies?.map(({ forwardAuth }) => forwardAuth?.stack ?? stack).find((each) => each !== stack);
   if (name !== undefined) return refuseField('forbidden', '/options/policies', msg('previews.outside', { name }));
   const { protocol, host = '', internal } = normalizeAddress(command);
   if (protocol !== 'http') return refuseField('forbidden', '/protocol', msg('previews.no-ports'));
@@ -47,22 +47,22 @@ export function refuseOwnRoute(view: CatalogView, command: CommandOf<'route.put'
   const { all, settings } = readRouteTable(view);
   const { domain } = settings;
   if (domain === undefined) return refuse('conflict', msg('previews.no-domain'));
-  if (command.default === true || !isPreviewHost(group, domain, host))
-    return refuseField('forbidden', '/host', msg('previews.own-names', { host: `${group}.${domain}` }));
+  if (command.default === true || !isPreviewHost(stack, domain, host))
+    return refuseField('forbidden', '/host', msg('previews.own-names', { host: `${stack}.${domain}` }));
   const isTaken =
     ownerOf(view, 'domain', host) !== undefined ||
-    all.some((route) => route.group !== group && nameOf(route, domain) === host);
+    all.some((route) => route.stack !== stack && nameOf(route, domain) === host);
   return isTaken ? refuseField('conflict', '/host', msg('teams.address-taken', { address: host })) : undefined;
 }
 
-/** Refuses a command in a preview's group that needs a grant, or that names something outside it. This also binds mesh admins. */
+/** Refuses a command in a preview's stack that needs a grant, or that names something outside it. This also binds mesh admins. */
 export function refuseInPreview(command: AnyCommand, view: CatalogView): Refused | undefined {
   switch (command.kind) {
     case 'version.create':
     case 'app.deploy':
     case 'app.rollback': {
       const spec = specOfCommand(command, view);
-      const faults = spec ? faultsOf(view, spec, command.group) : [];
+      const faults = spec ? faultsOf(view, spec, command.stack) : [];
       return faults[0] && refuse('forbidden', msg('apps.invalid-spec', { errors: labelled(faults) }), faults);
     }
     case 'route.put':
@@ -73,13 +73,13 @@ export function refuseInPreview(command: AnyCommand, view: CatalogView): Refused
       if (command.nfs === undefined && command.adopt === undefined) return undefined;
       return refuse('forbidden', msg('previews.no-grants', { privilege: command.nfs ? 'nfs' : 'adopt-volumes' }));
     case 'git-stack.put':
-      return command.pin ? undefined : refuse('conflict', msg('previews.managed-group'));
-    // After a deletion, the next push would create the group without these rules. The others would remove the preview.
-    case 'group.delete':
+      return command.pin ? undefined : refuse('conflict', msg('previews.managed-stack'));
+    // After a deletion, the next push would create the stack without these rules. The others would remove the preview.
+    case 'stack.discard':
     case 'git-stack.delete':
     case 'owner.set':
     case 'owner.delete':
-      return refuse('conflict', msg('previews.managed-group'));
+      return refuse('conflict', msg('previews.managed-stack'));
     default:
       return undefined;
   }

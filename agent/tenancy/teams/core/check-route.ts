@@ -14,20 +14,20 @@ import { domainOf } from './names.ts';
 
 /** Refuses a team's route if it could receive requests that are meant for others. The error never names their app. */
 export function refuseRoute(view: CatalogView, command: CommandOf<'route.put'>, team: string): Refused | undefined {
-  const { group, app } = command;
+  const { stack, app } = command;
   const invalid = validateRoute(command);
   if (invalid !== undefined || command.internal === true) return invalid;
   const id = routeIdOf(command, command);
-  const before = view.get(routeRecords.key(group, app, id));
+  const before = view.get(routeRecords.key(stack, app, id));
   const table = readRouteTable(view);
   const served = table.served.find((each) => each.id === id);
   if (command.default === true && served?.default !== true)
     return refuseField('conflict', '/default', msg('teams.default-route'));
-  // A team may change the options of a route that a mesh admin added, or that came with a transferred group.
+  // A team may change the options of a route that a mesh admin added, or that came with a transferred stack.
   if (served !== undefined) return undefined;
 
-  const wanted = { id, group, app, appUid: '', createdAt: '', ...before, ...normalizeAddress(command) };
-  const foreign = table.all.filter((each) => each.group !== group && ownerOf(view, 'group', each.group) !== team);
+  const wanted = { id, stack, app, appUid: '', createdAt: '', ...before, ...normalizeAddress(command) };
+  const foreign = table.all.filter((each) => each.stack !== stack && ownerOf(view, 'stack', each.stack) !== team);
   const taken = (field: string, address: string) =>
     refuseField('conflict', field, msg('teams.address-taken', { address }));
   if (isPortForward(wanted)) {

@@ -16,7 +16,7 @@ import { FIRST_UNPRIVILEGED_PORT, refuseUngranted } from './grants.ts';
 /** Whose spec it is and where it will run. A version that is only stored has no cluster. */
 interface SpecTarget {
   readonly team: string;
-  readonly group: string;
+  readonly stack: string;
   readonly cluster?: string | undefined;
 }
 
@@ -42,15 +42,15 @@ export const gpuVariablesOf = (spec: VersionSpec): string[] =>
   containersOf(spec).flatMap(({ extra, pointer }) => (hasGpuVariable(extra) ? `${pointer}/env/${GPU_VARIABLE}` : []));
 
 /** Returns the fields that mount an adopted Docker volume. */
-export const adoptedVolumesOf = (view: CatalogView, spec: VersionSpec, group: string): string[] =>
+export const adoptedVolumesOf = (view: CatalogView, spec: VersionSpec, stack: string): string[] =>
   containersOf(spec).flatMap(({ extra, pointer }) =>
     pointersWhere(extra.volumes, `${pointer}/volumes`, ({ name }) =>
-      view.list(copyRecords.prefix(group, name)).some(({ value }) => value.isAdopted),
+      view.list(copyRecords.prefix(stack, name)).some(({ value }) => value.isAdopted),
     ),
   );
 
 /** Lists the fields of a spec that need a grant. */
-export function needsOfSpec(view: CatalogView, spec: VersionSpec, group: string): Need[] {
+export function needsOfSpec(view: CatalogView, spec: VersionSpec, stack: string): Need[] {
   const containers = containersOf(spec);
   const narrow = containers.flatMap(({ extra: { binds = [], devices = [], gpus, runtime }, pointer }) => [
     ...binds.map((bind, at) => ({ privilege: privilegeOfBind(bind), pointer: `${pointer}/binds/${at}` })),
@@ -72,7 +72,7 @@ export function needsOfSpec(view: CatalogView, spec: VersionSpec, group: string)
       pointersWhere(
         extra.volumes,
         `${pointer}/volumes`,
-        ({ name }) => fieldOf(view.get(volumeRecords.key(group, name))) !== undefined,
+        ({ name }) => fieldOf(view.get(volumeRecords.key(stack, name))) !== undefined,
       ),
     );
   return [
@@ -94,7 +94,7 @@ export function needsOfSpec(view: CatalogView, spec: VersionSpec, group: string)
 
 /** Refuses a spec that needs a grant which the team lacks. */
 export function refuseNeeds(view: CatalogView, spec: VersionSpec, target: SpecTarget): Refused | undefined {
-  for (const [privilege, needs] of Map.groupBy(needsOfSpec(view, spec, target.group), (need) => need.privilege)) {
+  for (const [privilege, needs] of Map.groupBy(needsOfSpec(view, spec, target.stack), (need) => need.privilege)) {
     const pointers = needs.map(({ pointer }) => pointer);
     const refused = refuseUngranted(view, target, privilege, pointers);
     if (refused !== undefined) return refused;
@@ -114,7 +114,7 @@ const isMacvlan = (view: CatalogView, name: string): boolean =>
 export function refuseForeignNames(
   view: CatalogView,
   { networks = [], affinity = [] }: VersionSpec,
-  { team, group }: SpecTarget,
+  { team, stack }: SpecTarget,
 ): Refused | undefined {
   const fieldErrors = [
     ...networks.flatMap(({ name }, index) => {
@@ -124,11 +124,11 @@ export function refuseForeignNames(
       return { pointer: `/spec/networks/${index}/name`, detail: msg('network.field-unknown', { name }) };
     }),
     ...affinity.flatMap(({ app }, index) => {
-      const other = app.includes('/') ? app.slice(0, app.indexOf('/')) : group;
-      if (other === group || ownerOf(view, 'group', other) === team) return [];
+      const other = app.includes('/') ? app.slice(0, app.indexOf('/')) : stack;
+      if (other === stack || ownerOf(view, 'stack', other) === team) return [];
       return {
         pointer: `/spec/affinity/${index}/app`,
-        detail: msg('teams.field-foreign-group', { group: other, team }),
+        detail: msg('teams.field-foreign-stack', { stack: other, team }),
       };
     }),
   ];

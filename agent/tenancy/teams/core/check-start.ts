@@ -12,8 +12,8 @@ type DeploymentTarget = AppTarget & { readonly cluster: string };
 
 /** Refuses to start containers that need a grant which the team lacks. Every command that can start some must call it. */
 export function refuseStart(view: CatalogView, spec: VersionSpec, target: DeploymentTarget): Refused | undefined {
-  const { revokedGrants = [] } = view.get(appRecords.key(target.group, target.app)) ?? {};
-  const adopted = revokedGrants.includes('adopt-volumes') ? adoptedVolumesOf(view, spec, target.group) : [];
+  const { revokedGrants = [] } = view.get(appRecords.key(target.stack, target.app)) ?? {};
+  const adopted = revokedGrants.includes('adopt-volumes') ? adoptedVolumesOf(view, spec, target.stack) : [];
   return (
     refuseNeeds(view, spec, target) ??
     refuseGpuVariable(view, spec, target) ??
@@ -24,7 +24,7 @@ export function refuseStart(view: CatalogView, spec: VersionSpec, target: Deploy
 
 /** Works like `refuseStart`, for a stored version. */
 export function refuseResume(view: CatalogView, version: number, target: DeploymentTarget): Refused | undefined {
-  const stored = view.get(versionRecords.key(target.group, target.app, version));
+  const stored = view.get(versionRecords.key(target.stack, target.app, version));
   if (stored === undefined) return undefined;
   return refuseStart(view, stored.spec, { ...target, defaultMemoryBytes: stored.memoryLimitBytes ?? 0 });
 }
@@ -34,7 +34,7 @@ export function refuseResume(view: CatalogView, version: number, target: Deploym
  * version would bring it back, because a failed operation restores the state from before the removal.
  */
 export function refuseDuringUndeploy(view: CatalogView, target: DeploymentTarget): Refused | undefined {
-  const app = view.get(appRecords.key(target.group, target.app));
+  const app = view.get(appRecords.key(target.stack, target.app));
   const deployment = app?.deployments.find(({ cluster }) => cluster === target.cluster);
   const operation = deployment && runningOperation(view, deployment);
   if (deployment === undefined || operation?.kind !== 'undeploy') return undefined;

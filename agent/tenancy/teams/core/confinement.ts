@@ -4,7 +4,7 @@ import type { Version, VersionSpec } from '../../../../protocol/schemas/workload
 import { isNamedPrivilege, type Privilege } from '../../../../protocol/team-values.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { Accepted, CatalogView, Refused } from '../../../foundation/catalog/core/verdict.ts';
-import { previewParentOf } from '../../../workloads/apps/core/groups.ts';
+import { previewParentOf } from '../../../workloads/apps/core/stacks.ts';
 import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import type { ContainerIdentity } from '../../../workloads/runtime/core/container.ts';
 import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
@@ -16,10 +16,10 @@ const keepsGpus = ({ uid, revokedGrants }: Pick<App, 'uid' | 'revokedGrants'>): 
 /** Adds the held path and device grants that a version uses to those that it has recorded. */
 function grantsUsed(
   view: CatalogView,
-  { group, spec, confinedTo = [] }: Pick<Version, 'group' | 'spec' | 'confinedTo'>,
+  { stack, spec, confinedTo = [] }: Pick<Version, 'stack' | 'spec' | 'confinedTo'>,
   held: readonly Privilege[],
 ): string[] {
-  const needed = needsOfSpec(view, spec, group).map(({ privilege }) => privilege);
+  const needed = needsOfSpec(view, spec, stack).map(({ privilege }) => privilege);
   return [...new Set([...confinedTo, ...needed.filter((each) => isNamedPrivilege(each) && held.includes(each))])];
 }
 
@@ -30,7 +30,7 @@ function grantsUsed(
 export function confineNewVersion(accepted: Accepted, view: CatalogView): Accepted {
   const write = accepted.writes.find(({ key, value }) => versionRecords.owns(key) && value !== undefined);
   const version = write?.value as Version | undefined;
-  const team = version && ownerOf(view, 'group', version.group);
+  const team = version && ownerOf(view, 'stack', version.stack);
   if (version === undefined || team === undefined) return accepted;
   const confinedTo = grantsUsed(view, version, privilegesOf(view, team));
   // The field activates a feature, which rules out a downgrade.
@@ -47,15 +47,15 @@ export function confineNewVersion(accepted: Accepted, view: CatalogView): Accept
  */
 export function confinementOf(
   view: CatalogView,
-  { group, app, appUid, cluster, spec }: Pick<ContainerIdentity, 'group' | 'app' | 'appUid' | 'cluster' | 'spec'>,
+  { stack, app, appUid, cluster, spec }: Pick<ContainerIdentity, 'stack' | 'app' | 'appUid' | 'cluster' | 'spec'>,
   awardedTeam?: string,
 ): string[] | undefined {
-  if (previewParentOf(view, group) !== undefined) return [];
-  const team = ownerOf(view, 'group', group) ?? awardedTeam;
+  if (previewParentOf(view, stack) !== undefined) return [];
+  const team = ownerOf(view, 'stack', stack) ?? awardedTeam;
   const held = team === undefined ? [] : privilegesOf(view, team, cluster);
   if (held.includes('host-access')) return undefined;
-  const used = grantsUsed(view, { group, spec, confinedTo: spec.confinedTo ?? [] }, held);
-  const isExempt = team === undefined || keepsGpus({ ...view.get(appRecords.key(group, app)), uid: appUid });
+  const used = grantsUsed(view, { stack, spec, confinedTo: spec.confinedTo ?? [] }, held);
+  const isExempt = team === undefined || keepsGpus({ ...view.get(appRecords.key(stack, app)), uid: appUid });
   return used.length > 0 || !isExempt ? used : undefined;
 }
 
@@ -63,8 +63,8 @@ export function confinementOf(
 export function refuseGpuVariable(
   view: CatalogView,
   spec: VersionSpec,
-  target: { readonly team: string; readonly group: string; readonly app: string; readonly cluster: string },
+  target: { readonly team: string; readonly stack: string; readonly app: string; readonly cluster: string },
 ): Refused | undefined {
-  const app = view.get(appRecords.key(target.group, target.app));
+  const app = view.get(appRecords.key(target.stack, target.app));
   return app && keepsGpus(app) ? undefined : refuseUngranted(view, target, 'gpus', gpuVariablesOf(spec));
 }

@@ -39,38 +39,38 @@ export function grantUses(view: CatalogView, revoked: Grant, containersOf: Conta
     (includesPrivilege(revoked.privileges, needed) && !includesPrivilege(held, needed)) ||
     (includesOnAllHosts(revoked.privileges, needed) && !includesOnAllHosts(held, needed));
   return ownedBy(view, team)
-    .filter(({ kind }) => kind === 'group')
-    .flatMap(({ name: group }) => [
+    .filter(({ kind }) => kind === 'stack')
+    .flatMap(({ name: stack }) => [
       ...view
-        .list(appRecords.prefix(group))
+        .list(appRecords.prefix(stack))
         .flatMap(({ value }) =>
           isJob(value) ? usesOfJob(view, value, cluster) : usesOfApp(view, value, cluster, containersOf),
         ),
-      ...(cluster === 'default' ? usesOfRoutes(view, group) : []),
-      ...usesOfBuilds(view, group, cluster),
+      ...(cluster === 'default' ? usesOfRoutes(view, stack) : []),
+      ...usesOfBuilds(view, stack, cluster),
     ])
     .map((use) => ({ ...use, privileges: [...new Set(use.privileges)].filter(isRevoked) }))
     .filter(({ privileges }) => privileges.length > 0);
 }
 
 /** Returns the commands that end a use, and keep the team from starting it again. */
-export function stopCommands({ group, name, privileges, stop }: StoppableUse): Command[] {
+export function stopCommands({ stack, name, privileges, stop }: StoppableUse): Command[] {
   const revokedGrants = privileges.filter((each) => keptPrivileges.includes(each));
   if (name === undefined || revokedGrants.length === 0) return [stop];
-  return [{ kind: 'app.put', group, app: name, revokedGrants }, stop];
+  return [{ kind: 'app.put', stack, app: name, revokedGrants }, stop];
 }
 
-function needsOfVersion(view: CatalogView, { group, spec, memoryLimitBytes }: Version): Privilege[] {
-  const needs = needsOfSpec(view, spec, group).map(({ privilege }) => privilege);
+function needsOfVersion(view: CatalogView, { stack, spec, memoryLimitBytes }: Version): Privilege[] {
+  const needs = needsOfSpec(view, spec, stack).map(({ privilege }) => privilege);
   if (gpuVariablesOf(spec).length > 0) needs.push('gpus');
   if (excessesOf(spec, memoryLimitBytes).length > 0) needs.push('kernel-tuning');
-  if (adoptedVolumesOf(view, spec, group).length > 0) needs.push('adopt-volumes');
+  if (adoptedVolumesOf(view, spec, stack).length > 0) needs.push('adopt-volumes');
   return needs;
 }
 
 /** A job has no replicas to undeploy. Its schedule comes first, so that no run follows the stopped ones. */
 function usesOfJob(view: CatalogView, app: App, cluster: string): StoppableUse[] {
-  const { group, name } = app;
+  const { stack, name } = app;
   if (app.state === 'deleting') return [];
   const needsOf = (target: { readonly cluster: string; readonly version: number }) => {
     const version = target.cluster === cluster ? readVersion(view, app, target.version) : undefined;
@@ -82,20 +82,20 @@ function usesOfJob(view: CatalogView, app: App, cluster: string): StoppableUse[]
     .map(
       (run): StoppableUse => ({
         kind: 'run',
-        group,
+        stack,
         name,
         id: run.id,
         privileges: needsOf(run),
-        stop: { kind: 'job.stop', group, app: name, run: run.id },
+        stop: { kind: 'job.stop', stack, app: name, run: run.id },
       }),
     );
-  const stop = { kind: 'app.put', group, app: name, suspended: true } as const;
-  return [{ kind: 'app', group, name, privileges: scheduled, stop }, ...runs];
+  const stop = { kind: 'app.put', stack, app: name, suspended: true } as const;
+  return [{ kind: 'app', stack, name, privileges: scheduled, stop }, ...runs];
 }
 
 /** A paused rollout keeps an older version running. */
 function usesOfApp(view: CatalogView, app: App, cluster: string, containersOf: ContainersOf): StoppableUse[] {
-  const { group, name } = app;
+  const { stack, name } = app;
   const deployment = app.deployments.find((each) => each.cluster === cluster);
   if (deployment === undefined || app.state === 'deleting') return [];
   const running = containersOf(app).filter(
@@ -104,32 +104,32 @@ function usesOfApp(view: CatalogView, app: App, cluster: string, containersOf: C
   const numbers = new Set([deployment, deployment.rollout?.from, ...running].flatMap((each) => each?.version ?? []));
   const versions = [...numbers].flatMap((number) => readVersion(view, app, number) ?? []);
   const privileges = versions.flatMap((version) => needsOfVersion(view, version));
-  return [{ kind: 'app', group, name, privileges, stop: { kind: 'app.undeploy', group, app: name, cluster } }];
+  return [{ kind: 'app', stack, name, privileges, stop: { kind: 'app.undeploy', stack, app: name, cluster } }];
 }
 
-const usesOfRoutes = (view: CatalogView, group: string): StoppableUse[] =>
+const usesOfRoutes = (view: CatalogView, stack: string): StoppableUse[] =>
   view
-    .list(routeRecords.prefix(group))
+    .list(routeRecords.prefix(stack))
     .filter(({ value }) => !value.internal && isPortForward(value) && (value.port ?? 0) < FIRST_UNPRIVILEGED_PORT)
     .map(({ value: { app, id } }) => ({
       kind: 'route',
-      group,
+      stack,
       name: app,
       id,
       privileges: ['low-ports'],
-      stop: { kind: 'route.delete', group, app, route: id },
+      stop: { kind: 'route.delete', stack, app, route: id },
     }));
 
 /** A build reads the grant when it starts, so any running one may be unconfined. */
-const usesOfBuilds = (view: CatalogView, group: string, cluster: string): StoppableUse[] =>
+const usesOfBuilds = (view: CatalogView, stack: string, cluster: string): StoppableUse[] =>
   view
-    .list(buildRecords.prefix(group))
+    .list(buildRecords.prefix(stack))
     .filter(({ value }) => value.state === 'running' && value.cluster === cluster)
     .map(({ value: { definition, id } }) => ({
       kind: 'build',
-      group,
+      stack,
       ...(definition && { name: definition }),
       id,
       privileges: ['unconfined-builds'],
-      stop: { kind: 'build.cancel', group, ...(definition && { definition }), id },
+      stop: { kind: 'build.cancel', stack, ...(definition && { definition }), id },
     }));

@@ -12,8 +12,8 @@ import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { refuseReservedName } from '../../../traffic/dns/core/name-claims.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
 import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
-import { forkOf, previewParentOf } from '../../../workloads/apps/core/groups.ts';
-import { appRecords, groupRecords, versionRecords } from '../../../workloads/apps/records.ts';
+import { forkOf, previewParentOf } from '../../../workloads/apps/core/stacks.ts';
+import { appRecords, stackRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { grantRecords, hostRequestRecords } from '../records.ts';
 import { candidateTeamsOf, namedBy } from './acquire-name.ts';
 import { refuseExcesses } from './check-ceilings.ts';
@@ -42,7 +42,7 @@ export const isolationGuard: CommandGuard = {
       ownerRecords.key(named.kind, named.name),
       ...(cluster ? [ownerRecords.key('cluster', cluster)] : []),
     ];
-    if (named.kind === 'group' && forkOf(view, named.name)) keys.push(groupRecords.key(named.name));
+    if (named.kind === 'stack' && forkOf(view, named.name)) keys.push(stackRecords.key(named.name));
     if (team === undefined) return keys;
     const networks = ('spec' in command && command.kind !== 'build-definition.put' && command.spec?.networks) || [];
     const domain =
@@ -66,7 +66,7 @@ export const isolationGuard: CommandGuard = {
     if (named === undefined) return undefined;
     // In a dry run, a free name has not been acquired.
     const team = ownerOf(view, named.kind, named.name) ?? candidateTeamsOf(actor, named.kind)[0];
-    const isPreview = named.kind === 'group' && previewParentOf(view, named.name) !== undefined;
+    const isPreview = named.kind === 'stack' && previewParentOf(view, named.name) !== undefined;
     const refused =
       refuseForAnyone(command, view, team, actor) ??
       (isPreview ? refuseInPreview(command, view) : undefined) ??
@@ -83,11 +83,11 @@ export const isolationGuard: CommandGuard = {
         ({ key, value }) => (value.cluster === command.cluster ? { key, value: undefined } : []),
       );
     }
-    if (command.kind === 'group.put' && ownerOf(view, 'group', command.group) === undefined) {
-      // A dry run has not acquired its new group, but the team's quota must apply to it.
-      const [team] = candidateTeamsOf(context.actor, 'group');
-      if (team !== undefined && isFree(view, 'group', command.group, team))
-        return [ownerWrite({ kind: 'group', name: command.group, team, createdAt: timestamp(context) })];
+    if (command.kind === 'stack.put' && ownerOf(view, 'stack', command.stack) === undefined) {
+      // A dry run has not acquired its new stack, but the team's quota must apply to it.
+      const [team] = candidateTeamsOf(context.actor, 'stack');
+      if (team !== undefined && isFree(view, 'stack', command.stack, team))
+        return [ownerWrite({ kind: 'stack', name: command.stack, team, createdAt: timestamp(context) })];
     }
     if (command.kind !== 'network.create' || ownerOf(view, 'network', command.network) !== undefined) return [];
     // Only the plan of a stack gets here, because a real command has acquired the name. Its services must be able to join.
@@ -109,11 +109,11 @@ function refuseForAnyone(
     hostId === undefined || mayUseHost(view, team, hostId) ? undefined : refuse('conflict', msg('teams.host-reserved'));
   switch (command.kind) {
     case 'app.deploy': {
-      const { cluster, group } = command;
+      const { cluster, stack } = command;
       const owner = ownerOf(view, 'cluster', cluster);
       if (owner === undefined || owner === team) return undefined;
       if (may(actor, 'read', { type: 'cluster', cluster }, view).ok)
-        return refuse('conflict', msg('teams.cluster-private', { cluster, team: owner, group }));
+        return refuse('conflict', msg('teams.cluster-private', { cluster, team: owner, stack }));
       return refuse('not-found', msg('apps.cluster-not-found', { cluster }), [
         { pointer: '/cluster', detail: msg('apps.field-no-cluster', { cluster }) },
       ]);
@@ -148,7 +148,7 @@ function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, act
   switch (command.kind) {
     case 'version.create':
       return (
-        refuseSpec(view, command.spec, { team, group: command.group }) ??
+        refuseSpec(view, command.spec, { team, stack: command.stack }) ??
         refuseExcesses(view, command.spec, { ...command, team })
       );
     case 'app.deploy':
@@ -165,12 +165,12 @@ function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, act
     case 'app.scale':
     case 'app.restart':
     case 'autoscale.set': {
-      const { group, app, cluster } = command;
-      const target = { team, group, app, cluster };
-      const deployment = view.get(appRecords.key(group, app))?.deployments.find((each) => each.cluster === cluster);
+      const { stack, app, cluster } = command;
+      const target = { team, stack, app, cluster };
+      const deployment = view.get(appRecords.key(stack, app))?.deployments.find((each) => each.cluster === cluster);
       if (deployment === undefined || (command.kind === 'app.scale' && command.replicas <= deployment.replicas))
         return refuseDuringUndeploy(view, target);
-      const spec = view.get(versionRecords.key(group, app, deployment.version))?.spec;
+      const spec = view.get(versionRecords.key(stack, app, deployment.version))?.spec;
       return (
         (spec && refuseForeignNames(view, spec, target)) ??
         refuseResume(view, deployment.version, target) ??
@@ -179,21 +179,21 @@ function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, act
     }
     case 'operation.cancel': {
       // Cancelling the removal of a deployment starts its containers again.
-      const app = view.get(appRecords.key(command.group, command.app));
+      const app = view.get(appRecords.key(command.stack, command.app));
       const deployment = app?.deployments.find((each) => each.operationId === command.operationId);
       if (app === undefined || isJob(app) || deployment?.replicas !== 0) return undefined;
       const target = { ...command, team, cluster: deployment.cluster };
       return refuseResume(view, deployment.version, target) ?? refuseDuringUndeploy(view, target);
     }
     case 'app.put': {
-      const app = view.get(appRecords.key(command.group, command.app));
+      const app = view.get(appRecords.key(command.stack, command.app));
       const deployment = app?.deployments[0];
       if (deployment === undefined || app?.cron?.suspended !== true || command.suspended !== false) return undefined;
       return refuseResume(view, deployment.version, { ...command, team, cluster: deployment.cluster });
     }
     case 'route.put':
       // Previews and forks have their names without owning a domain.
-      return previewParentOf(view, command.group) || isOwnForkRoute(view, command)
+      return previewParentOf(view, command.stack) || isOwnForkRoute(view, command)
         ? undefined
         : refuseRoute(view, command, team);
     case 'network.create':
@@ -203,11 +203,11 @@ function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, act
         refuseUngranted(view, { team }, 'nfs', command.nfs ? ['/nfs'] : []) ??
         refuseUngranted(view, { team }, 'driver-options', command.plugin?.encryptedOptions ? ['/plugin/options'] : [])
       );
-    case 'group.put':
-    case 'group.delete': {
+    case 'stack.put':
+    case 'stack.discard': {
       // Those whose shells are recorded must not be able to turn that off.
-      const before = view.get(groupRecords.key(command.group))?.recordShells ?? null;
-      const after = command.kind === 'group.put' ? command.recordShells : null;
+      const before = view.get(stackRecords.key(command.stack))?.recordShells ?? null;
+      const after = command.kind === 'stack.put' ? command.recordShells : null;
       if (after === undefined || after === before) return undefined;
       return may(actor, 'team.put', { type: 'team', team }, view).ok
         ? undefined

@@ -13,23 +13,23 @@ import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { eventRecords } from '../../../foundation/events/records.ts';
 import { clusterRecords } from '../../../foundation/hosts/records.ts';
 import { manifestRecords, namespaceRecords, repositoryRecords } from '../../../images/registry/records.ts';
-import { settingsRecords, stackRecords } from '../../../stacks/deploys/records.ts';
+import { deployStateRecords, settingsRecords } from '../../../stacks/deploys/records.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { copyRecords, volumeRecords } from '../../../storage/volumes/records.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
-import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { secretRecords } from '../../../workloads/secrets/records.ts';
 import { usedNameRecords } from '../records.ts';
 
-/** Names with a meaning of their own. A group named `google` could answer DNS queries for `metadata.google.internal`. */
+/** Names with a meaning of their own. A stack named `google` could answer DNS queries for `metadata.google.internal`. */
 const reservedNames: Readonly<Record<AcquirableKind, readonly string[]>> = {
-  group: ['default', 'docker', 'google', 'ec2', 'compute'],
+  stack: ['default', 'docker', 'google', 'ec2', 'compute'],
   namespace: ['default', 'library'],
   cluster: ['default'],
   network: ['default', 'host', 'none', 'bridge'],
 };
 const recordsByKind = {
-  group: groupRecords,
+  stack: stackRecords,
   namespace: namespaceRecords,
   cluster: clusterRecords,
   network: networkRecords,
@@ -42,7 +42,7 @@ export const keyOfNamed = (kind: AcquirableKind, name: string): RecordKey<unknow
 export function isOwnable(kind: OwnedKind, name: string): boolean {
   if (kind === 'domain') return isDnsName(name);
   if (kind === 'namespace') return upstreamOf(`${name}/`) === undefined;
-  return isName(name) && (kind === 'group' || !reservedNames[kind].includes(name));
+  return isName(name) && (kind === 'stack' || !reservedNames[kind].includes(name));
 }
 
 const hasAny = (view: CatalogView, prefix: KeyPrefix<unknown>): boolean => !valuesUnder(view, prefix).next().done;
@@ -54,7 +54,7 @@ export function isInUse(view: CatalogView, kind: OwnedKind, name: string): boole
     return [repositoryRecords, manifestRecords].some((records) => hasAny(view, records.prefix(name)));
   if (view.get(keyOfNamed(kind, name)) !== undefined) return true;
   return (
-    kind === 'group' &&
+    kind === 'stack' &&
     (view.get(settingsRecords.key(name)) !== undefined ||
       [appRecords, volumeRecords, snapshotRecords, stackSnapshotRecords].some((records) =>
         hasAny(view, records.prefix(name)),
@@ -71,17 +71,17 @@ export function isFree(view: CatalogView, kind: AcquirableKind, name: string, te
   if (used !== undefined) return used.team !== undefined && used.team === team;
   if (hasAny(view, deletedOf(key))) return false;
   return (
-    kind !== 'group' ||
-    (view.get(stackRecords.key(name)) === undefined &&
+    kind !== 'stack' ||
+    (view.get(deployStateRecords.key(name)) === undefined &&
       ![copyRecords, secretRecords].some((records) => hasAny(view, records.prefix(name))))
   );
 }
 
-/** Checks for the events and operations of a group whose use was not recorded. It reads them all, so only `acquireName` calls it. */
-export const hasUnrecordedHistory = (view: CatalogView, group: string): boolean =>
-  view.get(usedNameRecords.key('group', group)) === undefined &&
-  (view.list(operationRecords.prefix()).some(({ value }) => 'group' in value && value.group === group) ||
-    view.list(eventRecords.prefix()).some(({ value }) => value.group === group && !value.kind.endsWith('-refused')));
+/** Checks for the events and operations of a stack whose use was not recorded. It reads them all, so only `acquireName` calls it. */
+export const hasUnrecordedHistory = (view: CatalogView, stack: string): boolean =>
+  view.get(usedNameRecords.key('stack', stack)) === undefined &&
+  (view.list(operationRecords.prefix()).some(({ value }) => 'stack' in value && value.stack === stack) ||
+    view.list(eventRecords.prefix()).some(({ value }) => value.stack === stack && !value.kind.endsWith('-refused')));
 
 /** Returns the write that keeps a name for a team, or for the mesh admins. */
 export const usedNameWrite = (kind: OwnedKind, name: string, team: string | undefined, nowMs: number): Write => ({
@@ -89,10 +89,10 @@ export const usedNameWrite = (kind: OwnedKind, name: string, team: string | unde
   value: { kind, name, ...(team && { team }), usedAt: timestamp({ nowMs }) },
 });
 
-/** Returns the writes that remember who uses the groups, clusters and networks that a batch creates or deletes. */
+/** Returns the writes that remember who uses the stacks, clusters and networks that a batch creates or deletes. */
 export const recordUsedNames = (view: CatalogView, writes: readonly Write[], nowMs: number): Write[] =>
   writes.flatMap(({ key, value }) => {
-    const kind = (['group', 'cluster', 'network'] as const).find((each) => recordsByKind[each].owns(key));
+    const kind = (['stack', 'cluster', 'network'] as const).find((each) => recordsByKind[each].owns(key));
     if (kind === undefined) return [];
     const name = key.slice(recordsByKind[kind].prefix().length);
     const isUpdate = value !== undefined && view.get(keyOfNamed(kind, name)) !== undefined;

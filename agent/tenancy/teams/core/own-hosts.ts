@@ -51,17 +51,17 @@ export function refuseOwnHost(
 export function needsOwnHost(
   view: CatalogView,
   {
-    group,
+    stack,
     cluster,
     spec,
-  }: { readonly group: string; readonly cluster: string; readonly spec: VersionSpec | undefined },
+  }: { readonly stack: string; readonly cluster: string; readonly spec: VersionSpec | undefined },
 ): boolean {
-  const team = cluster === 'default' ? undefined : ownerOf(view, 'group', group);
+  const team = cluster === 'default' ? undefined : ownerOf(view, 'stack', stack);
   if (team === undefined || spec === undefined) return false;
   const held = privilegesOf(view, team, cluster);
   // After the grant is revoked, or the cluster made public, such replicas must not move to the cluster's other hosts.
   if (!held.includes('own-hosts') && !hasAddedHost(view, team, cluster)) return false;
-  const needs: Privilege[] = needsOfSpec(view, spec, group).map(({ privilege }) => privilege);
+  const needs: Privilege[] = needsOfSpec(view, spec, stack).map(({ privilege }) => privilege);
   if (gpuVariablesOf(spec).length > 0) needs.push('gpus');
   if (excessesOf(spec, undefined).length > 0) needs.push('kernel-tuning');
   return needs.some((need) => includesPrivilege(['own-hosts'], need) && !includesOnAllHosts(held, need));

@@ -64,9 +64,9 @@ export function addHost(command: HostCommand, view: CatalogView): Verdict {
   if (refused !== undefined) return refused;
   const names = view
     .list(volumeRecords.prefix())
-    .filter(({ value: { group } }) => ownerOf(view, 'group', group) !== ownerOf(view, 'cluster', cluster))
-    .flatMap(({ value: { group, name } }) =>
-      currentCopy(view, group, name)?.hostId === hostId ? `${group}/${name}` : [],
+    .filter(({ value: { stack } }) => ownerOf(view, 'stack', stack) !== ownerOf(view, 'cluster', cluster))
+    .flatMap(({ value: { stack, name } }) =>
+      currentCopy(view, stack, name)?.hostId === hostId ? `${stack}/${name}` : [],
     );
   if (names.length > 0) return refuse('conflict', msg('teams.host-in-use', { names: names.slice(0, NAMED_MAX) }));
   return accept(labelWrite(view, hostId, cluster), requestDeletion(command));

@@ -1,6 +1,6 @@
 import type { StackDocument, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { wildcardOf } from '../../../traffic/certificates/core/names.ts';
 import { nameOf, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
 import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
@@ -11,26 +11,26 @@ import { FIRST_UNPRIVILEGED_PORT } from './grants.ts';
 import { domainOf } from './names.ts';
 
 /**
- * Lists what a stack without a team uses beyond its own group: the privileges that a team would need a grant for, and the networks,
- * groups and domains of others. The isolation guard checks none of this for a mesh admin.
+ * Lists what a stack without a team uses beyond its own stack: the privileges that a team would need a grant for, and the networks,
+ * stacks and domains of others. The isolation guard checks none of this for a mesh admin.
  */
-export function needsOfStack(view: CatalogView, group: string, document: StackDocument): string[] {
+export function needsOfStack(view: CatalogView, stack: string, document: StackDocument): string[] {
   const { services, networks = [], volumes = [] } = document;
-  const own = view.get(stackRecords.key(group))?.inventory.networks ?? [];
+  const own = view.get(deployStateRecords.key(stack))?.inventory.networks ?? [];
   const isForeign = (name: string) =>
-    !own.includes(name) && (!name.startsWith(`${group}-`) || view.get(networkRecords.key(name)) !== undefined);
+    !own.includes(name) && (!name.startsWith(`${stack}-`) || view.get(networkRecords.key(name)) !== undefined);
   const needs = [
-    ...services.flatMap((service) => needsOfService(view, group, service)),
+    ...services.flatMap((service) => needsOfService(view, stack, service)),
     ...networks.flatMap(({ macvlan }) => (macvlan ? 'macvlan' : [])),
     ...networks.flatMap(({ name }) => (isForeign(name) ? `network:${name}` : [])),
     ...volumes.flatMap(({ nfs }) => (nfs ? 'nfs' : [])),
     ...volumes.flatMap(({ plugin }) => (Object.keys(plugin?.options ?? {}).length > 0 ? 'driver-options' : [])),
-    ...foreignDomains(view, group, services).map((name) => `domain:${name}`),
+    ...foreignDomains(view, stack, services).map((name) => `domain:${name}`),
   ];
   return [...new Set(needs)].sort();
 }
 
-function needsOfService(view: CatalogView, group: string, { spec, routes = [], ports = [] }: StackService): string[] {
+function needsOfService(view: CatalogView, stack: string, { spec, routes = [], ports = [] }: StackService): string[] {
   // Published ports 80 and 443 go through the HTTP proxy, or get a free port.
   const opened = [
     ...ports.flatMap(({ published }) => (published === 80 || published === 443 ? [] : (published ?? []))),
@@ -38,23 +38,23 @@ function needsOfService(view: CatalogView, group: string, { spec, routes = [], p
       at && !internal && (protocol === 'tcp' || protocol === 'udp') ? (port ?? targetPort) : [],
     ),
   ];
-  const groups = [
+  const stacks = [
     ...(spec.affinity ?? []).flatMap(({ app }) => app.split('/').slice(0, -1)),
-    ...routes.flatMap(({ options }) => options?.policies ?? []).flatMap(({ forwardAuth }) => forwardAuth?.group ?? []),
+    ...routes.flatMap(({ options }) => options?.policies ?? []).flatMap(({ forwardAuth }) => forwardAuth?.stack ?? []),
   ];
   return [
-    ...needsOfSpec(view, spec, group).map(({ privilege }) => privilege),
+    ...needsOfSpec(view, spec, stack).map(({ privilege }) => privilege),
     ...gpuVariablesOf(spec).map(() => 'gpus'),
     ...excessesOf(spec, undefined).map(() => 'kernel-tuning'),
     ...opened.flatMap((port) => (port < FIRST_UNPRIVILEGED_PORT ? 'low-ports' : [])),
-    ...groups.flatMap((other) => (other === group ? [] : `group:${other}`)),
+    ...stacks.flatMap((other) => (other === stack ? [] : `stack:${other}`)),
   ];
 }
 
 /** Returns the names in the files that could get requests meant for others. A route that a user has given has no place in a file. */
-function foreignDomains(view: CatalogView, group: string, services: readonly StackService[]): string[] {
+function foreignDomains(view: CatalogView, stack: string, services: readonly StackService[]): string[] {
   const { all, settings } = readRouteTable(view);
-  const taken = new Set(all.flatMap((route) => (route.group === group ? [] : (nameOf(route, settings.domain) ?? []))));
+  const taken = new Set(all.flatMap((route) => (route.stack === stack ? [] : (nameOf(route, settings.domain) ?? []))));
   return services
     .flatMap(({ routes = [] }) => routes)
     .flatMap((route) => (route.at && !route.internal && normalizeAddress(route).host) || [])

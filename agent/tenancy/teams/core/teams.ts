@@ -52,7 +52,7 @@ export function teamOwnerOf({ owner }: TeamRecord, members: readonly Membership[
   return (admins.find(({ user }) => user === owner) ?? admins[0])?.user;
 }
 
-/** Creates or updates a team. A new team gets the group and the namespace of its name, if they are free. */
+/** Creates or updates a team. A new team gets the stack and the namespace of its name, if they are free. */
 export function putTeam(
   { kind: _kind, team: name, ...change }: CommandOf<'team.put'>,
   view: CatalogView,
@@ -69,9 +69,9 @@ export function putTeam(
     return refuse('conflict', msg('image-access.cache-left', { cache }));
   const createdAt = timestamp(context);
   const write = { key, value: { name, createdAt, ...before, ...change }, isFollowUp: true };
-  const names = (['group', 'namespace'] as const)
+  const names = (['stack', 'namespace'] as const)
     .filter((kind) => before === undefined && isFree(view, kind, name, undefined))
-    .filter((kind) => kind !== 'group' || !hasUnrecordedHistory(view, name))
+    .filter((kind) => kind !== 'stack' || !hasUnrecordedHistory(view, name))
     .map((kind) => ownerWrite({ kind, name, team: name, createdAt, claimedAt: createdAt }));
   if (change.owner === undefined) return accept(write, ...names);
   const owner = before && teamOwnerOf(before, membersOf(view, name));

@@ -29,7 +29,7 @@ import { privateHosts } from './list-teams.ts';
 import { domainOf, isOwnable, ownedBy, ownerWrite, releaseWrites } from './names.ts';
 import { accept, NAMED_MAX, noSuchTeam } from './teams.ts';
 
-const groupOf = (app: string): string => app.slice(0, app.indexOf('/'));
+const stackOf = (app: string): string => app.slice(0, app.indexOf('/'));
 
 /** Gives a name to a team. A team admin must be an admin of both teams. */
 export function setOwner(
@@ -60,7 +60,7 @@ export function setOwner(
   const cluster = kind === 'cluster' ? view.get(clusterRecords.key(name)) : undefined;
   const writes: [Write, ...Write[]] = [
     ownerWrite(ownership),
-    ...(kind === 'group' ? ownNetworksOf(view, name) : []).map((network) =>
+    ...(kind === 'stack' ? ownNetworksOf(view, name) : []).map((network) =>
       ownerWrite({ kind: 'network', name: network, team, createdAt }),
     ),
     ...(cluster ? [{ key: clusterRecords.key(name), value: { ...cluster, selector: privateSelector(name) } }] : []),
@@ -75,7 +75,7 @@ export function setOwner(
     (hasOwnHosts ? refuseWithHosts(view, name) : undefined) ??
     refuseShared(after, kind, name) ??
     refuseLinked(after, kind, name) ??
-    (kind === 'group' && actor.role !== 'admin' ? refuseApps(after, name, team) : undefined) ??
+    (kind === 'stack' && actor.role !== 'admin' ? refuseApps(after, name, team) : undefined) ??
     accept(...writes)
   );
 }
@@ -100,35 +100,35 @@ export function refuseWithHosts(view: CatalogView, cluster: string): Refused | u
   return host === undefined ? undefined : refuse('conflict', msg('teams.cluster-has-hosts', { cluster, host }));
 }
 
-/** Lists the networks that only this group uses and that have its owner. They are transferred with it. */
-const ownNetworksOf = (view: CatalogView, group: string): string[] =>
+/** Lists the networks that only this stack uses and that have its owner. They are transferred with it. */
+const ownNetworksOf = (view: CatalogView, stack: string): string[] =>
   listNetworks(view)
-    .filter((network) => network.group === undefined && network.macvlan === undefined)
-    .filter(({ apps }) => apps.length > 0 && apps.every((app) => groupOf(app) === group))
-    .flatMap(({ name }) => (ownerOf(view, 'network', name) === ownerOf(view, 'group', group) ? name : []));
+    .filter((network) => network.stack === undefined && network.macvlan === undefined)
+    .filter(({ apps }) => apps.length > 0 && apps.every((app) => stackOf(app) === stack))
+    .flatMap(({ name }) => (ownerOf(view, 'network', name) === ownerOf(view, 'stack', stack) ? name : []));
 
 /** Refuses a transfer that would leave one team's app in another team's cluster, network or domain. */
 function refuseShared(after: CatalogView, kind: OwnedKind, name: string): Refused | undefined {
   const uses = [
     ...after.list(appRecords.prefix()).flatMap(({ value: app }) =>
       app.deployments.map(({ cluster }) => ({
-        app: `${app.group}/${app.name}`,
+        app: `${app.stack}/${app.name}`,
         used: after.get(ownerRecords.key('cluster', cluster)),
       })),
     ),
     ...listNetworks(after).flatMap((network) =>
       network.apps.map((app) => ({ app, used: after.get(ownerRecords.key('network', network.name)) })),
     ),
-    // A group keeps its routes, so that it can be transferred before its domain.
-    ...(kind === 'domain' ? after.list(routeRecords.prefix()) : []).flatMap(({ value: { group, app, host } }) =>
-      host === undefined || ownerOf(after, 'group', group) === undefined
+    // A stack keeps its routes, so that it can be transferred before its domain.
+    ...(kind === 'domain' ? after.list(routeRecords.prefix()) : []).flatMap(({ value: { stack, app, host } }) =>
+      host === undefined || ownerOf(after, 'stack', stack) === undefined
         ? []
-        : { app: `${group}/${app}`, used: domainOf(after, host) },
+        : { app: `${stack}/${app}`, used: domainOf(after, host) },
     ),
   ];
   const shared = uses.flatMap(({ app, used }) => {
-    if (used === undefined || used.team === ownerOf(after, 'group', groupOf(app))) return [];
-    const isAffected = kind === 'group' ? groupOf(app) === name : used.kind === kind && used.name === name;
+    if (used === undefined || used.team === ownerOf(after, 'stack', stackOf(app))) return [];
+    const isAffected = kind === 'stack' ? stackOf(app) === name : used.kind === kind && used.name === name;
     return isAffected ? `${app} (${used.kind}/${used.name})` : [];
   });
   return shared.length === 0
@@ -136,21 +136,21 @@ function refuseShared(after: CatalogView, kind: OwnedKind, name: string): Refuse
     : refuse('conflict', msg('teams.still-shared', { uses: shared.slice(0, NAMED_MAX) }));
 }
 
-/** Refuses a transfer that would leave a link between the groups of two teams. */
+/** Refuses a transfer that would leave a link between the stacks of two teams. */
 function refuseLinked(after: CatalogView, kind: OwnedKind, name: string): Refused | undefined {
-  const link = (kind === 'group' ? after.list(linkRecords.prefix()) : [])
+  const link = (kind === 'stack' ? after.list(linkRecords.prefix()) : [])
     .map(({ value }) => value)
-    .find((each) => [each.group, each.database.group].includes(name) && brokenRuleOf(after, each) === 'team');
+    .find((each) => [each.stack, each.database.stack].includes(name) && brokenRuleOf(after, each) === 'team');
   return (
     link && refuse('conflict', msg('links.blocks-transfer', { database: databaseKeyOf(link), target: targetOf(link) }))
   );
 }
 
-/** Refuses a group with a deployment that its new team could not have made. */
-const refuseApps = (after: CatalogView, group: string, team: string): Refused | undefined =>
-  after.list(appRecords.prefix(group)).flatMap(({ value: app }) =>
+/** Refuses a stack with a deployment that its new team could not have made. */
+const refuseApps = (after: CatalogView, stack: string, team: string): Refused | undefined =>
+  after.list(appRecords.prefix(stack)).flatMap(({ value: app }) =>
     app.deployments.flatMap(({ cluster, version }) => {
-      const spec = after.get(versionRecords.key(group, app.name, version))?.spec;
-      return (spec && refuseSpec(after, spec, { team, group, cluster })) ?? [];
+      const spec = after.get(versionRecords.key(stack, app.name, version))?.spec;
+      return (spec && refuseSpec(after, spec, { team, stack, cluster })) ?? [];
     }),
   )[0];

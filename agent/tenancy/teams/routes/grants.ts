@@ -97,14 +97,14 @@ export const grantRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
       const found = usesOf(request.params, request.body.privileges);
       const failures: Message[] = [];
       const steps = found.flatMap((use) => stopCommands(use).map((stop) => ({ ...use, stop })));
-      for (const { stop, group, name, id } of steps) {
+      for (const { stop, stack, name, id } of steps) {
         // One that cannot be stopped must not keep the others running.
         await platform
           .run(stop, { actor: actorOf(request), isAutomatic: true, signal: deadlineAfter(limits.apiCommandMs) })
           .catch((error: unknown) => {
             if (!(error instanceof ShoalError)) throw error;
             if (error.code !== 'not-found')
-              failures.push(msg('common.labelled', { label: `${group}/${name ?? id}`, text: error.codedMessage }));
+              failures.push(msg('common.labelled', { label: `${stack}/${name ?? id}`, text: error.codedMessage }));
           });
       }
       if (failures.length > 0)

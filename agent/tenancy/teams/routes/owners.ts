@@ -22,7 +22,7 @@ export const ownerRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
         operationId: 'claimName',
         summary: 'Claim a name for a team',
         description:
-          "Reserves a free name for a team. Creating a group, cluster or network does this too, for the caller's only team or the one in the `X-Shoal-Team` header.",
+          "Reserves a free name for a team. Creating a stack, cluster or network does this too, for the caller's only team or the one in the `X-Shoal-Team` header.",
         tags,
         params: Type.Object({ team: Name }),
         body: ref(ClaimRequest),
@@ -42,7 +42,7 @@ export const ownerRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'setOwner',
         description:
-          'Transfers something to a team. An admin of both teams can transfer a group, namespace or network. Everything else needs a mesh admin.',
+          'Transfers something to a team. An admin of both teams can transfer a stack, namespace or network. Everything else needs a mesh admin.',
         tags,
         params,
         body: ref(OwnerChange),

@@ -71,7 +71,7 @@ export const teamRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'putTeam',
         description:
-          'Creates or updates a team. Only mesh admins create teams. A new team owns the group and the namespace of its name, if they are free.',
+          'Creates or updates a team. Only mesh admins create teams. A new team owns the stack and the namespace of its name, if they are free.',
         tags,
         params,
         body: ref(TeamChange),
@@ -90,7 +90,7 @@ export const teamRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
       config: requires('team.delete', 'team'),
       schema: {
         operationId: 'deleteTeam',
-        description: 'Deletes a team. Fails while it has groups, images, clusters or networks.',
+        description: 'Deletes a team. Fails while it has stacks, images, clusters or networks.',
         tags,
         params,
         response: responses({ 204: Type.Null() }),

@@ -8,9 +8,9 @@ import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { routeRecords } from '../records.ts';
 
 /** Returns the routes of an app, without those of an earlier app of the same name. */
-export function routesOfApp(view: CatalogView, group: string, app: string): RouteRecord[] {
-  const uid = readApp(view, group, app)?.uid;
-  return view.list(routeRecords.prefix(group, app)).flatMap(({ value }) => (value.appUid === uid ? value : []));
+export function routesOfApp(view: CatalogView, stack: string, app: string): RouteRecord[] {
+  const uid = readApp(view, stack, app)?.uid;
+  return view.list(routeRecords.prefix(stack, app)).flatMap(({ value }) => (value.appUid === uid ? value : []));
 }
 
 /** Returns the ports that a deploy waits for, sorted. `namedIds` are the routes that the deploy itself names. */
@@ -37,8 +37,8 @@ export function awaitedPortsField(view: CatalogView, current: readonly RouteReco
 }
 
 /** Checks whether requests are waiting for a container whose version has run before. */
-export function isWaking(view: CatalogView, { group, app }: Pick<ContainerState, 'group' | 'app'>): boolean {
-  const record = readApp(view, group, app);
+export function isWaking(view: CatalogView, { stack, app }: Pick<ContainerState, 'stack' | 'app'>): boolean {
+  const record = readApp(view, stack, app);
   return record?.sleep?.ports !== undefined && record.deployments.every((each) => !runningOperation(view, each));
 }
 
@@ -48,9 +48,9 @@ export function isWaking(view: CatalogView, { group, app }: Pick<ContainerState,
  */
 export function awaitedPortsOf(
   view: CatalogView,
-  { group, app, cluster, version }: Pick<ContainerState, 'group' | 'app' | 'cluster' | 'version'>,
+  { stack, app, cluster, version }: Pick<ContainerState, 'stack' | 'app' | 'cluster' | 'version'>,
 ): readonly number[] | undefined {
-  const record = readApp(view, group, app);
+  const record = readApp(view, stack, app);
   const deployment = record?.deployments.find((each) => each.cluster === cluster);
   if (deployment?.version !== version) return undefined;
   const operation = runningOperation(view, deployment);
@@ -59,6 +59,6 @@ export function awaitedPortsOf(
   if (!isDeploy || operation.version !== version || operation.runId !== undefined) return [];
   if (operation.awaitedPorts !== undefined) return operation.awaitedPorts;
   // While older members exist, a deploy cannot say that it changes the port of a route, so the routes may be out of date.
-  const ports = portsToAwait(routesOfApp(view, group, app));
+  const ports = portsToAwait(routesOfApp(view, stack, app));
   return ports.length > 0 && isFeatureUsable(view, ROUTE_POLICIES) ? ports : [];
 }

@@ -16,7 +16,7 @@ export interface Bypass {
   readonly message: Message;
 }
 
-type Target = Pick<RouteRecord, 'group' | 'app' | 'targetPort'>;
+type Target = Pick<RouteRecord, 'stack' | 'app' | 'targetPort'>;
 
 const policiesOf = (route: RouteRecord): readonly RoutePolicy[] => route.options?.policies ?? [];
 const rulesOf = (policy: RoutePolicy) => accessRules.filter((rule) => Boolean(policy[rule]));
@@ -28,11 +28,11 @@ export function appPathOf(route: RouteRecord, policy: RoutePolicy = {}): string 
 }
 
 /** Internal routes are left out, because their clients can connect to the container anyway. */
-function reaches(other: RouteRecord, { group, app, targetPort }: Target): boolean {
+function reaches(other: RouteRecord, { stack, app, targetPort }: Target): boolean {
   const { fallback } = other.options ?? {};
   const targets = [{ app: other.app, port: other.targetPort }, ...(fallback && 'app' in fallback ? [fallback] : [])];
   return (
-    other.group === group &&
+    other.stack === stack &&
     other.protocol !== 'udp' &&
     other.internal !== true &&
     targets.some((target) => target.app === app && target.port === targetPort)
@@ -50,9 +50,9 @@ function avoids(other: RouteRecord, route: RouteRecord, policy: RoutePolicy): bo
   );
 }
 
-function* publishedWays(view: CatalogView, { group, app, targetPort }: RouteRecord): Generator<Message> {
-  for (const { version } of readApp(view, group, app)?.deployments ?? []) {
-    const { ports = [], networkMode } = view.get(versionRecords.key(group, app, version))?.spec ?? {};
+function* publishedWays(view: CatalogView, { stack, app, targetPort }: RouteRecord): Generator<Message> {
+  for (const { version } of readApp(view, stack, app)?.deployments ?? []) {
+    const { ports = [], networkMode } = view.get(versionRecords.key(stack, app, version))?.spec ?? {};
     if (networkMode === 'host') yield msg('policies.way-host-network');
     for (const { container, host, protocol = 'tcp', address = '' } of ports)
       if (container === targetPort && protocol === 'tcp' && !address.startsWith('127.'))
@@ -64,7 +64,7 @@ function* publishedWays(view: CatalogView, { group, app, targetPort }: RouteReco
 export const isProtectedPort = (routes: readonly RouteRecord[], target: Target): boolean =>
   routes.some((route) => policiesOf(route).some((policy) => rulesOf(policy).length > 0) && reaches(route, target));
 
-/** Finds the routes and published ports that lead to a protected container port without its policy. `routes` are those of one group. */
+/** Finds the routes and published ports that lead to a protected container port without its policy. `routes` are those of one stack. */
 export function findBypasses(routes: readonly RouteRecord[], view: CatalogView): Bypass[] {
   return routes.flatMap((route) => {
     const restricting = route.internal === true ? [] : policiesOf(route).filter((policy) => rulesOf(policy).length > 0);

@@ -15,9 +15,9 @@ import { nameOf, type RouteTable, serviceOf } from './route-table.ts';
 
 export interface DesiredProxyInput {
   readonly table: RouteTable;
-  /** By `group/app`. */
+  /** By `stack/app`. */
   readonly services: ReadonlyMap<string, NetworkService>;
-  /** By `group/app`. */
+  /** By `stack/app`. */
   readonly sleepers?: ReadonlyMap<string, Sleeper>;
   readonly tls: Pick<ProxyState, 'certificates' | 'acmeThumbprint'> & { readonly isChallengePortNeeded?: boolean };
   /** This host's address on the container network. */
@@ -95,7 +95,7 @@ export function routesByService({ served }: RouteTable): MultiMap<string, RouteR
     const { fallback, policies = [] } = route.options ?? {};
     const targets = [route, fallback, ...policies.map(({ forwardAuth }) => forwardAuth)];
     for (const target of targets)
-      if (target !== undefined && 'app' in target) index.add(serviceOf({ group: route.group, ...target }), route);
+      if (target !== undefined && 'app' in target) index.add(serviceOf({ stack: route.stack, ...target }), route);
   }
   return index;
 }
@@ -126,14 +126,14 @@ function proxyPolicyOf(
   route: RouteRecord,
   { table, services, locality }: DesiredProxyInput,
 ): ProxyPolicy {
-  const { group, app } = route;
-  const team = table.teams.get(group) ?? '';
-  const policy = { ...rules, ...(teamOnly && { teamOnly: { team, group, app } }) };
+  const { stack, app } = route;
+  const team = table.teams.get(stack) ?? '';
+  const policy = { ...rules, ...(teamOnly && { teamOnly: { team, stack, app } }) };
   if (forwardAuth === undefined) return policy;
-  const { group: authGroup = group, port, path = '/', copyHeaders = [] } = forwardAuth;
+  const { stack: authStack = stack, port, path = '/', copyHeaders = [] } = forwardAuth;
   // After a transfer to another team, that app gets no request, and so admits none.
-  const isSameTeam = (table.teams.get(authGroup) ?? '') === team;
-  const service = isSameTeam ? services.get(serviceOf({ group: authGroup, app: forwardAuth.app })) : undefined;
+  const isSameTeam = (table.teams.get(authStack) ?? '') === team;
+  const service = isSameTeam ? services.get(serviceOf({ stack: authStack, app: forwardAuth.app })) : undefined;
   return { ...policy, forwardAuth: { backend: backendOf(route, service, port, locality), path, copyHeaders } };
 }
 
@@ -164,11 +164,11 @@ export function changedSleepers(
 
 function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute {
   const { table, services, gateway } = input;
-  const { id, group, app, assignedPort } = route;
+  const { id, stack, app, assignedPort } = route;
   const options = effectiveOptions(route.options ?? defaultRouteOptions);
   const host = nameOf(route, table.settings.domain);
   const backend = (name: string, port: number, role?: string) =>
-    backendOf(route, inRole(services.get(serviceOf({ group, app: name })), role), port, input.locality);
+    backendOf(route, inRole(services.get(serviceOf({ stack, app: name })), role), port, input.locality);
   const { fallback, policies, accessLog = 'on' } = options;
   const sleeper = input.sleepers?.get(serviceOf(route));
   return {
@@ -181,7 +181,7 @@ function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute 
     ...(options.autoRedirectHttps && { autoRedirectsToHttps: true }),
     ...(policies && {
       policies: policies.map((policy) => proxyPolicyOf(policy, route, input)),
-      owner: table.teams.get(group) ?? '',
+      owner: table.teams.get(stack) ?? '',
     }),
     ...(accessLog !== 'off' && { accessLog }),
     ...(assignedPort === undefined
@@ -232,7 +232,7 @@ function backendOf(
           address,
           weight,
           isCanary,
-          container: engineName(service.group, service.app, replica, containerId),
+          container: engineName(service.stack, service.app, replica, containerId),
           ...(localWeight !== undefined && { localWeight, version }),
         },
       ],

@@ -22,7 +22,7 @@ function passedOn(route: RouteRecord): RoutePolicy[] {
   return policiesOf(route).map(({ redirect: _, maintenance: __, requestHeaders, forwardAuth, ...rules }) => ({
     ...rules,
     ...(hasAuthApp && requestHeaders && { requestHeaders }),
-    ...(forwardAuth && { forwardAuth: { group: route.group, ...forwardAuth } }),
+    ...(forwardAuth && { forwardAuth: { stack: route.stack, ...forwardAuth } }),
   }));
 }
 

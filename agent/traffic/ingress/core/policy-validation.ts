@@ -22,9 +22,9 @@ import { readApp } from '../../../workloads/apps/core/apps.ts';
 /** A field of a policy, and what is wrong with it. */
 type Fault = readonly [field: string, message: Message];
 
-/** Checks whether apps of these groups may authenticate each other's requests. */
+/** Checks whether apps of these stacks may authenticate each other's requests. */
 const isSameTeam = (view: Pick<CatalogView, 'get'>, a: string, b: string): boolean =>
-  a === b || ownerOf(view, 'group', a) === ownerOf(view, 'group', b);
+  a === b || ownerOf(view, 'stack', a) === ownerOf(view, 'stack', b);
 
 function* userFaults(users: readonly BasicAuthUser[]): Generator<Fault> {
   for (const [index, { name, password, passwordHash }] of users.entries()) {
@@ -68,11 +68,11 @@ function* faultsOf(policy: RoutePolicy, route: RouteRecord, view: CatalogView): 
   if (policy.redirect !== undefined) yield* redirectFaults(route, path || routePath, policy.redirect.to);
   if (policy.teamOnly === true && route.host === undefined) yield ['teamOnly', msg('policies.team-needs-name')];
   if (forwardAuth === undefined) return;
-  const { group = route.group, app } = forwardAuth;
+  const { stack = route.stack, app } = forwardAuth;
   // One message for both, so that it does not reveal another team's apps.
-  const isOwn = group === route.group && app === route.app;
-  if (!isOwn && (!isSameTeam(view, group, route.group) || readApp(view, group, app) === undefined))
-    yield ['forwardAuth', msg('policies.auth-app-not-found', { group, app })];
+  const isOwn = stack === route.stack && app === route.app;
+  if (!isOwn && (!isSameTeam(view, stack, route.stack) || readApp(view, stack, app) === undefined))
+    yield ['forwardAuth', msg('policies.auth-app-not-found', { stack, app })];
 }
 
 /** Checks the policies that a request has given a route. `requested` is in the order of the request, which the errors refer to. */

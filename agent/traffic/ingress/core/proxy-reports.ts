@@ -85,10 +85,10 @@ export function rolloutWarnings(
   const all = reports.flatMap(({ host, problem }) =>
     problem === undefined ? [] : msg('health.proxy-out-of-date', { host, reason: fromDetail(problem) }),
   );
-  const isChanged = ({ protocol, group, app }: RouteRecord) =>
+  const isChanged = ({ protocol, stack, app }: RouteRecord) =>
     (protocol === 'http' || protocol === 'tls') &&
-    'group' in operation &&
-    operation.group === group &&
+    'stack' in operation &&
+    operation.stack === stack &&
     (!('app' in operation) || operation.app === app);
   if (all.length === 0 || !served.some(isChanged)) return [];
   const count = all.length - HOSTS_NAMED_MAX;

@@ -41,7 +41,7 @@ export interface ProxyPolicy extends Omit<RoutePolicy, 'forwardAuth' | 'teamOnly
     readonly copyHeaders: readonly string[];
   };
   /** `team` is empty for an app of the mesh admins. */
-  readonly teamOnly?: { readonly team: string; readonly group: string; readonly app: string };
+  readonly teamOnly?: { readonly team: string; readonly stack: string; readonly app: string };
 }
 
 /** Something in a state that the proxy could not load, and does without. */
@@ -61,7 +61,7 @@ export interface Sleeper {
   readonly team: string;
   /** Whether one of them is asleep, or about to be. */
   readonly isClosed: boolean;
-  /** Those that are starting, as `group/app`. Requests wait until each has an endpoint. */
+  /** Those that are starting, as `stack/app`. Requests wait until each has an endpoint. */
   readonly waking: readonly string[];
 }
 

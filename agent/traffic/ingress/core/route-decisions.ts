@@ -23,7 +23,7 @@ import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.t
 import type { Context } from '../../../foundation/lib/core/context.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { activeApp, readApp } from '../../../workloads/apps/core/apps.ts';
-import { forkOf, previewParentOf } from '../../../workloads/apps/core/groups.ts';
+import { forkOf, previewParentOf } from '../../../workloads/apps/core/stacks.ts';
 import { versionRecords } from '../../../workloads/apps/records.ts';
 import { ingressSettingsRecord, routeRecords } from '../records.ts';
 import { mergeOptions } from './merge-options.ts';
@@ -46,20 +46,20 @@ import { normalizeAddress, normalizeName, validateRoute, whyReserved } from './r
 export type UsedPorts = Readonly<Record<string, string>>;
 
 /** The app that gets a route, and what else the decision needs to know. */
-interface Target extends Pick<RouteRecord, 'group' | 'app' | 'appUid'> {
+interface Target extends Pick<RouteRecord, 'stack' | 'app' | 'appUid'> {
   readonly hasNetwork: boolean;
   readonly hasRole: (role: string) => boolean;
   readonly usedPorts: UsedPorts;
 }
 
-function identityOf(target: Pick<RouteRecord, 'group' | 'app'>, request: RouteRequest): string {
+function identityOf(target: Pick<RouteRecord, 'stack' | 'app'>, request: RouteRequest): string {
   const { protocol, host, path, port, targetPort } = normalizeAddress(request);
   const address = host === undefined ? (port === undefined ? { targetPort } : { port }) : { host, path };
   return JSON.stringify([serviceOf(target), protocol, address]);
 }
 
 /** Derives the id from the app and the address, so that adding a route again finds the existing one. */
-export const routeIdOf = (target: Pick<RouteRecord, 'group' | 'app'>, request: RouteRequest): string =>
+export const routeIdOf = (target: Pick<RouteRecord, 'stack' | 'app'>, request: RouteRequest): string =>
   hashHex(identityOf(target, request)).slice(0, 12);
 
 /** A TLS route would take the HTTPS requests of other apps' routes for its name, and avoid their policies. */
@@ -79,25 +79,25 @@ function refuseSharedTlsName(route: RouteRecord, { served, settings }: RouteTabl
 
 function decideRoute(
   request: RouteRequest,
-  { group, app, appUid, hasNetwork, hasRole, usedPorts }: Target,
+  { stack, app, appUid, hasNetwork, hasRole, usedPorts }: Target,
   { view, table }: { readonly view: CatalogView; readonly table: RouteTable },
   context: Context,
 ): { readonly ok: true; readonly route: RouteRecord } | Refused {
   const invalid = validateRoute(request);
   if (invalid !== undefined) return invalid;
-  const service = serviceOf({ group, app });
+  const service = serviceOf({ stack, app });
   if (!hasNetwork) return refuseField('conflict', '/app', msg('ingress.app-without-network', { app: service }));
   const fallback = request.options?.fallback;
-  if (fallback && 'app' in fallback && fallback.app !== app && readApp(view, group, fallback.app) === undefined)
+  if (fallback && 'app' in fallback && fallback.app !== app && readApp(view, stack, fallback.app) === undefined)
     return refuseField(
       'not-found',
       '/options/fallback',
-      msg('ingress.fallback-not-found', { group, app: fallback.app }),
+      msg('ingress.fallback-not-found', { stack, app: fallback.app }),
     );
 
-  const id = routeIdOf({ group, app }, request);
+  const id = routeIdOf({ stack, app }, request);
   // Ids are short enough to collide on purpose, and a route with a known id skips the checks of domains and conflicts.
-  if (table.all.some((other) => other.id === id && identityOf(other, other) !== identityOf({ group, app }, request)))
+  if (table.all.some((other) => other.id === id && identityOf(other, other) !== identityOf({ stack, app }, request)))
     return refuse('conflict', msg('teams.address-taken', { address: id }));
   const siblings = table.all.filter((route) => serviceOf(route) === service);
   const before = siblings.find((route) => route.id === id);
@@ -111,10 +111,10 @@ function decideRoute(
   const { role: oldRole, ...kept } = before ?? {};
   const role = request.role === undefined ? oldRole : request.role;
   const address = normalizeAddress(request);
-  const previewOf = previewParentOf(view, group);
+  const previewOf = previewParentOf(view, stack);
   const wanted: RouteRecord = {
     id,
-    group,
+    stack,
     app,
     appUid,
     createdAt: timestamp(context),
@@ -122,7 +122,7 @@ function decideRoute(
     ...address,
     ...(role && { role }),
     ...(previewOf && { previewOf }),
-    ...(forkOf(view, group) && { isOfFork: true }),
+    ...(forkOf(view, stack) && { isOfFork: true }),
     ...(request.default === undefined ? {} : { default: request.default }),
     ...(request.proxyProtocol === undefined ? {} : { proxyProtocol: request.proxyProtocol }),
     ...(address.protocol === 'http'
@@ -149,40 +149,40 @@ function decideRoute(
 }
 
 /** Checks the deployed versions, or else the latest one. A version that has not reached this member counts as having a network. */
-export function hasNetwork(view: CatalogView, { group, name, deployments, latestVersion }: App): boolean {
+export function hasNetwork(view: CatalogView, { stack, name, deployments, latestVersion }: App): boolean {
   const numbers = deployments.length === 0 ? [latestVersion] : deployments.map(({ version }) => version);
-  return numbers.some((number) => view.get(versionRecords.key(group, name, number))?.spec.networkMode !== 'none');
+  return numbers.some((number) => view.get(versionRecords.key(stack, name, number))?.spec.networkMode !== 'none');
 }
 
 /** Checks the deployed versions and the latest one. A version that has not reached this member counts as having the role. */
-const declaresRole = (view: CatalogView, { group, name, deployments, latestVersion }: App, role: string): boolean =>
+const declaresRole = (view: CatalogView, { stack, name, deployments, latestVersion }: App, role: string): boolean =>
   [latestVersion, ...deployments.map(({ version }) => version)].some((number) => {
-    const version = view.get(versionRecords.key(group, name, number));
+    const version = view.get(versionRecords.key(stack, name, number));
     return version === undefined || version.spec.roles?.some((each) => each.name === role);
   });
 
 /** Adds a route, or updates the app's route with the same address. Omitted options keep their value. */
 export function putRoute(command: CommandOf<'route.put'>, view: CatalogView, context: Context): Verdict {
-  const { group, app, usedPorts = {} } = command;
-  const found = activeApp(view, group, app);
+  const { stack, app, usedPorts = {} } = command;
+  const found = activeApp(view, stack, app);
   if (!found.ok) return found;
   const hasRole = (role: string) => declaresRole(view, found.app, role);
-  const target = { group, app, appUid: found.app.uid, hasNetwork: hasNetwork(view, found.app), hasRole, usedPorts };
+  const target = { stack, app, appUid: found.app.uid, hasNetwork: hasNetwork(view, found.app), hasRole, usedPorts };
   const decided = decideRoute(command, target, { view, table: readRouteTable(view) }, context);
   if (!decided.ok) return decided;
-  const key = routeRecords.key(group, app, decided.route.id);
+  const key = routeRecords.key(stack, app, decided.route.id);
   return { ok: true, writes: [{ key, value: decided.route }], body: decided.route, primaryKey: key };
 }
 
 /** Decides several routes as `putRoute` would after a deploy, without writing them. The app need not exist yet. */
 export function planRoutes(
-  { group, app, routes, spec, usedPorts }: RoutePlanRequest & Pick<Target, 'group' | 'app' | 'usedPorts'>,
+  { stack, app, routes, spec, usedPorts }: RoutePlanRequest & Pick<Target, 'stack' | 'app' | 'usedPorts'>,
   view: CatalogView,
   context: Context,
 ): { readonly ok: true; readonly routes: readonly RouteRecord[] } | Refused {
-  const existing = readApp(view, group, app);
+  const existing = readApp(view, stack, app);
   const target = {
-    group,
+    stack,
     app,
     appUid: existing?.uid ?? '',
     usedPorts,
@@ -214,10 +214,10 @@ export function planRoutes(
   return { ok: true, routes: planned };
 }
 
-export function deleteRoute({ group, app, route }: CommandOf<'route.delete'>, view: CatalogView): Verdict {
-  const key = routeRecords.key(group, app, route);
+export function deleteRoute({ stack, app, route }: CommandOf<'route.delete'>, view: CatalogView): Verdict {
+  const key = routeRecords.key(stack, app, route);
   if (view.get(key) === undefined)
-    return refuse('not-found', msg('ingress.route-not-found', { route, app: serviceOf({ group, app }) }));
+    return refuse('not-found', msg('ingress.route-not-found', { route, app: serviceOf({ stack, app }) }));
   return { ok: true, writes: [{ key, value: undefined }], body: {}, primaryKey: key };
 }
 

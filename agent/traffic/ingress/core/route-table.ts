@@ -10,7 +10,7 @@ import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hash64 } from '../../../foundation/lib/core/hash.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
-import { forkOf } from '../../../workloads/apps/core/groups.ts';
+import { forkOf } from '../../../workloads/apps/core/stacks.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import type { PortKey } from '../../../workloads/placement/core/ports.ts';
 import { ingressSettingsRecord, routeRecords } from '../records.ts';
@@ -41,15 +41,15 @@ export interface RouteTable {
   readonly holders: ReadonlyMap<string, RouteRecord>;
   /** By the id of the route that lost. */
   readonly conflicts: ReadonlyMap<string, Conflict>;
-  /** The team of each group that a policy concerns. Groups of the mesh admins are absent. */
+  /** The team of each stack that a policy concerns. Stacks of the mesh admins are absent. */
   readonly teams: ReadonlyMap<string, string>;
 }
 
 const DEFAULT_BINDING: Binding = { what: '(default)', field: 'default' };
 const LABEL_LENGTH_MAX = 63;
 
-/** Returns `group/app`. */
-export const serviceOf = ({ group, app }: Pick<RouteRecord, 'group' | 'app'>): string => `${group}/${app}`;
+/** Returns `stack/app`. */
+export const serviceOf = ({ stack, app }: Pick<RouteRecord, 'stack' | 'app'>): string => `${stack}/${app}`;
 
 /** Returns the name that a route serves on ports 80 and 443. */
 export const nameOf = ({ host, subdomain }: RouteRecord, domain: string | undefined): string | undefined =>
@@ -125,25 +125,25 @@ export function settle(all: readonly RouteRecord[], settings: IngressSettings): 
 export function readRouteTable(view: CatalogView): RouteTable {
   const routes = view
     .list(routeRecords.prefix())
-    .flatMap(({ value }) => (view.get(appRecords.key(value.group, value.app))?.uid === value.appUid ? value : []));
+    .flatMap(({ value }) => (view.get(appRecords.key(value.stack, value.app))?.uid === value.appUid ? value : []));
   return { ...settle(routes, view.get(ingressSettingsRecord.key()) ?? { selector: [] }), teams: teamsOf(view, routes) };
 }
 
 function teamsOf(view: CatalogView, routes: readonly RouteRecord[]): RouteTable['teams'] {
-  const groups = routes.flatMap(({ group, options }) =>
-    (options?.policies ?? []).flatMap(({ forwardAuth }) => [group, forwardAuth?.group ?? group]),
+  const stacks = routes.flatMap(({ stack, options }) =>
+    (options?.policies ?? []).flatMap(({ forwardAuth }) => [stack, forwardAuth?.stack ?? stack]),
   );
   return new Map(
-    groups.flatMap((group) => {
-      const team = ownerOf(view, 'group', group);
-      return team === undefined ? [] : [[group, team] as const];
+    stacks.flatMap((stack) => {
+      const team = ownerOf(view, 'stack', stack);
+      return team === undefined ? [] : [[stack, team] as const];
     }),
   );
 }
 
 /** Returns what a route inherits. The records of a deleted app's routes still count, so its preview is not opened first. */
 export function inheritedBy(view: CatalogView, route: RouteRecord): readonly RoutePolicy[] {
-  const { previewOf, isOfFork, internal, group } = route;
+  const { previewOf, isOfFork, internal, stack } = route;
   const ofParent =
     previewOf === undefined
       ? []
@@ -151,7 +151,7 @@ export function inheritedBy(view: CatalogView, route: RouteRecord): readonly Rou
           route,
           view.list(routeRecords.prefix(previewOf)).map(({ value }) => value),
         );
-  const needsSignIn = isOfFork && !internal && forkOf(view, group)?.limits.includes('url') !== false;
+  const needsSignIn = isOfFork && !internal && forkOf(view, stack)?.limits.includes('url') !== false;
   return needsSignIn ? withForkSignIn(route, ofParent) : ofParent;
 }
 
@@ -173,7 +173,7 @@ export function assignAddress(
   { holders, settings }: RouteTable,
   isUsedOnHost: (port: PortKey) => boolean = () => false,
 ): RouteRecord | undefined {
-  const { id, group, app, targetPort } = route;
+  const { id, stack, app, targetPort } = route;
   if (route.protocol !== 'http' || route.host !== undefined) return route;
   const { domain } = settings;
   const reserved: readonly string[] = proxyProtocolPortsOf(settings);
@@ -181,7 +181,7 @@ export function assignAddress(
     (holders.get(what)?.id ?? id) === id && !holders.has(`tls/${what}`) && !reserved.includes(what);
   const assigned = { ...route };
   if (route.internal !== true) {
-    const base = `${toDnsLabel(app)}-${group}`;
+    const base = `${toDnsLabel(app)}-${stack}`;
     const unique = `${base.slice(0, LABEL_LENGTH_MAX - id.length - 1)}-${id}`;
     assigned.subdomain =
       [route.subdomain ?? [], base, `${base}-${targetPort}`]

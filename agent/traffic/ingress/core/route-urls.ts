@@ -11,8 +11,8 @@ export function urlsOf(
   hosts: readonly { readonly address: string; readonly isSelected: boolean }[],
   hasTrustedCertificate: (name: string) => boolean,
 ): string[] {
-  const { protocol, group, app, path = '', assignedPort, port = route.targetPort } = route;
-  if (route.internal === true) return [`http://${app}.${group}.internal:${port}`];
+  const { protocol, stack, app, path = '', assignedPort, port = route.targetPort } = route;
+  if (route.internal === true) return [`http://${app}.${stack}.internal:${port}`];
   const onHosts = (number: number | undefined, scheme: string = protocol): string[] =>
     hosts
       .filter(({ isSelected }) => isSelected || protocol !== 'http')

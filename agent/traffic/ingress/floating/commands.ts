@@ -1,7 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import { appResource, meshResource } from '../../../foundation/catalog/core/permission.ts';
-import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { ingressSettingsRecord } from '../records.ts';
 import { deletePool, putPool, releaseAddress, takeAddress, takeForApp } from './core/allocation.ts';
 import { floatingPoolRecord, floatingRecords } from './records.ts';
@@ -19,11 +19,11 @@ const onMesh = {
 const onApp = {
   resource: appResource,
   stewardKey,
-  references: ({ group, app }: { readonly group: string; readonly app: string }) => [
+  references: ({ stack, app }: { readonly stack: string; readonly app: string }) => [
     floatingPoolRecord.key(),
-    floatingRecords.key({ group, app }),
-    groupRecords.key(group),
-    appRecords.key(group, app),
+    floatingRecords.key({ stack, app }),
+    stackRecords.key(stack),
+    appRecords.key(stack, app),
   ],
 };
 
@@ -52,17 +52,17 @@ export const floatingCommands = [
     ...onApp,
     action: 'route.put',
     decide: takeForApp,
-    event: ({ group, app }) => {
-      return { kind: 'floating.set', group, app, message: msg('floating.app-set', { app: `${group}/${app}` }) };
+    event: ({ stack, app }) => {
+      return { kind: 'floating.set', stack, app, message: msg('floating.app-set', { app: `${stack}/${app}` }) };
     },
   }),
   defineCommand('floating-app.delete', {
     ...onApp,
     action: 'route.delete',
     decide: releaseAddress,
-    event: ({ group, app }) => {
-      const message = msg('floating.app-deleted', { app: `${group}/${app}` });
-      return { kind: 'floating.released', group, app, message };
+    event: ({ stack, app }) => {
+      const message = msg('floating.app-deleted', { app: `${stack}/${app}` });
+      return { kind: 'floating.released', stack, app, message };
     },
   }),
 ];

@@ -31,17 +31,17 @@ const proxyPortsOf = ({ served, settings }: RouteTable): number[] => [
 
 /** Tells this host's network service which floating addresses exist, where they lead, and which of them it may hold. */
 export function floatingRules({ hostId, records, view, allocation, routeTable }: FloatingRulesDeps): NetworkExtension {
-  const floatingOf = ({ address, group }: FloatingRecord, atStart: readonly Floating[]): Floating | undefined => {
+  const floatingOf = ({ address, stack }: FloatingRecord, atStart: readonly Floating[]): Floating | undefined => {
     const [self, routes] = [view.host(hostId), routeTable()];
     // Most labels are in the host record, which a restarted agent does not have yet.
     if (self?.record === undefined) return self && atStart.find((each) => each.address === address);
     // On another LAN, the address may be this host's own, and the rules would block it.
     const isOwn = view.addressesOf(hostId).some((multiaddr) => multiaddr.includes(`/${address}/`));
     if (isOwn || !allocation().pool?.selector.every((each) => fitsConstraint(self.labels, each))) return undefined;
-    const canServe = isInService(self) && (group !== undefined || isIngressHost(routes.settings, self.labels));
+    const canServe = isInService(self) && (stack !== undefined || isIngressHost(routes.settings, self.labels));
     return {
       address,
-      ...(group === undefined && { proxyPorts: proxyPortsOf(routes) }),
+      ...(stack === undefined && { proxyPorts: proxyPortsOf(routes) }),
       // The hash spreads the addresses over the hosts. A restored mesh must not take those of the original while that may still run.
       ...(canServe && !outsidePauseOf(records) && { priority: 1 + (hash64(`${hostId} ${address}`).low % 254) }),
     };
@@ -50,12 +50,12 @@ export function floatingRules({ hostId, records, view, allocation, routeTable }:
     rules(_openPorts, atStart = []) {
       const { served } = allocation();
       const portForwards = served.flatMap((record) => {
-        const { address, group, app, ports } = record;
+        const { address, stack, app, ports } = record;
         const closed = protectedPortsOf(record, routeTable().served);
-        return ports.flatMap((port) => (closed.includes(port) ? [] : { ...port, address, service: `${group}/${app}` }));
+        return ports.flatMap((port) => (closed.includes(port) ? [] : { ...port, address, service: `${stack}/${app}` }));
       });
       return { portForwards, proxyRedirects: [], floating: served.flatMap((each) => floatingOf(each, atStart) ?? []) };
     },
-    canSend: (_hostId, service) => allocation().served.some(({ group, app }) => `${group}/${app}` === service),
+    canSend: (_hostId, service) => allocation().served.some(({ stack, app }) => `${stack}/${app}` === service),
   };
 }

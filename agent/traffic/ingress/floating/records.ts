@@ -2,9 +2,9 @@ import { FloatingFailure, FloatingPool, FloatingRecord } from '../../../../proto
 import { defineRecordKind } from '../../../foundation/catalog/core/record-kind.ts';
 
 /** Who has a floating address. The ingress has neither field. */
-export type Owner = Pick<FloatingRecord, 'group' | 'app'>;
+export type Owner = Pick<FloatingRecord, 'stack' | 'app'>;
 
-const path = ({ group, app }: Owner) => (group === undefined ? 'ingress' : `${group}/${app}`);
+const path = ({ stack, app }: Owner) => (stack === undefined ? 'ingress' : `${stack}/${app}`);
 
 export const floatingPoolRecord = defineRecordKind({
   name: 'settings/floating',

@@ -15,10 +15,10 @@ const CHECK_MS = 10_000;
 /** A failover or the start of keepalived takes less than this. */
 const LASTING_MS = 15_000;
 
-const failureOf = ({ address, group, app, state, problems: [problem] }: FloatingAddress): FloatingFailure[] =>
+const failureOf = ({ address, stack, app, state, problems: [problem] }: FloatingAddress): FloatingFailure[] =>
   state === 'held' || state === 'unknown' || problem === undefined
     ? []
-    : [{ address, ...(group && app && { group, app }), state, problem }];
+    : [{ address, ...(stack && app && { stack, app }), state, problem }];
 
 const byKey = (all: readonly FloatingFailure[]) => new Map(all.map((each) => [floatingFailureRecords.key(each), each]));
 
@@ -50,9 +50,9 @@ export function reportFailures(
       if (writes.length > 0) await steward.change(ingressSettingsRecord.key(), () => writes);
       for (const { value } of writes) {
         if (value?.state !== 'conflict') continue;
-        const { group, app, address } = value;
+        const { stack, app, address } = value;
         const message = msg('floating.conflict', { address });
-        events.record({ kind: 'floating.conflict', ...(group && app && { group, app }), message });
+        events.record({ kind: 'floating.conflict', ...(stack && app && { stack, app }), message });
       }
       return { requeueAfterMs: items.length > 0 ? CHECK_MS : undefined };
     },

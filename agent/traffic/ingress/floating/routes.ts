@@ -18,8 +18,8 @@ import { ref, responses } from '../../../foundation/http/schemas.ts';
 import type { FloatingApi } from './api.ts';
 
 const [poolPath, ingressPath] = ['/v1/ingress/floating-pool', '/v1/ingress/floating-address'];
-const appPath = '/v1/groups/:group/apps/:app/floating-address';
-const params = Type.Object({ group: Name, app: AppName });
+const appPath = '/v1/stacks/:stack/apps/:app/floating-address';
+const params = Type.Object({ stack: Name, app: AppName });
 const tags = ['ingress'];
 const taken = { tags, response: responses({ 200: ref(TakenAddress) }) };
 const removed = { tags, response: responses({ 204: Type.Null() }) };
@@ -46,7 +46,7 @@ export const floatingRoutes: Routes<FloatingApi & CatalogApi> = (app, { platform
       const all = await platform.floatingAddresses();
       return {
         ...all,
-        items: all.items.filter(({ group }) => !group || request.may('read', { type: 'group', group })),
+        items: all.items.filter(({ stack }) => !stack || request.may('read', { type: 'stack', stack })),
       };
     },
   );

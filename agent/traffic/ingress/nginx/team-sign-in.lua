@@ -44,7 +44,7 @@ local function is_navigation(ctx)
   return (client.header(ctx.headers, "accept") or ""):find("text/html", 1, true) ~= nil
 end
 
---- Ends the request unless it has the cookie of a member. `rule` has the `team`, and the `group` and `app` of the route.
+--- Ends the request unless it has the cookie of a member. `rule` has the `team`, and the `stack` and `app` of the route.
 function team_sign_in.enforce(ctx, rule)
   local settings = ctx.state.sign_in
   if not settings then return reply.unavailable(ctx, "auth-unavailable", "sign-in is not available.") end
@@ -60,7 +60,7 @@ function team_sign_in.enforce(ctx, rule)
   local nonce = cookie_of(ctx, NONCE_COOKIE)
   if not (nonce and #nonce == 32) then nonce = var.request_id end
   local path = #var.request_uri <= PATH_LENGTH_MAX and var.request_uri or "/"
-  local page = table.concat({ settings.consoleUrl, "#/route-sign-in", rule.group, rule.app, ctx.route.id }, "/")
+  local page = table.concat({ settings.consoleUrl, "#/route-sign-in", rule.stack, rule.app, ctx.route.id }, "/")
   local query = "?host=" .. ngx.escape_uri(ctx.host) .. "&nonce=" .. nonce .. "&path=" .. ngx.escape_uri(path)
   return redirect_with_cookie(page .. query, NONCE_COOKIE, nonce, NONCE_LIFE_S)
 end

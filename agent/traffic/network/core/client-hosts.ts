@@ -2,7 +2,7 @@ import type { NetworkContainer } from './network-state.ts';
 
 type Place = readonly [network: string, hostId: string];
 
-/** Finds the hosts that may send to a service: those that run a container of another app on one of its networks. Keys are `group/app`. */
+/** Finds the hosts that may send to a service: those that run a container of another app on one of its networks. Keys are `stack/app`. */
 export class ClientHosts {
   /** The services with a running container, by network and host. */
   readonly #services = new Map<string, Map<string, Set<string>>>();

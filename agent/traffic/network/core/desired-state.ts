@@ -9,7 +9,7 @@ import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { RoleSpec, StoredSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
-import { hasForkLimit } from '../../../workloads/apps/core/groups.ts';
+import { hasForkLimit } from '../../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { networkRecords } from '../records.ts';
 import { linkNetworkPrefixOf } from './database-links.ts';
@@ -23,7 +23,7 @@ import { splitTraffic } from './traffic-split.ts';
 export type AttachedContainer = Pick<
   ContainerState,
   | 'id'
-  | 'group'
+  | 'stack'
   | 'app'
   | 'appUid'
   | 'cluster'
@@ -63,8 +63,8 @@ export interface NetworkHost {
 }
 
 /** Returns the name of a network that is unique in the mesh. */
-export const qualifiedName = (group: string, name: string): string =>
-  name === DEFAULT_NETWORK ? `${group}/${name}` : name;
+export const qualifiedName = (stack: string, name: string): string =>
+  name === DEFAULT_NETWORK ? `${stack}/${name}` : name;
 
 /** Returns the networks that a spec joins, by the names used in the spec. */
 export const attachmentsOf = ({
@@ -77,7 +77,7 @@ export const attachmentsOf = ({
 export const canSendTo = (sender: AttachedContainer, networks: readonly string[]): boolean =>
   sender.networkMode === 'host' ||
   networks.some((name) => name.startsWith(linkNetworkPrefixOf(sender.appUid))) ||
-  attachmentsOf(sender).some(({ name }) => networks.includes(qualifiedName(sender.group, name)));
+  attachmentsOf(sender).some(({ name }) => networks.includes(qualifiedName(sender.stack, name)));
 
 /** Returns the networks of all versions of an app that are deployed or being replaced, by the names used in their specs. */
 export function deployedAttachments(catalog: CatalogView, app: App): readonly NetworkAttachment[] {
@@ -135,7 +135,7 @@ export function networkContainerOf(
     linkNetworks?: readonly string[];
   },
 ): NetworkContainer | undefined {
-  const { id, group, app, cluster, replica, version, hostname, roles } = container;
+  const { id, stack, app, cluster, replica, version, hostname, roles } = container;
   const isHostMode = container.networkMode === 'host';
   const address = isHostMode ? gatewayOf(subnet) : container.address;
   if (address === undefined) return undefined;
@@ -143,7 +143,7 @@ export function networkContainerOf(
   // A container of a deleted app must not get the traffic of a new app with the same name.
   const isOfApp = container.appUid === appUid;
   const networks = [
-    ...names.map((name) => qualifiedName(group, name)),
+    ...names.map((name) => qualifiedName(stack, name)),
     ...(isOfApp && !isHostMode ? linkNetworks : []),
   ].sort();
   // A network whose record has not arrived counts as internal, which is the safer mistake.
@@ -156,14 +156,14 @@ export function networkContainerOf(
     id,
     hostId,
     address,
-    group,
+    stack,
     app,
     cluster,
     replica,
     version,
     isHostMode,
     networks: sibling?.networks.join() === networks.join() ? sibling.networks : networks,
-    isInternal: !isHostMode && (!names.some(hasRouteOut) || hasForkLimit(catalog, group, 'network')),
+    isInternal: !isHostMode && (!names.some(hasRouteOut) || hasForkLimit(catalog, stack, 'network')),
     isReady: container.ready && container.phase === 'running' && isOfApp,
     ...(isLocal && !isHostMode && policyOf(catalog, container, names)),
     ...(phase && { phase }),
@@ -200,7 +200,7 @@ export function serviceSpecOf(
   const specs = app.deployments.flatMap(({ version }) => readVersion(catalog, app, version)?.spec ?? []);
   return {
     networks: [
-      ...deployedAttachments(catalog, app).map((each) => ({ ...each, name: qualifiedName(app.group, each.name) })),
+      ...deployedAttachments(catalog, app).map((each) => ({ ...each, name: qualifiedName(app.stack, each.name) })),
       // A database needs no name for its clients, and theirs could hide another one.
       ...linkNetworks.flatMap((name) => (name.startsWith(linkNetworkPrefixOf(app.uid)) ? [] : { name })),
     ],
@@ -242,7 +242,7 @@ export function networkServiceOf(
   });
   const split = splitTraffic(app.deployments, ready);
   return {
-    group: app.group,
+    stack: app.stack,
     app: app.name,
     networks: spec.networks,
     ...(spec.address && { address: spec.address }),

@@ -9,7 +9,7 @@ import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { allowListOf } from '../../../foundation/access/core/allow-lists.ts';
 import { allowListRecords, teamRecords } from '../../../foundation/access/records.ts';
 import { type CatalogView, type Refused, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
-import { hasForkLimit } from '../../../workloads/apps/core/groups.ts';
+import { hasForkLimit } from '../../../workloads/apps/core/stacks.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { exceptionRecords, networkRecords } from '../records.ts';
 import { checkOf } from './network-checks.ts';
@@ -19,20 +19,20 @@ import type { NetworkContainer } from './network-state.ts';
 const APPS_PER_CHECK = 6;
 
 interface AppIdentity {
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   readonly appUid: string;
 }
 
 /** A later app with the same name inherits nothing. */
-function storedExceptions(view: CatalogView, { group, app, appUid }: AppIdentity): NetworkExceptions {
-  const stored = view.get(exceptionRecords.key(group, app));
+function storedExceptions(view: CatalogView, { stack, app, appUid }: AppIdentity): NetworkExceptions {
+  const stored = view.get(exceptionRecords.key(stack, app));
   return stored?.appUid === appUid ? stored : {};
 }
 
 /** An app from 0.2.0 may depend on its host's cloud credentials. Without a team, only a mesh admin can have deployed it. */
-const keepsMetadata = (view: CatalogView, { group, appUid }: AppIdentity): boolean =>
-  isLegacyApp(appUid) && ownerOf(view, 'group', group) === undefined;
+const keepsMetadata = (view: CatalogView, { stack, appUid }: AppIdentity): boolean =>
+  isLegacyApp(appUid) && ownerOf(view, 'stack', stack) === undefined;
 
 /** Returns the exceptions that are in effect for an app. */
 export function exceptionsOf(
@@ -51,10 +51,10 @@ export function policyOf(
   networks: readonly string[],
 ): Pick<NetworkContainer, 'egress' | 'canUseAnyAddress'> {
   // An empty list also ends the connections that a fork had opened before its limit was applied again.
-  if (hasForkLimit(view, app.group, 'network')) return { egress: { canReachMetadata: false, allowLists: [[]] } };
+  if (hasForkLimit(view, app.stack, 'network')) return { egress: { canReachMetadata: false, allowLists: [[]] } };
   const { canReachMetadata, canUseAnyAddress } = exceptionsOf(view, app);
   const allowLists = [
-    allowListOf(view, 'team', ownerOf(view, 'group', app.group)),
+    allowListOf(view, 'team', ownerOf(view, 'stack', app.stack)),
     ...networks.map((name) => allowListOf(view, 'network', name)),
   ].filter((list) => list !== undefined);
   return { egress: { canReachMetadata, allowLists }, ...(canUseAnyAddress && { canUseAnyAddress }) };
@@ -64,9 +64,9 @@ export function policyOf(
 export function legacyAccessChecks(view: CatalogView, hostName: string): NetworkCheck[] {
   const names = view
     .list(appRecords.prefix())
-    .map(({ value: { group, name, uid } }) => ({ group, app: name, appUid: uid }))
+    .map(({ value: { stack, name, uid } }) => ({ stack, app: name, appUid: uid }))
     .filter((app) => keepsMetadata(view, app) && storedExceptions(view, app).canReachMetadata === undefined)
-    .map(({ group, app }) => `${group}/${app}`);
+    .map(({ stack, app }) => `${stack}/${app}`);
   return [...Map.groupBy(names, (_name, index) => Math.floor(index / APPS_PER_CHECK)).values()].map((apps) => ({
     ...checkOf('egress', hostName, true, msg('egress.check-legacy-apps', { apps })),
     isWarning: true,
@@ -75,13 +75,13 @@ export function legacyAccessChecks(view: CatalogView, hostName: string): Network
 
 /** Changes the exceptions of an app, and responds with those in effect. */
 export function setExceptions(
-  { kind: _kind, group, app, ...change }: CommandOf<'network-exceptions.set'>,
+  { kind: _kind, stack, app, ...change }: CommandOf<'network-exceptions.set'>,
   view: CatalogView,
 ): Verdict {
-  const appUid = view.get(appRecords.key(group, app))?.uid;
-  if (appUid === undefined) return refuse('not-found', msg('apps.app-not-found', { group, app }));
-  const identity = { group, app, appUid };
-  const key = exceptionRecords.key(group, app);
+  const appUid = view.get(appRecords.key(stack, app))?.uid;
+  if (appUid === undefined) return refuse('not-found', msg('apps.app-not-found', { stack, app }));
+  const identity = { stack, app, appUid };
+  const key = exceptionRecords.key(stack, app);
   const value = { ...storedExceptions(view, identity), ...identity, ...change };
   return { ok: true, writes: [{ key, value }], body: exceptionsOf(view, identity, value), primaryKey: key };
 }

@@ -43,7 +43,7 @@ interface Entry {
 
 /** An app name may contain dots, so one name can have several forms. The lowest rank wins. */
 const FORM_RANKS = { internal: 0, short: 1, qualified: 2, alias: 3, hostname: 4 } as const;
-const OTHER_GROUP_RANK = 10;
+const OTHER_STACK_RANK = 10;
 
 /** An entry that matches a query, after the prefix `tasks.`, `N.` or `ROLE.` was removed, if it has one. */
 type Match = Entry & { readonly prefix?: string };
@@ -206,7 +206,7 @@ export class NameResolver {
       client ? canReach(client, match.networks) || isOfStoppedNeighbour(match, client) : match.form === 'internal',
     );
     const rankOf = ({ service, form, prefix }: Match): number =>
-      (service.group === client?.group ? 0 : OTHER_GROUP_RANK) + 2 * FORM_RANKS[form] + (prefix === undefined ? 0 : 1);
+      (service.stack === client?.stack ? 0 : OTHER_STACK_RANK) + 2 * FORM_RANKS[form] + (prefix === undefined ? 0 : 1);
     const best = Math.min(...visible.map(rankOf));
     const ranked = visible.filter((match) => rankOf(match) === best);
     // Two stewards can create `Web` and `web` at the same time. Their traffic must never be mixed.
@@ -214,7 +214,7 @@ export class NameResolver {
       ({ form, service }) =>
         FORM_RANKS[form] >= FORM_RANKS.alias ||
         !ranked.some(
-          (other) => other.service.group === service.group && compareText(other.service.app, service.app) < 0,
+          (other) => other.service.stack === service.stack && compareText(other.service.app, service.app) < 0,
         ),
     );
   }
@@ -256,11 +256,11 @@ const isOwnName = ({ service, prefix }: Match, client: Client): boolean =>
   service.isCompose === true && prefix === undefined && client !== undefined && keyOf(client) === keyOf(service);
 
 /**
- * An undeployed app, such as a database during its upgrade, is on no network. Its group still gets its address, which refuses
+ * An undeployed app, such as a database during its upgrade, is on no network. Its stack still gets its address, which refuses
  * connections at once. A forwarded query could take many seconds to fail.
  */
 const isOfStoppedNeighbour = ({ service, form, prefix }: Match, client: NetworkContainer): boolean =>
-  form === 'internal' && prefix === undefined && service.group === client.group && namedEndpoints(service).length === 0;
+  form === 'internal' && prefix === undefined && service.stack === client.stack && namedEndpoints(service).length === 0;
 
 /** Container IDs sort by their time of creation. */
 const newestRunningFirst = (a: NetworkContainer, b: NetworkContainer): number =>

@@ -4,15 +4,15 @@ import type { HostSettings, NetworkContainer, NetworkState, NetworkUpdate, Servi
 
 export const NO_SERVICE: ServiceState = { containers: [] };
 
-/** Returns `group/app`. */
-export const keyOf = ({ group, app }: { readonly group: string; readonly app: string }): string => `${group}/${app}`;
+/** Returns `stack/app`. */
+export const keyOf = ({ stack, app }: { readonly stack: string; readonly app: string }): string => `${stack}/${app}`;
 
 export const byId = (a: NetworkContainer, b: NetworkContainer): number => compareText(a.id, b.id);
 
 export const isEmptyUpdate = ({ settings, services }: NetworkUpdate): boolean =>
   services.length + Object.keys(settings).length === 0;
 
-/** Divides a state by `group/app`. */
+/** Divides a state by `stack/app`. */
 export function splitState({
   containers,
   services,

@@ -16,7 +16,7 @@ export const TUNNEL = 'shoalwg';
 /**
  * Everything that one host's kernel and DNS server need. It is JSON, and all lists are sorted, so equal states have equal text.
  *
- * Network names in it are unique in the mesh: the default network of the group `shop` is `shop/default`.
+ * Network names in it are unique in the mesh: the default network of the stack `shop` is `shop/default`.
  */
 export interface NetworkState {
   /** The whole range of the mesh, and the part of it that holds service addresses. */
@@ -65,7 +65,7 @@ export interface ServiceState {
 export interface NetworkUpdate {
   /** The settings that have changed. Null removes one. */
   readonly settings: { readonly [Name in keyof HostSettings]?: HostSettings[Name] | null };
-  /** The services that have changed, by `group/app`. One without a service and containers is removed. */
+  /** The services that have changed, by `stack/app`. One without a service and containers is removed. */
   readonly services: readonly (readonly [string, ServiceState])[];
 }
 
@@ -127,7 +127,7 @@ export interface NetworkContainer {
   readonly canUseAnyAddress?: boolean;
   /** Only local containers have it. A state from 0.2.0 has none and limits nothing, so an upgrade interrupts no app that keeps its access. */
   readonly egress?: EgressPolicy;
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   readonly cluster: string;
   readonly replica: number;
@@ -139,9 +139,9 @@ export interface NetworkContainer {
   readonly roles?: readonly HeldRole[];
 }
 
-/** Returns the networks whose containers can reach a container. One in host mode is on no network, but its group can reach it. */
-export const reachableFrom = ({ isHostMode, group, networks }: NetworkContainer): readonly string[] =>
-  isHostMode ? [`${group}/default`] : networks;
+/** Returns the networks whose containers can reach a container. One in host mode is on no network, but its stack can reach it. */
+export const reachableFrom = ({ isHostMode, stack, networks }: NetworkContainer): readonly string[] =>
+  isHostMode ? [`${stack}/default`] : networks;
 
 /** Selects the requests that go to canary endpoints, whatever their weight. A name without a value matches any value. */
 export interface CanaryMatch {
@@ -151,7 +151,7 @@ export interface CanaryMatch {
 
 /** An app, with its DNS names and the replicas that receive its traffic. */
 export interface NetworkService {
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   /** The virtual IP address, which balances all TCP and UDP ports over `endpoints`. */
   readonly address?: string;
@@ -181,7 +181,7 @@ export interface ServiceRole extends Pick<NetworkService, 'address' | 'endpoints
 export function inRole(service: NetworkService | undefined, name: string | undefined): NetworkService | undefined {
   if (service === undefined || name === undefined) return service;
   const { address, endpoints = [] } = service.roles?.find((role) => role.name === name) ?? {};
-  return { group: service.group, app: service.app, networks: service.networks, ...(address && { address }), endpoints };
+  return { stack: service.stack, app: service.app, networks: service.networks, ...(address && { address }), endpoints };
 }
 
 /** A floating address, as one host sees it. All addresses of a state are in one /24. */
@@ -199,7 +199,7 @@ interface PortForward {
   readonly address?: string;
   readonly protocol: 'tcp' | 'udp';
   readonly port: number;
-  /** `group/app` */
+  /** `stack/app` */
   readonly service: string;
   readonly targetPort: number;
   readonly role?: string;
@@ -210,7 +210,7 @@ interface PortForward {
  * network with the service are let through, and `proxyPort` cannot be reached in any other way.
  */
 interface ProxyRedirect {
-  /** `group/app` */
+  /** `stack/app` */
   readonly service: string;
   readonly port: number;
   readonly proxyPort: number;

@@ -19,7 +19,7 @@ import {
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { networkSettingsRecord } from '../../../foundation/hosts/records.ts';
-import { appRecords, groupRecords } from '../../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { networkRecords } from '../records.ts';
 import { deployedAttachments, qualifiedName } from './desired-state.ts';
 
@@ -27,7 +27,7 @@ import { deployedAttachments, qualifiedName } from './desired-state.ts';
 const reservedNames: ReadonlySet<string> = new Set([DEFAULT_NETWORK, 'host', 'none', 'bridge']);
 const APPS_NAMED_MAX = 5;
 
-/** Lists the named networks, then the default network of each group. */
+/** Lists the named networks, then the default network of each stack. */
 export function listNetworks(view: CatalogView): readonly Network[] {
   const apps = appsByNetwork(view);
   return [
@@ -36,21 +36,21 @@ export function listNetworks(view: CatalogView): readonly Network[] {
       ...allowListField(view, 'network', value.name),
       apps: apps.get(value.name) ?? [],
     })),
-    ...view.list(groupRecords.prefix()).map(({ value: { name: group, createdAt } }) => ({
+    ...view.list(stackRecords.prefix()).map(({ value: { name: stack, createdAt } }) => ({
       name: DEFAULT_NETWORK,
-      group,
+      stack,
       createdAt,
-      apps: apps.get(qualifiedName(group, DEFAULT_NETWORK)) ?? [],
+      apps: apps.get(qualifiedName(stack, DEFAULT_NETWORK)) ?? [],
     })),
   ];
 }
 
-/** Returns the deployed apps on each network, as `group/app`, by the network's qualified name. */
+/** Returns the deployed apps on each network, as `stack/app`, by the network's qualified name. */
 function appsByNetwork(view: CatalogView): ReadonlyMap<string, string[]> {
   const pairs = view.list(appRecords.prefix()).flatMap(({ value: app }) =>
     deployedAttachments(view, app).map(({ name }) => ({
-      network: qualifiedName(app.group, name),
-      app: `${app.group}/${app.name}`,
+      network: qualifiedName(app.stack, name),
+      app: `${app.stack}/${app.name}`,
     })),
   );
   const grouped = Map.groupBy(pairs, ({ network }) => network);

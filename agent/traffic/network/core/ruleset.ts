@@ -41,9 +41,9 @@ export const activeEndpoints = (service: NetworkService | undefined): NetworkSer
 export const namedEndpoints = (service: NetworkService): NetworkService['endpoints'] =>
   service.unreadyEndpoints ?? activeEndpoints(service);
 
-/** Indexes the services by `group/app`. */
+/** Indexes the services by `stack/app`. */
 export const servicesByName = (state: NetworkState): ReadonlyMap<string, NetworkService> =>
-  new Map(state.services.map((service) => [`${service.group}/${service.app}`, service]));
+  new Map(state.services.map((service) => [`${service.stack}/${service.app}`, service]));
 
 /** Escapes a name for use in a script. Unlike a hash, it cannot be made to collide with another. */
 const escaped = (name: string): string =>

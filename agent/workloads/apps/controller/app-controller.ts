@@ -41,7 +41,7 @@ const ORPHAN_GRACE_MS = 10_000;
  * steward can continue at any point. The state in memory only avoids repeated work.
  */
 export class AppController {
-  readonly #group: string;
+  readonly #stack: string;
   readonly #app: string;
   readonly #deps: AppControllerDeps;
   readonly #removals: Removals;
@@ -52,19 +52,19 @@ export class AppController {
   /** One driver per cluster. */
   readonly #drivers = new Map<string, DeploymentDriver>();
 
-  constructor(group: string, app: string, deps: AppControllerDeps) {
-    this.#group = group;
+  constructor(stack: string, app: string, deps: AppControllerDeps) {
+    this.#stack = stack;
     this.#app = app;
     this.#deps = deps;
     this.#removals = new Removals(deps);
     this.#readyTimes = new ReadyTimes(deps.clock);
-    this.#stuckReporter = new StuckReporter(group, app, deps);
+    this.#stuckReporter = new StuckReporter(stack, app, deps);
   }
 
   async step(): Promise<void> {
     const { view, catalog } = this.#deps;
     const containers = this.#removals.applied(
-      controlledAmong(catalogViewOf(catalog), view.containersOf(this.#group, this.#app)),
+      controlledAmong(catalogViewOf(catalog), view.containersOf(this.#stack, this.#app)),
     );
     this.#readyTimes.observe(containers);
     const stuck = await this.#reconcile(containers);
@@ -78,8 +78,8 @@ export class AppController {
 
   async #reconcile(containers: readonly PlacedContainer[]): Promise<readonly Stuck[]> {
     const { catalog, operations } = this.#deps;
-    const key = appRecords.key(this.#group, this.#app);
-    await operations.endConflictLosers(this.#group, this.#app);
+    const key = appRecords.key(this.#stack, this.#app);
+    await operations.endConflictLosers(this.#stack, this.#app);
     const app = catalog.get(key)?.value;
     if (app === undefined) {
       this.#drivers.clear();

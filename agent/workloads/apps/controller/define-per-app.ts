@@ -38,17 +38,17 @@ interface PerAppDeps
 
 interface PerAppDefinition {
   readonly name: string;
-  /** Selects apps by `group/app`. The default is all, including deleted ones that still have containers. */
+  /** Selects apps by `stack/app`. The default is all, including deleted ones that still have containers. */
   readonly includes?: (app: string) => boolean;
-  readonly create: (group: string, app: string, context: StepContext) => { step(): Promise<void> };
+  readonly create: (stack: string, app: string, context: StepContext) => { step(): Promise<void> };
 }
 
-/** Returns the `group/app` in the key of an app, or of a record below it. */
+/** Returns the `stack/app` in the key of an app, or of a record below it. */
 export const appOfKey = (key: string): string => key.split('/').slice(1, 3).join('/');
 
-const nameOf = ({ group, app }: { readonly group: string; readonly app: string }): string => `${group}/${app}`;
+const nameOf = ({ stack, app }: { readonly stack: string; readonly app: string }): string => `${stack}/${app}`;
 
-/** Defines a controller that runs on the steward of each app, and keeps one object for it. Its keys are `group/app`. */
+/** Defines a controller that runs on the steward of each app, and keeps one object for it. Its keys are `stack/app`. */
 export function definePerApp(deps: PerAppDeps, { name, includes = () => true, create }: PerAppDefinition): Controller {
   const { controllers, catalog, view, hostChanges, mesh, meshEvents, clock, isAppPaused } = deps;
   const steps = new Map<string, ReturnType<typeof createStep>>();
@@ -59,7 +59,7 @@ export function definePerApp(deps: PerAppDeps, { name, includes = () => true, cr
     [...recordTests].flatMap(([key, tests]) => (tests.some((test) => test(record)) ? key : []));
 
   function createStep(key: string) {
-    const [group = '', app = ''] = key.split('/');
+    const [stack = '', app = ''] = key.split('/');
     let run: { readonly signal: AbortSignal; dueMs: number; isWatching: boolean };
     const context: StepContext = {
       signal: () => run.signal,
@@ -72,7 +72,7 @@ export function definePerApp(deps: PerAppDeps, { name, includes = () => true, cr
       },
       watchHostRecords: (test) => void recordTests.set(key, [...(recordTests.get(key) ?? []), test]),
     };
-    const controller = create(group, app, context);
+    const controller = create(stack, app, context);
     return async (signal: AbortSignal) => {
       run = { signal, dueMs: Number.POSITIVE_INFINITY, isWatching: false };
       watching.add(key);

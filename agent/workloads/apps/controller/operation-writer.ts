@@ -140,7 +140,7 @@ export class OperationWriter {
       ];
     });
     if (started === undefined) return;
-    const message = msg('apps.event-rollback-crashed', { app: `${app.group}/${app.name}`, version: previous, reason });
+    const message = msg('apps.event-rollback-crashed', { app: `${app.stack}/${app.name}`, version: previous, reason });
     this.reportRollout(started, 'app.rolled-back', message);
   }
 
@@ -204,8 +204,8 @@ export class OperationWriter {
   }
 
   /** Records an event about the rollout of an operation. */
-  reportRollout({ id, group, app }: AppOperationRecord, kind: string, message: Message): void {
-    this.#deps.events.record({ kind, message, group, app, operation: id });
+  reportRollout({ id, stack, app }: AppOperationRecord, kind: string, message: Message): void {
+    this.#deps.events.record({ kind, message, stack, app, operation: id });
   }
 
   /** Fails the operation, restores the previous deployment, and deletes the app or version if the operation created it. */
@@ -229,17 +229,17 @@ export class OperationWriter {
       ];
     });
     if (!isDone) return;
-    const message = msg('apps.event-app-deleted', { app: `${app.group}/${app.name}` });
-    events.record({ kind: 'app.deleted', message, group: app.group, app: app.name });
+    const message = msg('apps.event-app-deleted', { app: `${app.stack}/${app.name}` });
+    events.record({ kind: 'app.deleted', message, stack: app.stack, app: app.name });
   }
 
   /**
    * Cancels the running operations that only the losing side of a conflict refers to. The app was also changed on the other side of
    * a partition, so these operations would never finish.
    */
-  async endConflictLosers(group: string, name: string): Promise<void> {
+  async endConflictLosers(stack: string, name: string): Promise<void> {
     const { catalog, steward } = this.#deps;
-    const key = appRecords.key(group, name);
+    const key = appRecords.key(stack, name);
     const lost = catalog.list(historyOf(key)).flatMap(({ value }) => operationsOf(value));
     if (!lost.some((id) => this.running(id) !== undefined)) return;
     await steward.change(key, () => {
@@ -295,14 +295,14 @@ export class OperationWriter {
 
   /** Records an event that explains why an app has fewer replicas than desired. */
   reportUnplaced(app: App, message: Message): void {
-    this.#deps.events.record({ kind: 'app.unplaced', message, group: app.group, app: app.name });
+    this.#deps.events.record({ kind: 'app.unplaced', message, stack: app.stack, app: app.name });
   }
 
   async #update(
     operation: AppOperationRecord,
     change: (current: AppOperationRecord) => AppOperationRecord | undefined,
   ): Promise<void> {
-    await this.#deps.steward.change(appRecords.key(operation.group, operation.app), () => {
+    await this.#deps.steward.change(appRecords.key(operation.stack, operation.app), () => {
       const current = this.running(operation.id);
       const next = current === undefined ? undefined : change(current);
       return next === undefined ? [] : [operationWrite(next)];
@@ -338,10 +338,10 @@ export class OperationWriter {
   }
 
   /** Returns the keys of the app's versions, file contents, ticks and runs. */
-  #keysBelow({ group, name }: App): string[] {
+  #keysBelow({ stack, name }: App): string[] {
     const { catalog } = this.#deps;
     const prefixes: KeyPrefix<unknown>[] = [versionRecords, fileRecords, lastTickRecords, runRecords].map((kind) =>
-      kind.prefix(group, name),
+      kind.prefix(stack, name),
     );
     return prefixes.flatMap((prefix) => catalog.list(prefix).map(({ key }) => key));
   }
@@ -365,7 +365,7 @@ function reachedNow(deployment: Deployment, { kind, previous }: AppOperationReco
   return { ...(deployment.rollout === undefined ? deployment : rest), reached: all.slice(-limits.reachedVersions) };
 }
 
-const appKey = (app: App) => appRecords.key(app.group, app.name);
+const appKey = (app: App) => appRecords.key(app.stack, app.name);
 
 /** Returns the ids of the operations that an app refers to. */
 const operationsOf = ({ deployments, deletedBy }: App): string[] => [

@@ -39,6 +39,6 @@ export const whyUnplaced = (
   msg('apps.event-unplaced', {
     count: missing.length,
     total: deployment.replicas,
-    app: `${app.group}/${app.name}`,
+    app: `${app.stack}/${app.name}`,
     reasons: [...(poolRefusal ? [poolRefusal] : []), ...refusals.map(refusalMessage)],
   });

@@ -322,9 +322,9 @@ export class ReplicaPlacer {
     requeueAfter(backoff.failed());
     const why = whyUnplaced(app, deployment, outcome);
     if (!backoff.isNewFailure(formatMessage(why).slice(0, EVENT_LENGTH_MAX))) return;
-    const { group, name } = app;
+    const { stack, name } = app;
     log.info(
-      { group, app: name, missing: outcome.missing.length },
+      { stack, app: name, missing: outcome.missing.length },
       'no host can take the missing replicas; will retry',
     );
     operations.reportUnplaced(app, why);

@@ -79,7 +79,7 @@ export class RosterDriver {
     this.#retryAtMs = clock.monotonicMs() + RETRY_MS;
     if (!(await this.#replace(state, withSkipped(deployment, [...(deployment.skipped ?? []), ...added])))) return;
     const reasons = refusals.slice(0, SKIPPED_DETAILS_MAX).map(refusalMessage);
-    const names = { app: `${app.group}/${app.name}`, count: refusals.length };
+    const names = { app: `${app.stack}/${app.name}`, count: refusals.length };
     operations.reportUnplaced(app, msg('apps.event-hosts-skipped', { ...names, reasons }));
   }
 

@@ -17,7 +17,7 @@ export interface Stuck {
 
 export interface StuckReporterDeps {
   readonly catalog: Pick<Catalog, 'draft' | 'commit'>;
-  /** The stuck records by `group/app`. */
+  /** The stuck records by `stack/app`. */
   readonly stuckByApp: RecordIndex<StuckRecord>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
@@ -28,8 +28,8 @@ export class StuckReporter {
   readonly #deps: StuckReporterDeps;
   readonly #app: string;
 
-  constructor(group: string, app: string, deps: StuckReporterDeps) {
-    this.#app = `${group}/${app}`;
+  constructor(stack: string, app: string, deps: StuckReporterDeps) {
+    this.#app = `${stack}/${app}`;
     this.#deps = deps;
   }
 
@@ -48,11 +48,11 @@ export class StuckReporter {
       const before = known.get(container.id);
       known.delete(container.id);
       if (before?.rule === rule && before.detail === fields.detail) continue;
-      const { id: containerId, hostId, group, app } = container;
+      const { id: containerId, hostId, stack, app } = container;
       const record = {
         containerId,
         hostId,
-        group,
+        stack,
         app,
         rule,
         ...fields,
@@ -64,7 +64,7 @@ export class StuckReporter {
         kind: 'container.stuck',
         message: msg('apps.event-stuck', { name: container.name, reason }),
         host: hostId,
-        group,
+        stack,
         app,
         container: containerId,
       });

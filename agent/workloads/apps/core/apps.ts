@@ -19,53 +19,53 @@ import { operationWrite, readOperation } from '../../../foundation/operations/co
 import { appRecords } from '../records.ts';
 import { withAlerts } from './alert-thresholds.ts';
 import { withCronChange } from './cron/policy.ts';
-import { noSuchGroup, readGroup } from './groups.ts';
 import { newOperation, runningOperation, supersede } from './operations.ts';
 import { withoutHealthyDeadlines } from './rollout/healthy-deadlines.ts';
 import { runsOf } from './runs.ts';
 import { refuseSleep, withSleepAfter } from './sleep-setting.ts';
+import { noSuchStack, readStack } from './stacks.ts';
 
-export const readApp = (view: CatalogView, group: string, app: string): App | undefined =>
-  view.get(appRecords.key(group, app));
+export const readApp = (view: CatalogView, stack: string, app: string): App | undefined =>
+  view.get(appRecords.key(stack, app));
 
-const noSuchApp = (group: string, app: string): Refused =>
-  refuse('not-found', msg('apps.app-not-found-create', { group, app }), [
-    { pointer: '/app', detail: msg('apps.field-no-app', { group, app }) },
+const noSuchApp = (stack: string, app: string): Refused =>
+  refuse('not-found', msg('apps.app-not-found-create', { stack, app }), [
+    { pointer: '/app', detail: msg('apps.field-no-app', { stack, app }) },
   ]);
 
 const beingDeleted = (app: App): Refused =>
-  refuse('in-progress', msg('apps.app-being-deleted', { group: app.group, app: app.name }));
+  refuse('in-progress', msg('apps.app-being-deleted', { stack: app.stack, app: app.name }));
 
 /** Returns the app if it exists and is not being deleted. Otherwise returns a refusal. */
-export function activeApp(view: CatalogView, group: string, name: string): { ok: true; app: App } | Refused {
-  if (readGroup(view, group) === undefined) return noSuchGroup(group);
-  const app = readApp(view, group, name);
-  if (app === undefined) return noSuchApp(group, name);
+export function activeApp(view: CatalogView, stack: string, name: string): { ok: true; app: App } | Refused {
+  if (readStack(view, stack) === undefined) return noSuchStack(stack);
+  const app = readApp(view, stack, name);
+  if (app === undefined) return noSuchApp(stack, name);
   return app.state === 'deleting' ? beingDeleted(app) : { ok: true, app };
 }
 
-/** Creates an app without versions or deployments. Refuses if the group is full, or has an app with the same DNS name. */
+/** Creates an app without versions or deployments. Refuses if the stack is full, or has an app with the same DNS name. */
 export function createApp(
   view: CatalogView,
-  names: { readonly group: string; readonly app: string },
+  names: { readonly stack: string; readonly app: string },
   context: DecideContext,
 ): { ok: true; app: App } | Refused {
-  if (readGroup(view, names.group) === undefined) return noSuchGroup(names.group);
-  const siblings = view.list(appRecords.prefix(names.group));
-  const dnsNamesOf = (app: string) => Object.values(serviceNamesOf({ group: names.group, app: app.toLowerCase() }));
+  if (readStack(view, names.stack) === undefined) return noSuchStack(names.stack);
+  const siblings = view.list(appRecords.prefix(names.stack));
+  const dnsNamesOf = (app: string) => Object.values(serviceNamesOf({ stack: names.stack, app: app.toLowerCase() }));
   const wanted = dnsNamesOf(names.app);
   for (const { value: other } of siblings) {
     const dnsName = dnsNamesOf(other.name).find((name) => wanted.includes(name));
     if (dnsName === undefined) continue;
-    const detail = msg('apps.dns-name-taken', { group: names.group, app: names.app, existing: other.name, dnsName });
+    const detail = msg('apps.dns-name-taken', { stack: names.stack, app: names.app, existing: other.name, dnsName });
     return refuse('conflict', detail, [{ pointer: '/app', detail }]);
   }
-  if (siblings.length >= limits.appsPerGroup) {
-    return refuse('conflict', msg('apps.too-many-apps', { group: names.group, max: limits.appsPerGroup }));
+  if (siblings.length >= limits.appsPerStack) {
+    return refuse('conflict', msg('apps.too-many-apps', { stack: names.stack, max: limits.appsPerStack }));
   }
   const now = timestamp(context);
   const app: App = {
-    group: names.group,
+    stack: names.stack,
     name: names.app,
     uid: newId<string>('app', context.nowMs, context.rng),
     state: 'active',
@@ -95,8 +95,8 @@ export function withMetrics(app: App, change: App['metrics'] | null): App {
 
 /** Creates or updates an app. Settings that the command omits keep their values. */
 export function putApp(command: CommandOf<'app.put'>, view: CatalogView, context: DecideContext): Verdict {
-  const before = readApp(view, command.group, command.app);
-  const found = before === undefined ? createApp(view, command, context) : activeApp(view, command.group, command.app);
+  const before = readApp(view, command.stack, command.app);
+  const found = before === undefined ? createApp(view, command, context) : activeApp(view, command.stack, command.app);
   if (!found.ok) return found;
   const refused = refusePolicy(command.rollout ?? {}) ?? refuseSleep(found.app, command.sleepAfterMs);
   if (refused !== undefined) return refused;
@@ -116,7 +116,7 @@ export function putApp(command: CommandOf<'app.put'>, view: CatalogView, context
     ...(isNewDeadline ? { deployments: found.app.deployments.map(withoutHealthyDeadlines) } : {}),
     updatedAt: timestamp(context),
   };
-  const key = appRecords.key(app.group, app.name);
+  const key = appRecords.key(app.stack, app.name);
   return { ok: true, writes: [{ key, value: app }], body: app, primaryKey: key };
 }
 
@@ -125,9 +125,9 @@ export function putApp(command: CommandOf<'app.put'>, view: CatalogView, context
  * controller deletes the app's records once the containers are gone. A repeated request returns the same operation.
  */
 export function deleteApp(command: CommandOf<'app.delete'>, view: CatalogView, context: DecideContext): Verdict {
-  const before = readApp(view, command.group, command.app);
-  if (before === undefined) return noSuchApp(command.group, command.app);
-  const key = appRecords.key(before.group, before.name);
+  const before = readApp(view, command.stack, command.app);
+  if (before === undefined) return noSuchApp(command.stack, command.app);
+  const key = appRecords.key(before.stack, before.name);
   if (before.state === 'deleting' && before.deletedBy !== undefined) {
     const running = readOperation(view, before.deletedBy);
     if (running !== undefined) return { ok: true, writes: [], body: running, primaryKey: key, operation: running };

@@ -42,7 +42,7 @@ export function refuseAutoscale(
 ): Refused | undefined {
   const mode = modeOf(app);
   if (mode !== 'replicated') {
-    const detail = msg('autoscaling.wrong-mode', { app: `${app.group}/${app.name}`, mode });
+    const detail = msg('autoscaling.wrong-mode', { app: `${app.stack}/${app.name}`, mode });
     return refuse('conflict', detail, at === '' ? [] : [{ pointer: at, detail }]);
   }
   const [problem] = problemsOf(policy, version, nowMs);
@@ -91,7 +91,7 @@ export function refuseOutsideRange(
   if (autoscale === undefined || replicas === 0) return undefined;
   const range = { min: minAt(autoscale, nowMs), max: autoscale.max };
   if (replicas >= range.min && replicas <= range.max) return undefined;
-  const detail = msg('autoscaling.outside-range', { app: `${app.group}/${app.name}`, ...range });
+  const detail = msg('autoscaling.outside-range', { app: `${app.stack}/${app.name}`, ...range });
   return refuse('conflict', detail, [{ pointer: '/replicas', detail }]);
 }
 

@@ -11,6 +11,6 @@ export function deleteUnusedCluster(command: CommandOf<'cluster.delete'>, view: 
     .list(appRecords.prefix())
     .find(({ value }) => value.deployments.some(({ cluster }) => cluster === command.cluster));
   if (!verdict.ok || user === undefined) return verdict;
-  const { group, name: app } = user.value;
-  return refuse('conflict', msg('apps.cluster-in-use', { group, app, cluster: command.cluster }));
+  const { stack, name: app } = user.value;
+  return refuse('conflict', msg('apps.cluster-in-use', { stack, app, cluster: command.cluster }));
 }

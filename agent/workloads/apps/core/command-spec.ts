@@ -13,7 +13,7 @@ export type SpecCommand = CommandOf<(typeof specCommands)[number]>;
 export function specOfCommand(command: SpecCommand, view: CatalogView): VersionSpec | undefined {
   if (command.kind === 'version.create') return command.spec;
   if (command.kind === 'app.deploy' && command.spec !== undefined) return command.spec;
-  const app = view.get(appRecords.key(command.group, command.app));
+  const app = view.get(appRecords.key(command.stack, command.app));
   if (app === undefined) return undefined;
   const deployment = app.deployments.find(({ cluster }) => cluster === command.cluster);
   const number =

@@ -30,7 +30,7 @@ export function versionsInUse(view: CatalogView, app: App, nowMs: number): Reado
 
 /** Returns the writes that store an app without some of its versions, and delete them with the files that no other version uses. */
 export function dropVersions(view: CatalogView, app: App, numbers: readonly number[]): Write[] {
-  const { group, name, versionIds } = app;
+  const { stack, name, versionIds } = app;
   const isKept = (number: number | string) => !numbers.includes(Number(number));
   const changed: App = {
     ...app,
@@ -43,27 +43,27 @@ export function dropVersions(view: CatalogView, app: App, numbers: readonly numb
       ...(probation && isKept(probation.previous) && { probation }),
     })),
   };
-  const kept = view.list(versionRecords.prefix(group, name)).filter(({ value }) => isKept(value.number));
+  const kept = view.list(versionRecords.prefix(stack, name)).filter(({ value }) => isKept(value.number));
   const used = new Set(kept.flatMap(({ value }) => fileChunksOf(value)).map(({ key }) => key));
   const keys = [
-    ...numbers.map((number) => versionRecords.key(group, name, number)),
-    ...view.list(fileRecords.prefix(group, name)).flatMap(({ key }) => (used.has(key) ? [] : key)),
+    ...numbers.map((number) => versionRecords.key(stack, name, number)),
+    ...view.list(fileRecords.prefix(stack, name)).flatMap(({ key }) => (used.has(key) ? [] : key)),
   ];
-  return [{ key: appRecords.key(group, name), value: changed }, ...keys.map((key) => ({ key, value: undefined }))];
+  return [{ key: appRecords.key(stack, name), value: changed }, ...keys.map((key) => ({ key, value: undefined }))];
 }
 
 /** Deletes a version that is not in use. Its number is not reused. */
 export function deleteVersion(
-  { group, app, version }: CommandOf<'version.delete'>,
+  { stack, app, version }: CommandOf<'version.delete'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const found = activeApp(view, group, app);
+  const found = activeApp(view, stack, app);
   if (!found.ok) return found;
   if (readVersion(view, found.app, version) === undefined)
-    return refuse('not-found', msg('apps.version-not-found', { group, app, version }));
+    return refuse('not-found', msg('apps.version-not-found', { stack, app, version }));
   if (versionsInUse(view, found.app, context.nowMs).has(version))
-    return refuse('conflict', msg('integrity.version-in-use', { app: `${group}/${app}`, version }));
+    return refuse('conflict', msg('integrity.version-in-use', { app: `${stack}/${app}`, version }));
   const writes = dropVersions(view, { ...found.app, updatedAt: timestamp(context) }, [version]);
-  return { ok: true, writes, body: {}, primaryKey: versionRecords.key(group, app, version) };
+  return { ok: true, writes, body: {}, primaryKey: versionRecords.key(stack, app, version) };
 }

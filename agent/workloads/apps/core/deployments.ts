@@ -51,8 +51,8 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
   }
   const missing = missingCluster(view, command.cluster);
   if (missing !== undefined) return missing;
-  const isNew = readApp(view, command.group, command.app) === undefined && command.spec !== undefined;
-  const found = isNew ? createApp(view, command, context) : activeApp(view, command.group, command.app);
+  const isNew = readApp(view, command.stack, command.app) === undefined && command.spec !== undefined;
+  const found = isNew ? createApp(view, command, context) : activeApp(view, command.stack, command.app);
   if (!found.ok) return found;
   const typed = withMode(found.app, command.mode ?? (command.schedule === undefined ? undefined : 'cron'));
   const moded = typed.ok ? withCronChange(typed.app, command, context) : typed;
@@ -148,7 +148,7 @@ function chooseVersion(
   // The default is the deployed version rather than the latest, which may have failed.
   const version = command.version === undefined ? (base ?? latest) : readVersion(view, app, command.version);
   if (version !== undefined) return { ok: true, version, app, writes: [] };
-  const names = { group: app.group, app: app.name };
+  const names = { stack: app.stack, app: app.name };
   const message =
     latest === undefined || command.version === undefined
       ? msg('apps.no-versions', names)
@@ -158,16 +158,16 @@ function chooseVersion(
 
 /** Returns an app and its deployment in a cluster, or a refusal if it is a job or is not deployed there. */
 export function deployedIn(
-  command: { readonly group: string; readonly app: string; readonly cluster: string },
+  command: { readonly stack: string; readonly app: string; readonly cluster: string },
   view: CatalogView,
 ): { ok: true; app: App; deployment: Deployment } | Refused {
-  const found = activeApp(view, command.group, command.app);
+  const found = activeApp(view, command.stack, command.app);
   if (!found.ok) return found;
   if (isJob(found.app)) return refuse('conflict', hasNoReplicas(found.app));
   const deployment = found.app.deployments.find(({ cluster }) => cluster === command.cluster);
   if (deployment !== undefined) return { ok: true, app: found.app, deployment };
-  const { group, app, cluster } = command;
-  return refuse('not-found', msg('apps.not-deployed', { group, app, cluster }), [
+  const { stack, app, cluster } = command;
+  return refuse('not-found', msg('apps.not-deployed', { stack, app, cluster }), [
     { pointer: '/cluster', detail: msg('apps.field-not-deployed', { cluster }) },
   ]);
 }
@@ -202,7 +202,7 @@ export interface DesiredChange extends Pick<Deployment, 'bulkUpgrade'> {
  */
 export function applyChange(change: DesiredChange, view: CatalogView, context: DecideContext): Verdict {
   const { kind, target, app } = change;
-  const primaryKey = appRecords.key(app.group, app.name);
+  const primaryKey = appRecords.key(app.stack, app.name);
   const current = app.deployments.find(({ cluster }) => cluster === target.cluster);
   if (current === undefined && app.deployments.length >= limits.deploymentsPerApp) {
     return refuse('conflict', msg('apps.too-many-deployments', { max: limits.deploymentsPerApp }), [
@@ -323,7 +323,7 @@ function validateHolds({ canary, hold, policy, replicas }: Start): Refused | und
 
 /** Changes the replica count of a running rollout and of its operation. */
 function resizeRollout(app: App, deployment: Deployment, running: AppOperationRecord, context: DecideContext): Verdict {
-  const primaryKey = appRecords.key(app.group, app.name);
+  const primaryKey = appRecords.key(app.stack, app.name);
   const operation: AppOperationRecord = { ...running, replicas: deployment.replicas };
   return {
     ok: true,
@@ -336,7 +336,7 @@ function resizeRollout(app: App, deployment: Deployment, running: AppOperationRe
 
 /** Returns the write that replaces the app's deployment in the same cluster. */
 export const withDeployment = (app: App, changed: Deployment, context: Pick<DecideContext, 'nowMs'>): Write => ({
-  key: appRecords.key(app.group, app.name),
+  key: appRecords.key(app.stack, app.name),
   value: {
     ...app,
     deployments: app.deployments.map((deployment) => (deployment.cluster === changed.cluster ? changed : deployment)),

@@ -36,7 +36,7 @@ export function validateExtras(spec: VersionSpec): FieldError[] {
 /** Converts a spec to its stored form: the file contents of all its containers move into records of their own. */
 export function storeSpec(
   view: CatalogView,
-  app: { readonly group: string; readonly name: string },
+  app: { readonly stack: string; readonly name: string },
   spec: VersionSpec,
   context: DecideContext,
 ): { readonly stored: StoredSpec; readonly writes: readonly Write[]; readonly fieldErrors: readonly FieldError[] } {

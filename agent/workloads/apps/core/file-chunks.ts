@@ -5,7 +5,7 @@ import { fileRecords } from '../records.ts';
 
 /** Identifies a file content of an app. */
 interface ContentName {
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   readonly sha256: string;
 }
@@ -19,24 +19,24 @@ interface Chunk {
 const CALL_BYTES = 8_192;
 
 /** Splits a content into the records that store it. */
-export function chunksOf({ group, app, sha256 }: ContentName, content: Uint8Array): Chunk[] {
+export function chunksOf({ stack, app, sha256 }: ContentName, content: Uint8Array): Chunk[] {
   const count = Math.max(1, Math.ceil(content.length / limits.fileChunkBytes));
   return Array.from({ length: count }, (_, index) => {
     const bytes = content.subarray(index * limits.fileChunkBytes, (index + 1) * limits.fileChunkBytes);
-    const whole = { group, app, sizeBytes: bytes.length, contentBase64: toBase64(bytes) };
+    const whole = { stack, app, sizeBytes: bytes.length, contentBase64: toBase64(bytes) };
     const value = count === 1 ? whole : { ...whole, chunk: { sha256, index, count } };
-    return { key: fileRecords.key(group, app, sha256, index), value };
+    return { key: fileRecords.key(stack, app, sha256, index), value };
   });
 }
 
 /** Reads the records of a content in order. Returns undefined unless all of them are present. */
 export function readChunks(
-  { group, app, sha256 }: ContentName,
+  { stack, app, sha256 }: ContentName,
   get: (key: RecordKey<FileRecord>) => FileRecord | undefined,
 ): Chunk[] | undefined {
   const chunks: Chunk[] = [];
   for (let index = 0; index < (chunks[0]?.value.chunk?.count ?? 1); index++) {
-    const key = fileRecords.key(group, app, sha256, index);
+    const key = fileRecords.key(stack, app, sha256, index);
     const value = get(key);
     if (value === undefined) return undefined;
     chunks.push({ key, value });
@@ -45,9 +45,9 @@ export function readChunks(
 }
 
 /** Returns the keys of the records that store a content of this size. */
-export const chunkKeysOf = ({ group, app, sha256 }: ContentName, sizeBytes: number): RecordKey<FileRecord>[] =>
+export const chunkKeysOf = ({ stack, app, sha256 }: ContentName, sizeBytes: number): RecordKey<FileRecord>[] =>
   Array.from({ length: Math.max(1, Math.ceil(sizeBytes / limits.fileChunkBytes)) }, (_, index) =>
-    fileRecords.key(group, app, sha256, index),
+    fileRecords.key(stack, app, sha256, index),
   );
 
 function toBase64(bytes: Uint8Array): string {

@@ -22,7 +22,7 @@ const fileIdOf = ({ uid }: App, { path, sha256 }: StoredFile, extra = ''): strin
 
 /** Names a replica's copy of a writable file. The name changes with the user's content. */
 export const copyNameOf = (app: App, replica: Replica, file: StoredFile, extra: string | undefined): string =>
-  [app.group, app.name, slotOf(app, replica), fileIdOf(app, file, extra)].join('+');
+  [app.stack, app.name, slotOf(app, replica), fileIdOf(app, file, extra)].join('+');
 
 /** Checks whether a version changes the mode or owner of a file. Otherwise those that the app set are kept. */
 export function isAccessNew(
@@ -41,10 +41,10 @@ export function isAccessNew(
 /** Checks whether a replica with writable files is between two containers. The next one fetches the copies when it is created. */
 export function awaitsCopies(
   view: CatalogView,
-  move: Replica & Pick<Container, 'group' | 'app'>,
+  move: Replica & Pick<Container, 'stack' | 'app'>,
   containers: readonly ContainerState[],
 ): boolean {
-  const app = readApp(view, move.group, move.app);
+  const app = readApp(view, move.stack, move.app);
   const deployment = app?.deployments.find(({ cluster }) => cluster === move.cluster);
   if (app === undefined || deployment === undefined || app.mode === 'global' || isJob(app) || deployment.ended?.length)
     return false;
@@ -59,17 +59,17 @@ export function isCopyNeeded(
   view: CatalogView,
   { name, isMovable }: { readonly name: string; readonly isMovable: boolean },
   hostId: HostId,
-  containersOf: (group: string, app: string) => readonly Placed[],
+  containersOf: (stack: string, app: string) => readonly Placed[],
 ): boolean {
-  const [group = '', appName = '', slot, fileId] = name.split('+');
-  const app = readApp(view, group, appName);
+  const [stack = '', appName = '', slot, fileId] = name.split('+');
+  const app = readApp(view, stack, appName);
   if (app === undefined) return false;
   const hasFile = ({ version }: { readonly version: number }) => {
     const spec = readVersion(view, app, version)?.spec;
     if (spec === undefined) return true;
     return writableFilesOf(spec).some(({ file, extra }) => fileIdOf(app, file, extra) === fileId);
   };
-  const users = containersOf(group, appName).filter((each) => slotOf(app, each) === slot && hasFile(each));
+  const users = containersOf(stack, appName).filter((each) => slotOf(app, each) === slot && hasFile(each));
   if (users.some((user) => user.hostId === hostId)) return true;
   const hasMoved = isMovable && app.mode !== 'global' && users.some(({ ready }) => ready);
   return !hasMoved && app.deployments.some((each) => hasFile(each) || (each.rollout && hasFile(each.rollout.from)));

@@ -28,7 +28,7 @@ export interface StoredFiles {
  */
 export function storeFiles(
   view: CatalogView,
-  app: { readonly group: string; readonly name: string },
+  app: { readonly stack: string; readonly name: string },
   specs: readonly FileSpec[] | undefined,
   context: DecideContext,
 ): StoredFiles {
@@ -61,20 +61,20 @@ const sizeOf = (parts: readonly { readonly sizeBytes: number }[]): number =>
 /** Checks that an app's file contents stay within their limits after these writes. */
 export function fitsAppFileLimits(
   view: CatalogView,
-  app: { readonly group: string; readonly name: string },
+  app: { readonly stack: string; readonly name: string },
   writes: readonly Write[],
 ): boolean {
   const held = new Map<string, FileRecord>(
-    view.list(fileRecords.prefix(app.group, app.name)).map((e) => [e.key, e.value]),
+    view.list(fileRecords.prefix(app.stack, app.name)).map((e) => [e.key, e.value]),
   );
   for (const { key, value } of writes) if (value !== undefined) held.set(key, value as FileRecord);
   return held.size <= limits.appFileRecords && sizeOf([...held.values()]) <= limits.appFileBytes;
 }
 
 /** Lists the records that hold a version's files, each with the path of its file. */
-export const fileChunksOf = ({ group, app, spec }: Version) =>
+export const fileChunksOf = ({ stack, app, spec }: Version) =>
   fromAllContainers(spec, ({ files }) => files).flatMap(({ path, sha256, sizeBytes }) =>
-    chunkKeysOf({ group, app, sha256 }, sizeBytes).map((key) => ({ key, path })),
+    chunkKeysOf({ stack, app, sha256 }, sizeBytes).map((key) => ({ key, path })),
   );
 
 /** Omits a `uid` or `gid` of 0, so that equivalent specs have the same hash. */
@@ -99,7 +99,7 @@ type Content =
 
 function readContent(
   view: CatalogView,
-  app: { readonly group: string; readonly name: string },
+  app: { readonly stack: string; readonly name: string },
   spec: FileSpec,
   context: DecideContext,
 ): Content {
@@ -108,7 +108,7 @@ function readContent(
     return { ok: false, field: '', detail: msg('apps.field-one-content') };
   }
   if (sha256 !== undefined) {
-    const chunks = readChunks({ group: app.group, app: app.name, sha256 }, (key) => view.get(key));
+    const chunks = readChunks({ stack: app.stack, app: app.name, sha256 }, (key) => view.get(key));
     if (chunks !== undefined) return { ok: true, sha256, chunks };
     return { ok: false, field: '/sha256', detail: msg('apps.field-unknown-digest') };
   }
@@ -125,7 +125,7 @@ function readContent(
     return { ok: false, field, detail };
   }
   const digest = context.hash(bytes);
-  return { ok: true, sha256: digest, chunks: chunksOf({ group: app.group, app: app.name, sha256: digest }, bytes) };
+  return { ok: true, sha256: digest, chunks: chunksOf({ stack: app.stack, app: app.name, sha256: digest }, bytes) };
 }
 
 /** Rejects lone surrogates, which the encoder would silently replace. */

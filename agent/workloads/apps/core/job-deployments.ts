@@ -24,10 +24,10 @@ import type { ChosenVersion } from './versions.ts';
 const REPLICA_FIELDS = ['replicas', 'canary', 'traffic', 'hold', 'rollout', 'autoscale'] as const;
 
 /** Says that a job or cron job has no replicas, and how to start a run of it. */
-export const hasNoReplicas = ({ group, name: app, mode }: App) =>
+export const hasNoReplicas = ({ stack, name: app, mode }: App) =>
   mode === 'cron'
-    ? msg('apps.cron-job-has-no-replicas', { group, app })
-    : msg('apps.job-has-no-replicas', { group, app });
+    ? msg('apps.cron-job-has-no-replicas', { stack, app })
+    : msg('apps.job-has-no-replicas', { stack, app });
 
 /**
  * Deploys a version of a job or a cron job. A job gets a run, and the operation ends when that run has started. If the latest run
@@ -45,7 +45,7 @@ export function deployJob(
     const fieldErrors = [{ pointer: `/${field}`, detail: msg('apps.field-not-for-jobs') }];
     return refuse('invalid-request', hasNoReplicas(app), fieldErrors);
   }
-  const primaryKey = appRecords.key(app.group, app.name);
+  const primaryKey = appRecords.key(app.stack, app.name);
   const target = { cluster: command.cluster, version: version.number };
   const latest = runsOf(view, app).at(-1);
   const isSame = latest?.version === target.version && latest.cluster === target.cluster;
@@ -87,7 +87,7 @@ function withJobDeployment(
 ): Write {
   const deployment = { cluster, version, replicas: 0, operationId };
   const value: App = { ...app, deployments: [deployment], updatedAt: timestamp(context) };
-  return { key: appRecords.key(app.group, app.name), value };
+  return { key: appRecords.key(app.stack, app.name), value };
 }
 
 /** Refuses a version with settings of a job for an app that is not one. */
@@ -97,5 +97,5 @@ export function refuseJobSettings(app: App, { spec }: Pick<Version, 'spec'>): Re
     .filter(([, isUsed]) => isUsed)
     .map(([field]) => ({ pointer: `/spec/${field}`, detail: msg('apps.field-only-for-jobs') }));
   if (isJob(app) || fieldErrors.length === 0) return undefined;
-  return refuse('invalid-request', msg('apps.not-a-job-settings', { group: app.group, app: app.name }), fieldErrors);
+  return refuse('invalid-request', msg('apps.not-a-job-settings', { stack: app.stack, app: app.name }), fieldErrors);
 }

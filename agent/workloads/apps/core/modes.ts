@@ -14,7 +14,7 @@ export function withMode(app: App, wanted: AppMode | undefined): { ok: true; app
   const mode = modeOf(app);
   if (wanted === undefined || wanted === mode) return { ok: true, app };
   if (app.deployments.length > 0 || mode === 'job' || mode === 'cron') {
-    return refuse('conflict', msg('apps.mode-fixed', { group: app.group, app: app.name, mode, wanted }), [
+    return refuse('conflict', msg('apps.mode-fixed', { stack: app.stack, app: app.name, mode, wanted }), [
       { pointer: '/mode', detail: msg('apps.field-mode-fixed', { mode }) },
     ]);
   }
@@ -27,9 +27,9 @@ export const withImpliedMode = (app: App, { spec }: Pick<Version, 'spec'>): App 
   spec.restart === 'never' && app.mode === undefined && app.deployments.length === 0 ? { ...app, mode: 'job' } : app;
 
 /** Refuses a replica count for a global app. */
-export function refuseCount({ mode, group, name }: App, replicas: number | undefined): Refused | undefined {
+export function refuseCount({ mode, stack, name }: App, replicas: number | undefined): Refused | undefined {
   if (mode !== 'global' || replicas === undefined) return undefined;
-  return refuse('invalid-request', msg('apps.global-has-no-count', { group, app: name }), [
+  return refuse('invalid-request', msg('apps.global-has-no-count', { stack, app: name }), [
     { pointer: '/replicas', detail: msg('apps.field-global-has-no-count') },
   ]);
 }

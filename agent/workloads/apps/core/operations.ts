@@ -44,7 +44,7 @@ export function newOperation(
   return {
     ...fields,
     state: 'running',
-    group: app.group,
+    stack: app.stack,
     app: app.name,
     appUid: app.uid,
     createdAt: timestamp(context),
@@ -65,9 +65,9 @@ export const supersede = (operation: AppOperationRecord, by: OperationId, contex
  */
 export function cancelOperation(command: CommandOf<'operation.cancel'>, view: CatalogView): Verdict {
   const before = readAppOperation(view, command.operationId);
-  if (before === undefined || before.group !== command.group || before.app !== command.app) {
-    const { operationId: id, group, app } = command;
-    return refuse('not-found', msg('apps.operation-not-found', { id, group, app }));
+  if (before === undefined || before.stack !== command.stack || before.app !== command.app) {
+    const { operationId: id, stack, app } = command;
+    return refuse('not-found', msg('apps.operation-not-found', { id, stack, app }));
   }
   if (before.state !== 'running') {
     const sentences = [alreadyEnded(before.id, before.state), msg('apps.deploy-or-scale-instead')];

@@ -45,7 +45,7 @@ export function planSelection(matches: readonly Match[], request: Request): Sele
   };
   return matches.map((match) => {
     const { app, version } = match;
-    return { group: app.group, app: app.name, version: version.number, image: version.spec.image, ...changeOf(match) };
+    return { stack: app.stack, app: app.name, version: version.number, image: version.spec.image, ...changeOf(match) };
   });
 }
 

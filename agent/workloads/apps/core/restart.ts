@@ -20,7 +20,7 @@ export function restart(command: CommandOf<'app.restart'>, view: CatalogView, co
   const found = deployedIn(command, view);
   if (!found.ok) return found;
   const { app, deployment } = found;
-  const names = { group: app.group, app: app.name };
+  const names = { stack: app.stack, app: app.name };
   const running = runningOperation(view, deployment);
   if (running !== undefined) {
     const params = { id: running.id, kind: operationKindName(running.kind) };

@@ -18,7 +18,7 @@ export const unmatchedOf = (view: CatalogView, { hostId, id }: Located) =>
 
 /** Returns a hash that changes when the container's app is deployed, scaled or deleted. */
 export function appStateOf(view: CatalogView, container: Located): string {
-  const app = view.get(appRecords.key(container.group, container.app));
+  const app = view.get(appRecords.key(container.stack, container.app));
   return hashHex(JSON.stringify([app?.state, app?.deployments.map(({ operationId }) => operationId)]));
 }
 

@@ -31,11 +31,11 @@ export function rollback(command: CommandOf<'app.rollback'>, view: CatalogView, 
   const operation = runningOperation(view, deployment);
   if (operation !== undefined && isAlreadyRollingBack(command, deployment, operation)) {
     return operation.kind === 'rollback'
-      ? { ok: true, writes: [], body: operation, primaryKey: appRecords.key(app.group, app.name), operation }
+      ? { ok: true, writes: [], body: operation, primaryKey: appRecords.key(app.stack, app.name), operation }
       : takeOver(app, deployment, operation, context);
   }
   const to = command.to ?? earlierVersion(deployment);
-  const names = { group: app.group, app: app.name };
+  const names = { stack: app.stack, app: app.name };
   if (to === undefined) {
     return refuse('conflict', msg('apps.no-earlier-version', { ...names, cluster: command.cluster }), [
       { pointer: '/to', detail: msg('apps.field-no-earlier-version') },
@@ -80,7 +80,7 @@ function takeOver(app: App, deployment: Deployment, former: AppOperationRecord, 
     operationWrite(operation),
     supersede(former, id, context),
   ];
-  return { ok: true, writes, body: operation, primaryKey: appRecords.key(app.group, app.name), operation };
+  return { ok: true, writes, body: operation, primaryKey: appRecords.key(app.stack, app.name), operation };
 }
 
 /**
@@ -120,7 +120,7 @@ function changeRollout(
   const { app, deployment } = found;
   const operation = runningOperation(view, deployment);
   if (!isRolling(deployment) || operation === undefined) {
-    return refuse('conflict', msg('apps.no-rollout', { group: app.group, app: app.name, cluster: command.cluster }));
+    return refuse('conflict', msg('apps.no-rollout', { stack: app.stack, app: app.name, cluster: command.cluster }));
   }
   if (command.operationId !== undefined && command.operationId !== operation.id) {
     return refuse('conflict', msg('apps.rollout-superseded', { version: deployment.version, id: operation.id }), [
@@ -130,7 +130,7 @@ function changeRollout(
   const changed = change(deployment, app);
   if ('ok' in changed) return changed;
   const writes = changed === deployment ? [] : [withDeployment(app, changed, context)];
-  return { ok: true, writes, body: operation, primaryKey: appRecords.key(app.group, app.name), operation };
+  return { ok: true, writes, body: operation, primaryKey: appRecords.key(app.stack, app.name), operation };
 }
 
 function act(

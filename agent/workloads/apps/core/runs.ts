@@ -18,12 +18,12 @@ import { runRecords } from '../records.ts';
 /** Returns the kept runs of a job, oldest first. */
 export const runsOf = (view: Pick<CatalogView, 'list'>, app: App): Run[] =>
   view
-    .list(runRecords.prefix(app.group, app.name))
+    .list(runRecords.prefix(app.stack, app.name))
     .map(({ value }) => value)
     .filter(({ appUid }) => appUid === app.uid)
     .sort((a, b) => compareText(runOrder(a), runOrder(b)));
 
-export const runWrite = (run: Run): Write => ({ key: runRecords.key(run.group, run.app, run.id), value: run });
+export const runWrite = (run: Run): Write => ({ key: runRecords.key(run.stack, run.app, run.id), value: run });
 
 /** The fields that the creator of a run chooses. The job's deployment has the current `cluster` and `version`. */
 export interface NewRun extends Pick<Deployment, 'cluster' | 'version'>, Pick<Run, 'createdBy' | 'scheduledAt'> {
@@ -35,7 +35,7 @@ export interface NewRun extends Pick<Deployment, 'cluster' | 'version'>, Pick<Ru
 export function newRun(app: App, { id, cluster, version, createdBy, scheduledAt }: NewRun, context: Context): Run {
   return {
     id: id ?? newId<string>('run', context.nowMs, context.rng),
-    group: app.group,
+    stack: app.stack,
     app: app.name,
     appUid: app.uid,
     cluster,
@@ -63,6 +63,6 @@ export const cancelRun = (run: Run): Run => (isActive(run) ? { ...run, cancelReq
 /** Refuses another run of a job that already has the maximum number of active runs. */
 export function refuseAnotherRun(view: Pick<CatalogView, 'list'>, app: App): Refused | undefined {
   if (runsOf(view, app).filter(isActive).length < limits.activeRunsPerJob) return undefined;
-  const params = { group: app.group, app: app.name, max: limits.activeRunsPerJob };
+  const params = { stack: app.stack, app: app.name, max: limits.activeRunsPerJob };
   return refuse('conflict', msg('apps.too-many-runs', params));
 }

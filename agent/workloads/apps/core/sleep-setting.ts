@@ -9,8 +9,8 @@ export function withSleepAfter(app: App, sleepAfterMs: number | undefined): App 
 }
 
 /** Refuses an idle time for an app that is not replicated. */
-export function refuseSleep({ group, name, mode = 'replicated' }: App, sleepAfterMs = 0): Refused | undefined {
+export function refuseSleep({ stack, name, mode = 'replicated' }: App, sleepAfterMs = 0): Refused | undefined {
   if (sleepAfterMs === 0 || mode === 'replicated') return undefined;
-  const detail = msg('sleep.wrong-mode', { app: `${group}/${name}`, mode });
+  const detail = msg('sleep.wrong-mode', { app: `${stack}/${name}`, mode });
   return refuse('conflict', detail, [{ pointer: '/sleepAfterMs', detail }]);
 }

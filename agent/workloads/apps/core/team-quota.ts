@@ -4,7 +4,7 @@ import type { MemorySpec } from '../../../../protocol/memory.ts';
 import type { Message } from '../../../../protocol/messages/message.ts';
 import type { Quota } from '../../../../protocol/schemas/tenancy/quota.ts';
 import type { OwnedKind } from '../../../../protocol/schemas/tenancy/team.ts';
-import type { Group } from '../../../../protocol/schemas/workloads/group.ts';
+import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { CatalogView, Refused } from '../../../foundation/catalog/core/verdict.ts';
@@ -19,8 +19,12 @@ export function quotaOfOwner(view: Pick<CatalogView, 'get'>, kind: OwnedKind, na
   return team === undefined ? undefined : view.get(quotaRecords.key(team));
 }
 
-/** Gives each container of a spec the limits that a quota needs. A group's default limit wins over the team's. */
-export function withQuotaLimits(spec: VersionSpec, group: Group | undefined, quota: Quota | undefined): VersionSpec {
+/** Gives each container of a spec the limits that a quota needs. A stack's default limit wins over the team's. */
+export function withQuotaLimits(
+  spec: VersionSpec,
+  stack: StackRecord | undefined,
+  quota: Quota | undefined,
+): VersionSpec {
   if (quota === undefined) return spec;
   const { defaultMemoryBytes = DEFAULT_MEMORY_BYTES, defaultCpuMilli = DEFAULT_CPU_MILLI } = quota;
   const cpu = ({ cpuMilli, cpuReservationMilli = 0 }: CpuSpec) =>
@@ -34,7 +38,7 @@ export function withQuotaLimits(spec: VersionSpec, group: Group | undefined, quo
   return {
     ...spec,
     ...cpu(spec),
-    ...(group?.defaultMemoryBytes === undefined && memory(spec, group?.defaultMemoryReservationBytes)),
+    ...(stack?.defaultMemoryBytes === undefined && memory(spec, stack?.defaultMemoryReservationBytes)),
     ...mapExtras(spec, (extra) => ({ ...extra, ...cpu(extra), ...memory(extra) })),
   };
 }

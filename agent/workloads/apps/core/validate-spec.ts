@@ -20,14 +20,14 @@ import { validateSecretRefs } from './secret-refs.ts';
 const RESERVED_LABELS = 'shoal.';
 
 /** Validates a spec beyond its schema. Returns no errors if it is valid. The pointers start at the command's `spec` field. */
-export function validateSpec(spec: VersionSpec, groupDefaultMemoryBytes: number | undefined): FieldError[] {
+export function validateSpec(spec: VersionSpec, stackDefaultMemoryBytes: number | undefined): FieldError[] {
   return [
     ...validateContainer(spec),
     ...extrasWithPointers(spec).flatMap(({ extra, pointer }) =>
       atPointer(pointer, [...validateContainer(extra), ...validateMemory(extra, undefined), ...validateCpu(extra)]),
     ),
     ...validateExtras(spec),
-    ...validateMemory(spec, groupDefaultMemoryBytes),
+    ...validateMemory(spec, stackDefaultMemoryBytes),
     ...validateCpu(spec),
     ...validatePorts(spec.ports ?? []),
     ...validateNetworkMode(spec),

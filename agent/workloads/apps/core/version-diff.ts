@@ -19,7 +19,7 @@ export function diffVersions(from: Version, to: Version): VersionDiff {
     if (left !== undefined && right !== undefined && canonicalJson(left) === canonicalJson(right)) return [];
     return [{ path, ...(left === undefined ? {} : { from: left }), ...(right === undefined ? {} : { to: right }) }];
   });
-  return { group: to.group, app: to.app, from: from.number, to: to.number, changes };
+  return { stack: to.stack, app: to.app, from: from.number, to: to.number, changes };
 }
 
 /** Flattens the resolved spec of a version into values by JSON pointer. */

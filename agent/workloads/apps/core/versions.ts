@@ -22,8 +22,8 @@ import { appRecords, versionRecords } from '../records.ts';
 import { activeApp } from './apps.ts';
 import { storeSpec } from './extra-containers.ts';
 import { fitsAppFileLimits } from './files.ts';
-import { readGroup, readGroupDefaults } from './groups.ts';
 import { resolveMemory } from './memory.ts';
+import { readStack, readStackDefaults } from './stacks.ts';
 import { quotaOfOwner, withQuotaLimits } from './team-quota.ts';
 import { validateSpec } from './validate-spec.ts';
 
@@ -38,15 +38,15 @@ export const specHashOf = (content: Parameters<typeof resolvedSpec>[0], hash: (t
 export const versionIdOf = ({ id, number, createdAt }: Version): string => id ?? `${number}@${createdAt}`;
 
 /** Lists the versions under an app's name: the stored ones, those that lost a conflict, and the deleted ones. */
-export function knownVersions(view: CatalogView, { group, name }: App) {
-  const prefix = versionRecords.prefix(group, name);
+export function knownVersions(view: CatalogView, { stack, name }: App) {
+  const prefix = versionRecords.prefix(stack, name);
   const valuesOf = (under: typeof prefix) => view.list(under).map(({ value }) => value);
   return { stored: valuesOf(prefix), lost: valuesOf(historyOf(prefix)), deleted: valuesOf(deletedOf(prefix)) };
 }
 
 /** Returns the version that an app means by a number, even if the other side of a partition has deleted or overwritten its record. */
 export function readVersion(view: CatalogView, app: App, number: number): Version | undefined {
-  const stored = view.get(versionRecords.key(app.group, app.name, number));
+  const stored = view.get(versionRecords.key(app.stack, app.name, number));
   const id = app.versionIds?.[number];
   if (id === undefined || (stored?.appUid === app.uid && versionIdOf(stored) === id)) return stored;
   const found = Object.values(knownVersions(view, app))
@@ -57,7 +57,7 @@ export function readVersion(view: CatalogView, app: App, number: number): Versio
 
 /** Returns the newest existing version. Its number may be below `app.latestVersion`, because a failed deploy deletes its version. */
 export function latestVersion(view: CatalogView, app: App): Version | undefined {
-  const last = view.list(versionRecords.prefix(app.group, app.name)).at(-1)?.value;
+  const last = view.list(versionRecords.prefix(app.stack, app.name)).at(-1)?.value;
   return last && readVersion(view, app, last.number);
 }
 
@@ -87,17 +87,17 @@ export function nextVersion(
   { spec: requested, resolvedImage, platforms, extraImages, extraPlatforms, cluster }: VersionRequest,
   context: DecideContext,
 ): ChosenVersion | Refused {
-  const group = readGroup(view, app.group);
-  const spec = withQuotaLimits(requested, group, quotaOfOwner(view, 'group', app.group));
+  const stack = readStack(view, app.stack);
+  const spec = withQuotaLimits(requested, stack, quotaOfOwner(view, 'stack', app.stack));
   const { stored: kept, writes: contents, fieldErrors: fileErrors } = storeSpec(view, app, spec, context);
-  const fieldErrors = [...validateSpec(spec, group?.defaultMemoryBytes), ...fileErrors];
+  const fieldErrors = [...validateSpec(spec, stack?.defaultMemoryBytes), ...fileErrors];
   if (spec.hostname?.includes('{{') && !isFeatureUsable(view, COMPOSE_PARITY))
     fieldErrors.push({ pointer: '/spec/hostname', detail: msg('apps.field-template-needs-upgrade') });
   if (fieldErrors.length > 0) {
     const errors = fieldErrors.map(({ pointer, detail }) => msg('common.labelled', { label: pointer, text: detail }));
     return refuse('invalid-request', msg('apps.invalid-spec', { errors }), fieldErrors);
   }
-  const memory = resolveMemory(spec, group, readGroupDefaults(view));
+  const memory = resolveMemory(spec, stack, readStackDefaults(view));
   const content = {
     spec: kept,
     ...memory,
@@ -132,7 +132,7 @@ export const copyVersion = (view: CatalogView, app: App, original: Version, cont
 function addVersion(
   view: CatalogView,
   app: App,
-  content: Omit<Version, 'group' | 'app' | 'appUid' | 'number' | 'createdAt' | 'createdBy'>,
+  content: Omit<Version, 'stack' | 'app' | 'appUid' | 'number' | 'createdAt' | 'createdBy'>,
   contents: readonly Write[],
   context: DecideContext,
 ): ChosenVersion {
@@ -140,7 +140,7 @@ function addVersion(
   const id = context.hash(`${app.uid} ${number} ${context.acceptedBy} ${context.nowMs}`).slice(0, VERSION_ID_DIGITS);
   const version: Version = {
     ...content,
-    group: app.group,
+    stack: app.stack,
     app: app.name,
     appUid: app.uid,
     number,
@@ -157,7 +157,7 @@ function addVersion(
       versionIds: { ...app.versionIds, [number]: id },
       updatedAt: timestamp(context),
     },
-    writes: [{ key: versionRecords.key(app.group, app.name, number), value: version }, ...contents],
+    writes: [{ key: versionRecords.key(app.stack, app.name, number), value: version }, ...contents],
   };
 }
 
@@ -167,12 +167,12 @@ export function createVersion(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const found = activeApp(view, command.group, command.app);
+  const found = activeApp(view, command.stack, command.app);
   if (!found.ok) return found;
   const chosen = nextVersion(view, found.app, command, context);
   if (!chosen.ok) return chosen;
-  const key = appRecords.key(command.group, command.app);
+  const key = appRecords.key(command.stack, command.app);
   const writes = chosen.writes.length === 0 ? [] : [{ key, value: chosen.app }, ...chosen.writes];
-  const primaryKey = versionRecords.key(command.group, command.app, chosen.version.number);
+  const primaryKey = versionRecords.key(command.stack, command.app, chosen.version.number);
   return { ok: true, writes, body: chosen.version, primaryKey };
 }

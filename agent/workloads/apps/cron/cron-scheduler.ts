@@ -34,7 +34,7 @@ export class CronScheduler {
     const proposed = this.#plan(app);
     if (proposed.writes.length === 0) return proposed.waitMs;
     if (!(await votes.win(app, proposed.startsTickMs, signal)) || signal.aborted) return RETRY_MS;
-    const key = appRecords.key(app.group, app.name);
+    const key = appRecords.key(app.stack, app.name);
     let recorded: readonly Run[] = [];
     await steward.change(
       key,
@@ -61,10 +61,10 @@ export class CronScheduler {
   }
 
   /** A tick that starts a run needs no event, because the run has its own. */
-  #report({ group, app, state, scheduledAt = '', detail, codedDetail }: Run): void {
+  #report({ stack, app, state, scheduledAt = '', detail, codedDetail }: Run): void {
     if (detail === undefined) return;
     const reason = fromDetail({ detail, codedDetail });
-    const message = msg('cron.event-no-run', { app: `${group}/${app}`, tick: scheduledAt, reason });
-    this.#deps.events.record({ kind: `cron.${state}`, message, group, app });
+    const message = msg('cron.event-no-run', { app: `${stack}/${app}`, tick: scheduledAt, reason });
+    this.#deps.events.record({ kind: `cron.${state}`, message, stack, app });
   }
 }

@@ -19,7 +19,7 @@ import { appRecords, runRecords } from '../records.ts';
 const GRANTS_MAX = 20_000;
 
 const VoteRequest = Type.Object({
-  group: Name,
+  stack: Name,
   app: AppName,
   revision: Type.String({ maxLength: 128 }),
   lastTickMs: LastTick.properties.tickMs,
@@ -55,7 +55,7 @@ export class TickVotes {
   /** Returns whether a majority confirms that this member is up to date, and grants it the tick if one is given. */
   async win(app: App, tickMs: number | undefined, signal: AbortSignal): Promise<boolean> {
     const { calls } = this.#deps;
-    const names = { group: app.group, app: app.name };
+    const names = { stack: app.stack, app: app.name };
     const request: VoteRequest = { ...names, ...this.#knowledgeOf(names), ...(tickMs === undefined ? {} : { tickMs }) };
     const ownVote = () => this.#vote(calls.hostId, request);
     return this.#poll(app, ownVote, (hostId) => calls.call(hostId, voteCall, request, { signal }));
@@ -65,10 +65,10 @@ export class TickVotes {
    * Stores a run's record on a majority, and returns whether that succeeded. An attempt is stored this way before its container
    * starts. Otherwise the majority side of a new partition would see a run that still waits, and start it again.
    */
-  async storeOnMajority({ group, app, id }: Run, signal: AbortSignal): Promise<boolean> {
+  async storeOnMajority({ stack, app, id }: Run, signal: AbortSignal): Promise<boolean> {
     const { calls, catalog } = this.#deps;
-    const job = catalog.get(appRecords.key(group, app))?.value;
-    const record = catalog.record(runRecords.key(group, app, id));
+    const job = catalog.get(appRecords.key(stack, app))?.value;
+    const record = catalog.record(runRecords.key(stack, app, id));
     if (job === undefined || record === undefined) return false;
     return this.#poll(
       job,
@@ -85,7 +85,7 @@ export class TickVotes {
     const self = calls.hostId;
     const alive = view.aliveIds();
     const mesh = { self, alive, members: view.memberIds(), isIsolated: view.conditions().isolated };
-    const voters = votersOf(appRecords.key(app.group, app.name), mesh, app.onHostLoss);
+    const voters = votersOf(appRecords.key(app.stack, app.name), mesh, app.onHostLoss);
     if (voters === undefined || ownVote() !== 'granted') return false;
     const votes = new Map<HostId, Vote>([[self, 'granted']]);
     const collect = async (hostId: HostId): Promise<void> => {
@@ -100,7 +100,7 @@ export class TickVotes {
   }
 
   #vote(candidate: HostId, request: VoteRequest): Vote {
-    const key = appRecords.key(request.group, request.app);
+    const key = appRecords.key(request.stack, request.app);
     const vote = voteOn({ ...request, candidate }, this.#knowledgeOf(request), this.#granted.get(key));
     if (vote !== 'granted' || request.tickMs === undefined) return vote;
     this.#granted.delete(key);
@@ -109,9 +109,9 @@ export class TickVotes {
     return vote;
   }
 
-  #knowledgeOf({ group, app }: Pick<VoteRequest, 'group' | 'app'>): CronKnowledge {
+  #knowledgeOf({ stack, app }: Pick<VoteRequest, 'stack' | 'app'>): CronKnowledge {
     const { catalog } = this.#deps;
-    const revision = catalog.record(appRecords.key(group, app))?.hlc ?? '';
-    return { revision, lastTickMs: lastTickMs(catalogViewOf(catalog), group, app) };
+    const revision = catalog.record(appRecords.key(stack, app))?.hlc ?? '';
+    return { revision, lastTickMs: lastTickMs(catalogViewOf(catalog), stack, app) };
   }
 }

@@ -23,7 +23,7 @@ export function observeMoves(
   const stuck = catalog.list(stuckRecords.prefix()).map(({ value }) => [value.containerId, value] as const);
   const host = hostId === undefined ? undefined : view.host(hostId);
   const blobs = host?.record?.blobs;
-  const isGlobal = ({ group, app }: Container) => catalog.get(appRecords.key(group, app))?.value.mode === 'global';
+  const isGlobal = ({ stack, app }: Container) => catalog.get(appRecords.key(stack, app))?.value.mode === 'global';
   // A host whose engine is lost counts as dead: nothing can be removed there, so containers with a ready replacement count as
   // moved.
   const withEffectiveStatus = (c: Container): ObservedContainer =>

@@ -44,8 +44,8 @@ export function rebalancePlan(
   const settled = view.containers().filter((c) => c.ready && c.wanted === 'running' && labels.has(c.hostId));
   const countOn = countByHost(view.containers());
   const movable = settled.flatMap((container): RebalanceContainer[] => {
-    const app = catalog.get(appRecords.key(container.group, container.app))?.value;
-    const version = catalog.get(versionRecords.key(container.group, container.app, container.version))?.value;
+    const app = catalog.get(appRecords.key(container.stack, container.app))?.value;
+    const version = catalog.get(versionRecords.key(container.stack, container.app, container.version))?.value;
     const deployment = app?.deployments.find(({ cluster }) => cluster === container.cluster);
     const selector =
       container.cluster === ALL_HOSTS ? [] : catalog.get(clusterRecords.key(container.cluster))?.value.selector;
@@ -68,7 +68,7 @@ export function rebalancePlan(
       {
         containerId: container.id,
         hostId: container.hostId,
-        spreadKey: `${container.group}/${container.app}`,
+        spreadKey: `${container.stack}/${container.app}`,
         hasOwnSpread: (rules.spread ?? []).length > 0,
         memoryReservationBytes: container.memoryBytes,
         fits: (hostId) =>
@@ -81,9 +81,9 @@ export function rebalancePlan(
   return planRebalance(hosts, movable, maxMoves).flatMap(({ containerId, why }): Move[] => {
     const container = byId.get(containerId);
     if (container === undefined) return [];
-    const { group, app, cluster, replica, hostId } = container;
+    const { stack, app, cluster, replica, hostId } = container;
     return [
-      { containerId, group, app, cluster, replica, hostId, why: formatMessage(why).slice(0, 256), codedWhy: why },
+      { containerId, stack, app, cluster, replica, hostId, why: formatMessage(why).slice(0, 256), codedWhy: why },
     ];
   });
 }

@@ -5,14 +5,14 @@ import { Operation } from '../../../../protocol/schemas/foundation/operation.ts'
 import { App, AppChange } from '../../../../protocol/schemas/workloads/app.ts';
 import { run, sendItem } from '../../../foundation/http/command.ts';
 import { pageOfItems } from '../../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../../foundation/http/schemas.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
 import { matchApps, Selector } from './selection.ts';
 
-const params = Type.Object({ group: Name, app: AppName });
+const params = Type.Object({ stack: Name, app: AppName });
 const tags = ['apps'];
 
 export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
@@ -23,35 +23,35 @@ export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'listApps',
         tags,
-        querystring: query({ ...pageQuery, group: Type.Optional(Name), selector: Type.Optional(Selector) }),
+        querystring: query({ ...pageQuery, stack: Type.Optional(Name), selector: Type.Optional(Selector) }),
         response: responses({ 200: pageOf(App) }),
       },
     },
     (request) => {
-      const apps = inReadableGroups(
+      const apps = inReadableStacks(
         request,
-        platform.apps(request.query.group).map(({ item }) => item),
+        platform.apps(request.query.stack).map(({ item }) => item),
       );
       const { selector } = request.query;
       const selected = selector === undefined ? apps : matchApps(platform, apps, selector).map((match) => match.app);
-      return pageOfItems(selected, ({ group, name }) => `${group}/${name}`, request.query);
+      return pageOfItems(selected, ({ stack, name }) => `${stack}/${name}`, request.query);
     },
   );
 
   app.get(
-    '/v1/groups/:group/apps/:app',
+    '/v1/stacks/:stack/apps/:app',
     {
       config: requires('read', 'app'),
       schema: { operationId: 'getApp', tags, params, response: responses({ 200: ref(App) }) },
     },
     (request, reply) => {
-      const { group, app: name } = request.params;
-      return sendItem(reply, platform.app(group, name), msg('apps.app-not-found', { group, app: name }));
+      const { stack, app: name } = request.params;
+      return sendItem(reply, platform.app(stack, name), msg('apps.app-not-found', { stack, app: name }));
     },
   );
 
   app.put(
-    '/v1/groups/:group/apps/:app',
+    '/v1/stacks/:stack/apps/:app',
     {
       config: requires('app.put', 'app'),
       schema: {
@@ -73,7 +73,7 @@ export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   );
 
   app.delete(
-    '/v1/groups/:group/apps/:app',
+    '/v1/stacks/:stack/apps/:app',
     {
       config: requires('app.delete', 'app'),
       schema: {

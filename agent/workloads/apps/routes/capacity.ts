@@ -21,7 +21,7 @@ export const capacityRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     },
     (request) => {
       const { app: name, cluster } = request.query;
-      request.authorize('read', { type: 'group', group: name?.split('/')[0] });
+      request.authorize('read', { type: 'stack', stack: name?.split('/')[0] });
       request.authorize('read', { type: 'cluster', cluster });
       return platform.capacity(request.query);
     },

@@ -18,10 +18,10 @@ import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
 import { keepImageQuery, resolveSpec, versionToKeep } from './resolve-image.ts';
 
-const params = Type.Object({ group: Name, app: AppName });
+const params = Type.Object({ stack: Name, app: AppName });
 const inCluster = Type.Object({ ...params.properties, cluster: Name });
 const tags = ['deployments'];
-const path = '/v1/groups/:group/apps/:app/deployments';
+const path = '/v1/stacks/:stack/apps/:app/deployments';
 
 export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   app.get(
@@ -37,9 +37,9 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       },
     },
     (request) => {
-      const { group, app: name } = request.params;
-      const found = platform.app(group, name);
-      if (found === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { group, app: name }));
+      const { stack, app: name } = request.params;
+      const found = platform.app(stack, name);
+      if (found === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { stack, app: name }));
       return pageOfItems(found.item.deployments, ({ cluster }) => cluster, request.query);
     },
   );
@@ -53,7 +53,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         operationId: 'deploy',
         summary: 'Deploy an app',
         description:
-          'Deploys an app, and creates it and its group if they do not exist and a spec is given. A running operation of the app in this ' +
+          'Deploys an app, and creates it and its stack if they do not exist and a spec is given. A running operation of the app in this ' +
           'cluster is joined if it has the same goal, and superseded otherwise. If replicas of another version are running, they are ' +
           'replaced in batches, each after the previous batch is ready. The image is resolved to a digest, which all hosts run.',
         tags,
@@ -83,7 +83,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         params,
         querystring: query({
           ...keepImageQuery,
-          withGroup: flag('Deprecated and ignored: a deploy creates its group.'),
+          withStack: flag('Deprecated and ignored: a deploy creates its stack.'),
         }),
         body: ref(DeployRequest),
         response: responses({ 200: ref(DeploymentPlan) }),
@@ -143,6 +143,6 @@ async function commandOf(
   const app = request.params;
   const { cluster = 'default', ...wanted } = request.body;
   const kept = versionToKeep(platform, app, request.query.keepImageOf);
-  const resolved = await resolveSpec(platform, wanted, { actor, group: app.group, signal }, kept);
+  const resolved = await resolveSpec(platform, wanted, { actor, stack: app.stack, signal }, kept);
   return { kind: 'app.deploy', ...app, cluster, ...wanted, ...resolved };
 }

@@ -46,10 +46,10 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
       const moves = platform
         .containers({ host: id })
         .filter(({ phase }) => phase !== 'failed')
-        .filter(({ group, app: name }) => platform.app(group, name)?.item.mode !== 'global')
+        .filter(({ stack, app: name }) => platform.app(stack, name)?.item.mode !== 'global')
         .slice(0, limits.moves)
-        .map(({ id: containerId, group, app: name, cluster, replica, hostId }): Move => {
-          return { containerId, group, app: name, cluster, replica, hostId };
+        .map(({ id: containerId, stack, app: name, cluster, replica, hostId }): Move => {
+          return { containerId, stack, app: name, cluster, replica, hostId };
         });
       return runOperation(platform, request, reply, { kind: 'host.drain', hostId: id, ...request.body, moves });
     },

@@ -30,7 +30,7 @@ const typeOf = (content: Uint8Array): string =>
 
 export const fileRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   app.get(
-    '/v1/groups/:group/apps/:app/files/:sha256',
+    '/v1/stacks/:stack/apps/:app/files/:sha256',
     {
       config: requires('config.read', 'app'),
       schema: {
@@ -38,15 +38,15 @@ export const fileRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         summary: 'Get a configuration file',
         description: 'Returns the content of a configuration file by its SHA-256 digest.',
         tags: ['versions'],
-        params: Type.Object({ group: Name, app: AppName, sha256: FileDigest }),
+        params: Type.Object({ stack: Name, app: AppName, sha256: FileDigest }),
         response: responses({ 200: bytes }),
       },
     },
     (request, reply) => {
-      const { group, app: name, sha256 } = request.params;
-      const content = platform.file(group, name, sha256);
+      const { stack, app: name, sha256 } = request.params;
+      const content = platform.file(stack, name, sha256);
       if (content === undefined)
-        throw new ShoalError('not-found', msg('apps.file-not-found', { group, app: name, sha256 }));
+        throw new ShoalError('not-found', msg('apps.file-not-found', { stack, app: name, sha256 }));
       return reply.headers(downloadHeaders).header('etag', `"${sha256}"`).type(typeOf(content)).send(content);
     },
   );

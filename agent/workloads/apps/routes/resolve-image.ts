@@ -24,12 +24,12 @@ export const keepImageQuery = {
 /** Returns the version that `keepImageOf` names. @throws ShoalError not-found */
 export function versionToKeep(
   platform: Pick<AppsPlatform, 'versions'>,
-  { group, app }: { readonly group: string; readonly app: string },
+  { stack, app }: { readonly stack: string; readonly app: string },
   version: string | undefined,
 ): Version | undefined {
   if (version === undefined) return undefined;
-  const found = platform.versions(group, app).find(({ number }) => number === Number(version));
-  if (found === undefined) throw new ShoalError('not-found', msg('apps.version-not-found', { group, app, version }));
+  const found = platform.versions(stack, app).find(({ number }) => number === Number(version));
+  if (found === undefined) throw new ShoalError('not-found', msg('apps.version-not-found', { stack, app, version }));
   return found;
 }
 

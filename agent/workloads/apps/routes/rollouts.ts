@@ -14,12 +14,12 @@ import { ref, responses } from '../../../foundation/http/schemas.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
 
-const params = Type.Object({ group: Name, app: AppName });
+const params = Type.Object({ stack: Name, app: AppName });
 const tags = ['rollouts'];
 
 export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   app.post(
-    '/v1/groups/:group/apps/:app/rollbacks',
+    '/v1/stacks/:stack/apps/:app/rollbacks',
     {
       config: requires('app.rollback', 'app'),
       schema: {
@@ -41,7 +41,7 @@ export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   );
 
   app.post(
-    '/v1/groups/:group/apps/:app/restarts',
+    '/v1/stacks/:stack/apps/:app/restarts',
     {
       config: requires('app.restart', 'app'),
       schema: {
@@ -62,7 +62,7 @@ export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   );
 
   app.post(
-    '/v1/groups/:group/apps/:app/rollout/:action',
+    '/v1/stacks/:stack/apps/:app/rollout/:action',
     {
       config: requires('app.rollout', 'app'),
       schema: {
@@ -84,7 +84,7 @@ export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   );
 
   app.put(
-    '/v1/groups/:group/apps/:app/rollout/traffic',
+    '/v1/stacks/:stack/apps/:app/rollout/traffic',
     {
       config: requires('app.rollout', 'app'),
       schema: {

@@ -8,7 +8,7 @@ import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { BulkAction, SelectedApp } from '../../../../protocol/schemas/workloads/app-selection.ts';
 import { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { pageOfItems } from '../../../foundation/http/pages.ts';
-import { inReadableGroups, requires } from '../../../foundation/http/permission.ts';
+import { inReadableStacks, requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { pageOf, pageQuery, query, responses } from '../../../foundation/http/schemas.ts';
 import type { AppsPlatform } from '../api.ts';
@@ -31,7 +31,7 @@ export function matchApps(
   return apps.flatMap((app) => {
     const deployment = app.deployments.find((each) => each.cluster === cluster) ?? app.deployments[0];
     if (app.state !== 'active' || deployment === undefined) return [];
-    const versions = platform.versions(app.group, app.name);
+    const versions = platform.versions(app.stack, app.name);
     const version = versions.find(({ number }) => number === deployment.version);
     return version && isSelected(version.spec.labels ?? {}) ? { app, deployment, version, versions } : [];
   });
@@ -54,7 +54,7 @@ export const selectionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
           ...pageQuery,
           selector: Selector,
           action: BulkAction,
-          group: Type.Optional(Name),
+          stack: Type.Optional(Name),
           cluster: Type.Optional(Name),
           image: Type.Optional(VersionSpec.properties.image),
           tag: Type.Optional(Type.String({ pattern: TAG_PATTERN })),
@@ -63,12 +63,12 @@ export const selectionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       },
     },
     (request) => {
-      const { selector, group, cluster = 'default', image, tag } = request.query;
+      const { selector, stack, cluster = 'default', image, tag } = request.query;
       if (image !== undefined && tag !== undefined)
         throw new ShoalError('invalid-request', msg('selection.image-or-tag'));
-      const apps = inReadableGroups(
+      const apps = inReadableStacks(
         request,
-        platform.apps(group).map(({ item }) => item),
+        platform.apps(stack).map(({ item }) => item),
       );
       const matches = matchApps(platform, apps, selector, cluster).map((match) => ({
         ...match,
@@ -76,7 +76,7 @@ export const selectionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       }));
       return pageOfItems(
         planSelection(matches, { ...request.query, cluster }),
-        (each) => `${each.group}/${each.app}`,
+        (each) => `${each.stack}/${each.app}`,
         request.query,
       );
     },

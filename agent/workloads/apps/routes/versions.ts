@@ -15,16 +15,16 @@ import type { AppsPlatform } from '../api.ts';
 import { sortableVersion } from '../records.ts';
 import { keepImageQuery, resolveSpec, versionToKeep } from './resolve-image.ts';
 
-const params = Type.Object({ group: Name, app: AppName });
+const params = Type.Object({ stack: Name, app: AppName });
 const numberText = Type.String({ pattern: '^[1-9][0-9]{0,8}$' });
 const tags = ['versions'];
-const path = '/v1/groups/:group/apps/:app/versions';
+const path = '/v1/stacks/:stack/apps/:app/versions';
 
 export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
-  const versionsOf = ({ group, app: name }: { group: string; app: string }): readonly Version[] => {
-    if (platform.app(group, name) === undefined)
-      throw new ShoalError('not-found', msg('apps.app-not-found', { group, app: name }));
-    return platform.versions(group, name);
+  const versionsOf = ({ stack, app: name }: { stack: string; app: string }): readonly Version[] => {
+    if (platform.app(stack, name) === undefined)
+      throw new ShoalError('not-found', msg('apps.app-not-found', { stack, app: name }));
+    return platform.versions(stack, name);
   };
 
   app.get(
@@ -76,9 +76,9 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       },
     },
     (request) => {
-      const { group, app: name, from, to } = request.params;
+      const { stack, app: name, from, to } = request.params;
       const numbers = new Set(versionsOf(request.params).map(({ number }) => number));
-      const found = platform.diffVersions(group, name, Number(from), Number(to));
+      const found = platform.diffVersions(stack, name, Number(from), Number(to));
       if (found === undefined) throw versionNotFound(request.params, numbers.has(Number(from)) ? to : from);
       return found;
     },
@@ -122,21 +122,21 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       },
     },
     async (request, reply) => {
-      const { group, app: name } = request.params;
+      const { stack, app: name } = request.params;
       const { spec } = request.body;
       const kept = versionToKeep(platform, request.params, request.query.keepImageOf);
-      const user = { actor: actorOf(request), group, signal: request.signal };
+      const user = { actor: actorOf(request), stack, signal: request.signal };
       const resolved = await resolveSpec(platform, { spec }, user, kept);
-      const command = { kind: 'version.create', group, app: name, spec, ...resolved } as const;
+      const command = { kind: 'version.create', stack, app: name, spec, ...resolved } as const;
       const { body } = await run(platform, request, reply, command);
-      const location = `/v1/groups/${group}/apps/${name}/versions/${numberOf(body)}`;
+      const location = `/v1/stacks/${stack}/apps/${name}/versions/${numberOf(body)}`;
       return reply.code(201).header('location', location).send(body);
     },
   );
 };
 
-const versionNotFound = ({ group, app }: Type.Static<typeof params>, version: string): ShoalError =>
-  new ShoalError('not-found', msg('apps.version-not-found', { group, app, version }));
+const versionNotFound = ({ stack, app }: Type.Static<typeof params>, version: string): ShoalError =>
+  new ShoalError('not-found', msg('apps.version-not-found', { stack, app, version }));
 
 const keyOf = (version: Version): string => sortableVersion(version.number);
 

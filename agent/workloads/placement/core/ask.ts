@@ -92,7 +92,7 @@ export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context
   ledger.reservations.set(reservationId, {
     id: reservationId,
     auctionId,
-    app: `${requirement.group}/${requirement.app}`,
+    app: `${requirement.stack}/${requirement.app}`,
     appUid,
     memoryReservationBytes,
     cpuMilli,
@@ -201,7 +201,7 @@ function hostWideLimit(requirement: Requirement, facts: HostFacts): Limit | unde
   const matched = match(facts.labels, requirement.constraints);
   if (!matched.ok) return never('constraint', matched.detail);
   if (facts.hasFilledDisk)
-    return never('low-disk', msg('placement.filled-disk', { app: `${requirement.group}/${requirement.app}` }));
+    return never('low-disk', msg('placement.filled-disk', { app: `${requirement.stack}/${requirement.app}` }));
   const { hasImage, diskFreeBytes = PULL_FREE_BYTES_MIN } = facts;
   if (hasImage || diskFreeBytes >= PULL_FREE_BYTES_MIN) return undefined;
   const [free, needed] = [formatBytesRoundedDown(diskFreeBytes), formatBytesRoundedDown(PULL_FREE_BYTES_MIN)];

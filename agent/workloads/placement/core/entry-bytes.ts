@@ -6,10 +6,10 @@ const PORT_BYTES = 80;
 
 /** Estimates the bytes that one replica takes in its host's record, after `encodeRecord` has shortened it. */
 export function entryBytesOf(
-  { group, app, cluster }: { readonly group: string; readonly app: string; readonly cluster: string },
+  { stack, app, cluster }: { readonly stack: string; readonly app: string; readonly cluster: string },
   { image, resolvedImage, networks, ports = [] }: ResolvedSpec,
 ): number {
-  // The container's name repeats the group and the app.
-  const chosen = JSON.stringify([group, app, group, app, cluster, image, resolvedImage, networks]);
+  // The container's name repeats the stack and the app.
+  const chosen = JSON.stringify([stack, app, stack, app, cluster, image, resolvedImage, networks]);
   return ENTRY_BASE_BYTES + new TextEncoder().encode(chosen).length + ports.length * PORT_BYTES;
 }

@@ -22,7 +22,7 @@ export interface HostFreeCapacity extends Detail {
 export interface HostContents {
   /** The number of the app's replicas on the host. */
   readonly appReplicas: number;
-  /** Counts the containers of any app on the host. The app is named as `group/name`. */
+  /** Counts the containers of any app on the host. The app is named as `stack/name`. */
   readonly countOf: (app: string) => number;
   /** The host ports that its containers use, as `port/protocol`. */
   readonly ports: ReadonlySet<string>;

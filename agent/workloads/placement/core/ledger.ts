@@ -20,7 +20,7 @@ export interface LedgerCapacity {
 export interface Reservation {
   readonly id: ReservationId;
   readonly auctionId: string;
-  /** The app, as `group/name`. */
+  /** The app, as `stack/name`. */
   readonly app: string;
   readonly appUid: string;
   /** Per replica. */

@@ -9,7 +9,7 @@ export interface NearZones {
   readonly notes: readonly Detail[];
 }
 
-/** @param zonesOf returns the zone of each replica of an app (`group/name`) */
+/** @param zonesOf returns the zone of each replica of an app (`stack/name`) */
 export function nearZones(apps: readonly string[], zonesOf: (app: string) => readonly string[]): NearZones {
   const matches = new Map<string, number>();
   const notes = [...new Set(apps)].map((app) => {

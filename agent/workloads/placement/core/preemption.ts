@@ -22,10 +22,10 @@ export const lacksRoom = ({ kind, refusals }: AuctionOutcome, isWorker: (hostId:
 export const outrankedAmong = <Container extends ContainerState>(
   containers: readonly Container[],
   rank: Rank,
-  teamOf: (group: string) => string | undefined,
+  teamOf: (stack: string) => string | undefined,
 ): Container[] =>
   containers.filter(
-    ({ memoryBytes, priority, group }) => memoryBytes > 0 && outranks(rank, { priority, team: teamOf(group) }),
+    ({ memoryBytes, priority, stack }) => memoryBytes > 0 && outranks(rank, { priority, team: teamOf(stack) }),
   );
 
 /** Returns the note that explains what the awards of a round displace, if anything. */

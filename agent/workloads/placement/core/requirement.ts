@@ -15,10 +15,10 @@ export function requirementOf(
   volumePlugins: readonly string[] = [],
 ): Requirement {
   const { spec } = version;
-  const rules = (spec.affinity ?? []).map((rule) => withGroup(rule, app.group));
+  const rules = (spec.affinity ?? []).map((rule) => withStack(rule, app.stack));
   const { near, affinity } = Object.groupBy(rules, ({ rule }) => (rule === 'near' ? 'near' : 'affinity'));
   return {
-    group: app.group,
+    stack: app.stack,
     app: app.name,
     appUid: app.uid,
     revision: revisionOf(version.number, version.specHash),
@@ -29,7 +29,7 @@ export function requirementOf(
     ...(version.extraPlatforms === undefined ? {} : { extraPlatforms: version.extraPlatforms }),
     ...replicaReservationOf(resolvedSpec(version)),
     ports: spec.ports ?? [],
-    entryBytes: entryBytesOf({ group: app.group, app: app.name, cluster: deployment.cluster }, resolvedSpec(version)),
+    entryBytes: entryBytesOf({ stack: app.stack, app: app.name, cluster: deployment.cluster }, resolvedSpec(version)),
     constraints: [...selector, ...(spec.constraints ?? [])],
     ...(spec.maxPerHost === undefined ? {} : { maxPerHost: spec.maxPerHost }),
     ...(spec.allowWorkers && { allowWorkers: true }),
@@ -45,6 +45,6 @@ export function requirementOf(
 /** Identifies a version of an app. The number alone does not, because that of a failed deploy is used again. */
 export const revisionOf = (version: number, specHash: string): string => `${version}/${specHash}`;
 
-/** Qualifies the app of an affinity rule. A name without a group refers to the same group. */
-const withGroup = (rule: Affinity, group: string): Affinity =>
-  rule.app.includes('/') ? rule : { ...rule, app: `${group}/${rule.app}` };
+/** Qualifies the app of an affinity rule. A name without a stack refers to the same stack. */
+const withStack = (rule: Affinity, stack: string): Affinity =>
+  rule.app.includes('/') ? rule : { ...rule, app: `${stack}/${rule.app}` };

@@ -17,7 +17,7 @@ const CLAIMED_RECORD_BYTES = (limits.hostRecordBytes * 2) / 3;
 /** What a host needs in order to divide its pools between teams. */
 export interface ShareFacts {
   readonly teamCount: number;
-  readonly teamOf: (group: string) => string | undefined;
+  readonly teamOf: (stack: string) => string | undefined;
   /** The number of container addresses in the host's subnet. */
   readonly addressCount: number | undefined;
   /** The claims from before the pools were divided, or before the agent started. */
@@ -49,11 +49,11 @@ const poolsOf = ({ requirement }: Ask, { addressCount = Infinity }: ShareFacts, 
   { name: 'builds', capacity: requirement.maxPerHost ?? 0, sizeOf: ({ appUid }) => Number(appUid === BUILDS_APP_UID) },
 ];
 
-/** Returns how many replicas fit in the team's share of each pool. A group without a team belongs to the mesh admins. */
+/** Returns how many replicas fit in the team's share of each pool. A stack without a team belongs to the mesh admins. */
 export function shareLimits(ledger: Ledger, request: Ask, facts: ShareFacts, portRange: PortRange): Limit[] {
   const { requirement, leaving = [], stopped = [] } = request;
   const { teamOf, teamCount } = facts;
-  const team = teamOf(requirement.group);
+  const team = teamOf(requirement.stack);
   if (team === undefined) return [];
   const isOwn = ({ app }: Pick<Use, 'app'>) => teamOf(app.split('/')[0] ?? '') === team;
   const shareIn = (capacity: number, usedByOthers: number) =>

@@ -7,7 +7,7 @@ import type { Affinity, PortSpec, ResolvedSpec, Spread } from '../../../../proto
 
 /** The resources and placement rules of one replica. */
 export interface Requirement {
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   readonly appUid: string;
   /** Identifies the app's version. See `revisionOf`. */
@@ -36,9 +36,9 @@ export interface Requirement {
   readonly canRunCutOff?: boolean;
   /** The volume plugins that must work on the host. Only the auctioneer checks this. */
   readonly volumePlugins?: readonly string[];
-  /** Affinity rules, with apps named as `group/name`. */
+  /** Affinity rules, with apps named as `stack/name`. */
   readonly affinity?: readonly Affinity[];
-  /** The apps, as `group/name`, whose zones are preferred. Only the auctioneer checks this. */
+  /** The apps, as `stack/name`, whose zones are preferred. Only the auctioneer checks this. */
   readonly near?: readonly string[];
   /** The labels to spread replicas over, with weights. If absent, replicas are spread over zones. */
   readonly spread?: readonly Spread[];
@@ -104,14 +104,14 @@ export interface Assignment {
 export interface Award {
   readonly reservationId: ReservationId;
   readonly operationId: OperationId;
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   readonly appUid: string;
   readonly cluster: string;
   readonly version: number;
   readonly specHash: string;
   readonly spec: ResolvedSpec;
-  /** The group's team. An award can reach a host before the group's owner record does. */
+  /** The stack's team. An award can reach a host before the stack's owner record does. */
   readonly team?: string | undefined;
   readonly assignments: readonly Assignment[];
 }
@@ -119,7 +119,7 @@ export interface Award {
 /** The resources that a host reserves for one container, from the award until the container is removed. */
 export interface Claim {
   readonly containerId: ContainerId;
-  /** The app, as `group/name`. */
+  /** The app, as `stack/name`. */
   readonly app: string;
   readonly appUid: string;
   readonly memoryReservationBytes: number;

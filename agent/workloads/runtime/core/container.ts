@@ -6,9 +6,9 @@ import type { HealthSpec, ResolvedSpec } from '../../../../protocol/schemas/work
 /** The properties of a container that are fixed when it is claimed. They are stored in its Docker labels. */
 export interface ContainerIdentity {
   readonly containerId: ContainerId;
-  /** The Docker container name: `group-app-replica-xxxx`. */
+  /** The Docker container name: `stack-app-replica-xxxx`. */
   readonly name: string;
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   readonly appUid: string;
   readonly cluster: string;

@@ -60,7 +60,7 @@ export function addScan(scans: readonly DiskScan[], scan: DiskScan, level: DiskL
 }
 
 /**
- * Chooses the replicas that fill a disk: those of the group that has most recently taken more than is left. It chooses none if most
+ * Chooses the replicas that fill a disk: those of the stack that has most recently taken more than is left. It chooses none if most
  * of the space went elsewhere, such as to a named volume or an image.
  *
  * @returns the replicas, and the scans to keep. Older ones would blame a neighbour while the space is being freed.
@@ -69,7 +69,7 @@ export function findFillers(
   level: DiskLevel,
   scans: readonly DiskScan[],
   { held, atMs }: DiskScan,
-  groupOf: (id: ContainerId) => string | undefined,
+  stackOf: (id: ContainerId) => string | undefined,
 ): { readonly fillers: readonly ContainerId[]; readonly kept: readonly DiskScan[] } {
   // If the disk filled up while the agent was down, only sizes are known.
   const known = scans.length === 0 && isFull(level) ? [{ atMs, free: level.total, held: new Map() }] : scans;
@@ -82,9 +82,9 @@ export function findFillers(
       return now === undefined || then === undefined || now <= then ? [] : { id, growth: now - then };
     });
     if (sumOf(grown) < (before.free - level.free) / 2) continue;
-    // Many small replicas of one group must not shift the blame to a larger neighbour.
-    const groups = [...Map.groupBy(grown, ({ id }) => groupOf(id)).values()];
-    const [worst = []] = groups.sort((a, b) => sumOf(b) - sumOf(a));
+    // Many small replicas of one stack must not shift the blame to a larger neighbour.
+    const stacks = [...Map.groupBy(grown, ({ id }) => stackOf(id)).values()];
+    const [worst = []] = stacks.sort((a, b) => sumOf(b) - sumOf(a));
     if (sumOf(worst) < Math.max(level.free, lowMarkOf(level) / 8)) continue;
     const most = Math.max(...worst.map(({ growth }) => growth));
     const fillers = worst.flatMap(({ id, growth }) => (growth >= most * 0.75 ? id : []));

@@ -6,11 +6,11 @@ import { defaultHostname, fitHostname } from './hostname.ts';
 
 /** Returns the spec of one replica: with its host name, the variables that identify it, and its templates expanded. */
 export function replicaSpec(identity: ContainerIdentity, host: TemplateHost): ResolvedSpec {
-  const { spec, group, app, replica } = identity;
+  const { spec, stack, app, replica } = identity;
   const values = templateValuesOf(identity, host);
-  const labels = new Map(Object.entries({ 'com.docker.stack.namespace': group, ...spec.labels }));
+  const labels = new Map(Object.entries({ 'com.docker.stack.namespace': stack, ...spec.labels }));
   const variables = {
-    SHOAL_GROUP: group,
+    SHOAL_STACK: stack,
     SHOAL_APP: app,
     SHOAL_REPLICA: String(replica),
     SHOAL_HOST: host.hostName,

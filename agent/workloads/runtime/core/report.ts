@@ -44,7 +44,7 @@ export function report(c: ManagedContainer): ContainerState {
 const described = (identity: ContainerIdentity) => ({
   id: identity.containerId,
   name: identity.name,
-  group: identity.group,
+  stack: identity.stack,
   app: identity.app,
   appUid: identity.appUid,
   cluster: identity.cluster,

@@ -26,19 +26,19 @@ export function shutdownLimitMs(containers: readonly ManagedContainer[]): number
 export const wasShutDown = ({ reason }: { readonly reason?: ContainerState['reason'] }): boolean =>
   reason?.code === SHUTDOWN_REASON.code;
 
-/** Returns the apps of the same group that an app names in `depends_on`. */
-export type DependenciesOf = (group: string, app: string) => readonly string[];
+/** Returns the apps of the same stack that an app names in `depends_on`. */
+export type DependenciesOf = (stack: string, app: string) => readonly string[];
 
 /**
  * Checks whether one container may need another while it stops, for example to save its state. Without `depends_on`, an app with volumes
- * counts as the database of its group's apps that have none. That adds no cycle, because such an app needs no other.
+ * counts as the database of its stack's apps that have none. That adds no cycle, because such an app needs no other.
  */
 export function mayNeed(client: ContainerIdentity, server: ContainerIdentity, dependenciesOf: DependenciesOf): boolean {
-  const { group, app } = server;
-  if (client.group !== group) return false;
+  const { stack, app } = server;
+  if (client.stack !== stack) return false;
   const hasVolumes = ({ spec }: ContainerIdentity) => (spec.volumes ?? []).length > 0;
   return (
-    dependenciesOf(group, client.app).includes(app) ||
-    (hasVolumes(server) && !hasVolumes(client) && dependenciesOf(group, app).length === 0)
+    dependenciesOf(stack, client.app).includes(app) ||
+    (hasVolumes(server) && !hasVolumes(client) && dependenciesOf(stack, app).length === 0)
   );
 }

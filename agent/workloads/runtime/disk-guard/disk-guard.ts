@@ -123,7 +123,7 @@ export class DiskGuard {
       const now = after.find((each) => each.key === key) ?? level;
       // The scan may include what was written while it ran.
       const scan = { atMs: this.#deps.clock.monotonicMs(), free: Math.min(free, now.free), held };
-      const { fillers, kept } = findFillers(now, scans, scan, (id) => replicas.get(id)?.identity.group);
+      const { fillers, kept } = findFillers(now, scans, scan, (id) => replicas.get(id)?.identity.stack);
       this.#history.set(key, { lastFree: free, scans: addScan(kept, scan, level) });
       await Promise.all(fillers.flatMap((id) => replicas.get(id) ?? []).map((each) => this.#remove(each, now, signal)));
       if (!isLow(now)) continue;
@@ -172,7 +172,7 @@ export class DiskGuard {
     const { level, replicas } = this.#lowDisk;
     const { meter, teamOf, volumeQuotaBytesOf } = this.#deps;
     try {
-      for (const [team, own] of Map.groupBy(replicas, ({ identity }) => teamOf?.(identity.group))) {
+      for (const [team, own] of Map.groupBy(replicas, ({ identity }) => teamOf?.(identity.stack))) {
         const quotaBytes = team === undefined ? undefined : volumeQuotaBytesOf?.(team);
         if (team === undefined || quotaBytes === undefined) continue;
         const volumes = new Map<ContainerIdentity, ReadonlyMap<string, number>>();

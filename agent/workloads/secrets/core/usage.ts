@@ -18,15 +18,15 @@ type WithSecrets = Pick<VersionSpec, 'secrets'>;
 type SpecWithSecrets = WithSecrets & Pick<VersionSpec, 'sidecars' | 'initContainers'>;
 
 /** Returns a secret unless it is missing or deleted. */
-export function liveSecret(view: CatalogView, group: string, name: string): SecretRecord | undefined {
-  const secret = view.get(secretRecords.key(group, name));
+export function liveSecret(view: CatalogView, stack: string, name: string): SecretRecord | undefined {
+  const secret = view.get(secretRecords.key(stack, name));
   return secret?.deletedAt === undefined ? secret : undefined;
 }
 
-/** Lists the secrets that are not deleted, of one group or of all groups. */
-export const liveSecrets = (view: CatalogView, group?: string): readonly SecretRecord[] =>
+/** Lists the secrets that are not deleted, of one stack or of all stacks. */
+export const liveSecrets = (view: CatalogView, stack?: string): readonly SecretRecord[] =>
   view
-    .list(group === undefined ? secretRecords.prefix() : secretRecords.prefix(group))
+    .list(stack === undefined ? secretRecords.prefix() : secretRecords.prefix(stack))
     .flatMap(({ value }) => (value.deletedAt === undefined ? value : []));
 
 /** Lists the secrets that a spec refers to, each with the pointer of its field. */
@@ -39,7 +39,7 @@ const referencesOf = (spec: SpecWithSecrets) =>
 function activeVersions(view: CatalogView, app: App): number[] {
   // A job's deployment only remembers its last version. Its containers come from its runs.
   const deployments = modeOf(app) === 'job' ? [] : app.deployments;
-  const runs = view.list(runRecords.prefix(app.group, app.name)).map(({ value }) => value);
+  const runs = view.list(runRecords.prefix(app.stack, app.name)).map(({ value }) => value);
   return [
     ...deployments.flatMap(({ version, rollout }) =>
       rollout === undefined ? version : [version, rollout.from.version],
@@ -48,14 +48,14 @@ function activeVersions(view: CatalogView, app: App): number[] {
   ];
 }
 
-/** Returns the names of the apps that use each secret of a group, optionally counting only some uses. */
+/** Returns the names of the apps that use each secret of a stack, optionally counting only some uses. */
 export function appsBySecret(
   view: CatalogView,
-  group: string,
+  stack: string,
   counts: (use: { env: string | undefined }) => boolean = () => true,
 ): ReadonlyMap<string, readonly string[]> {
   const apps = new Map<string, string[]>();
-  for (const { value: app } of view.list(appRecords.prefix(group))) {
+  for (const { value: app } of view.list(appRecords.prefix(stack))) {
     const references = activeVersions(view, app).flatMap((number) =>
       referencesOf(readVersion(view, app, number)?.spec ?? {}),
     );
@@ -66,10 +66,10 @@ export function appsBySecret(
 }
 
 /** Checks that the secrets of a spec exist. @throws ShoalError invalid-request */
-export function checkSecretsExist(view: CatalogView, group: string, spec: SpecWithSecrets = {}): void {
+export function checkSecretsExist(view: CatalogView, stack: string, spec: SpecWithSecrets = {}): void {
   const fieldErrors = referencesOf(spec).flatMap(({ name, pointer }): FieldError[] =>
-    liveSecret(view, group, name) === undefined
-      ? [{ pointer, detail: msg('secrets.field-unknown', { secret: `${group}/${name}` }) }]
+    liveSecret(view, stack, name) === undefined
+      ? [{ pointer, detail: msg('secrets.field-unknown', { secret: `${stack}/${name}` }) }]
       : [],
   );
   if (fieldErrors.length === 0) return;
@@ -77,10 +77,10 @@ export function checkSecretsExist(view: CatalogView, group: string, spec: SpecWi
   throw new ShoalError('invalid-request', msg('apps.invalid-spec', { errors }), { fieldErrors });
 }
 
-/** Checks that a group has no secrets, which a later group of the same name would inherit. @throws ShoalError conflict */
-export function checkHasNoSecrets(view: CatalogView, group: string): void {
-  const names = liveSecrets(view, group).map(({ name }) => name);
+/** Checks that a stack has no secrets, which a later stack of the same name would inherit. @throws ShoalError conflict */
+export function checkHasNoSecrets(view: CatalogView, stack: string): void {
+  const names = liveSecrets(view, stack).map(({ name }) => name);
   if (names.length === 0) return;
   const secrets = names.slice(0, NAMES_LISTED_MAX);
-  throw new ShoalError('conflict', msg('secrets.group-not-empty', { group, count: names.length, secrets }));
+  throw new ShoalError('conflict', msg('secrets.stack-not-empty', { stack, count: names.length, secrets }));
 }

@@ -88,14 +88,14 @@ function BackupDialog({ id }: Pick<BackupSummary, 'id'>) {
         {({ stacks, volumes, hostPaths, failed, leftOut }) => (
           <>
             {failed.map((each) => (
-              <p key={`${each.group}/${each.name}`}>
-                <Status tone="bad">{`${each.group ? `${each.group}/` : ''}${each.name}: ${detailText(each)}`}</Status>
+              <p key={`${each.stack}/${each.name}`}>
+                <Status tone="bad">{`${each.stack ? `${each.stack}/` : ''}${each.name}: ${detailText(each)}`}</Status>
               </p>
             ))}
             <Table
               caption={text('data')}
               columns={dataColumns()}
-              items={[...volumes.map((each) => ({ ...each, path: `${each.group}/${each.name}` })), ...hostPaths]}
+              items={[...volumes.map((each) => ({ ...each, path: `${each.stack}/${each.name}` })), ...hostPaths]}
               keyOf={({ snapshotId }) => snapshotId}
             />
             <LeftOutList items={leftOut} />
@@ -112,9 +112,9 @@ function BackupDialog({ id }: Pick<BackupSummary, 'id'>) {
 /** Lists the data that backups leave out. */
 export const LeftOutList = ({ items }: { readonly items: readonly LeftOut[] }) => (
   <>
-    {items.map(({ reason, group, name }) => (
-      <p key={`${group}/${name}`}>
-        <Status tone="warn">{`${text('leftOut')}: ${group} · ${name} (${text(reason)})`}</Status>
+    {items.map(({ reason, stack, name }) => (
+      <p key={`${stack}/${name}`}>
+        <Status tone="warn">{`${text('leftOut')}: ${stack} · ${name} (${text(reason)})`}</Status>
       </p>
     ))}
   </>

@@ -27,7 +27,7 @@ const timeOf = (at: string) => formatDateTime(at, language.value);
 
 /** Asks how to restore a stack from an off-site backup, and then shows the plan. */
 export function RestoreStackDialog({ stack, backup = '' }: { readonly stack: string; readonly backup?: string }) {
-  const params = { group: stack };
+  const params = { stack };
   const backups = useList('listStackBackups', { params, topics: ['volumes'], keyOf: ({ id }) => id });
   const [draft, setDraft] = useState({ backup, as: '', secrets: '', include: '', skip: '', allowMissing: false });
   const [errors, setErrors] = useState<StackBackupPlan['errors']>([]);
@@ -83,7 +83,7 @@ export function RestoreStackDialog({ stack, backup = '' }: { readonly stack: str
         {...field('as')}
       />
       {as ? (
-        <SecretNames group={stack} label={forkText('secrets')} hint={forkText('secretsHint')} {...field('secrets')} />
+        <SecretNames stack={stack} label={forkText('secrets')} hint={forkText('secretsHint')} {...field('secrets')} />
       ) : (
         <div class="form-grid">
           <ListField label={text('includeDatabases')} choices={databases} {...field('include')} />
@@ -108,10 +108,10 @@ interface PlanProps {
 
 function PlanDialog({ stack, body, plan: { backup, mode, startedAt, volumes, notices } }: PlanProps) {
   const onSubmit = async () => {
-    const { id } = await call('restoreStackBackup', { params: { group: stack }, body: { ...body, backup } });
+    const { id } = await call('restoreStackBackup', { params: { stack }, body: { ...body, backup } });
     goTo(linkTo(['operations', id]));
   };
-  const names = volumes.map(({ group, volume }) => `${group}/${volume}`).join(', ');
+  const names = volumes.map(({ stack, volume }) => `${stack}/${volume}`).join(', ');
   return (
     <ConfirmDialog
       title={stack}

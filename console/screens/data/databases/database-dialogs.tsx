@@ -30,10 +30,10 @@ function useImageChoice(label: string) {
 }
 
 export function RestoreDialog({ database }: Props) {
-  const { group, name, engine, image } = database;
+  const { stack, name, engine, image } = database;
   const restore = async () =>
     goTo(
-      linkTo(['operations', (await call('createDatabase', { params: { group }, body: { name, engine, image } })).id]),
+      linkTo(['operations', (await call('createDatabase', { params: { stack }, body: { name, engine, image } })).id]),
     );
   return (
     <ActionDialog title={nameOf(database)} action={databaseText('restore')} onSubmit={restore}>
@@ -77,7 +77,7 @@ export function ConnectionDialog({ database }: Props) {
   return (
     <form onSubmit={(event) => event.preventDefault()}>
       <h2 id="dialog-title">{nameOf(database)}</h2>
-      <p>{databaseText('connectionHint', { group: database.group })}</p>
+      <p>{databaseText('connectionHint', { stack: database.stack })}</p>
       <ResourceView of={result}>
         {({ url }) => <CopyField label={databaseText('connection')} value={url} />}
       </ResourceView>

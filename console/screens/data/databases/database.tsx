@@ -22,7 +22,7 @@ import { DatabaseLinksPanel } from './links-panel.tsx';
 
 type Props = { readonly database: Database };
 
-/** Shows `#/databases/GROUP/NAME`. */
+/** Shows `#/databases/STACK/NAME`. */
 export function DatabaseScreen(id: DatabaseId) {
   const result = useItem('getDatabase', { params: paramsOf(id), topics: databaseTopics });
   return <ResourceView of={result}>{(database) => <DatabaseView database={database} />}</ResourceView>;
@@ -88,13 +88,13 @@ function DatabaseView({ database }: Props) {
 }
 
 function DetailsPanel({ database }: Props) {
-  const { group, name, status, operationId, volume, keptVolumes } = database;
-  const volumeLink = (each: string) => <a href={linkTo(['volumes', group, each])}>{each}</a>;
+  const { stack, name, status, operationId, volume, keptVolumes } = database;
+  const volumeLink = (each: string) => <a href={linkTo(['volumes', stack, each])}>{each}</a>;
   const state = (
     <span class="row">
       <DatabaseStatus status={status} />
       {operationId && <a href={linkTo(['operations', operationId])}>{t('column.progress')}</a>}
-      {status !== 'removed' && <a href={linkTo(['apps', group, name])}>{databaseText('logs')}</a>}
+      {status !== 'removed' && <a href={linkTo(['apps', stack, name])}>{databaseText('logs')}</a>}
     </span>
   );
   const kept = (

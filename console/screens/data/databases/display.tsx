@@ -9,18 +9,18 @@ import { Status } from '../../../ui/status.tsx';
 
 export type DatabaseId = DatabaseLink['database'];
 
-export const nameOf = ({ group, name }: DatabaseId): string => `${group}/${name}`;
-export const paramsOf = ({ group, name }: DatabaseId) => ({ group, database: name });
-export const targetOf = ({ group, app }: DatabaseLink): string => (app ? `${group}/${app}` : group);
+export const nameOf = ({ stack, name }: DatabaseId): string => `${stack}/${name}`;
+export const paramsOf = ({ stack, name }: DatabaseId) => ({ stack, database: name });
+export const targetOf = ({ stack, app }: DatabaseLink): string => (app ? `${stack}/${app}` : stack);
 export const linkKeyOf = (link: DatabaseLink): string => `${targetOf(link)} ${link.env}`;
 export const engineOf = ({ engine, version }: Database): string => `${databaseEngines[engine].label} ${version}`;
-export const databaseHref = ({ group, name }: DatabaseId): string => linkTo(['databases', group, name]);
+export const databaseHref = ({ stack, name }: DatabaseId): string => linkTo(['databases', stack, name]);
 
 export const databaseTopics = ['apps', 'containers', 'operations'] as const;
 export const useDatabases = () => useList('listDatabases', { topics: databaseTopics, keyOf: nameOf });
-/** Loads the links of one group's stack and apps, or all links. */
-export const useLinks = (group?: string) =>
-  useList('listDatabaseLinks', { query: { group }, topics: ['apps'], keyOf: linkKeyOf });
+/** Loads the links of one stack's stack and apps, or all links. */
+export const useLinks = (stack?: string) =>
+  useList('listDatabaseLinks', { query: { stack }, topics: ['apps'], keyOf: linkKeyOf });
 
 const tones: Readonly<Record<Database['status'], Tone>> = {
   ready: 'ok',

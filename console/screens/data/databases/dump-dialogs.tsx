@@ -19,7 +19,7 @@ const TRANSFER_MS = 24 * 3_600_000;
 const POLL_MS = 500;
 
 export function DumpDialog({ database }: Props) {
-  const { group, name, engine } = database;
+  const { stack, name, engine } = database;
   const download = async () => {
     const response = await open('dumpDatabase', { params: paramsOf(database), timeoutMs: TRANSFER_MS });
     let dump: Blob;
@@ -30,7 +30,7 @@ export function DumpDialog({ database }: Props) {
     } catch {
       throw unreachable(databaseText('dumpBroken'));
     }
-    saveFile(dump, `${group}-${name}-${new Date().toISOString().slice(0, 10)}.${databaseEngines[engine].extension}.gz`);
+    saveFile(dump, `${stack}-${name}-${new Date().toISOString().slice(0, 10)}.${databaseEngines[engine].extension}.gz`);
   };
   return (
     <ActionDialog title={nameOf(database)} action={databaseText('dump')} onSubmit={download}>

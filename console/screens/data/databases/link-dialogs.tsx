@@ -11,7 +11,7 @@ import { CheckField } from '../../../ui/check-field.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
 import { Restarts } from '../../workloads/apps/secret-dialog.tsx';
-import { GroupedName } from '../../workloads/fields/common-rows.tsx';
+import { StackAndName } from '../../workloads/fields/common-rows.tsx';
 import { nameOf, paramsOf, targetOf } from './display.tsx';
 
 function showResult({ restarts = [], notices }: LinkResult): void {
@@ -43,20 +43,20 @@ export function LinkDialog({ databases, suggestions, ...initial }: LinkDialogPro
   const [restart, setRestart] = useState(true);
   const database =
     databases.find((each) => nameOf(each) === chosen) ??
-    databases.find(({ group }) => group === initial.target) ??
+    databases.find(({ stack }) => stack === initial.target) ??
     databases[0];
   if (database === undefined) return null;
-  const [, group, app] = /^([^/]+)(?:\/([^/]+))?$/.exec(target) ?? [];
+  const [, stack, app] = /^([^/]+)(?:\/([^/]+))?$/.exec(target) ?? [];
   const isEnvValid = env === '' || new RegExp(LINK_VARIABLE_PATTERN).test(env);
   const link = async () => {
-    const body = { group: group ?? '', app, env: env || undefined, replace, restart };
+    const body = { stack: stack ?? '', app, env: env || undefined, replace, restart };
     showResult(await call('linkDatabase', { params: paramsOf(database), body }));
   };
   return (
     <ActionDialog
       title={databaseText('linkTitle')}
       action={databaseText('link')}
-      canSubmit={group !== undefined && isEnvValid}
+      canSubmit={stack !== undefined && isEnvValid}
       onSubmit={link}
     >
       <ChoiceField
@@ -65,7 +65,7 @@ export function LinkDialog({ databases, suggestions, ...initial }: LinkDialogPro
         choices={databases.map(nameOf).map((value) => ({ value, label: value }))}
         onChoice={setChosen}
       />
-      <GroupedName
+      <StackAndName
         noun={t('app.one')}
         placeholder={databaseText('wholeStack')}
         label={databaseText('target')}
@@ -88,10 +88,10 @@ export function LinkDialog({ databases, suggestions, ...initial }: LinkDialogPro
 }
 
 export function UnlinkDialog({ link }: { readonly link: DatabaseLink }) {
-  const { database, group, app, env } = link;
+  const { database, stack, app, env } = link;
   const [restart, setRestart] = useState(true);
   const unlink = async () =>
-    showResult(await call('unlinkDatabase', { params: paramsOf(database), body: { group, app, env, restart } }));
+    showResult(await call('unlinkDatabase', { params: paramsOf(database), body: { stack, app, env, restart } }));
   return (
     <ActionDialog title={nameOf(database)} action={databaseText('unlink')} isDanger onSubmit={unlink}>
       <p>{databaseText('unlinkHint', { target: targetOf(link), env })}</p>

@@ -40,14 +40,14 @@ export function DatabaseLinksPanel({ database }: { readonly database: Database }
   const result = useLinks();
   const { value: stacks = [] } = useStacks();
   const targetCell = (link: DatabaseLink) => {
-    const { group, app } = link;
-    if (app === undefined && stacks.every(({ name }) => name !== group)) return group;
-    return <a href={linkTo(app ? ['apps', group, app] : ['stacks', group])}>{targetOf(link)}</a>;
+    const { stack, app } = link;
+    if (app === undefined && stacks.every(({ name }) => name !== stack)) return stack;
+    return <a href={linkTo(app ? ['apps', stack, app] : ['stacks', stack])}>{targetOf(link)}</a>;
   };
   const columns = [{ label: databaseText('target'), cell: targetCell }, variableColumn(), actionsColumn()];
   const add = (
     <DialogButton permission="database.link" label={databaseText('link')}>
-      <LinkDialog databases={[database]} target={database.group} suggestions={stacks.map(({ name }) => name)} />
+      <LinkDialog databases={[database]} target={database.stack} suggestions={stacks.map(({ name }) => name)} />
     </DialogButton>
   );
   return (

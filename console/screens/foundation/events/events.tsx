@@ -13,7 +13,7 @@ import { SearchChoice, SearchField } from '../../../ui/search-field.tsx';
 const kinds = [
   'app.*',
   'version.*',
-  'group.*',
+  'stack.*',
   'cluster.*',
   'container.*',
   'shell*',
@@ -50,8 +50,8 @@ export function EventsScreen() {
   const { kind = '', text = '', host = '', app = '', actor = '', since = '', before = '' } = chosen;
   const { value: hosts = [] } = useHosts();
   const { value: apps = [] } = useApps();
-  const [group = '', name = ''] = app.split('/');
-  const asked = { kind, text, host, group, app: name, before, actor, since: spans.includes(since) ? since : '' };
+  const [stack = '', name = ''] = app.split('/');
+  const asked = { kind, text, host, stack, app: name, before, actor, since: spans.includes(since) ? since : '' };
   const severity = severities.find((one) => one === chosen.severity) ?? '';
   const filter = Object.fromEntries(Object.entries({ ...asked, severity }).filter(([, value]) => value !== ''));
   const result = useEvents({ limit: SHOWN, ...filter });
@@ -86,7 +86,7 @@ export function EventsScreen() {
               label={t('app.one')}
               value={app}
               all={t('filter.anyApp')}
-              options={apps.map(({ group, name }) => [`${group}/${name}`, `${group}/${name}`])}
+              options={apps.map(({ stack, name }) => [`${stack}/${name}`, `${stack}/${name}`])}
               onChoice={(app) => setQuery({ app })}
             />
             <SearchChoice

@@ -40,7 +40,7 @@ export function CapacityTab() {
               { value: '', label: t('estimate.customSize') },
               ...apps
                 .filter(({ latestVersion }) => latestVersion > 0)
-                .map(({ group, name }) => ({ value: `${group}/${name}`, label: `${group}/${name}` })),
+                .map(({ stack, name }) => ({ value: `${stack}/${name}`, label: `${stack}/${name}` })),
             ]}
             onChoice={(value) => setQuery({ app: value })}
           />

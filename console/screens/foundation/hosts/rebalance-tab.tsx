@@ -114,7 +114,7 @@ function Plan() {
 const columns = (hosts: readonly Host[]): readonly Column<Move>[] => [
   {
     label: t('app.one'),
-    cell: ({ group, app }) => <a href={linkTo(['apps', group, app])}>{`${group}/${app}`}</a>,
+    cell: ({ stack, app }) => <a href={linkTo(['apps', stack, app])}>{`${stack}/${app}`}</a>,
   },
   { label: t('column.replica'), cell: ({ replica }) => `#${replica}` },
   {

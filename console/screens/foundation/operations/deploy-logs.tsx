@@ -17,8 +17,8 @@ import '../../../style/logs.css';
 const RELEASE_LINES_MAX = 500;
 
 /** Shows one build of a push, with its log. */
-export function ServiceBuild({ group, buildId, services }: Push['builds'][number] & { readonly group: string }) {
-  const { value: build } = useItem('getBuild', { params: { group, build: buildId }, topics: ['builds'] });
+export function ServiceBuild({ stack, buildId, services }: Push['builds'][number] & { readonly stack: string }) {
+  const { value: build } = useItem('getBuild', { params: { stack, build: buildId }, topics: ['builds'] });
   if (build === undefined) return null;
   const title = sourceText('buildOf', { services: services.join(', ') });
   const actions = (
@@ -41,10 +41,10 @@ export function ServiceBuild({ group, buildId, services }: Push['builds'][number
 export function ReleaseOutput({ service, operationId }: { readonly service: string; readonly operationId: string }) {
   const { value: operation } = useOperation(operationId);
   if (operation === undefined || !isAppOperation(operation) || operation.runId === undefined) return null;
-  return <RunOutput group={operation.group} app={operation.app} run={operation.runId} service={service} />;
+  return <RunOutput stack={operation.stack} app={operation.app} run={operation.runId} service={service} />;
 }
 
-function RunOutput({ service, ...source }: Readonly<Record<'group' | 'app' | 'run' | 'service', string>>) {
+function RunOutput({ service, ...source }: Readonly<Record<'stack' | 'app' | 'run' | 'service', string>>) {
   const [stream, setStream] = useState<LogStream>();
   useEffect(() => {
     const opened = new LogStream(source, { tail: RELEASE_LINES_MAX });
@@ -57,7 +57,7 @@ function RunOutput({ service, ...source }: Readonly<Record<'group' | 'app' | 'ru
   // A failed first deploy removes the job. Its error then has the last output.
   if (problem?.code === 'not-found' && text.length === 0) return null;
   const title = newText('releaseOf', { service });
-  const details = <a href={linkTo(['apps', source.group, source.app], { run: source.run })}>{t('column.detail')}</a>;
+  const details = <a href={linkTo(['apps', source.stack, source.app], { run: source.run })}>{t('column.detail')}</a>;
   return (
     <Panel title={title} actions={details} isFlush>
       <LogText title={title} text={text.join('\n') || detailText(problem)} />

@@ -25,22 +25,22 @@ const URLS_MAX = 8;
 const RESTARTS_FOLLOWED_MAX = 16;
 
 interface Subject {
-  readonly group: string;
+  readonly stack: string;
   /** Absent for a stack. */
   readonly app?: string | undefined;
 }
 
 /** Shows where to reach what a deploy has started: its URLs, or the connection details of a database. */
-export function DeployResult({ group, app, linking }: Subject & { readonly linking: Linking | undefined }) {
+export function DeployResult({ stack, app, linking }: Subject & { readonly linking: Linking | undefined }) {
   const { value: databases, problem } = useDatabases();
-  const database = databases?.find((each) => each.group === group && each.name === app);
+  const database = databases?.find((each) => each.stack === stack && each.name === app);
   if (database) return <DatabaseResult database={database} linking={linking} />;
   if (app !== undefined && databases === undefined && problem === undefined) return null;
-  const place = app === undefined ? ['stacks', group] : ['apps', group, app];
+  const place = app === undefined ? ['stacks', stack] : ['apps', stack, app];
   return (
     <section class="panel result" aria-label={newText('result')}>
       <h2>{newText('deployed', { name: place.slice(1).join('/') })}</h2>
-      <Urls group={group} app={app} fallback={newText('noUrl')} />
+      <Urls stack={stack} app={app} fallback={newText('noUrl')} />
       <div class="row">
         <a class="button" href={linkTo(place)}>
           {newText(app === undefined ? 'openStack' : 'openApp')}
@@ -120,7 +120,7 @@ function DatabaseResult({ database, linking }: { readonly database: Database; re
         {linked?.restarts?.map((restart, index) => (
           <Restart key={`${restart.app} ${restart.cluster}`} {...restart} isFollowed={index < RESTARTS_FOLLOWED_MAX} />
         ))}
-        {link && <Urls group={link.group} app={link.app} />}
+        {link && <Urls stack={link.stack} app={link.app} />}
       </section>
       {problem && (
         <ProblemBox problem={problem}>

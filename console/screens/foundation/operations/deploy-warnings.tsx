@@ -15,14 +15,14 @@ export function DeployWarnings({ operation }: { readonly operation: Operation })
   return (
     <>
       <Notices of={warnings} />
-      {isRecent && 'group' in operation && (
-        <ClosedPorts group={operation.group} app={'app' in operation ? operation.app : undefined} />
+      {isRecent && 'stack' in operation && (
+        <ClosedPorts stack={operation.stack} app={'app' in operation ? operation.app : undefined} />
       )}
     </>
   );
 }
 
-function ClosedPorts(query: { readonly group: string; readonly app: string | undefined }) {
+function ClosedPorts(query: { readonly stack: string; readonly app: string | undefined }) {
   const { value: routes = [] } = useList('listRoutes', {
     query: { ...query, ports: true },
     pollMs: POLL_MS,

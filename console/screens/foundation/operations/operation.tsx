@@ -41,7 +41,7 @@ function OperationView({ operation }: { readonly operation: Operation }) {
         }
         actions={<CancelButton operation={operation} />}
       />
-      <ProgressView operation={operation} push={stack?.git?.push} group={'group' in operation ? operation.group : ''}>
+      <ProgressView operation={operation} push={stack?.git?.push} stack={'stack' in operation ? operation.stack : ''}>
         <p class="muted wrap">
           <Age at={createdAt} /> · {newText('facts', { actor, duration: formatElapsed(tookMs) })} · <code>{id}</code>
         </p>

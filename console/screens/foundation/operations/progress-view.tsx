@@ -42,7 +42,7 @@ const SERVICES_EXPLAINED_MAX = 32;
 const tones = { waiting: 'idle', running: 'busy', done: 'ok', failed: 'bad', skipped: 'idle' } as const;
 
 interface Props {
-  readonly group: string;
+  readonly stack: string;
   readonly push: Push | undefined;
   /** A push has none until its images are built. */
   readonly operation: Operation | undefined;
@@ -50,7 +50,7 @@ interface Props {
 
 /** Follows an operation or a push. For a deploy it shows the stages, the logs and then the URL. `children` say who started it. */
 export function ProgressView({ children, ...props }: Props & { readonly children: ComponentChildren }) {
-  const { group, push, operation } = props;
+  const { stack, push, operation } = props;
   const ofApp = operation && isAppOperation(operation) ? operation : undefined;
   const services = operation && isStackOperation(operation) ? operation.services : [];
   const isDeploy = operation === undefined || DEPLOYS.includes(operation.kind);
@@ -71,14 +71,14 @@ export function ProgressView({ children, ...props }: Props & { readonly children
           ))}
         </ol>
       )}
-      {isDeploy && state === 'succeeded' && <DeployResult group={group} app={ofApp?.app} linking={linking} />}
+      {isDeploy && state === 'succeeded' && <DeployResult stack={stack} app={ofApp?.app} linking={linking} />}
       {linking && state === 'running' && <p class="note">{newText('willLink')}</p>}
       <Failure {...props} retryLink={retryLink} />
       {operation && <DeployWarnings operation={operation} />}
       <PlanNotices title={newText('warnings')} of={notices.filter(({ level }) => level !== 'note')} />
       {ofApp?.rollout && (
         <RolloutPanel
-          group={group}
+          stack={stack}
           app={ofApp.app}
           cluster={ofApp.cluster ?? 'default'}
           operationId={ofApp.id}
@@ -99,10 +99,10 @@ export function ProgressView({ children, ...props }: Props & { readonly children
           releaseOf && operationId && <ReleaseOutput key={name} service={releaseOf} operationId={operationId} />,
       )}
       {push?.builds.map((each) => (
-        <ServiceBuild key={each.buildId} group={group} {...each} />
+        <ServiceBuild key={each.buildId} stack={stack} {...each} />
       ))}
       {ofApp && (ofApp.kind === 'deploy' || ofApp.kind === 'upgrade') && (
-        <ImageVolumesPanel group={group} app={ofApp.app} />
+        <ImageVolumesPanel stack={stack} app={ofApp.app} />
       )}
       <PlanNotices title={newText('notes')} of={notices.filter(({ level }) => level === 'note')} />
       {ofApp && <SkippedHosts skipped={ofApp.skipped} />}
@@ -124,7 +124,7 @@ const PlanNotices = ({ title, of }: { readonly title: string; readonly of: Push[
 
 /** Says why a deploy has failed, waits or was cancelled, and links to the form that has its input. */
 function Failure({ retryLink, ...props }: Props & { readonly retryLink: string | undefined }) {
-  const { group, push, operation } = props;
+  const { stack, push, operation } = props;
   const { problem } = operation ?? {};
   // An operation has its problem while it still undoes its changes, and refuses another deploy until then.
   const link = operation?.state === 'running' ? undefined : (retryLink ?? formLinkOf(props));
@@ -138,7 +138,7 @@ function Failure({ retryLink, ...props }: Props & { readonly retryLink: string |
         </IfAllowed>
       )}
       {operation && isAppOperation(operation) && EXITS.includes(problem?.code ?? '') && (
-        <a href={linkTo(['apps', group, operation.app, 'logs'], { previous: 'true' })}>{t('operation.lastOutput')}</a>
+        <a href={linkTo(['apps', stack, operation.app, 'logs'], { previous: 'true' })}>{t('operation.lastOutput')}</a>
       )}
     </div>
   );
@@ -155,15 +155,15 @@ function Failure({ retryLink, ...props }: Props & { readonly retryLink: string |
   );
 }
 
-function formLinkOf({ group, push, operation }: Props): string | undefined {
+function formLinkOf({ stack, push, operation }: Props): string | undefined {
   // A preview takes its settings from its parent.
-  if (push) return push.ref.startsWith('refs/heads/') ? linkTo(['deploy-stack', group]) : undefined;
-  if (operation?.kind === 'stack-deploy') return linkTo(['deploy-stack', group]);
+  if (push) return push.ref.startsWith('refs/heads/') ? linkTo(['deploy-stack', stack]) : undefined;
+  if (operation?.kind === 'stack-deploy') return linkTo(['deploy-stack', stack]);
   if (operation?.kind !== 'deploy' && operation?.kind !== 'upgrade') return undefined;
   const { kind, app, cluster, version, id } = operation;
   // A failed upgrade keeps its version, but a failed first deployment deletes it.
   const from = kind === 'upgrade' && version !== undefined ? { version: String(version) } : {};
-  return linkTo(['deploy'], { group, app, cluster, ...from, after: id });
+  return linkTo(['deploy'], { stack, app, cluster, ...from, after: id });
 }
 
 function ServiceDecisions({ ids }: { readonly ids: readonly string[] }) {

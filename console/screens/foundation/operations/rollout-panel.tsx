@@ -21,7 +21,7 @@ const tones: Readonly<Record<RolloutView['phase'], Tone>> = {
 
 /** Shows a rollout's phase, progress and traffic, with buttons to control them. */
 export function RolloutPanel(props: RolloutProps) {
-  const { group, app, cluster, operationId, rollout } = props;
+  const { stack, app, cluster, operationId, rollout } = props;
   const { phase, from, to, strategy, batch, open, proven, paused, stopFirst, codedStopFirst, reverting } = rollout;
   const actions: readonly RolloutAction[] =
     phase === 'holding'
@@ -37,7 +37,7 @@ export function RolloutPanel(props: RolloutProps) {
         title={t(`rollout.${action}`)}
         action={t(`rollout.${action}`)}
         isDanger={action === 'abort'}
-        onSubmit={() => call('actOnRollout', { params: { group, app, action }, body: { cluster, operationId } })}
+        onSubmit={() => call('actOnRollout', { params: { stack, app, action }, body: { cluster, operationId } })}
       >
         <p>{t(`rollout.${action}Description`, { from: from.version, to })}</p>
       </ActionDialog>

@@ -196,7 +196,7 @@ const imageColumns = (): readonly Column<ImageOperationStep>[] => [
 
 const moveColumns = (): readonly Column<MoveStep>[] => [
   { label: t('container.one'), cell: ({ name }) => name },
-  { label: t('nav.apps'), cell: ({ group, app }) => <a href={linkTo(['apps', group, app])}>{`${group}/${app}`}</a> },
+  { label: t('nav.apps'), cell: ({ stack, app }) => <a href={linkTo(['apps', stack, app])}>{`${stack}/${app}`}</a> },
   { label: t('column.state'), cell: ({ step }) => <StepStatus step={step} /> },
   {
     label: t('column.fromTo'),

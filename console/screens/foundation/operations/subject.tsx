@@ -46,22 +46,22 @@ export function Subject({ operation }: { readonly operation: Operation }) {
   if (operation.kind === 'mesh-upgrade') return <span class="wrap">{operation.release}</span>;
   if (operation.kind === 'reboot')
     return <span>{operation.steps.length === 1 ? operation.steps[0]?.hostName : t('operation.allHosts')}</span>;
-  if (isStackOperation(operation) || isStackDataOperation(operation)) return <StackSubject name={operation.group} />;
+  if (isStackOperation(operation) || isStackDataOperation(operation)) return <StackSubject name={operation.stack} />;
   if (isBackupOperation(operation)) return <a href={linkTo(['settings'], { tab: 'backups' })}>{operation.target}</a>;
   if (isDatabaseOperation(operation))
     return (
       <a
-        href={linkTo(['databases', operation.group, operation.database])}
-      >{`${operation.group}/${operation.database}`}</a>
+        href={linkTo(['databases', operation.stack, operation.database])}
+      >{`${operation.stack}/${operation.database}`}</a>
     );
   if (isImageOperation(operation))
     return <span class="wrap">{operation.image?.reference ?? t('operation.allImages')}</span>;
   if (isVolumeOperation(operation)) {
-    const { group, volumes } = operation;
+    const { stack, volumes } = operation;
     return (
       <span class="row">
         {volumes.map((name) => (
-          <a key={name} href={linkTo(['volumes', group, name])}>{`${group}/${name}`}</a>
+          <a key={name} href={linkTo(['volumes', stack, name])}>{`${stack}/${name}`}</a>
         ))}
       </span>
     );
@@ -81,13 +81,13 @@ function StackSubject({ name }: { readonly name: string }) {
 }
 
 /** Links to the app, unless it was deleted or its first deployment failed. */
-function AppSubject({ operation: { group, app, cluster, version } }: { readonly operation: AppOperation }) {
+function AppSubject({ operation: { stack, app, cluster, version } }: { readonly operation: AppOperation }) {
   const { value: apps } = useApps();
-  const name = `${group}/${app}`;
-  const isThere = apps?.some((one) => one.group === group && one.name === app) !== false;
+  const name = `${stack}/${app}`;
+  const isThere = apps?.some((one) => one.stack === stack && one.name === app) !== false;
   return (
     <span>
-      {isThere ? <a href={linkTo(['apps', group, app])}>{name}</a> : name}
+      {isThere ? <a href={linkTo(['apps', stack, app])}>{name}</a> : name}
       <span class="muted small">
         {version !== undefined && ` v${version}`}
         {cluster !== undefined && cluster !== 'default' && ` · ${cluster}`}

@@ -10,7 +10,7 @@ import { PairRows } from '../../workloads/fields/common-rows.tsx';
 
 /** Identifies a rollout, and holds its state. */
 export interface RolloutProps {
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   readonly cluster: string;
   readonly operationId: OperationId;
@@ -18,7 +18,7 @@ export interface RolloutProps {
 }
 
 /** Changes the traffic that the new version gets while its rollout waits for approval. */
-export function TrafficDialog({ group, app, cluster, operationId, rollout }: RolloutProps) {
+export function TrafficDialog({ stack, app, cluster, operationId, rollout }: RolloutProps) {
   const [percent, setPercent] = useState(String(rollout.traffic?.weight ?? ''));
   const [header, setHeader] = useState(writeMatch(rollout.traffic?.header));
   const [cookie, setCookie] = useState(writeMatch(rollout.traffic?.cookie));
@@ -34,7 +34,7 @@ export function TrafficDialog({ group, app, cluster, operationId, rollout }: Rol
       title={t('traffic.title', { to: rollout.to })}
       action={t('action.save')}
       canSubmit={isValid}
-      onSubmit={() => call('setRolloutTraffic', { params: { group, app }, body: { cluster, operationId, traffic } })}
+      onSubmit={() => call('setRolloutTraffic', { params: { stack, app }, body: { cluster, operationId, traffic } })}
     >
       <TextField
         label={t('traffic.weight')}

@@ -27,7 +27,7 @@ import { checkPort } from '../../workloads/fields/route-rows.tsx';
 import { LineRows } from '../../workloads/fields/rows.tsx';
 
 const INGRESS = 'ingress';
-const targetOf = ({ group, app }: FloatingAddress) => (group ? `${group}/${app}` : INGRESS);
+const targetOf = ({ stack, app }: FloatingAddress) => (stack ? `${stack}/${app}` : INGRESS);
 const rangeOf = (pool: FloatingPool | undefined) => (pool ? `${pool.first}-${pool.last}` : '');
 const controlOf = ({ pointer }: { readonly pointer: string }) =>
   /^\/(range|selector|address|ports)\b/.exec(pointer)?.[1];
@@ -87,16 +87,16 @@ const columns = (): readonly Column<FloatingAddress>[] => [
 ];
 
 function Actions({ item }: { readonly item: FloatingAddress }) {
-  const { group, app = '', address } = item;
+  const { stack, app = '', address } = item;
   return (
     <EditAndDelete
-      edits={group ? 'route.put' : 'ingress.set'}
-      deletes={group ? 'route.delete' : 'ingress.set'}
+      edits={stack ? 'route.put' : 'ingress.set'}
+      deletes={stack ? 'route.delete' : 'ingress.set'}
       edit={() => <AddressDialog item={item} />}
       title={`${floatingText('release')} ${address}`}
       description={floatingText('releaseHint')}
       onDelete={async () => {
-        await (group ? call('releaseAppAddress', { params: { group, app } }) : call('releaseIngressAddress'));
+        await (stack ? call('releaseAppAddress', { params: { stack, app } }) : call('releaseIngressAddress'));
         reload();
       }}
     />
@@ -146,10 +146,10 @@ function AddressDialog({ item }: { readonly item?: FloatingAddress }) {
     can('ingress.set')
       ? { value: INGRESS, label: floatingText('allRoutes') }
       : { value: '', label: fieldText('select') },
-    ...asChoices((useApps().value ?? []).map(({ group, name }) => `${group}/${name}`)),
+    ...asChoices((useApps().value ?? []).map(({ stack, name }) => `${stack}/${name}`)),
   ];
   const isIngress = draft.target.trim() === INGRESS;
-  const [, group = '', app = ''] = /^([^/]+)\/([^/]+)$/.exec(draft.target.trim()) ?? [];
+  const [, stack = '', app = ''] = /^([^/]+)\/([^/]+)$/.exec(draft.target.trim()) ?? [];
   if (!isIngress) reader.required('target', app);
   const ports = words(isIngress ? '' : reader.required('ports', draft.ports)).flatMap((text) => {
     const port = parseFloatingPort(text);
@@ -159,7 +159,7 @@ function AddressDialog({ item }: { readonly item?: FloatingAddress }) {
   const value = draft.address.trim() === '' ? {} : { address: draft.address.trim() };
   const send = async (body: typeof value) => {
     if (isIngress) await call('takeIngressAddress', { body });
-    else await call('takeAppAddress', { params: { group, app }, body: { ...body, ports } });
+    else await call('takeAppAddress', { params: { stack, app }, body: { ...body, ports } });
     reload();
   };
   const onSubmit = () => submit({ value, faults: reader.faults }, send, controlOf);

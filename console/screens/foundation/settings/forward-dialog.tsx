@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import type { LogForward } from '../../../../protocol/schemas/inspection/log-forward.ts';
 import { call } from '../../../api/client.ts';
 import { changesOf } from '../../../api/edit.ts';
-import { useApps, useGroups } from '../../../store/lists.ts';
+import { useApps, useStackRecords } from '../../../store/lists.ts';
 import { refresh } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
@@ -93,11 +93,11 @@ export function ForwardDialog({ forward }: { readonly forward?: LogForward }) {
   );
 }
 
-/** Selects all apps, a group or one app. A deleted group or app stays selected until the user changes it. */
+/** Selects all apps, a stack or one app. A deleted stack or app stays selected until the user changes it. */
 function ScopeField({ scope, onScope }: { readonly scope: string; readonly onScope: (scope: string) => void }) {
-  const { value: groups = [] } = useGroups();
+  const { value: stacks = [] } = useStackRecords();
   const { value: apps = [] } = useApps();
-  const known = [...groups.map(({ name }) => name), ...apps.map(({ group, name }) => `${group}/${name}`)].sort();
+  const known = [...stacks.map(({ name }) => name), ...apps.map(({ stack, name }) => `${stack}/${name}`)].sort();
   const all = scope === '' || known.includes(scope) ? known : [scope, ...known];
   return (
     <ChoiceField
@@ -105,7 +105,7 @@ function ScopeField({ scope, onScope }: { readonly scope: string; readonly onSco
       value={scope}
       choices={[
         { value: '', label: t('forward.all') },
-        ...all.map((value) => ({ value, label: value.includes('/') ? value : t('forward.allOf', { group: value }) })),
+        ...all.map((value) => ({ value, label: value.includes('/') ? value : t('forward.allOf', { stack: value }) })),
       ]}
       onChoice={onScope}
     />

@@ -7,7 +7,7 @@ import type { StatusDisplay } from '../../../format/state.ts';
 export interface ForwardDraft {
   readonly name: string;
   readonly url: string;
-  /** A group (`shop`), an app (`shop/web`), or empty for all apps. */
+  /** A stack (`shop`), an app (`shop/web`), or empty for all apps. */
   readonly scope: string;
   readonly headerName: string;
   /** The API never returns this value. Leaving it empty keeps the stored one. */
@@ -25,7 +25,7 @@ export const hasHeaders = (url: string): boolean => /^https?:/.test(url.trim());
 export const isEncrypted = (url: string): boolean => /^(https|syslog\+tls):/.test(url.trim());
 
 /** Formats a scope as `shop/web`, `shop`, or an empty string for all apps. */
-export const scopeText = ({ group = '', app }: ForwardScope): string => (app === undefined ? group : `${group}/${app}`);
+export const scopeText = ({ stack = '', app }: ForwardScope): string => (app === undefined ? stack : `${stack}/${app}`);
 
 export function draftOf(forward: LogForward | undefined): ForwardDraft {
   return {
@@ -57,7 +57,7 @@ export function validate(draft: ForwardDraft, before: LogForward | undefined): R
 /** Builds the request body. Syslog has no headers, so switching to it removes the stored header. */
 export function changeOf(draft: ForwardDraft, before: LogForward | undefined): ApiBody<'putLogForward'> {
   const { url, scope, headerName, headerValue, caPem, isVerified } = draft;
-  const [group = '', app] = scope.split('/');
+  const [stack = '', app] = scope.split('/');
   const wanted = hasHeaders(url) ? headerName : '';
   const header =
     wanted !== ''
@@ -68,7 +68,7 @@ export function changeOf(draft: ForwardDraft, before: LogForward | undefined): A
   const ca = caPem.trim() !== '' ? { caPem } : before?.caPem === undefined ? {} : { caPem: null };
   return {
     url: url.trim(),
-    scope: group === '' ? {} : { group, ...(app === undefined ? {} : { app }) },
+    scope: stack === '' ? {} : { stack, ...(app === undefined ? {} : { app }) },
     ...header,
     ...(isEncrypted(url) ? { ...ca, verify: isVerified } : {}),
   };

@@ -70,7 +70,7 @@ const sum = ({ hosts }: LogForward, of: (host: HostState) => number): number =>
 function ScopeLabel({ scope }: Pick<LogForward, 'scope'>) {
   const text = scopeText(scope);
   if (text === '') return t('forward.all');
-  return scope.app === undefined ? t('forward.allOf', { group: text }) : text;
+  return scope.app === undefined ? t('forward.allOf', { stack: text }) : text;
 }
 
 const columns = (chosen: string | undefined): readonly Column<LogForward>[] => [

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import type { OnOff, Recording } from '../../../../protocol/schemas/inspection/recording.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useGroups, useShellSettings } from '../../../store/lists.ts';
+import { useShellSettings, useStackRecords } from '../../../store/lists.ts';
 import { refresh, useItem, useList } from '../../../store/resource.ts';
 import { route, setQuery } from '../../../store/router.ts';
 import { t } from '../../../text/text.ts';
@@ -39,7 +39,7 @@ export function RecordingsTab() {
 }
 
 function PolicyPanel() {
-  const { value: groups = [] } = useGroups();
+  const { value: stacks = [] } = useStackRecords();
   return (
     <ResourceView of={useShellSettings()}>
       {({ recordShells }) => (
@@ -60,10 +60,10 @@ function PolicyPanel() {
           <Facts
             facts={[
               [t('recording.mesh'), <Policy key="mesh" policy={recordShells} />],
-              ...groups.flatMap(({ name, recordShells: own }) =>
+              ...stacks.flatMap(({ name, recordShells: own }) =>
                 own === undefined
                   ? []
-                  : ([[t('group.editTitle', { name }), <Policy key={name} policy={own} />]] as const),
+                  : ([[t('stack.editTitle', { name }), <Policy key={name} policy={own} />]] as const),
               ),
             ]}
           />
@@ -138,16 +138,16 @@ function RecordingList() {
 }
 
 /** Returns the text that the search box matches. */
-const searchTextOf = ({ container, group, app, hostName, openedBy, command }: Recording): string =>
-  [container, `${group}/${app}`, hostName, openedBy, ...command].join(' ').toLowerCase();
+const searchTextOf = ({ container, stack, app, hostName, openedBy, command }: Recording): string =>
+  [container, `${stack}/${app}`, hostName, openedBy, ...command].join(' ').toLowerCase();
 
 const columns = (): readonly Column<Recording>[] => [
   {
     label: t('container.one'),
-    cell: ({ container, group, app }) => (
+    cell: ({ container, stack, app }) => (
       <span>
         <span class="wrap">{container}</span>{' '}
-        <a class="small" href={linkTo(['apps', group, app])}>{`${group}/${app}`}</a>
+        <a class="small" href={linkTo(['apps', stack, app])}>{`${stack}/${app}`}</a>
       </span>
     ),
   },

@@ -85,12 +85,12 @@ function SilenceDialog() {
   const [durationMs, setDurationMs] = useState(String(2 * HOUR_MS));
   const [reason, setReason] = useState('');
   const submit = async () => {
-    const [group, app] = subject.split('/');
+    const [stack, app] = subject.split('/');
     const body = {
       durationMs: Number(durationMs),
       reason: reason.trim(),
       ...(team && { team }),
-      ...(group && { group }),
+      ...(stack && { stack }),
       ...(app && { app }),
       ...(host && { host }),
       ...(kind.trim() && { alertKind: kind.trim() }),
@@ -98,7 +98,7 @@ function SilenceDialog() {
     await call('createSilence', { body });
     refresh('listSilences');
   };
-  const subjects = [...new Set(apps.flatMap(({ group, name }) => [group, `${group}/${name}`]))];
+  const subjects = [...new Set(apps.flatMap(({ stack, name }) => [stack, `${stack}/${name}`]))];
   const hostNames = hosts.map(({ name }) => name);
   return (
     <ActionDialog title={text('add')} action={text('add')} canSubmit={reason.trim() !== ''} onSubmit={submit}>

@@ -60,7 +60,7 @@ export function SshServerPanel() {
             facts={[
               [
                 sshText('command'),
-                <Copyable value={`ssh -p 7423 GROUP/APP/0@${location.hostname}`} name={sshText('command')} />,
+                <Copyable value={`ssh -p 7423 STACK/APP/0@${location.hostname}`} name={sshText('command')} />,
               ],
               [sshText('hostKey'), <Copyable value={fingerprint} name={sshText('hostKey')} />],
             ]}

@@ -70,10 +70,10 @@ function useHome() {
   const nowMs = minuteMs.value;
   const workloads = useMemo(() => {
     if (!apps || !containers || !stacks || !databases || !routes) return undefined;
-    const containersOf = Map.groupBy(containers, ({ group, app }) => `${group}/${app}`);
+    const containersOf = Map.groupBy(containers, ({ stack, app }) => `${stack}/${app}`);
     const failing = routes.filter(({ problem }) => problem !== undefined);
     const items = workloadsOf({ stacks, apps, databases, routes }, (app) => {
-      const own = containersOf.get(`${app.group}/${app.name}`) ?? [];
+      const own = containersOf.get(`${app.stack}/${app.name}`) ?? [];
       return { ...appState(app, own, nowMs, failing), image: own.at(-1)?.image };
     });
     return { items, state: { apps, stacks, containersOf, routes: failing, nowMs } };

@@ -29,7 +29,7 @@ const sum = (values: readonly number[]): number => values.reduce((total, value) 
 
 /** Draws the requests to some apps in each of the last 24 hours, with the failed ones in red. It waits until it has all the apps. */
 export function TrafficChart({ apps, traffic }: { readonly apps: readonly string[]; readonly traffic: RecentTraffic }) {
-  const items = traffic.items.filter(({ group, app }) => apps.includes(`${group}/${app}`));
+  const items = traffic.items.filter(({ stack, app }) => apps.includes(`${stack}/${app}`));
   if (items.length === 0 || items.length < apps.length) return null;
   const hourly = (field: keyof HourlyCounts) =>
     Array.from({ length: RECENT_HOURS }, (_, hour) => sum(items.map((item) => item[field][hour] ?? 0)));

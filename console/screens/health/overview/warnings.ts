@@ -25,7 +25,7 @@ interface MeshState {
   readonly hosts?: readonly Host[];
   readonly apps?: readonly App[];
   readonly stacks?: readonly Stack[];
-  /** By `GROUP/APP`. */
+  /** By `STACK/APP`. */
   readonly containersOf?: ReadonlyMap<string, readonly Container[]>;
   /** The routes that fail most requests. */
   readonly routes?: readonly Route[];
@@ -55,13 +55,13 @@ const screens = new Map<string, readonly [label: MessageKey, href: string]>([
   ['volume', ['nav.volumes', '#/volumes']],
 ]);
 
-function targetOf({ kind, group, app, hostId, hostName }: Alert): Pick<Warning, 'name' | 'href'> {
+function targetOf({ kind, stack, app, hostId, hostName }: Alert): Pick<Warning, 'name' | 'href'> {
   const [topic = ''] = kind.split('.');
   const screen = screens.get(topic);
-  if (group && app) return { name: `${group}/${app}`, href: linkTo(['apps', group, app]) };
-  if (group && topic === 'drill') return { name: group, href: linkTo(['stacks', group, 'data']) };
+  if (stack && app) return { name: `${stack}/${app}`, href: linkTo(['apps', stack, app]) };
+  if (stack && topic === 'drill') return { name: stack, href: linkTo(['stacks', stack, 'data']) };
   if (screen) return { name: { key: screen[0] }, href: screen[1] };
-  if (hostId && !group) return { name: hostName ?? hostId, href: linkTo(['hosts', hostId]) };
+  if (hostId && !stack) return { name: hostName ?? hostId, href: linkTo(['hosts', hostId]) };
   return { name: kind, href: linkTo(['events']) };
 }
 
@@ -88,7 +88,7 @@ export const isStepOfStack = (operation: Operation, all: readonly Operation[]): 
   all.some(
     (other) =>
       isStackOperation(other) &&
-      other.group === operation.group &&
+      other.stack === operation.stack &&
       other.createdAt <= operation.createdAt &&
       operation.createdAt <= (other.finishedAt ?? operation.createdAt),
   );
@@ -98,9 +98,9 @@ const isStackOperation = (operation: Operation): operation is StackOperation => 
 /** Returns a warning for each recent failure that no later operation has replaced. */
 function operationWarnings({ operations = [], nowMs = Date.now() }: MeshState, detailText: DetailText) {
   const subjectOf = (operation: Operation): string => {
-    if (isStackOperation(operation)) return `stack ${operation.group}`;
-    if ('app' in operation) return `app ${operation.group}/${operation.app}`;
-    return 'group' in operation ? `${operation.kind} ${operation.group}` : operation.kind;
+    if (isStackOperation(operation)) return `stack ${operation.stack}`;
+    if ('app' in operation) return `app ${operation.stack}/${operation.app}`;
+    return 'stack' in operation ? `${operation.kind} ${operation.stack}` : operation.kind;
   };
   const bySubject = Map.groupBy(operations, subjectOf);
   return [...bySubject].flatMap(([key, [latest]]): Warning[] => {
@@ -134,16 +134,16 @@ export function warningsOf(
   // These alerts say more than the state of their app.
   const crashing = added.filter(({ kind }) => kind === 'app.crash-loop' || kind === 'app.out-of-memory');
   const appWarnings = apps.flatMap((app): Warning[] => {
-    const name = `${app.group}/${app.name}`;
+    const name = `${app.stack}/${app.name}`;
     const containers = containersOf?.get(name) ?? [];
     const shown = appState(app, containers, nowMs, routes);
-    if (severityOf(shown.tone) === 0 || crashing.some((one) => `${one.group}/${one.app}` === name)) return [];
+    if (severityOf(shown.tone) === 0 || crashing.some((one) => `${one.stack}/${one.app}` === name)) return [];
     const why =
       containers.find((container) => containerState(container).tone === 'bad')?.reason ?? routeProblems(app, routes)[0];
     const detail = [shown.ready !== shown.wanted && `${shown.ready}/${shown.wanted}`, detailText(why)]
       .filter(Boolean)
       .join(' · ');
-    return [{ key: name, name, href: linkTo(['apps', app.group, app.name]), shown, detail }];
+    return [{ key: name, name, href: linkTo(['apps', app.stack, app.name]), shown, detail }];
   });
   const alertWarnings = added.map(
     (alert): Warning => ({

@@ -83,7 +83,7 @@ function contentOf(workload: Workload): CardContent {
     const versions = [...new Set(app.deployments.map(({ version }) => version))].join(', v');
     return {
       icon: 'apps',
-      href: linkTo(['apps', app.group, app.name]),
+      href: linkTo(['apps', app.stack, app.name]),
       status: <Status tone={state.tone}>{t(state.label)}</Status>,
       address,
       source: (

@@ -14,7 +14,7 @@ export type Workload = {
   readonly name: string;
   /** The main URL of each of its apps. */
   readonly urls: readonly string[];
-  /** Its apps that have an HTTP route, as `GROUP/APP`. */
+  /** Its apps that have an HTTP route, as `STACK/APP`. */
   readonly servingApps: readonly string[];
 } & (
   | { readonly kind: 'stack'; readonly stack: Stack; readonly previews: readonly Stack[] }
@@ -29,7 +29,7 @@ interface Inventory {
   readonly routes: readonly Route[];
 }
 
-const fullName = ({ group, name }: { readonly group: string; readonly name: string }): string => `${group}/${name}`;
+const fullName = ({ stack, name }: { readonly stack: string; readonly name: string }): string => `${stack}/${name}`;
 const isHttp = (url: string): boolean => url.startsWith('http');
 
 /** Ranks a stack for sorting: failed ones first, then degraded ones. */
@@ -73,7 +73,7 @@ export function workloadsOf({ stacks, apps, databases, routes }: Inventory, stat
   ]);
   const routesOf = Map.groupBy(
     routes.filter(({ internal }) => internal !== true),
-    ({ group, app }) => `${group}/${app}`,
+    ({ stack, app }) => `${stack}/${app}`,
   );
   const ofApp = (app: App): Workload => {
     const name = fullName(app);
@@ -84,9 +84,9 @@ export function workloadsOf({ stacks, apps, databases, routes }: Inventory, stat
   };
   return [
     ...(byParent.get('') ?? []).map((stack) => stackWorkload(stack, byParent.get(stack.name))),
-    ...apps.filter((app) => !covered.has(fullName(app)) && !previews.has(app.group)).map(ofApp),
+    ...apps.filter((app) => !covered.has(fullName(app)) && !previews.has(app.stack)).map(ofApp),
     ...databases
-      .filter(({ group, status }) => status !== 'removed' && !previews.has(group))
+      .filter(({ stack, status }) => status !== 'removed' && !previews.has(stack))
       .map(
         (database): Workload => ({ kind: 'database', name: fullName(database), urls: [], servingApps: [], database }),
       ),

@@ -29,7 +29,7 @@ export function AccessLogPanel({ app, route }: { readonly app: AppName; readonly
   const { since, until } = logQueryOf(range);
   const isLive = query.get('live') !== 'no' && until === undefined;
   const { lines, notices, problem } = useAccessLog(
-    { group: app.group, app: app.app },
+    { stack: app.stack, app: app.app },
     {
       route: route?.id,
       since,
@@ -103,7 +103,7 @@ export function AccessLogPanel({ app, route }: { readonly app: AppName; readonly
 
 const keyOf = ({ at, hostName, requestId }: AccessLogLine): string => `${at} ${hostName} ${requestId}`;
 
-const columns = ({ group, app }: AppName): readonly Column<AccessLogLine>[] => [
+const columns = ({ stack, app }: AppName): readonly Column<AccessLogLine>[] => [
   { label: t('time.from'), cell: ({ at }) => <time dateTime={at}>{formatDateTime(at, language.value)}</time> },
   {
     label: text('request'),
@@ -141,7 +141,7 @@ const columns = ({ group, app }: AppName): readonly Column<AccessLogLine>[] => [
         '–'
       ) : (
         <a
-          href={linkTo(['apps', group, app], { tab: 'logs', ...filtersAround(line.container, line) })}
+          href={linkTo(['apps', stack, app], { tab: 'logs', ...filtersAround(line.container, line) })}
           title={logText('aroundRequest')}
         >
           {line.container}

@@ -9,11 +9,11 @@ const COLOURS = 6;
 /** Returns a stable colour for a replica. The first six replicas all get different colours. */
 export const replicaColour = ({ replica }: Pick<LogLine, 'replica'>): number => (replica % COLOURS) + 1;
 
-export type MergedApps = { readonly group: string; readonly apps: readonly string[] };
+export type MergedApps = { readonly stack: string; readonly apps: readonly string[] };
 
-/** Names the app and the replica of a line, padded to one width. A container's name is `GROUP-APP-REPLICA-XXXX`. */
-export function appLabel({ container, replica }: Pick<LogLine, 'container' | 'replica'>, { group, apps }: MergedApps) {
-  const app = container.slice(group.length + 1).replace(/-\d+-\w{4}(\.[a-z\d-]+)?$/, '');
+/** Names the app and the replica of a line, padded to one width. A container's name is `STACK-APP-REPLICA-XXXX`. */
+export function appLabel({ container, replica }: Pick<LogLine, 'container' | 'replica'>, { stack, apps }: MergedApps) {
+  const app = container.slice(stack.length + 1).replace(/-\d+-\w{4}(\.[a-z\d-]+)?$/, '');
   const width = Math.min(20, Math.max(...apps.map(({ length }) => length))) + 3;
   const text = `${app} #${replica} ${extraNameIn(container) ?? ''}`.trim().padEnd(width, '\u00a0');
   return { text, colour: (Math.max(0, apps.indexOf(app)) % COLOURS) + 1 };

@@ -20,7 +20,7 @@ const deployKinds = ['deploy', 'upgrade', 'rollback'];
 /** Shows an app's requests and total usage with its deploys marked, followed by the usage of its current replicas. */
 export function AppMetricsView({ app, containers }: { readonly app: App; readonly containers: readonly Container[] }) {
   const range = chosenRange();
-  const params = { group: app.group, app: app.name };
+  const params = { stack: app.stack, app: app.name };
   const result = useItem('getAppMetrics', { params, query: range.query, pollMs: range.pollMs });
   const { value: routes = [] } = useRoutes(params);
   const { value: operations = [] } = useOperations({ ...params, limit: OPERATIONS_MAX });

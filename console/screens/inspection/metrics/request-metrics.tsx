@@ -31,10 +31,10 @@ export const RouteMetrics = ({ route }: { readonly route: Route }) => (
 );
 
 /** Shows charts of requests, errors and latency, and the slowest and most failing paths. An app without any shows nothing. */
-export function RequestMetrics({ app: { group, app }, routes, routeId, marks = [] }: RequestMetricsProps) {
+export function RequestMetrics({ app: { stack, app }, routes, routeId, marks = [] }: RequestMetricsProps) {
   const range = chosenRange();
   const query = { ...range.query, route: routeId };
-  const result = useItem('getAppRequests', { params: { group, app }, query, pollMs: range.pollMs });
+  const result = useItem('getAppRequests', { params: { stack, app }, query, pollMs: range.pollMs });
   if (!routes.some(({ protocol }) => protocol === 'http') && !result.value?.total.requests) return null;
   const charts = (history: TrafficHistory) => {
     const { total } = history;

@@ -21,12 +21,12 @@ const LINES_MAX = 6;
 const SERVICES_MAX = 24;
 
 /** Shows the requests and the usage of a stack, with one line for each service and a mark for each revision. */
-export function StackMetrics({ stack: { name: group, services, revisions } }: { readonly stack: Stack }) {
+export function StackMetrics({ stack: { name: stack, services, revisions } }: { readonly stack: Stack }) {
   const range = chosenRange();
   const running = services.filter((service) => !isJob(service));
   const all = running.slice(0, SERVICES_MAX).map(({ name }) => name);
   const routed = all.filter((_, index) => running[index]?.urls.some((url) => url.startsWith('http')));
-  const requestsOf = (apps: readonly string[]) => apps.map((app) => ({ params: { group, app }, query: range.query }));
+  const requestsOf = (apps: readonly string[]) => apps.map((app) => ({ params: { stack, app }, query: range.query }));
   const polling = { pollMs: range.pollMs * Math.max(1, Math.ceil(all.length / LINES_MAX)) };
   const usage = useEach('getAppMetrics', requestsOf(all), polling);
   const traffic = useEach('getAppRequests', requestsOf(routed), polling);
@@ -67,7 +67,7 @@ export function StackMetrics({ stack: { name: group, services, revisions } }: { 
         {running.length > SERVICES_MAX && `${text('firstServices', { count: SERVICES_MAX })} `}
         {services.length > 0 && text('serviceMetrics')}
         {services.map(({ name }) => (
-          <a key={name} class="button compact" href={linkTo(['apps', group, name, 'metrics'])}>
+          <a key={name} class="button compact" href={linkTo(['apps', stack, name, 'metrics'])}>
             {name}
           </a>
         ))}

@@ -19,7 +19,7 @@ const READ_INTERVAL_MS = 200;
 const FOLLOW_PX = 40;
 
 /** Follows the log of a build's last attempt while the tab is active. The agent limits its length. */
-function useBuildLog({ group, id }: Build) {
+function useBuildLog({ stack, id }: Build) {
   const [text, setText] = useState('');
   const [problem, setProblem] = useState<Problem>();
   useEffect(() => {
@@ -27,7 +27,7 @@ function useBuildLog({ group, id }: Build) {
     const follow = async (signal: AbortSignal): Promise<void> => {
       for (let failures = 0; !signal.aborted; ) {
         try {
-          const part = await call('readBuildLog', { params: { group, build: id }, query: { after }, signal });
+          const part = await call('readBuildLog', { params: { stack, build: id }, query: { after }, signal });
           after = part.next;
           failures = 0;
           setText((before) => before + part.text);

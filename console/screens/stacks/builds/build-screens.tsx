@@ -5,14 +5,14 @@ import { DefinitionScreen } from './definition.tsx';
 import { DefinitionForm, EditScreen } from './definition-form.tsx';
 import '../../../style/logs.css';
 
-/** Selects the screen under `#/builds`: `/new`, `/GROUP/NAME`, `/GROUP/NAME/edit` or `/GROUP/BUILD-ID`. */
+/** Selects the screen under `#/builds`: `/new`, `/STACK/NAME`, `/STACK/NAME/edit` or `/STACK/BUILD-ID`. */
 export function BuildScreens() {
-  const [, group, name, section] = route.value.parts;
-  if (group === undefined || name === undefined) return group === 'new' ? <DefinitionForm /> : <BuildsScreen />;
-  if (name.startsWith('bd_')) return <BuildScreen group={group} build={name} />;
+  const [, stack, name, section] = route.value.parts;
+  if (stack === undefined || name === undefined) return stack === 'new' ? <DefinitionForm /> : <BuildsScreen />;
+  if (name.startsWith('bd_')) return <BuildScreen stack={stack} build={name} />;
   return section === 'edit' ? (
-    <EditScreen group={group} definition={name} />
+    <EditScreen stack={stack} definition={name} />
   ) : (
-    <DefinitionScreen group={group} definition={name} />
+    <DefinitionScreen stack={stack} definition={name} />
   );
 }

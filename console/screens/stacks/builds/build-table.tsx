@@ -37,7 +37,7 @@ export function BuildStatus({ state, isBadge }: { readonly state: keyof typeof t
 export const useBuilds = (query: ApiQuery<'listBuilds'>) =>
   useList('listBuilds', { query, topics: ['builds'], keyOf: ({ id }) => id });
 
-export const buildLink = ({ group, id }: Build): string => linkTo(['builds', group, id]);
+export const buildLink = ({ stack, id }: Build): string => linkTo(['builds', stack, id]);
 
 export const buildTitle = (build: Build): string => `${queueName(build)} #${build.number}`;
 

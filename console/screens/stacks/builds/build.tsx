@@ -19,7 +19,7 @@ import { BuildCommit, BuildDuration, BuildStatus, buildLink, buildTitle } from '
 import { DialogButton } from './dialog-button.tsx';
 
 /** Shows one build with its live log, its image and its rollout. */
-export function BuildScreen(params: { readonly group: string; readonly build: string }) {
+export function BuildScreen(params: { readonly stack: string; readonly build: string }) {
   const result = useItem('getBuild', { params, topics: ['builds'] });
   return (
     <ResourceView of={result}>
@@ -32,7 +32,7 @@ export function BuildScreen(params: { readonly group: string; readonly build: st
                 {build.definition !== undefined && (
                   <>
                     {' '}
-                    / <a href={linkTo(['builds', build.group, build.definition])}>{queueName(build)}</a>
+                    / <a href={linkTo(['builds', build.stack, build.definition])}>{queueName(build)}</a>
                   </>
                 )}
               </>
@@ -63,7 +63,7 @@ export function BuildScreen(params: { readonly group: string; readonly build: st
             <div class="stack">
               <Details build={build} />
               {deploysOf(build).map((deploy) => (
-                <Rollout key={deploy.app} group={build.group} deploy={deploy} />
+                <Rollout key={deploy.app} stack={build.stack} deploy={deploy} />
               ))}
             </div>
           </div>
@@ -73,8 +73,8 @@ export function BuildScreen(params: { readonly group: string; readonly build: st
   );
 }
 
-function Actions({ build: { group, id, finishedAt } }: { readonly build: Build }) {
-  const params = { group, build: id };
+function Actions({ build: { stack, id, finishedAt } }: { readonly build: Build }) {
+  const params = { stack, build: id };
   const rerun = async () => goTo(buildLink(await call('rerunBuild', { params })));
   return finishedAt === undefined ? (
     <DialogButton permission="build.cancel" label={buildText('cancel')}>
@@ -95,11 +95,11 @@ function Actions({ build: { group, id, finishedAt } }: { readonly build: Build }
 }
 
 /** Offers the first deploy of an image that has had no rollout. */
-function DeployLink({ build: { group, repository, result, deploy } }: { readonly build: Build }) {
+function DeployLink({ build: { stack, repository, result, deploy } }: { readonly build: Build }) {
   if (result === undefined || deploy?.operationId !== undefined || deploy?.state === 'succeeded') return null;
   return (
     <IfAllowed permission="app.deploy">
-      <a class="button" href={linkTo(['deploy'], { group, image: `${repository}:${result.tag}` })}>
+      <a class="button" href={linkTo(['deploy'], { stack, image: `${repository}:${result.tag}` })}>
         {buildText('deployNew')}
       </a>
     </IfAllowed>
@@ -137,14 +137,14 @@ function Details({ build }: { readonly build: Build }) {
   );
 }
 
-const Rollout = ({ group, deploy }: { readonly group: string; readonly deploy: BuildDeploy }) => (
+const Rollout = ({ stack, deploy }: { readonly stack: string; readonly deploy: BuildDeploy }) => (
   <Panel
     title={buildText('rollout')}
     actions={deploy.operationId && <a href={linkTo(['operations', deploy.operationId])}>{t('column.detail')}</a>}
   >
     <div class="stack-tight">
       <div class="row">
-        <a href={linkTo(['apps', group, deploy.app])}>{`${group}/${deploy.app}`}</a>
+        <a href={linkTo(['apps', stack, deploy.app])}>{`${stack}/${deploy.app}`}</a>
         <BuildStatus state={deploy.state} />
       </div>
       {deploy.detail !== undefined && <p class="wrap">{detailText(deploy)}</p>}

@@ -15,7 +15,7 @@ import { BuildStatus, BuildTable, buildLink, useBuilds } from './build-table.tsx
 
 const RECENT_MAX = 30;
 
-const nameOf = ({ group, name }: BuildDefinition): string => `${group}/${name}`;
+const nameOf = ({ stack, name }: BuildDefinition): string => `${stack}/${name}`;
 
 /** Lists the build definitions, and the recent builds of all of them. */
 export function BuildsScreen() {
@@ -60,13 +60,13 @@ export function BuildsScreen() {
 }
 
 const columns = (builds: readonly Build[]): readonly Column<BuildDefinition>[] => [
-  { label: t('form.name'), cell: (each) => <a href={linkTo(['builds', each.group, each.name])}>{nameOf(each)}</a> },
+  { label: t('form.name'), cell: (each) => <a href={linkTo(['builds', each.stack, each.name])}>{nameOf(each)}</a> },
   { label: buildText('git'), cell: ({ spec }) => <span class="wrap">{spec.git.url}</span> },
   { label: buildText('ref'), cell: ({ spec }) => refPatterns(spec) },
   {
     label: buildText('deploy'),
-    cell: ({ group, spec: { deploy } }) =>
-      deploy ? <a href={linkTo(['apps', group, deploy.app])}>{deploy.app}</a> : '–',
+    cell: ({ stack, spec: { deploy } }) =>
+      deploy ? <a href={linkTo(['apps', stack, deploy.app])}>{deploy.app}</a> : '–',
   },
   {
     label: buildText('lastBuild'),

@@ -30,7 +30,7 @@ export interface Original {
 
 export const draftOf = (before?: BuildDefinition): Draft => ({
   ...settingsOf(before?.spec),
-  group: before?.group ?? '',
+  stack: before?.stack ?? '',
   definition: before?.name ?? '',
   token: '',
 });
@@ -42,7 +42,7 @@ export function checkDraft(draft: Draft): DraftErrors {
   const errors: DraftErrors = {};
   for (const name of unreadableSettings(draft))
     errors[name] = buildText('example', { example: SETTING_EXAMPLES[name] });
-  for (const name of ['group', 'definition'] as const) if (!isName(draft[name])) errors[name] = t('deploy.nameError');
+  for (const name of ['stack', 'definition'] as const) if (!isName(draft[name])) errors[name] = t('deploy.nameError');
   if (draft.git === '') errors.git = buildText('required');
   if (draft.recipe === 'script' && draft.baseImage === '') errors.baseImage = buildText('required');
   if (hasNewToken(draft) && draft.token === '') errors.token = buildText('required');
@@ -55,12 +55,12 @@ export const errorsIn = (problem: Problem): DraftErrors =>
 
 /** Saves a valid draft. Returns false if a new definition's name is taken. @throws ApiProblem */
 export async function saveDraft(draft: Draft, original?: Original): Promise<boolean> {
-  const { group, definition } = draft;
-  const params = { group, definition };
+  const { stack, definition } = draft;
+  const params = { stack, definition };
   if (original === undefined && (await unlessMissing(call('getBuildDefinition', { params })))) return false;
   const authSecret = hasNewToken(draft) ? tokenSecretName(draft) : draft.authSecret;
   if (hasNewToken(draft))
-    await call('setSecret', { params: { group, secret: authSecret }, body: { value: draft.token } });
+    await call('setSecret', { params: { stack, secret: authSecret }, body: { value: draft.token } });
   const body = specOf(
     { ...draft, authSecret, repository: draft.repository || queueName(params) },
     original?.definition.spec,

@@ -1,6 +1,6 @@
 import { SETTING_EXAMPLES, specOf } from '../../../../protocol/build-settings.ts';
 import { call } from '../../../api/client.ts';
-import { useApps, useClusters, useGroups } from '../../../store/lists.ts';
+import { useApps, useClusters, useStackRecords } from '../../../store/lists.ts';
 import { useList } from '../../../store/resource.ts';
 import { buildText } from '../../../text/build-text.ts';
 import { t } from '../../../text/text.ts';
@@ -31,16 +31,16 @@ const bind = ({ draft, errors, onChange }: Form, name: Exclude<TextName, 'token'
   onText: (text: string) => onChange({ [name]: name.endsWith('Script') ? text : text.trim() }),
 });
 
-const namesIn = (group: string, items: readonly { readonly group: string; readonly name: string }[] = []) =>
-  items.filter((item) => item.group === group).map(({ name }) => name);
+const namesIn = (stack: string, items: readonly { readonly stack: string; readonly name: string }[] = []) =>
+  items.filter((item) => item.stack === stack).map(({ name }) => name);
 
 export function SourceFields({ form, isNew }: Props & { readonly isNew: boolean }) {
   const { draft, onChange } = form;
-  const groups = useGroups().value ?? [];
+  const stacks = useStackRecords().value ?? [];
   return (
     <Panel title={buildText('source')}>
       <div class="form-grid">
-        {isNew && <TextField {...bind(form, 'group')} suggestions={groups.map(({ name }) => name)} />}
+        {isNew && <TextField {...bind(form, 'stack')} suggestions={stacks.map(({ name }) => name)} />}
         {isNew && <TextField {...bind(form, 'definition')} />}
         <TextField
           {...bind(form, 'git')}
@@ -51,7 +51,7 @@ export function SourceFields({ form, isNew }: Props & { readonly isNew: boolean 
         <TextField {...bind(form, 'branch')} placeholder={draft.gitTag === '' ? 'main' : ''} />
         <TextField {...bind(form, 'gitTag')} hint={buildText('patternHint')} />
         <GitLoginFields
-          group={draft.group}
+          stack={draft.stack}
           login={draft}
           errors={form.errors}
           tokenSecret={tokenSecretName(draft)}
@@ -125,15 +125,15 @@ export function RecipeFields({ form }: Props) {
 }
 
 function GeneratedDockerfile({ form: { draft, errors, onChange } }: Props) {
-  const { group, dockerfileInline } = draft;
+  const { stack, dockerfileInline } = draft;
   const { git, recipe } = specOf({ ...draft, dockerfileInline: '' });
-  if (dockerfileInline === '' && (group === '' || git.url === '')) return null;
+  if (dockerfileInline === '' && (stack === '' || git.url === '')) return null;
   if (dockerfileInline === '' && draft.auth !== 'none' && draft.authSecret === '')
     return <p class="note whole">{buildText('saveLoginFirst')}</p>;
   return (
     <DockerfileEditor
       key={JSON.stringify([git, recipe])}
-      generated={async () => (await call('detectBuild', { params: { group }, body: { git, recipe } })).dockerfile}
+      generated={async () => (await call('detectBuild', { params: { stack }, body: { git, recipe } })).dockerfile}
       value={dockerfileInline}
       error={errors.dockerfileInline}
       onText={(text) => onChange({ dockerfileInline: text })}
@@ -165,7 +165,7 @@ export function OptionalFields({ form }: Props) {
       >
         <div class="form-grid">
           <PairRows {...list('buildArg')} />
-          <SecretNames {...list('secret')} group={draft.group} />
+          <SecretNames {...list('secret')} stack={draft.stack} />
         </div>
       </Collapsible>
       <Collapsible
@@ -200,7 +200,7 @@ export function OptionalFields({ form }: Props) {
 
 export function AutomationFields({ form }: Props) {
   const { draft, onChange } = form;
-  const apps = namesIn(draft.group, useApps().value);
+  const apps = namesIn(draft.stack, useApps().value);
   // An empty field at the end adds the next app.
   const targets = [...draft.deploy.slice(0, draft.deploy.findLastIndex(Boolean) + 1), ''];
   return (
@@ -209,7 +209,7 @@ export function AutomationFields({ form }: Props) {
         <TextField
           {...bind(form, 'repository')}
           hint={buildText('repositoryHint')}
-          placeholder={`${draft.group || 'GROUP'}/${draft.definition || 'NAME'}`}
+          placeholder={`${draft.stack || 'STACK'}/${draft.definition || 'NAME'}`}
         />
         {targets.map((app, index) => (
           <TextField

@@ -37,7 +37,7 @@ export function DefinitionForm({ original }: { readonly original?: Original }) {
   const [errors, setErrors] = useState<DraftErrors>({});
   const [problem, setProblem] = useState<Problem>();
   const [isBusy, setBusy] = useState(false);
-  const link = linkTo(['builds', draft.group, draft.definition]);
+  const link = linkTo(['builds', draft.stack, draft.definition]);
   const onChange = (change: Partial<Draft>): void => {
     setDraft((before) => ({ ...before, ...change }));
     setErrors((before) => Object.fromEntries(Object.entries(before).filter(([name]) => !(name in change))));

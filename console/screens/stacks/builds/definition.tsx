@@ -83,7 +83,7 @@ function Actions({ params, spec }: ActionsProps) {
         <RunDialog params={params} spec={spec} />
       </DialogButton>
       <IfAllowed permission="build-definition.put">
-        <a class="button" href={linkTo(['builds', params.group, params.definition, 'edit'])}>
+        <a class="button" href={linkTo(['builds', params.stack, params.definition, 'edit'])}>
           {t('action.edit')}
         </a>
       </IfAllowed>

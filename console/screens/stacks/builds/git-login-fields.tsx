@@ -7,7 +7,7 @@ import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
 type Login = LoginSettings & { readonly token: string };
 
 interface Props {
-  readonly group: string;
+  readonly stack: string;
   readonly login: Login;
   readonly errors?: Partial<Record<keyof Login, string>>;
   /** The name of the secret that will hold a new token. */
@@ -34,10 +34,10 @@ export function GitLoginFields(props: Props) {
   );
 }
 
-function SecretFields({ group, login, errors, tokenSecret, onChange }: Props) {
+function SecretFields({ stack, login, errors, tokenSecret, onChange }: Props) {
   const secrets =
-    useList('listSecrets', { topics: ['apps'], keyOf: (each) => `${each.group}/${each.name}` }).value ?? [];
-  const names = new Set(['', ...secrets.flatMap((each) => (each.group === group ? each.name : [])), login.authSecret]);
+    useList('listSecrets', { topics: ['apps'], keyOf: (each) => `${each.stack}/${each.name}` }).value ?? [];
+  const names = new Set(['', ...secrets.flatMap((each) => (each.stack === stack ? each.name : [])), login.authSecret]);
   const create = buildText(login.auth === 'token' ? 'newToken' : 'generateKey');
   const bind = (name: 'token' | 'authUser') => ({
     value: login[name],

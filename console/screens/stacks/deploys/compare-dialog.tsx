@@ -33,7 +33,7 @@ export function CompareDialog({ name }: { readonly name: string }) {
           )
         }
       </ResourceView>
-      {to !== undefined && <Differences group={name} to={to} />}
+      {to !== undefined && <Differences stack={name} to={to} />}
       <footer>
         <button type="button" onClick={closeDialog}>
           {t('action.close')}
@@ -43,9 +43,9 @@ export function CompareDialog({ name }: { readonly name: string }) {
   );
 }
 
-function Differences({ group, to }: { readonly group: string; readonly to: string }) {
+function Differences({ stack, to }: { readonly stack: string; readonly to: string }) {
   return (
-    <ResourceView of={useItem('diffStacks', { params: { group }, query: { to }, topics: ['apps'] })}>
+    <ResourceView of={useItem('diffStacks', { params: { stack }, query: { to }, topics: ['apps'] })}>
       {({ changes }) =>
         changes.length === 0 ? <p>{stackText('compareSame')}</p> : <ChangesByService changes={changes} />
       }

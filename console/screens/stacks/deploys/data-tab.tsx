@@ -22,14 +22,14 @@ import { DialogButton } from '../builds/dialog-button.tsx';
 import { DrillsPanel } from './drills-panel.tsx';
 import { StackSnapshotsPanel } from './snapshots-panel.tsx';
 
-type Group = { readonly group: string };
+type StackRecord = { readonly stack: string };
 
 /** Shows where a stack keeps its data, and how that data is protected. */
-export function DataTab({ stack: { name: group, preview } }: { readonly stack: Stack }) {
-  const hasNoLinks = useLinks(group).value?.length === 0;
+export function DataTab({ stack: { name: stack, preview } }: { readonly stack: Stack }) {
+  const hasNoLinks = useLinks(stack).value?.length === 0;
   return (
     <>
-      <ResourceView of={useVolumes({ group })}>
+      <ResourceView of={useVolumes({ stack })}>
         {(volumes) =>
           volumes.length > 0 ? (
             <Panel title={t('nav.volumes')} isFlush>
@@ -40,30 +40,30 @@ export function DataTab({ stack: { name: group, preview } }: { readonly stack: S
           )
         }
       </ResourceView>
-      <StackDatabasesPanel stack={group} isPreview={preview !== undefined} />
+      <StackDatabasesPanel stack={stack} isPreview={preview !== undefined} />
       {hasNoLinks && !preview && can('database.link') && (
         <p>
-          <a class="button" href={linkTo(['new', 'database'], { for: group })}>
+          <a class="button" href={linkTo(['new', 'database'], { for: stack })}>
             {text('linkDatabase')}
           </a>
         </p>
       )}
-      <BackupsPanel group={group} />
-      <StackSnapshotsPanel stack={group} />
-      <DrillsPanel stack={group} />
+      <BackupsPanel stack={stack} />
+      <StackSnapshotsPanel stack={stack} />
+      <DrillsPanel stack={stack} />
     </>
   );
 }
 
-function BackupsPanel({ group }: Group) {
-  const result = useItem('listStackBackups', { params: { group }, query: { limit: 1 }, topics: ['volumes'] });
+function BackupsPanel({ stack }: StackRecord) {
+  const result = useItem('listStackBackups', { params: { stack }, query: { limit: 1 }, topics: ['volumes'] });
   const [last] = result.value?.items ?? [];
   const canSchedule = can('backup.schedule');
   const actions = (
     <>
       {last && (
         <DialogButton permission="snapshot.restore" label={drillText('restore')}>
-          <RestoreStackDialog stack={group} />
+          <RestoreStackDialog stack={stack} />
         </DialogButton>
       )}
       {canSchedule && (
@@ -82,7 +82,7 @@ function BackupsPanel({ group }: Group) {
       {text('noBackup')}
     </Status>
   );
-  const schedule = canSchedule ? [[offsiteText('schedule'), <Schedule key="schedule" group={group} />] as const] : [];
+  const schedule = canSchedule ? [[offsiteText('schedule'), <Schedule key="schedule" stack={stack} />] as const] : [];
   return (
     <Panel title={text('backups')} actions={actions}>
       <ResourceView of={result}>{() => <Facts facts={[[text('lastBackup'), lastBackup], ...schedule]} />}</ResourceView>
@@ -91,14 +91,14 @@ function BackupsPanel({ group }: Group) {
 }
 
 /** The mesh has one schedule, which only its admins can read. It covers all data that it does not list as left out. */
-const Schedule = ({ group }: Group) => (
+const Schedule = ({ stack }: StackRecord) => (
   <ResourceView of={useItem('getBackupSchedule', { topics: ['volumes'] })}>
     {({ nextAt, leftOut, problems }) => (
       <div class="stack-tight">
         <Status tone={nextAt ? 'ok' : 'warn'}>
           {nextAt ? text('scheduled', { time: formatDateTime(nextAt, language.value) }) : text('notScheduled')}
         </Status>
-        <LeftOutList items={leftOut.filter((each) => each.group === group)} />
+        <LeftOutList items={leftOut.filter((each) => each.stack === stack)} />
         <Notices of={problems} />
       </div>
     )}

@@ -25,7 +25,7 @@ import { DialogButton } from '../builds/dialog-button.tsx';
 type Props = { readonly stack: string };
 
 const tones = { waiting: 'idle', restoring: 'busy', passed: 'ok', failed: 'bad', cancelled: 'idle' } as const;
-const useDrills = (group: string) => useItem('getDrills', { params: { group }, topics: ['volumes'] });
+const useDrills = (stack: string) => useItem('getDrills', { params: { stack }, topics: ['volumes'] });
 const andRefresh = (request: Promise<unknown>) => request.then(() => refresh('getDrills'));
 
 /** Shows a failed or missed drill at the top of the stack's page. */
@@ -87,30 +87,30 @@ export function DrillsPanel({ stack }: Props) {
   );
 }
 
-function Actions({ status: { group, schedule, drills, problems } }: { readonly status: StackDrills }) {
-  const params = { group };
+function Actions({ status: { stack, schedule, drills, problems } }: { readonly status: StackDrills }) {
+  const params = { stack };
   return (
     <>
       {drills[0] && drills[0].result === undefined ? (
         <DialogButton permission="stack.fork" label={text('cancel')}>
           <ActionDialog
-            title={group}
+            title={stack}
             action={text('cancel')}
             onSubmit={() => andRefresh(call('cancelDrill', { params, body: {} }))}
           />
         </DialogButton>
       ) : (
         <DialogButton permission="stack.fork" label={text('run')}>
-          <DrillDialog stack={group} action="run" saved={schedule} />
+          <DrillDialog stack={stack} action="run" saved={schedule} />
         </DialogButton>
       )}
       <DialogButton permission="stack.fork" label={text('schedule')}>
-        <DrillDialog stack={group} action="schedule" saved={schedule} />
+        <DrillDialog stack={stack} action="schedule" saved={schedule} />
       </DialogButton>
       {(schedule ?? problems[0]) && (
         <DialogButton permission="stack.fork" label={text('turnOff')}>
           <ActionDialog
-            title={group}
+            title={stack}
             action={text('turnOff')}
             onSubmit={() => andRefresh(call('deleteDrillSchedule', { params }))}
           >
@@ -141,7 +141,7 @@ function DrillDialog({
   const { expression, timeZone, deadline } = draft;
   const healthyDeadlineMs = parseDuration(deadline);
   const isValid = deadline === '' || healthyDeadlineMs !== undefined;
-  const params = { group: stack };
+  const params = { stack };
   const body = {
     secrets: lines(draft.secrets),
     allowMissing,
@@ -162,7 +162,7 @@ function DrillDialog({
           <TimeZoneField {...field('timeZone')} />
         </div>
       )}
-      <SecretNames group={stack} label={forkText('secrets')} hint={forkText('secretsHint')} {...field('secrets')} />
+      <SecretNames stack={stack} label={forkText('secrets')} hint={forkText('secretsHint')} {...field('secrets')} />
       <QuantityField
         unit="duration"
         suffix="m"

@@ -7,7 +7,7 @@ import { LazyAccessLog } from '../../inspection/logs/lazy-access-log.tsx';
 import { LazyLogs } from '../../inspection/logs/lazy-logs.tsx';
 
 /** Shows the output of all services or of one, or the requests to a service. The choices are stored in the URL. */
-export function LogsTab({ stack: { name: group, services } }: { readonly stack: Stack }) {
+export function LogsTab({ stack: { name: stack, services } }: { readonly stack: Stack }) {
   const { query } = route.value;
   const routed = services.filter(({ urls }) => urls.some((url) => url.startsWith('http')));
   const view = query.get('view') === 'requests' && routed.length > 0 ? 'requests' : 'output';
@@ -38,11 +38,11 @@ export function LogsTab({ stack: { name: group, services } }: { readonly stack: 
           ))}
         </select>
       </div>
-      {app === undefined && <LazyLogs source={{ group, apps: names }} name={group} />}
+      {app === undefined && <LazyLogs source={{ stack, apps: names }} name={stack} />}
       {app !== undefined && view === 'output' && (
-        <LazyLogs source={{ group, app }} name={`${group}-${app}`} replicas={[]} />
+        <LazyLogs source={{ stack, app }} name={`${stack}-${app}`} replicas={[]} />
       )}
-      {app !== undefined && view === 'requests' && <LazyAccessLog app={{ group, app }} />}
+      {app !== undefined && view === 'requests' && <LazyAccessLog app={{ stack, app }} />}
     </>
   );
 }

@@ -18,9 +18,9 @@ const PROBLEMS_MAX = 3;
 
 /** Shows what is wrong with a stack, its latest deploy, and the graph of its services. */
 export function OverviewTab({ stack }: { readonly stack: Stack }) {
-  const { name: group, git, services, overrides = [] } = stack;
-  const apps = useList('listApps', { query: { group }, topics: ['apps'], keyOf: ({ name }) => name });
-  const containers = useContainersOf({ group });
+  const { name: stackName, git, services, overrides = [] } = stack;
+  const apps = useList('listApps', { query: { stack: stackName }, topics: ['apps'], keyOf: ({ name }) => name });
+  const containers = useContainersOf({ stack: stackName });
   const own = apps.value?.filter((app) => services.some(({ name }) => name === app.name));
   const trees = own && containers.value && treeOf(own, containers.value, '');
   const failingRoutes = useFailingRoutes();
@@ -29,7 +29,7 @@ export function OverviewTab({ stack }: { readonly stack: Stack }) {
   return (
     <>
       <Notices of={git?.problem ? [git.problem] : []} />
-      <DrillProblems stack={group} />
+      <DrillProblems stack={stackName} />
       {trees
         ?.filter(isFailing)
         .slice(0, PROBLEMS_MAX)
@@ -42,7 +42,7 @@ export function OverviewTab({ stack }: { readonly stack: Stack }) {
       </ResourceView>
       {overrides.length > 0 && (
         <p class="small">
-          <a href={linkTo(['stacks', group, 'settings'])}>{text('hasOverrides', { count: overrides.length })}</a>
+          <a href={linkTo(['stacks', stackName, 'settings'])}>{text('hasOverrides', { count: overrides.length })}</a>
         </p>
       )}
     </>

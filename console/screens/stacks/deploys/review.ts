@@ -23,8 +23,8 @@ export interface Review {
 export const isDeployable = ({ plan }: Review): boolean => plan.notices.every(({ level }) => level !== 'error');
 
 /** Plans a change of a stack's source. A promotion then deploys what was planned, even if the other stack changes. */
-export async function reviewSource(group: string, body: StackRequest): Promise<Review> {
-  const params = { group };
+export async function reviewSource(stack: string, body: StackRequest): Promise<Review> {
+  const params = { stack };
   const plan = await call('planStack', { params, body });
   return {
     plan,
@@ -35,8 +35,8 @@ export async function reviewSource(group: string, body: StackRequest): Promise<R
   };
 }
 
-export async function reviewRollback(group: string, to: number): Promise<Review> {
-  const params = { group };
+export async function reviewRollback(stack: string, to: number): Promise<Review> {
+  const params = { stack };
   return {
     plan: await call('planStackRollback', { params, body: { to } }),
     deploy: async (acceptedRisks) =>
@@ -45,29 +45,29 @@ export async function reviewRollback(group: string, to: number): Promise<Review>
 }
 
 /** Plans the deploy of a branch's head, with changed settings. */
-export async function reviewHead(group: string, body: GitStackRequest): Promise<Review> {
-  const request = { params: { group }, body, timeoutMs: GIT_TIMEOUT_MS };
+export async function reviewHead(stack: string, body: GitStackRequest): Promise<Review> {
+  const request = { params: { stack }, body, timeoutMs: GIT_TIMEOUT_MS };
   const git = await call('planGitStack', request);
   return {
     plan: git.plan,
     git,
     deploy: async (acceptedRisks) => {
       const { pushes } = await call('connectStack', { ...request, body: { ...body, acceptedRisks } });
-      return pushLink(group, pushes[0]?.id ?? '');
+      return pushLink(stack, pushes[0]?.id ?? '');
     },
   };
 }
 
 /** Loads the plan of a push that waits for a member. */
-export async function reviewPush(group: string, push: string): Promise<Review> {
-  const request = { params: { group, push }, timeoutMs: GIT_TIMEOUT_MS };
+export async function reviewPush(stack: string, push: string): Promise<Review> {
+  const request = { params: { stack, push }, timeoutMs: GIT_TIMEOUT_MS };
   const git = await call('getPushPlan', request);
   return {
     plan: git.plan,
     git,
     deploy: async () => {
       await call('confirmPush', { ...request, body: { planDigest: git.planDigest ?? '' } });
-      return pushLink(group, push);
+      return pushLink(stack, push);
     },
   };
 }

@@ -33,7 +33,7 @@ export function ServiceSteps({ operation }: { readonly operation: StackOperation
       cell: ({ name, operationId, releaseOf }) => {
         if (operationId === undefined) return name;
         // The page of a job shows its output.
-        return <a href={linkTo(releaseOf ? ['apps', operation.group, name] : ['operations', operationId])}>{name}</a>;
+        return <a href={linkTo(releaseOf ? ['apps', operation.stack, name] : ['operations', operationId])}>{name}</a>;
       },
     },
     {

@@ -24,12 +24,12 @@ type Props = { readonly snapshot: StackSnapshot };
 const topics = ['volumes'] as const;
 const keyOf = ({ id }: StackSnapshot) => id;
 const timeOf = ({ createdAt }: StackSnapshot) => new Date(createdAt).toLocaleString(language.value);
-const namesOf = (volumes: readonly { readonly group: string; readonly volume: string }[]) =>
-  volumes.map(({ group, volume }) => `${group}/${volume}`).join(', ');
+const namesOf = (volumes: readonly { readonly stack: string; readonly volume: string }[]) =>
+  volumes.map(({ stack, volume }) => `${stack}/${volume}`).join(', ');
 
 /** Lists the snapshots of a stack, and takes, restores and deletes them. */
 export function StackSnapshotsPanel({ stack }: { readonly stack: string }) {
-  const snapshots = useList('listStackSnapshots', { params: { group: stack }, topics, keyOf });
+  const snapshots = useList('listStackSnapshots', { params: { stack }, topics, keyOf });
   const columns: readonly Column<StackSnapshot>[] = [
     { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
     {
@@ -95,7 +95,7 @@ function Contents({ snapshot: { members, missing, notices, lastBefore } }: Props
 function TakeDialog({ stack }: { readonly stack: string }) {
   const [stop, setStop] = useState(false);
   const onSubmit = async (): Promise<void> => {
-    const { id } = await call('createStackSnapshot', { params: { group: stack }, body: { stop } });
+    const { id } = await call('createStackSnapshot', { params: { stack }, body: { stop } });
     goTo(linkTo(['operations', id]));
   };
   return (
@@ -107,12 +107,12 @@ function TakeDialog({ stack }: { readonly stack: string }) {
 }
 
 function RestoreDialog({ snapshot }: Props) {
-  const { group, id, members } = snapshot;
+  const { stack, id, members } = snapshot;
   const [choices, setChoices] = useState<Readonly<Record<string, string>>>({});
-  const databases = members.flatMap((member) => (member.database ? `${member.group}/${member.database.name}` : []));
+  const databases = members.flatMap((member) => (member.database ? `${member.stack}/${member.database.name}` : []));
   const chosen = (choice: string) => databases.filter((name) => choices[name] === choice);
   const request = {
-    params: { group, snapshot: id },
+    params: { stack, snapshot: id },
     body: { includeDatabases: chosen('include'), skipDatabases: chosen('skip') },
   };
   const plan = useAsync(JSON.stringify(request), (signal) => call('planStackRestore', { ...request, signal }));
@@ -121,7 +121,7 @@ function RestoreDialog({ snapshot }: Props) {
       title={id}
       action={t('kind.restore-stack')}
       description={text('restoreDescription', { time: timeOf(snapshot) })}
-      name={group}
+      name={stack}
       onSubmit={async () => goTo(linkTo(['operations', (await call('restoreStackSnapshot', request)).id]))}
     >
       {databases.map((name) => (
@@ -155,7 +155,7 @@ function RestoreDialog({ snapshot }: Props) {
 
 function DeleteDialog({ snapshot }: Props) {
   const onSubmit = async (): Promise<void> => {
-    await call('deleteStackSnapshot', { params: { group: snapshot.group, snapshot: snapshot.id } });
+    await call('deleteStackSnapshot', { params: { stack: snapshot.stack, snapshot: snapshot.id } });
     refresh('listStackSnapshots');
   };
   return (
@@ -163,7 +163,7 @@ function DeleteDialog({ snapshot }: Props) {
       title={snapshot.id}
       action={t('snapshot.delete')}
       description={t('snapshot.deleteDescription', { time: timeOf(snapshot) })}
-      name={snapshot.group}
+      name={snapshot.stack}
       onSubmit={onSubmit}
     />
   );

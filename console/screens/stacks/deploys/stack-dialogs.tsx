@@ -38,7 +38,7 @@ export function RemoveDialog({ stack: { name, preview, fork } }: { readonly stac
       description={fork ? forkText('removeDescription') : stackText('removeDescription')}
       name={name}
       onSubmit={async () => {
-        const { id } = await call('deleteStack', { params: { group: name }, query: { volumes: hasVolumes } });
+        const { id } = await call('deleteStack', { params: { stack: name }, query: { volumes: hasVolumes } });
         goTo(linkTo(['operations', id]));
       }}
     >

@@ -61,7 +61,7 @@ export function StackForm({ name }: { readonly name: string }) {
 
 async function openDraft(name: string): Promise<StackDraft> {
   const earlier = drafts.find(name);
-  const params = { group: name };
+  const params = { stack: name };
   const [source, git] = await Promise.all([
     unlessMissing(call('getStackSource', { params })),
     unlessMissing(call('getGitStack', { params })),
@@ -76,20 +76,20 @@ const needsKey = (draft: StackDraft): boolean =>
   isFromGit(draft) && draft.git.auth === 'deploy-key' && draft.git.authSecret === '';
 
 /** Saves the repository without deploying it, which generates its deploy key. */
-async function generateKey({ name: group, git, stored }: StackDraft): Promise<Partial<StackDraft>> {
+async function generateKey({ name: stack, git, stored }: StackDraft): Promise<Partial<StackDraft>> {
   const body = { ...settingsOfDraft(git, stored.settings), deploy: false };
-  const { settings } = await call('connectStack', { params: { group }, body });
+  const { settings } = await call('connectStack', { params: { stack }, body });
   return { stored: { ...stored, settings }, git: { ...git, authSecret: settings.auth?.secret ?? '' } };
 }
 
 /** Plans a draft. If the stack would have no URL, it plans again with the route that the agent suggests. */
 async function reviewDraft(draft: StackDraft): Promise<Review> {
-  const { name: group, git, stored, routes, wantsUrl } = draft;
+  const { name: stack, git, stored, routes, wantsUrl } = draft;
   const plan = (each: StackDraft) =>
-    isFromGit(each) ? reviewHead(group, gitRequestOf(each)) : reviewSource(group, requestOf(each));
+    isFromGit(each) ? reviewHead(stack, gitRequestOf(each)) : reviewSource(stack, requestOf(each));
   if (isFromGit(draft) && hasNewToken(git))
     await call('setSecret', {
-      params: { group, secret: tokenSecretName(stored.settings) },
+      params: { stack, secret: tokenSecretName(stored.settings) },
       body: { value: git.token },
     });
   const review = await plan(draft);

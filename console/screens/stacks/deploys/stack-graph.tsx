@@ -45,9 +45,13 @@ const LINKS_HEIGHT = 32;
 
 /** Draws the services of a stack and its linked databases, with the boxes and the layout of the topology. */
 export function StackGraph({ stack, trees }: { readonly stack: Stack; readonly trees: readonly AppNode[] }) {
-  const { name: group } = stack;
-  const routes = useList('listRoutes', { query: { group }, topics: ['apps', 'members'], keyOf: ({ id }) => id });
-  const [volumes, links] = [useVolumes({ group }), useLinks(group)];
+  const { name: stackName } = stack;
+  const routes = useList('listRoutes', {
+    query: { stack: stackName },
+    topics: ['apps', 'members'],
+    keyOf: ({ id }) => id,
+  });
+  const [volumes, links] = [useVolumes({ stack: stackName }), useLinks(stackName)];
   const [operationId, setOperationId] = useState<string>();
   const [width, setWidth] = useState(0);
   const ref = useRef<HTMLElement>(null);
@@ -76,7 +80,7 @@ export function StackGraph({ stack, trees }: { readonly stack: Stack; readonly t
       {operationId && <StartedOperation id={operationId} onDismiss={() => setOperationId(undefined)} />}
       <section ref={ref} class={isList ? 'stack-graph is-list' : 'stack-graph'} aria-label={text('graph')}>
         <div style={isList ? {} : boxStyle(layout)}>
-          {!isList && <Dependencies layout={layout} id={group} />}
+          {!isList && <Dependencies layout={layout} id={stackName} />}
           {cards.map((card, index) => (
             <section key={card.name} class="graph-node graph-app" aria-label={card.name} style={place(index)}>
               <Service stack={stack} card={card} volumes={volumesOf(card)} onStarted={setOperationId} />
@@ -111,12 +115,12 @@ interface ServiceProps {
   readonly onStarted: (operationId: string) => void;
 }
 
-function Service({ stack: { name: group, services, revisions }, card, volumes, onStarted }: ServiceProps) {
+function Service({ stack: { name: stack, services, revisions }, card, volumes, onStarted }: ServiceProps) {
   const { app, containers } = card.tree;
   const { name } = app;
   const service = services.find((each) => each.name === name);
   const { image = '' } = service ?? {};
-  const commit = image.startsWith(`${group}/`) && image.includes('@') ? revisions.at(-1)?.commit : undefined;
+  const commit = image.startsWith(`${stack}/`) && image.includes('@') ? revisions.at(-1)?.commit : undefined;
   const running = containers.find(({ phase, hostStatus }) => phase === 'running' && hostStatus === 'alive');
   const origin = (
     <code class="muted" title={image}>
@@ -131,7 +135,7 @@ function Service({ stack: { name: group, services, revisions }, card, volumes, o
       onStarted={onStarted}
     >
       {volumes.map((volume) => (
-        <a key={volume.name} class="graph-row graph-volume" href={linkTo(['volumes', group, volume.name])}>
+        <a key={volume.name} class="graph-row graph-volume" href={linkTo(['volumes', stack, volume.name])}>
           <Icon name={volumeTones[volume.status] === 'bad' ? 'warning' : 'volumes'} size={14} />
           <span>
             {volume.name}
@@ -145,7 +149,7 @@ function Service({ stack: { name: group, services, revisions }, card, volumes, o
         {/* The page of a job shows the output of its latest run. */}
         <a
           class="graph-row"
-          href={isJob(app) ? linkTo(['apps', group, name]) : linkTo(['stacks', group, 'logs'], { service: name })}
+          href={isJob(app) ? linkTo(['apps', stack, name]) : linkTo(['stacks', stack, 'logs'], { service: name })}
           aria-label={text('logsOf', { name })}
         >
           <Icon name="events" size={14} />

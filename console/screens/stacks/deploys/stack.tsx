@@ -67,11 +67,11 @@ function StackView({ stack, section }: { readonly stack: Stack; readonly section
         {tab === 'source' && hasSource && <FilesPanel stack={stack} />}
         {tab === 'variables' && <VariablesTab stack={stack} />}
 
-        {tab === 'domains' && <Domains group={name} />}
+        {tab === 'domains' && <Domains stack={name} />}
 
         {tab === 'logs' && <LogsTab stack={stack} />}
         {tab === 'metrics' && <LazyStackMetrics stack={stack} />}
-        {tab === 'previews' && <PreviewsTab group={name} />}
+        {tab === 'previews' && <PreviewsTab stack={name} />}
         {tab === 'data' && <DataTab stack={stack} />}
         {tab === 'settings' && <SettingsTab stack={stack} />}
       </div>

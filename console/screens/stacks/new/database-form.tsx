@@ -21,10 +21,10 @@ import { useSubmit } from './use-submit.tsx';
 
 interface DatabaseDraft {
   readonly engine: DatabaseEngine;
-  /** The stack or `GROUP/APP` to link, or an empty text. */
+  /** The stack or `STACK/APP` to link, or an empty text. */
   readonly target: string;
-  /** The group and the name follow the other fields until the user edits them. */
-  readonly group?: string;
+  /** The stack and the name follow the other fields until the user edits them. */
+  readonly stack?: string;
   readonly name?: string;
   readonly version: string;
   readonly image: string;
@@ -34,7 +34,7 @@ interface DatabaseDraft {
 const drafts = new DraftStore<DatabaseDraft>();
 const engines = Object.keys(databaseEngines) as DatabaseEngine[];
 
-/** Creates a database, and links it to a stack or an app. `?for=GROUP[/APP]` selects that, and `?after=OPERATION` retries. */
+/** Creates a database, and links it to a stack or an app. `?for=STACK[/APP]` selects that, and `?after=OPERATION` retries. */
 export const DatabaseForm = () => (
   <>
     <NewHead title={newText('database.title')} />
@@ -48,33 +48,33 @@ function Form({ suggest }: { readonly suggest: Suggest }) {
   const [draft, change] = useDraft(drafts, key, { engine: 'postgres', target: given, version: '', image: '', env: '' });
   const { engine, target, version, image, env } = draft;
   const [stacks, apps, databases] = [useStacks().value ?? [], useApps().value ?? [], useDatabases().value ?? []];
-  const [targetGroup = '', app] = target.split('/');
-  const { group = targetGroup || suggest(engine) } = draft;
-  const taken = [...apps, ...databases].flatMap((each) => (each.group === group ? each.name : []));
-  const { name = uniqueName(targetGroup ? engine : 'db', taken) } = draft;
+  const [targetStack = '', app] = target.split('/');
+  const { stack = targetStack || suggest(engine) } = draft;
+  const taken = [...apps, ...databases].flatMap((each) => (each.stack === stack ? each.name : []));
+  const { name = uniqueName(targetStack ? engine : 'db', taken) } = draft;
   const others = new Set([...stacks.map((each) => each.name), ...databases.map(nameOf)]);
   const targets = new Set([
     ...stacks.flatMap((each) => (each.preview ? [] : each.name)),
-    ...apps.flatMap((each) => (others.has(each.group) || others.has(nameOf(each)) ? [] : nameOf(each))),
+    ...apps.flatMap((each) => (others.has(each.stack) || others.has(nameOf(each)) ? [] : nameOf(each))),
     ...(target === '' ? [] : [target]),
   ]);
   const isEnvValid = env === '' || new RegExp(LINK_VARIABLE_PATTERN).test(env);
-  const isValid = isName(group) && isName(name) && isEnvValid;
+  const isValid = isName(stack) && isName(name) && isEnvValid;
   const { submit, footer } = useSubmit(databaseText('create'), isValid, async () => {
     const body = { name, engine, ...(image ? { image } : { version: version || undefined }) };
-    const { id } = await call('createDatabase', { params: { group }, body });
+    const { id } = await call('createDatabase', { params: { stack }, body });
     const link = linkTo(['operations', id]);
     drafts.discard(key);
-    drafts.save(id, { ...draft, group, name });
+    drafts.save(id, { ...draft, stack, name });
     startedDeploys.save(link, {
       retryLink: linkTo(['new', 'database'], { after: id }),
       ...(target && {
-        linking: linkWhenReady({ group, name }, { group: targetGroup, ...(app && { app }), ...(env && { env }) }),
+        linking: linkWhenReady({ stack, name }, { stack: targetStack, ...(app && { app }), ...(env && { env }) }),
       }),
     });
     return link;
   });
-  const bind = (field: 'group' | 'name' | 'version' | 'image' | 'env', value: string) => ({
+  const bind = (field: 'stack' | 'name' | 'version' | 'image' | 'env', value: string) => ({
     value,
     onText: (text: string) => change({ [field]: text.trim() }),
   });
@@ -102,11 +102,11 @@ function Form({ suggest }: { readonly suggest: Suggest }) {
       </div>
       <Collapsible
         title={newText('more')}
-        summary={newText('more.database', { name: `${group}/${name}` })}
+        summary={newText('more.database', { name: `${stack}/${name}` })}
         hasError={!isValid}
       >
         <div class="form-grid">
-          <TextField {...bind('group', group)} label={t('deploy.group')} error={nameError(group)} />
+          <TextField {...bind('stack', stack)} label={t('deploy.stack')} error={nameError(stack)} />
           <TextField {...bind('name', name)} label={t('form.name')} error={nameError(name)} />
           {image === '' && (
             <TextField

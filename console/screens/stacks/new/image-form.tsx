@@ -20,7 +20,7 @@ import { useSubmit } from './use-submit.tsx';
 /** The name and the port follow the image until the user edits them. */
 const drafts = new DraftStore<{ readonly image: string; readonly name?: string; readonly port?: string }>();
 
-/** Deploys an image as the app of a new group, with a URL if it has a port. */
+/** Deploys an image as the app of a new stack, with a URL if it has a port. */
 export const ImageForm = () => (
   <>
     <NewHead title={newText('image.title')} />
@@ -31,17 +31,17 @@ export const ImageForm = () => (
 function Form({ suggest }: { readonly suggest: Suggest }) {
   const given = route.value.query.get('image') ?? '';
   const [draft, change] = useDraft(drafts, given, { image: given });
-  const { image, name: group = suggest(nameInImage(image)), port = String(exposedPort(`FROM ${image}`) ?? '') } = draft;
+  const { image, name: stack = suggest(nameInImage(image)), port = String(exposedPort(`FROM ${image}`) ?? '') } = draft;
   const portError = port === '' ? undefined : checkPort(port);
   const isPortValid = portError === undefined;
-  const params = { group, app: port === '' ? 'app' : 'web' };
+  const params = { stack, app: port === '' ? 'app' : 'web' };
   /** Gives the input to the full form, which finds it under `after=KEY`. */
   const handOver = (key: string): void => {
     const base = { spec: { image }, ...(port !== '' && isPortValid && { routes: [port] }) };
     fullDrafts.save(operationDraftKey(key), { ...params, base, form: formOf(base), hasOwnReplicas: false });
   };
-  const { submit, footer } = useSubmit(t('deploy.action'), image !== '' && isName(group) && isPortValid, async () => {
-    if (await unlessMissing(call('getApp', { params }))) throw nameTaken(`${group}/${params.app}`);
+  const { submit, footer } = useSubmit(t('deploy.action'), image !== '' && isName(stack) && isPortValid, async () => {
+    if (await unlessMissing(call('getApp', { params }))) throw nameTaken(`${stack}/${params.app}`);
     const [spec, routes] = [{ image }, port === '' ? [] : [{ targetPort: Number(port) }]];
     const { awaitedPorts } = await planRoutes(params, { routes, spec });
     const { id } = await call('deploy', { params, body: { spec, awaitedPorts } });
@@ -64,7 +64,7 @@ function Form({ suggest }: { readonly suggest: Suggest }) {
           value={image}
           onText={(text) => change({ image: text.trim() })}
         />
-        <TextField label={t('form.name')} error={nameError(group)} value={group} onText={(name) => change({ name })} />
+        <TextField label={t('form.name')} error={nameError(stack)} value={stack} onText={(name) => change({ name })} />
         <TeamField />
         <TextField
           label={newText('port')}

@@ -31,22 +31,22 @@ export const NewHead = ({ title, stack }: { readonly title: string; readonly sta
 const ownTeams = (): string[] =>
   me.value?.role === 'member' ? (me.value.teams ?? []).flatMap(({ team, role }) => (role === 'guest' ? [] : team)) : [];
 
-/** Derives an unused name of a group from a text. */
+/** Derives an unused name of a stack from a text. */
 export type Suggest = (text: string) => string;
 
 /** Loads the names in use once, so that a suggested name does not change while the user types. */
 export function WithNames({ children }: { readonly children: (suggest: Suggest) => ComponentChildren }) {
-  const result = useAsync('groups', (signal) => listAll('listGroups', {}, signal));
+  const result = useAsync('stacks', (signal) => listAll('listStackRecords', {}, signal));
   // Names are unique in the mesh, and a team cannot see those of the others.
   const [team, other] = ownTeams();
   const withTeam = (text: string) => (text && team && !other && !text.startsWith(team) ? `${team}-${text}` : text);
   return (
     <ResourceView of={result}>
-      {(groups) =>
+      {(stacks) =>
         children((text) =>
           uniqueName(
             withTeam(text),
-            groups.map(({ name }) => name),
+            stacks.map(({ name }) => name),
           ),
         )
       }

@@ -59,7 +59,7 @@ export function useLaunch({ input, newName, isFirst, isValid, action, load, onSt
 
   // The list of stacks can be behind, and a repository can take minutes to read.
   const checkName = async (): Promise<void> => {
-    if (newName && (await unlessMissing(call('getStack', { params: { group: newName } })))) throw nameTaken(newName);
+    if (newName && (await unlessMissing(call('getStack', { params: { stack: newName } })))) throw nameTaken(newName);
   };
   const start = async (planned: Review, accepted: string[]): Promise<void> => {
     setBusy('starting');

@@ -9,7 +9,7 @@ import { language, t } from '../../../text/text.ts';
 import { ActionDialog, openDialog, STAY_OPEN } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
-import { GroupedName } from '../../workloads/fields/common-rows.tsx';
+import { StackAndName } from '../../workloads/fields/common-rows.tsx';
 import { useVolumes, volumeName } from './use-volumes.ts';
 import { HostField } from './volume-fields.tsx';
 import { sizeOf } from './volume-table.tsx';
@@ -17,8 +17,8 @@ import { sizeOf } from './volume-table.tsx';
 const LOOKUP_MS = 120_000;
 
 function paramsOf(name: string) {
-  const [group, volume, ...rest] = name.trim().split('/');
-  return group && volume && rest.length === 0 ? { group, volume } : undefined;
+  const [stack, volume, ...rest] = name.trim().split('/');
+  return stack && volume && rest.length === 0 ? { stack, volume } : undefined;
 }
 
 /** Opens the dialog that restores a volume from an off-site backup. */
@@ -44,7 +44,7 @@ function FindDialog({ initial }: { readonly initial: string }) {
   };
   return (
     <ActionDialog title={text('restoreVolume')} action={text('find')} canSubmit={params !== undefined} onSubmit={find}>
-      <GroupedName
+      <StackAndName
         noun={t('volume.one')}
         label={text('source')}
         hint={text('sourceHint')}
@@ -65,8 +65,8 @@ function RestoreDialog({ backups, initial }: { readonly backups: readonly Volume
   const [params, chosen] = [paramsOf(name), backups.find((each) => each.snapshotId === snapshotId)];
   const restore = async (): Promise<void> => {
     if (params === undefined || chosen === undefined) return;
-    const { backupId: backup, target, group: fromGroup, volume: fromVolume } = chosen;
-    const body = { backup, target, fromGroup, fromVolume, to: to || undefined };
+    const { backupId: backup, target, stack: fromStack, volume: fromVolume } = chosen;
+    const body = { backup, target, fromStack, fromVolume, to: to || undefined };
     goTo(linkTo(['operations', (await call('restoreVolumeBackup', { params, body, timeoutMs: LOOKUP_MS })).id]));
   };
   const choices = backups.map((each) => ({
@@ -87,7 +87,7 @@ function RestoreDialog({ backups, initial }: { readonly backups: readonly Volume
       onSubmit={restore}
     >
       <ChoiceField label={text('backup')} value={snapshotId} choices={choices} onChoice={setSnapshotId} />
-      <GroupedName
+      <StackAndName
         noun={t('volume.one')}
         known={[initial]}
         label={text('destination')}

@@ -16,7 +16,7 @@ import { HostField, SettingFields, type VolumeSettings } from './volume-fields.t
 
 const sources = ['empty', 'adopt', 'nfs', 'plugin'] as const;
 const blank = {
-  group: '',
+  stack: '',
   name: '',
   source: 'empty',
   host: '',
@@ -63,23 +63,23 @@ export function CreateDialog() {
     error: isValid || form[field] === '' ? undefined : t('form.invalid'),
     onText: (value: string) => change({ [field]: value }),
   });
-  const { group, name, multiWriter, backup } = form;
+  const { stack, name, multiWriter, backup } = form;
   const source = sourceOf(form);
   const onSubmit = async (): Promise<void> => {
     const { operationId } = await call('createVolume', {
-      params: { group },
+      params: { stack },
       body: { name, multiWriter, backup, ...source },
     });
-    goTo(linkTo(operationId === undefined ? ['volumes', group, name] : ['operations', operationId]));
+    goTo(linkTo(operationId === undefined ? ['volumes', stack, name] : ['operations', operationId]));
   };
   return (
     <ActionDialog
       title={t('volume.create')}
       action={t('action.save')}
-      canSubmit={isName(group) && isVolumeName(name) && source !== undefined}
+      canSubmit={isName(stack) && isVolumeName(name) && source !== undefined}
       onSubmit={onSubmit}
     >
-      <TextField label={t('deploy.group')} {...text('group', isName(group))} />
+      <TextField label={t('deploy.stack')} {...text('stack', isName(stack))} />
       <TextField label={t('form.name')} {...text('name', isVolumeName(name))} />
       <ChoiceField
         label={t('volume.source')}

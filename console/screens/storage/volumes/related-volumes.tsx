@@ -50,8 +50,8 @@ export function VolumesPanel({ of }: Props) {
 }
 
 /** Lists the volumes that were created for the `VOLUME` paths of an app's image. */
-export function ImageVolumesPanel({ group, app }: AppName) {
-  const { value: all = [] } = useVolumes({ group, app });
+export function ImageVolumesPanel({ stack, app }: AppName) {
+  const { value: all = [] } = useVolumes({ stack, app });
   const volumes = all.filter(({ image }) => image?.app === app);
   if (volumes.length === 0) return null;
   const paths = [...new Set(volumes.map(({ image }) => image?.path))].join(', ');

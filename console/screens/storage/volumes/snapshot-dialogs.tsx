@@ -12,7 +12,7 @@ import { ActionDialog } from '../../../ui/dialog.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import { HostField } from './volume-fields.tsx';
 
-type Params = Pick<Snapshot, 'group' | 'volume'>;
+type Params = Pick<Snapshot, 'stack' | 'volume'>;
 
 const quote = (arg: string) => (/^[^\s"'\\]+$/.test(arg) ? arg : `"${arg.replace(/["\\]/g, '\\$&')}"`);
 const timeOf = ({ createdAt }: Snapshot) => new Date(createdAt).toLocaleString(language.value);
@@ -48,7 +48,7 @@ export function SnapshotDialog({ params }: { readonly params: Params }) {
   const onSubmit = async () => goTo(linkTo(['operations', (await call('createSnapshot', { params, body })).id]));
   return (
     <ActionDialog
-      title={`${params.group}/${params.volume}`}
+      title={`${params.stack}/${params.volume}`}
       action={t('snapshot.create')}
       canSubmit={isValid}
       onSubmit={onSubmit}
@@ -78,7 +78,7 @@ export function ScheduleDialog({
   };
   return (
     <ActionDialog
-      title={`${params.group}/${params.volume}`}
+      title={`${params.stack}/${params.volume}`}
       action={t('action.save')}
       canSubmit={isValid && /^[1-9]\d*$/.test(keep)}
       onSubmit={onSubmit}
@@ -97,18 +97,18 @@ export function ScheduleDialog({
 }
 
 export function RestoreDialog({ snapshot }: { readonly snapshot: Snapshot }) {
-  const { group, volume } = snapshot;
+  const { stack, volume } = snapshot;
   const [to, setTo] = useState('');
   const onSubmit = async (): Promise<void> => {
     const { id } = await call('restoreSnapshot', {
-      params: { group, volume },
+      params: { stack, volume },
       body: { snapshot: snapshot.id, to: to || undefined },
     });
     goTo(linkTo(['operations', id]));
   };
   return (
     <ConfirmDialog
-      title={`${group}/${volume}`}
+      title={`${stack}/${volume}`}
       action={t('snapshot.restore')}
       description={t('snapshot.restoreDescription', { time: timeOf(snapshot) })}
       name={volume}
@@ -121,7 +121,7 @@ export function RestoreDialog({ snapshot }: { readonly snapshot: Snapshot }) {
 
 export function DeleteDialog({ snapshot }: { readonly snapshot: Snapshot }) {
   const onSubmit = async (): Promise<void> => {
-    await call('deleteSnapshot', { params: { group: snapshot.group, snapshot: snapshot.id } });
+    await call('deleteSnapshot', { params: { stack: snapshot.stack, snapshot: snapshot.id } });
     refresh('listSnapshots');
   };
   return (

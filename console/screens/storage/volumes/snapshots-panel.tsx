@@ -15,7 +15,7 @@ import { sizeOf } from './volume-table.tsx';
 
 const topics = ['volumes'] as const;
 const keyOf = ({ id }: Snapshot) => id;
-const volumeOf = ({ group, volume }: Snapshot) => `${group}/${volume}`;
+const volumeOf = ({ stack, volume }: Snapshot) => `${stack}/${volume}`;
 
 const button = (
   action: `snapshot.${'create' | 'schedule' | 'restore' | 'delete'}`,
@@ -29,7 +29,7 @@ const button = (
 
 /** Shows the snapshots and the snapshot schedule of a volume. */
 export function SnapshotsPanel({ volume }: { readonly volume: Volume }) {
-  const query = { group: volume.group, volume: volume.name };
+  const query = { stack: volume.stack, volume: volume.name };
   const snapshots = useList('listSnapshots', { query, topics, keyOf });
   const { value: schedules } = useList('listSnapshotSchedules', { query, topics, keyOf: (each) => each.volume });
   const current = schedules?.[0];

@@ -48,7 +48,7 @@ export function StandbyPanel({ volume, standby }: Props) {
 
 function Failover({ volume, standby: { volumes, hostName = '', takenAt = '' } }: Props) {
   const onSubmit = async (): Promise<void> => {
-    const { id } = await call('failOverVolume', { params: { group: volume.group, volume: volume.name }, body: {} });
+    const { id } = await call('failOverVolume', { params: { stack: volume.stack, volume: volume.name }, body: {} });
     goTo(linkTo(['operations', id]));
   };
   const time = new Date(takenAt).toLocaleString(language.value);
@@ -68,7 +68,7 @@ interface CopyProps {
   readonly copy: Volume['oldCopies'][number];
 }
 
-const paramsOf = ({ volume, copy }: CopyProps) => ({ group: volume.group, volume: volume.name, copy: copy.id });
+const paramsOf = ({ volume, copy }: CopyProps) => ({ stack: volume.stack, volume: volume.name, copy: copy.id });
 
 /** The buttons that recover or delete an old copy. */
 export const OldCopyActions = (props: CopyProps) => (
@@ -90,7 +90,7 @@ function Recover(props: CopyProps) {
   const [name, setName] = useState('');
   const onSubmit = async (): Promise<void> => {
     await call('recoverOldCopy', { params: paramsOf(props), body: { name } });
-    goTo(linkTo(['volumes', props.volume.group, name]));
+    goTo(linkTo(['volumes', props.volume.stack, name]));
   };
   return (
     <ActionDialog

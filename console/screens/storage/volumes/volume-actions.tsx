@@ -17,7 +17,7 @@ interface Props {
   readonly volume: Volume;
 }
 
-const paramsOf = ({ group, name }: Volume) => ({ group, volume: name });
+const paramsOf = ({ stack, name }: Volume) => ({ stack, volume: name });
 
 /** The buttons that change a volume. */
 export function VolumeActions({ volume }: Props) {

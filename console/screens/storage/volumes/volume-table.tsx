@@ -20,7 +20,7 @@ export const volumeTones: Readonly<Record<Volume['status'], Tone>> = {
 };
 
 export const volumeLink = (volume: Volume) => (
-  <a href={linkTo(['volumes', volume.group, volume.name])}>{volumeName(volume)}</a>
+  <a href={linkTo(['volumes', volume.stack, volume.name])}>{volumeName(volume)}</a>
 );
 
 export function locationOf({ nfs, plugin, hostId, hostName }: Volume) {
@@ -54,13 +54,13 @@ function StandbyState({ standby }: { readonly standby: StandbyStatus }) {
   );
 }
 
-export function usersOf({ group, users }: Volume) {
+export function usersOf({ stack, users }: Volume) {
   if (users.length === 0) return '–';
   return (
     <ul>
       {users.map(({ app, target, readOnly }) => (
         <li key={`${app} ${target}`} class="row">
-          <a href={linkTo(['apps', group, app])}>{app}</a>
+          <a href={linkTo(['apps', stack, app])}>{app}</a>
           <span class="muted small wrap">{readOnly ? `${target}:ro` : target}</span>
         </li>
       ))}

@@ -18,8 +18,8 @@ import { VolumeActions } from './volume-actions.tsx';
 import { lastSnapshotOf, locationOf, sizeOf, usersOf, volumeTones } from './volume-table.tsx';
 
 /** Shows one volume: its location, users, settings and old copies. */
-export function VolumeScreen({ group, name }: { readonly group: string; readonly name: string }) {
-  return <ResourceView of={useVolume(group, name)}>{(volume) => <VolumeView volume={volume} />}</ResourceView>;
+export function VolumeScreen({ stack, name }: { readonly stack: string; readonly name: string }) {
+  return <ResourceView of={useVolume(stack, name)}>{(volume) => <VolumeView volume={volume} />}</ResourceView>;
 }
 
 function VolumeView({ volume }: { readonly volume: Volume }) {

@@ -11,7 +11,7 @@ import { OrphanSnapshotsPanel } from './snapshots-panel.tsx';
 import { useVolumes } from './use-volumes.ts';
 import { VolumeTable } from './volume-table.tsx';
 
-/** Lists the volumes of all groups. */
+/** Lists the volumes of all stacks. */
 export function VolumesScreen() {
   const result = useVolumes();
   return (

@@ -98,7 +98,7 @@ export function UsagePanel({ teams }: { readonly teams: readonly string[] }) {
               caption={quotaText('usage')}
               columns={columns(report, by)}
               items={report.rows.slice(0, SHOWN_ROWS_MAX)}
-              keyOf={(row) => [row.day, row.team, row.group, row.app].join('/')}
+              keyOf={(row) => [row.day, row.team, row.stack, row.app].join('/')}
             />
           )
         }
@@ -118,8 +118,8 @@ function columns({ prices, rows }: UsageReport, by: UsageDetail): readonly Colum
     { label: quotaText('team'), cell: ({ team }) => team },
     by !== 'team' && {
       label: t('app.one'),
-      cell: ({ group, app }) =>
-        app === undefined ? <span class="muted">{quotaText('other')}</span> : `${group}/${app}`,
+      cell: ({ stack, app }) =>
+        app === undefined ? <span class="muted">{quotaText('other')}</span> : `${stack}/${app}`,
     },
     amount('memoryGibHours'),
     amount('cpuHours'),

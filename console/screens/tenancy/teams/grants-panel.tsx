@@ -123,8 +123,8 @@ const UsesDialog = ({
     onSubmit={onStop}
   >
     <ul>
-      {uses.map(({ kind, group, name, id, privileges: used }) => {
-        const path = [group, name, id].filter(Boolean).join('/');
+      {uses.map(({ kind, stack, name, id, privileges: used }) => {
+        const path = [stack, name, id].filter(Boolean).join('/');
         return (
           <li key={path}>
             {teamText(`use.${kind}`)} <strong>{path}</strong>: {used.join(', ')}

@@ -60,7 +60,7 @@ export function OwnedPanel({ team }: TeamProps) {
 }
 
 function AddDialog({ team: { name: team } }: TeamProps) {
-  const [kind, setKind] = useState<OwnedKind>('group');
+  const [kind, setKind] = useState<OwnedKind>('stack');
   const [name, setName] = useState('');
   const submit = async () => {
     if (isMeshAdmin() || kind === 'domain')

@@ -25,7 +25,7 @@ export function AppUrls({ app }: { readonly app: AppName }) {
       ))}
       {served.length > URLS_MAX && (
         <li>
-          <a href={linkTo(['apps', app.group, app.app], { tab: 'network' })}>{t('action.all')}</a>
+          <a href={linkTo(['apps', app.stack, app.app], { tab: 'network' })}>{t('action.all')}</a>
         </li>
       )}
     </ul>

@@ -20,8 +20,8 @@ export const formatLatency = (ms: number | undefined): string =>
   ms === undefined ? '–' : `${ms.toFixed(ms < 10 ? 1 : 0)} ms`;
 
 /** Lists the names that resolve to a service's address. */
-export const dnsNames = ({ group, app, networks }: Pick<Service, 'group' | 'app' | 'networks'>): string[] => [
-  ...new Set([app, `${app}.${group}`, `${app}.${group}.internal`, ...networks.flatMap(({ aliases = [] }) => aliases)]),
+export const dnsNames = ({ stack, app, networks }: Pick<Service, 'stack' | 'app' | 'networks'>): string[] => [
+  ...new Set([app, `${app}.${stack}`, `${app}.${stack}.internal`, ...networks.flatMap(({ aliases = [] }) => aliases)]),
 ];
 
 /** Warns if a certificate's renewal is overdue, or if it expires soon and nothing renews it. */

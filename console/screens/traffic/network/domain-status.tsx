@@ -35,7 +35,7 @@ const certificateTones = {
 } as const;
 
 /** Loads the routes of a stack or an app, with the state of their certificates. */
-export const useDomains = (query: { readonly group: string; readonly app?: string | undefined }) =>
+export const useDomains = (query: { readonly stack: string; readonly app?: string | undefined }) =>
   useList('listRoutes', { query, topics: ['apps', 'members'], pollMs: POLL_MS, keyOf: ({ id }) => id });
 
 /** Checks whether a route is served under a DNS name. */
@@ -49,8 +49,8 @@ interface DomainStatusProps {
 
 /** Shows whether a route's name and certificate are ready, and what to do if they are not. */
 export function DomainStatus({ route, isDetailed = false }: DomainStatusProps) {
-  const { group, app, id, certificateWarning: warning, urls } = route;
-  const params = { group, app, route: id };
+  const { stack, app, id, certificateWarning: warning, urls } = route;
+  const params = { stack, app, route: id };
   const { value: check, problem } = useItem('checkRouteDns', { params, pollMs: POLL_MS });
   const isOwn = route.protocol === 'tls' || urls.every((url) => url.startsWith('http:'));
   const certificate = warning?.kind ?? (isOwn ? 'own' : 'issued');
@@ -110,7 +110,7 @@ const Records = ({ records }: Pick<DomainCheck, 'records'>) => (
 /** Follows a route until its name and certificate are ready. */
 export function DomainDialog({ route: initial }: { readonly route: Route }) {
   const route =
-    useDomains({ group: initial.group, app: initial.app }).value?.find(({ id }) => id === initial.id) ?? initial;
+    useDomains({ stack: initial.stack, app: initial.app }).value?.find(({ id }) => id === initial.id) ?? initial;
   return (
     <form method="dialog">
       <h2 id="dialog-title" class="wrap">

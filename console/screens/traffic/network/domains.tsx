@@ -27,15 +27,15 @@ import { TemplateUrlNote } from './template-url-note.tsx';
 const CHECKED_MAX = 10;
 
 /** Lists the routes of a stack, or of one of its apps, with their readiness and policies. */
-export function Domains({ group, app }: { readonly group: string; readonly app?: string }) {
+export function Domains({ stack, app }: { readonly stack: string; readonly app?: string }) {
   return (
-    <ResourceView of={useDomains({ group, app })}>
+    <ResourceView of={useDomains({ stack, app })}>
       {(routes) => {
         const named = routes.filter(hasDomain).sort((a, b) => b.createdAt.localeCompare(a.createdAt));
         return (
           <div class="stack">
             <RouteWarnings routes={routes} />
-            <Panel title={domainText('title')} isFlush actions={<AddRouteButton group={group} app={app} />}>
+            <Panel title={domainText('title')} isFlush actions={<AddRouteButton stack={stack} app={app} />}>
               {routes.length === 0 ? (
                 <Empty icon="network" title={domainText('none')}>
                   {domainText('noneDescription')}
@@ -56,7 +56,7 @@ export function Domains({ group, app }: { readonly group: string; readonly app?:
 }
 
 function Domain({ route, isChecked }: { readonly route: Route; readonly isChecked: boolean }) {
-  const { group, app, id, protocol, targetPort: port } = route;
+  const { stack, app, id, protocol, targetPort: port } = route;
   const url = mainUrl(route);
   const kind = route.internal ? 'internal' : protocol;
   const problem = route.problem ?? (route.detail === undefined ? undefined : route);
@@ -70,11 +70,11 @@ function Domain({ route, isChecked }: { readonly route: Route; readonly isChecke
             <RouteMarks route={route} />
           </div>
           <p class="muted small wrap">
-            <a href={linkTo(['apps', group, app])}>{domainText('target', { app, port })}</a>
+            <a href={linkTo(['apps', stack, app])}>{domainText('target', { app, port })}</a>
             {kind !== 'http' && ` · ${routeText(`kind.${kind}`)}`}
             {route.default === true && ` · ${t('route.isDefault')}`}
             {' · '}
-            <a href={linkTo(['network', group, app, id])}>{t('column.detail')}</a>
+            <a href={linkTo(['network', stack, app, id])}>{t('column.detail')}</a>
           </p>
         </div>
         <RouteStatus route={route} />

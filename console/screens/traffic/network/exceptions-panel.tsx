@@ -28,10 +28,10 @@ export const ExceptionsPanel = ({ service }: { readonly service: Service }) => (
 );
 
 function ExceptionsDialog({ service }: { readonly service: Service }) {
-  const { group, app, canReachMetadata = false, canUseAnyAddress = false } = service;
+  const { stack, app, canReachMetadata = false, canUseAnyAddress = false } = service;
   const [body, setBody] = useState({ canReachMetadata, canUseAnyAddress });
   const save = async () => {
-    await call('setNetworkExceptions', { params: { group, app }, body });
+    await call('setNetworkExceptions', { params: { stack, app }, body });
     refresh('getService');
   };
   return (

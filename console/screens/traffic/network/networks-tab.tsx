@@ -13,9 +13,9 @@ import { type Column, Table } from '../../../ui/table.tsx';
 import { AllowList, AllowListButton } from './allow-list.tsx';
 import { NetworkDialog } from './network-dialog.tsx';
 
-const nameOf = ({ group, name }: Network): string => (group === undefined ? name : `${group}/${name}`);
+const nameOf = ({ stack, name }: Network): string => (stack === undefined ? name : `${stack}/${name}`);
 
-/** Lists the named networks and the default network of each group, with the apps on them. */
+/** Lists the named networks and the default network of each stack, with the apps on them. */
 export function NetworksTab() {
   const result = useList('listNetworks', { topics: ['apps'], keyOf: nameOf });
   return (
@@ -43,8 +43,8 @@ export function NetworksTab() {
   );
 }
 
-function kindOf({ group, internal, macvlan }: Network): string {
-  if (group !== undefined) return t('network.ofGroup');
+function kindOf({ stack, internal, macvlan }: Network): string {
+  if (stack !== undefined) return t('network.ofStack');
   if (macvlan === undefined) return t(internal === true ? 'network.internal' : 'network.standard');
   const { parent, subnet, range, gateway } = macvlan;
   const kind = t('network.macvlanOn', { parent, subnet, range });
@@ -71,7 +71,7 @@ const columns = (): readonly Column<Network>[] => [
     label: t('column.actions'),
     isActions: true,
     cell: (network) =>
-      network.group === undefined && (
+      network.stack === undefined && (
         <>
           {network.macvlan === undefined && <AllowListButton type="network" of={network} />}
           <DeleteButton

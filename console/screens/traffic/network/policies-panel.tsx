@@ -82,7 +82,7 @@ const headerLabels = (headers: Readonly<Record<string, string>>, hasValues: bool
 
 function summaryOf(policy: RoutePolicy, route: Route): Readonly<Record<Rule, ComponentChildren>> {
   const { allow, deny, basicAuth, forwardAuth: auth, rateLimit: limit, redirect, maintenance } = policy;
-  const group = auth?.group ?? route.group;
+  const stack = auth?.stack ?? route.stack;
   return {
     allow: allow && <Labels labels={allow} />,
     deny: deny && <Labels labels={deny} />,
@@ -90,7 +90,7 @@ function summaryOf(policy: RoutePolicy, route: Route): Readonly<Record<Rule, Com
     teamOnly: policy.teamOnly && policyText('teamSummary'),
     forwardAuth: auth && (
       <p>
-        <a href={linkTo(['apps', group, auth.app])}>{`${group}/${auth.app}`}</a>
+        <a href={linkTo(['apps', stack, auth.app])}>{`${stack}/${auth.app}`}</a>
         {`:${auth.port}${auth.path ?? ''}`}
       </p>
     ),

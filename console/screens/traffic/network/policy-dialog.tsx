@@ -23,12 +23,12 @@ interface PolicyDialogProps {
 
 /** Adds a policy to a route, or edits one. */
 export function PolicyDialog({ route, policy: before, rule: only }: PolicyDialogProps) {
-  const form = useForm<PolicyDraft>({ ...draftOf(before ?? {}, route.group), ...(only && { enabled: [only] }) });
+  const form = useForm<PolicyDraft>({ ...draftOf(before ?? {}, route.stack), ...(only && { enabled: [only] }) });
   const { draft, errors } = form;
   const { policies = [] } = route.options ?? {};
-  const { path } = policyOf(draft, { group: route.group, before, others: [] }).value;
+  const { path } = policyOf(draft, { stack: route.stack, before, others: [] }).value;
   const joined = only && policies.find((each) => each.path === path?.toLowerCase() && each[only] === undefined);
-  const context = { group: route.group, before, others: policies.filter((each) => each !== (before ?? joined)) };
+  const context = { stack: route.stack, before, others: policies.filter((each) => each !== (before ?? joined)) };
   const fieldsOf = (rule: Rule) => <RuleFields rule={rule} form={form} route={route} context={context} />;
   return (
     <ActionDialog

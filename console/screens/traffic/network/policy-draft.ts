@@ -31,7 +31,7 @@ const headerRows = (headers: Readonly<Record<string, string>> | undefined): read
     : Object.entries(headers).map(([name, value]) => ({ name, mode: value === '' ? 'remove' : 'set', value }));
 
 /** Returns the raw values of the policy dialog's fields. A rule that is not in `enabled` keeps its values, but is not sent. */
-export function draftOf(policy: RoutePolicy, group: string) {
+export function draftOf(policy: RoutePolicy, stack: string) {
   const { forwardAuth: auth, rateLimit, redirect, maintenance } = policy;
   const basicAuth: readonly Row[] = policy.basicAuth?.map(({ name }) => ({ ...newUser, name })) ?? [newUser];
   return {
@@ -40,7 +40,7 @@ export function draftOf(policy: RoutePolicy, group: string) {
     allow: policy.allow?.join('\n') ?? '',
     deny: policy.deny?.join('\n') ?? '',
     basicAuth,
-    authApp: auth === undefined ? '' : `${auth.group ?? group}/${auth.app}`,
+    authApp: auth === undefined ? '' : `${auth.stack ?? stack}/${auth.app}`,
     authPort: String(auth?.port ?? ''),
     authPath: auth?.path ?? '',
     authHeaders: auth?.copyHeaders?.join('\n') ?? '',
@@ -63,7 +63,7 @@ const normalize = (path = ''): string => path.trim().toLowerCase().replace(/\/$/
 
 /** What a policy is read against. */
 export interface PolicyContext {
-  readonly group: string;
+  readonly stack: string;
   /** The policy that is being edited. */
   readonly before: RoutePolicy | undefined;
   /** The other policies of the route. */
@@ -104,12 +104,12 @@ function readHeaders(field: string, rows: readonly Row[], reader: FieldReader): 
   );
 }
 
-function readForwardAuth(draft: PolicyDraft, ownGroup: string, reader: FieldReader) {
-  const [group = '', app = ''] = reader.required('authApp', draft.authApp).split('/');
+function readForwardAuth(draft: PolicyDraft, ownStack: string, reader: FieldReader) {
+  const [stack = '', app = ''] = reader.required('authApp', draft.authApp).split('/');
   const [path, copyHeaders] = [draft.authPath.trim(), words(draft.authHeaders)];
   if (!copyHeaders.every((name) => HEADER_NAME.test(name))) reader.refuse('authHeaders', 'headerName');
   return {
-    ...(group !== ownGroup && { group }),
+    ...(stack !== ownStack && { stack }),
     app,
     port: reader.integer('authPort', draft.authPort, PORT_MAX),
     ...(path !== '' && { path }),
@@ -126,7 +126,7 @@ export function policyOf(draft: PolicyDraft, context: PolicyContext): ReadForm<R
     deny: () => ranges('deny'),
     basicAuth: () => readUsers(draft, context, reader),
     teamOnly: () => true,
-    forwardAuth: () => readForwardAuth(draft, context.group, reader),
+    forwardAuth: () => readForwardAuth(draft, context.stack, reader),
     rateLimit: () => ({
       requests: reader.integer('requests', draft.requests, REQUESTS_MAX),
       periodMs: Number(draft.periodMs),

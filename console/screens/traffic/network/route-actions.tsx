@@ -13,20 +13,20 @@ import { DomainDialog, hasDomain } from './domain-status.tsx';
 
 /** The menu of a route. TCP and UDP routes have nothing to edit. */
 export function RouteActions({ route, onDeleted }: { readonly route: Route; readonly onDeleted?: () => void }) {
-  const { group, app, id, protocol } = route;
+  const { stack, app, id, protocol } = route;
   const confirm = () => (
     <ConfirmDialog
-      title={t('route.deleteTitle', { route: formatRoute(route), app: `${group}/${app}` })}
+      title={t('route.deleteTitle', { route: formatRoute(route), app: `${stack}/${app}` })}
       action={t('action.delete')}
       description={t('route.deleteDescription')}
       onSubmit={async () => {
-        await call('deleteRoute', { params: { group, app, route: id } });
+        await call('deleteRoute', { params: { stack, app, route: id } });
         refresh('listRoutes');
         onDeleted?.();
       }}
     />
   );
-  const edit = () => <LazyRouteDialog group={group} app={app} route={route} />;
+  const edit = () => <LazyRouteDialog stack={stack} app={app} route={route} />;
   const canEdit = can('route.put') && (protocol === 'http' || protocol === 'tls');
   return (
     <MoreMenu

@@ -31,7 +31,7 @@ import { type Form, useForm } from './use-form.ts';
 
 interface RouteDialogProps {
   /** The user selects the part of the app's name that is not given. */
-  readonly group?: string;
+  readonly stack?: string;
   readonly app?: string | undefined;
   /** The route to edit. Its address cannot change. */
   readonly route?: Route;
@@ -40,12 +40,12 @@ interface RouteDialogProps {
 type FieldsProps = { readonly form: Form<RouteDraft> };
 
 /** Adds a route, or edits the options of one. */
-export function RouteDialog({ group, app: name, route }: RouteDialogProps) {
+export function RouteDialog({ stack, app: name, route }: RouteDialogProps) {
   const [initial] = useState(() => draftOf(route));
   const form = useForm<RouteDraft>(initial);
   const [chosen, setApp] = useState<AppName>();
-  const likeliest = useLikeliestService(group);
-  const app = group !== undefined && name !== undefined ? { group, app: name } : (chosen ?? likeliest);
+  const likeliest = useLikeliestService(stack);
+  const app = stack !== undefined && name !== undefined ? { stack, app: name } : (chosen ?? likeliest);
   const { draft, errors } = form;
   const isNew = route === undefined;
   const send = async (request: RouteRequest): Promise<void> => {
@@ -69,7 +69,7 @@ export function RouteDialog({ group, app: name, route }: RouteDialogProps) {
       )}
     </>
   );
-  const title = t(group === undefined ? 'route.add' : 'route.addDomain');
+  const title = t(stack === undefined ? 'route.add' : 'route.addDomain');
   return (
     <ActionDialog
       title={isNew ? title : routeText('edit')}
@@ -81,7 +81,7 @@ export function RouteDialog({ group, app: name, route }: RouteDialogProps) {
         <>
           <AddressField form={form} />
           <div class="form-grid">
-            {name === undefined && <AppField group={group} app={app} onApp={setApp} />}
+            {name === undefined && <AppField stack={stack} app={app} onApp={setApp} />}
             {app !== undefined && <PortField form={form} app={app} />}
           </div>
           <Collapsible
@@ -273,7 +273,7 @@ function BreakerFields({ form, app }: FieldsProps & { readonly app: AppName | un
             <TextField
               label={routeText('fallbackApp')}
               hint={routeText('fallbackAppHint')}
-              suggestions={apps.filter(({ group }) => group === app?.group).map(({ name }) => name)}
+              suggestions={apps.filter(({ stack }) => stack === app?.stack).map(({ name }) => name)}
               {...bind('fallbackApp')}
             />
             <TextField label={routeText('fallbackPort')} {...bind('fallbackPort')} />

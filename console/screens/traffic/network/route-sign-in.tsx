@@ -24,10 +24,10 @@ const recentVisits = (): Visit[] =>
 const isOutsider = ({ code, codedDetail }: Problem): boolean =>
   code === 'forbidden' || (code === 'not-found' && codedDetail?.code !== 'policies.no-sign-in');
 
-/** The page `#/route-sign-in/GROUP/APP/ROUTE?host=&nonce=&path=`, which sends a signed-in user back to a route that is only for its team. */
+/** The page `#/route-sign-in/STACK/APP/ROUTE?host=&nonce=&path=`, which sends a signed-in user back to a route that is only for its team. */
 export function RouteSignIn({ host }: { readonly host: string }) {
   const { parts, query } = route.value;
-  const [, group = '', app = '', id = ''] = parts;
+  const [, stack = '', app = '', id = ''] = parts;
   const { value: me } = useOnce('getMe', {});
   const [obstacle, setObstacle] = useState<'loop' | 'outsider'>();
   const attempt = useAttempt();
@@ -35,7 +35,7 @@ export function RouteSignIn({ host }: { readonly host: string }) {
     setObstacle(undefined);
     const body = { host, nonce: query.get('nonce') ?? '', path: query.get('path') || '/' };
     try {
-      const { url } = await call('signInToRoute', { params: { group, app, route: id }, body });
+      const { url } = await call('signInToRoute', { params: { stack, app, route: id }, body });
       sessionStorage.setItem(VISITS_KEY, JSON.stringify([...recentVisits(), { host, atMs: Date.now() }]));
       // Anyone can write the query of this page. Only the API knows whether the route serves the name.
       location.replace(url);

@@ -13,37 +13,37 @@ import type { Form } from './use-form.ts';
 /** The ports that most often serve HTTP, for an app that listens on several. */
 const USUAL_PORTS = [80, 8080, 3000, 8000];
 
-const isService = (app: App, group: string | undefined): boolean =>
-  app.group === group && app.mode !== 'job' && app.mode !== 'cron';
+const isService = (app: App, stack: string | undefined): boolean =>
+  app.stack === stack && app.mode !== 'job' && app.mode !== 'cron';
 
 /** Returns the service of a stack that already has an HTTP route, or else its only service. */
-export function useLikeliestService(group: string | undefined): AppName | undefined {
+export function useLikeliestService(stack: string | undefined): AppName | undefined {
   const routed = useRoutes().value?.find(
-    (route) => route.group === group && route.protocol === 'http' && !route.internal,
+    (route) => route.stack === stack && route.protocol === 'http' && !route.internal,
   );
-  const [only, other] = useApps().value?.filter((app) => isService(app, group)) ?? [];
+  const [only, other] = useApps().value?.filter((app) => isService(app, stack)) ?? [];
   const app = routed?.app ?? (other === undefined ? only?.name : undefined);
-  return group === undefined || app === undefined ? undefined : { group, app };
+  return stack === undefined || app === undefined ? undefined : { stack, app };
 }
 
 interface AppFieldProps {
   /** Limits the choice to the services of one stack. */
-  readonly group: string | undefined;
+  readonly stack: string | undefined;
   readonly app: AppName | undefined;
   readonly onApp: (app?: AppName) => void;
 }
 
 /** Selects the app of a new route. */
-export function AppField({ group, app, onApp }: AppFieldProps) {
+export function AppField({ stack, app, onApp }: AppFieldProps) {
   const { value: apps = [] } = useApps();
-  const offered = apps.filter((each) => group === undefined || isService(each, group));
-  const labelOf = (each: AppName) => (group === undefined ? `${each.group}/${each.app}` : each.app);
+  const offered = apps.filter((each) => stack === undefined || isService(each, stack));
+  const labelOf = (each: AppName) => (stack === undefined ? `${each.stack}/${each.app}` : each.app);
   const known = new Map(
-    offered.map((each) => ({ group: each.group, app: each.name })).map((each) => [labelOf(each), each]),
+    offered.map((each) => ({ stack: each.stack, app: each.name })).map((each) => [labelOf(each), each]),
   );
   return (
     <ChoiceField
-      label={group === undefined ? t('app.one') : fieldText('service')}
+      label={stack === undefined ? t('app.one') : fieldText('service')}
       value={app === undefined ? '' : labelOf(app)}
       choices={[
         { value: '', label: fieldText('select') },

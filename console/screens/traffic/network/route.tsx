@@ -27,8 +27,8 @@ import { MissingHosts, RouteStatus } from './route-status.tsx';
 import { RouteUrl } from './route-url.tsx';
 
 /** Shows one route with its URLs, traffic, options, policies and endpoints. */
-export function RouteScreen({ group, app, id }: AppName & { readonly id: string }) {
-  const result = useItem('getRoute', { params: { group, app, route: id }, pollMs: POLL_MS });
+export function RouteScreen({ stack, app, id }: AppName & { readonly id: string }) {
+  const result = useItem('getRoute', { params: { stack, app, route: id }, pollMs: POLL_MS });
   return (
     <ResourceView of={result}>
       {(route) => (
@@ -37,7 +37,7 @@ export function RouteScreen({ group, app, id }: AppName & { readonly id: string 
             crumbs={
               <>
                 <a href={linkTo(['network'])}>{t('network.tab.routes')}</a>·
-                <a href={linkTo(['apps', group, app], { tab: 'network' })}>{`${group}/${app}`}</a>
+                <a href={linkTo(['apps', stack, app], { tab: 'network' })}>{`${stack}/${app}`}</a>
               </>
             }
             title={

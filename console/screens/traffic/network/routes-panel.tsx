@@ -47,7 +47,7 @@ function RouteCell({ route }: { readonly route: Route }) {
       <p class="muted small wrap">
         {formatRoute(route)} · {route.internal === true && `${t('network.internal')} · `}
         {route.default === true && `${t('route.isDefault')} · `}
-        <a href={linkTo(['network', route.group, route.app, route.id])}>{t('column.detail')}</a>
+        <a href={linkTo(['network', route.stack, route.app, route.id])}>{t('column.detail')}</a>
       </p>
       <RouteMarks route={route} />
     </div>
@@ -56,7 +56,7 @@ function RouteCell({ route }: { readonly route: Route }) {
 
 const appColumn = (): Column<Route> => ({
   label: t('app.one'),
-  cell: ({ group, app }) => <a href={linkTo(['apps', group, app], { tab: 'network' })}>{`${group}/${app}`}</a>,
+  cell: ({ stack, app }) => <a href={linkTo(['apps', stack, app], { tab: 'network' })}>{`${stack}/${app}`}</a>,
 });
 
 const columns = (): readonly Column<Route>[] => [

@@ -106,10 +106,10 @@ const otherSpelling = (host: string | undefined): string[] =>
 function ForwardAuthFields({ form: { draft, errors, bind, change }, route }: RuleFieldsProps) {
   const { value: apps = [] } = useApps();
   const { value: teams = [] } = useTeams();
-  const teamOf = (group: string) =>
-    teams.find(({ owned }) => owned.some(({ kind, name }) => kind === 'group' && name === group));
-  const ofTeam = apps.filter(({ group }) => teamOf(group) === teamOf(route.group));
-  const names = new Set(['', ...ofTeam.map(({ group, name }) => `${group}/${name}`), draft.authApp]);
+  const teamOf = (stack: string) =>
+    teams.find(({ owned }) => owned.some(({ kind, name }) => kind === 'stack' && name === stack));
+  const ofTeam = apps.filter(({ stack }) => teamOf(stack) === teamOf(route.stack));
+  const names = new Set(['', ...ofTeam.map(({ stack, name }) => `${stack}/${name}`), draft.authApp]);
   return (
     <>
       <ChoiceField

@@ -8,8 +8,8 @@ import { refresh } from '../../../store/resource.ts';
 import { replacePolicy } from './policy-draft.ts';
 
 /** Adds or updates a route, and reloads the screens that show it. @throws ApiProblem */
-export async function putRoute({ group, app }: AppName, body: RouteRequest): Promise<Route> {
-  const route = await call('addRoute', { params: { group, app }, body });
+export async function putRoute({ stack, app }: AppName, body: RouteRequest): Promise<Route> {
+  const route = await call('addRoute', { params: { stack, app }, body });
   refresh('listRoutes');
   refresh('getRoute');
   return route;
@@ -20,8 +20,8 @@ export async function putRoute({ group, app }: AppName, body: RouteRequest): Pro
  *
  * @throws ApiProblem if the route was deleted, because saving would bring it back without its policies
  */
-export async function currentRoute({ group, app, id }: Route): Promise<Route> {
-  const routes = await listAll('listRoutes', { query: { group, app } }, new AbortController().signal);
+export async function currentRoute({ stack, app, id }: Route): Promise<Route> {
+  const routes = await listAll('listRoutes', { query: { stack, app } }, new AbortController().signal);
   const route = routes.find((each) => each.id === id);
   if (route === undefined) throw editConflict();
   return route;

@@ -13,17 +13,17 @@ import { useSource } from '../../stacks/deploys/source/use-stack-edits.ts';
  * redirect to it.
  */
 export function TemplateUrlNote({ route }: { readonly route: Route }) {
-  const isOfStack = useStacks().value?.some(({ name, git }) => name === route.group && git === undefined);
+  const isOfStack = useStacks().value?.some(({ name, git }) => name === route.stack && git === undefined);
   const isSite = route.protocol === 'http' && route.host?.startsWith('*') === false && route.path === undefined;
   return isOfStack && isSite && can('stack.deploy') ? <Note route={route} /> : null;
 }
 
 function Note({ route }: { readonly route: Route }) {
-  const { group, app, targetPort } = route;
-  const { template, routes } = useSource(group).value ?? {};
+  const { stack, app, targetPort } = route;
+  const { template, routes } = useSource(stack).value ?? {};
   const isAutomatic = routes?.includes(`${app}=${targetPort}`);
   if (!isAutomatic || !template?.variables.some(({ kind }) => kind === 'url')) return null;
-  const load = () => reviewSource(group, { compose: { routes: [`${app}=${formatRoute(route)}`] } });
+  const load = () => reviewSource(stack, { compose: { routes: [`${app}=${formatRoute(route)}`] } });
   const title = domainText('useAsUrl');
   return (
     <div class="note tone-warn">

@@ -35,19 +35,19 @@ export function AppProblem({ app, containers }: { readonly app: App; readonly co
   const count = isJob(app) ? 0 : appState(app, containers).wanted - containers.length;
   // A container that keeps crashing is removed before its replacement starts. The alert then has the cause.
   const alert = alerts?.find(
-    (each) => each.group === app.group && each.app === app.name && each.kind === 'app.crash-loop',
+    (each) => each.stack === app.stack && each.app === app.name && each.kind === 'app.crash-loop',
   );
   if (count > 0 && alert !== undefined)
     return (
       <Problem title={appText('crashLoop')}>
         <p>{detailText({ detail: alert.message, ...(alert.codedMessage && { codedDetail: alert.codedMessage }) })}</p>
-        <a href={linkTo(['apps', app.group, app.name, 'logs'], { previous: 'true' })}>{t('operation.lastOutput')}</a>
+        <a href={linkTo(['apps', app.stack, app.name, 'logs'], { previous: 'true' })}>{t('operation.lastOutput')}</a>
       </Problem>
     );
   if (count > 0)
     return (
       <Problem title={appText('missing', { count })}>
-        <a href={linkTo(['apps', app.group, app.name], { tab: 'placement' })}>{appText('seePlacement')}</a>
+        <a href={linkTo(['apps', app.stack, app.name], { tab: 'placement' })}>{appText('seePlacement')}</a>
       </Problem>
     );
   const deploy = operations.find(isDeploy);
@@ -63,13 +63,13 @@ export function FailedFirstDeploy({ name }: { readonly name: AppName }) {
 }
 
 function FailedDeploy({ deploy }: { readonly deploy: AppOperation }) {
-  const { id, group, app, createdAt: since, problem } = deploy;
+  const { id, stack, app, createdAt: since, problem } = deploy;
   // A rollout can give up before the host has added the container's output to the cause.
   const isQuoted = JSON.stringify(problem?.codedDetail ?? {}).includes('runtime.with-last-output');
   const needsOutput = problem?.code.startsWith('container-') === true && !isQuoted;
   const { value: lines } = useAsync(`output ${id}`, async () =>
     needsOutput
-      ? readLastLines({ group, app }, { previous: true, since }, (name) => problem.detail.includes(name))
+      ? readLastLines({ stack, app }, { previous: true, since }, (name) => problem.detail.includes(name))
       : '',
   );
   return (

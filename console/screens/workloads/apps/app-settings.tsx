@@ -39,7 +39,7 @@ export function AppSettings({ app }: { readonly app: App }) {
   const afterMs = parseDurationOrSeconds(after);
   const { request, unparsed } = requestOf(form, {});
   const onSubmit = async (): Promise<void> => {
-    const params = { group: app.group, app: app.name };
+    const params = { stack: app.stack, app: app.name };
     const typed = {
       description: description.trim(),
       onHostLoss: loss === '' || afterMs === undefined ? undefined : { replace: loss, afterMs },
@@ -67,7 +67,7 @@ export function AppSettings({ app }: { readonly app: App }) {
   };
   return (
     <ActionDialog
-      title={t('appSettings.title', { app: `${app.group}/${app.name}` })}
+      title={t('appSettings.title', { app: `${app.stack}/${app.name}` })}
       action={t('action.save')}
       canSubmit={
         isKeptValid &&

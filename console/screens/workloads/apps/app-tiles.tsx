@@ -15,7 +15,7 @@ const sum = (values: readonly number[]): number => values.reduce((total, value) 
 
 /** Shows a service's health, traffic and usage. */
 export function AppTiles({ app, containers }: { readonly app: App; readonly containers: readonly Container[] }) {
-  const name = { group: app.group, app: app.name };
+  const name = { stack: app.stack, app: app.name };
   const { ready, wanted } = appState(app, containers);
   const { value: routes = [] } = useRoutes(name);
   const usage = useRecentUsage();

@@ -39,7 +39,7 @@ const PlacementTab = lazy(async () => (await import('./placement-tab.tsx')).Plac
 const VersionsPanel = lazy(async () => (await import('./versions-panel.tsx')).VersionsPanel);
 
 interface AppScreenProps {
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   /** The tab from the URL path: `logs`, `metrics` or `shell`. The other tabs are in the query. */
   readonly section?: string | undefined;
@@ -50,19 +50,19 @@ const tabs = ['overview', 'versions', 'variables', 'network', 'logs', 'metrics',
 const history = ['versions', 'operations', 'events', 'placement'] as const;
 const views = [...tabs, ...history, 'shell'] as const;
 
-const linkToView = ({ group, name }: App, view: (typeof views)[number]): string =>
+const linkToView = ({ stack, name }: App, view: (typeof views)[number]): string =>
   view === 'logs' || view === 'metrics' || view === 'shell'
-    ? linkTo(['apps', group, name, view])
-    : linkTo(['apps', group, name], { tab: view });
+    ? linkTo(['apps', stack, name, view])
+    : linkTo(['apps', stack, name], { tab: view });
 
 /** Shows one app: what it runs, where it is served and what is wrong, followed by its tabs. */
-export function AppScreen({ group, app, section }: AppScreenProps) {
-  const { value: found, problem } = useApp({ group, app });
-  const { value: containers, problem: containersProblem } = useContainersOf({ group, app });
+export function AppScreen({ stack, app, section }: AppScreenProps) {
+  const { value: found, problem } = useApp({ stack, app });
+  const { value: containers, problem: containersProblem } = useContainersOf({ stack, app });
   const value = found && containers && { app: found, containers };
   return (
     <>
-      {problem?.code === 'not-found' && <FailedFirstDeploy name={{ group, app }} />}
+      {problem?.code === 'not-found' && <FailedFirstDeploy name={{ stack, app }} />}
       <ResourceView of={{ value, problem: problem ?? containersProblem }}>
         {(read) => <AppView {...read} section={section} />}
       </ResourceView>
@@ -77,7 +77,7 @@ interface AppViewProps {
 }
 
 function AppView({ app, containers, section }: AppViewProps) {
-  const name = { group: app.group, app: app.name };
+  const name = { stack: app.stack, app: app.name };
   const { tone, label, ready, wanted } = appState(app, containers, minuteMs.value, useFailingRoutes());
   const wantedView = section ?? route.value.query.get('tab');
   const tab = views.find((one) => one === wantedView && (one !== 'shell' || can('shell.open'))) ?? 'overview';
@@ -103,7 +103,7 @@ function AppView({ app, containers, section }: AppViewProps) {
         title={
           <span class="row">
             <span>
-              <span class="muted">{app.group}/</span>
+              <span class="muted">{app.stack}/</span>
               {app.name}
             </span>
             <Badge tone={tone}>
@@ -124,7 +124,7 @@ function AppView({ app, containers, section }: AppViewProps) {
             </IfAllowed>
             <AddRouteButton {...name} />
             <IfAllowed permission="app.deploy">
-              <a class="button" href={linkTo(['deploy'], { group: app.group, app: app.name })}>
+              <a class="button" href={linkTo(['deploy'], { stack: app.stack, app: app.name })}>
                 {t('app.deployVersion')}
               </a>
             </IfAllowed>
@@ -153,7 +153,7 @@ function AppView({ app, containers, section }: AppViewProps) {
       {tab === 'placement' && <PlacementTab app={app} containers={containers} />}
       {tab === 'network' && <AppNetwork app={name} containers={containers} />}
       {tab === 'logs' && <ContainerChoice replicas={containers} hasAll />}
-      {tab === 'logs' && <LazyLogs source={name} name={`${app.group}-${app.name}`} replicas={replicasOf(containers)} />}
+      {tab === 'logs' && <LazyLogs source={name} name={`${app.stack}-${app.name}`} replicas={replicasOf(containers)} />}
       {tab === 'metrics' && <LazyAppMetrics app={app} containers={containers} />}
       {tab === 'versions' && <VersionsPanel app={app} />}
       {tab === 'operations' && <AppOperations name={name} />}
@@ -166,7 +166,7 @@ function AppView({ app, containers, section }: AppViewProps) {
 const replicasOf = (containers: readonly Container[]): readonly number[] =>
   [...new Set(containers.map(({ replica }) => replica))].sort((a, b) => a - b);
 
-type Name = { readonly group: string; readonly app: string };
+type Name = { readonly stack: string; readonly app: string };
 
 function AppOperations({ name }: { readonly name: Name }) {
   const result = useOperations({ ...name, limit: 100 });

@@ -25,12 +25,12 @@ import { MainUrl } from '../../health/overview/workload-card.tsx';
 import { BulkActions, LabelFilter } from './bulk-actions.tsx';
 
 const DatabasesTab = lazy(async () => (await import('../../data/databases/databases-tab.tsx')).DatabasesTab);
-const GroupsTab = lazy(async () => (await import('./groups-tab.tsx')).GroupsTab);
+const StacksTab = lazy(async () => (await import('./stacks-tab.tsx')).StacksTab);
 const SecretsTab = lazy(async () => (await import('./secrets-tab.tsx')).SecretsTab);
 
-const names = ['apps', 'databases', 'groups', 'secrets'] as const;
+const names = ['apps', 'databases', 'stacks', 'secrets'] as const;
 
-/** Lists the apps, with tabs for databases, groups and secrets. */
+/** Lists the apps, with tabs for databases, stacks and secrets. */
 export function AppsScreen() {
   const { query } = route.value;
   const tab = names.find((name) => name === query.get('tab')) ?? 'apps';
@@ -55,7 +55,7 @@ export function AppsScreen() {
           <Empty title={bulkText('syntax')} />
         ))}
       {tab === 'databases' && <DatabasesTab />}
-      {tab === 'groups' && <GroupsTab />}
+      {tab === 'stacks' && <StacksTab />}
       {tab === 'secrets' && <SecretsTab />}
     </>
   );
@@ -65,7 +65,7 @@ function AppList({ search, selector }: { readonly search: string; readonly selec
   const all = useApps(selector || undefined);
   const { value: containers, problem } = useContainers();
   const { value: routes = [] } = useRoutes();
-  const byApp = useMemo(() => Map.groupBy(containers ?? [], ({ group, app }) => `${group}/${app}`), [containers]);
+  const byApp = useMemo(() => Map.groupBy(containers ?? [], ({ stack, app }) => `${stack}/${app}`), [containers]);
   const failing = routes.filter(({ problem }) => problem !== undefined);
   const stateOf = (app: App) => appState(app, byApp.get(nameOf(app)) ?? [], minuteMs.value, failing);
   return (
@@ -108,15 +108,15 @@ function AppList({ search, selector }: { readonly search: string; readonly selec
   );
 }
 
-const nameOf = ({ group, name }: App): string => `${group}/${name}`;
+const nameOf = ({ stack, name }: App): string => `${stack}/${name}`;
 
 function columns(stateOf: (app: App) => ReturnType<typeof appState>, routes: readonly Route[]): readonly Column<App>[] {
   const routesOf = Map.groupBy(
     routes.filter(({ internal }) => internal !== true),
-    ({ group, app }) => `${group}/${app}`,
+    ({ stack, app }) => `${stack}/${app}`,
   );
   return [
-    { label: t('app.one'), cell: (app) => <a href={linkTo(['apps', app.group, app.name])}>{nameOf(app)}</a> },
+    { label: t('app.one'), cell: (app) => <a href={linkTo(['apps', app.stack, app.name])}>{nameOf(app)}</a> },
     {
       label: t('column.state'),
       cell: (app) => {

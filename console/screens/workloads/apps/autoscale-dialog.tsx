@@ -13,7 +13,7 @@ import { QuantityField, type Unit } from '../fields/quantity-field.tsx';
 import { LineRows, type RowColumn } from '../fields/rows.tsx';
 import { timeZones, weekdayChoices } from '../fields/schedule-field.tsx';
 
-export type DeploymentName = Pick<Autoscaler, 'group' | 'app' | 'cluster'>;
+export type DeploymentName = Pick<Autoscaler, 'stack' | 'app' | 'cluster'>;
 
 const settings = ['min', 'max', 'cpu', 'memory', 'rps', 'scaleUpWindow', 'scaleDownWindow'] as const;
 const placeholders: Partial<Record<AutoscaleSetting, string>> = {
@@ -73,7 +73,7 @@ export function AutoscaleDialog({
   });
   return (
     <ActionDialog
-      title={t('autoscale.dialogTitle', { app: `${params.group}/${params.app}`, cluster: params.cluster })}
+      title={t('autoscale.dialogTitle', { app: `${params.stack}/${params.app}`, cluster: params.cluster })}
       action={t('action.save')}
       canSubmit={invalid.length === 0 && form.max !== ''}
       onSubmit={onSubmit}

@@ -32,9 +32,9 @@ export function AutoscalePanel({
   readonly params: DeploymentName;
   readonly policy: AutoscalePolicy;
 }) {
-  const { group, app, cluster } = params;
+  const { stack, app, cluster } = params;
   const status = useItem('getAutoscaler', { params, topics: ['apps'], pollMs: POLL_MS }).value?.status;
-  const { value: events = [] } = useEvents({ group, app, kind: 'autoscale.scaled', limit: DECISIONS_SHOWN });
+  const { value: events = [] } = useEvents({ stack, app, kind: 'autoscale.scaled', limit: DECISIONS_SHOWN });
   const { schedules, scaleUpWindow, scaleDownWindow } = writeAutoscale(policy);
   const targets = targetsOf(policy).map(({ metric, target }) => {
     const value = status?.metrics.find((each) => each.metric === metric)?.value;
@@ -56,7 +56,7 @@ export function AutoscalePanel({
           edits="autoscale.set"
           edit={() => <AutoscaleDialog params={params} policy={policy} />}
           deletes="autoscale.delete"
-          title={t('autoscale.deleteTitle', { app: `${group}/${app}` })}
+          title={t('autoscale.deleteTitle', { app: `${stack}/${app}` })}
           description={t('autoscale.deleteDescription')}
           onDelete={remove}
         />

@@ -56,7 +56,7 @@ function PlanDialog({ selector, apps, action }: Selection & { readonly action: B
     const all = await listAll('selectApps', { query: { selector, action, cluster, ...wanted } }, signal);
     return {
       key,
-      planned: all.filter((each) => apps.some(({ group, name }) => group === each.group && name === each.app)),
+      planned: all.filter((each) => apps.some(({ stack, name }) => stack === each.stack && name === each.app)),
     };
   });
   const planned = value?.planned ?? [];
@@ -109,8 +109,8 @@ function ProgressDialog({ action, cluster, parallel, planned }: ProgressProps) {
     void runBulkAction(planned, {
       parallel,
       signal: closed.signal,
-      start({ group, app, toImage, toVersion }) {
-        const params = { group, app };
+      start({ stack, app, toImage, toVersion }) {
+        const params = { stack, app };
         if (action === 'restart') return call('restartApp', { params, body: { cluster } });
         if (action === 'rollback') return call('rollBack', { params, body: { cluster, to: toVersion } });
         return call('deploy', { params, body: { cluster, image: toImage, bulkUpgradeId, ifRunning: 'refuse' } });
@@ -144,7 +144,7 @@ const tones = {
   failed: 'bad',
   unknown: 'warn',
 } as const;
-const nameOf = ({ group, app }: AppResult): string => `${group}/${app}`;
+const nameOf = ({ stack, app }: AppResult): string => `${stack}/${app}`;
 
 function Results({ results }: { readonly results: readonly AppResult[] }) {
   const hasAllBegun = results.every(({ state }) => state !== 'not-started');

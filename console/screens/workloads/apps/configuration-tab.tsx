@@ -66,7 +66,7 @@ function Spec({ editor }: { readonly editor: AppEditor }) {
       {can('app.deploy') ? (
         <>
           <OverrideNote editor={editor} tab="source" />
-          <SpecFields {...editor} app={{ group: app.group, app: app.name }} isEmbedded />
+          <SpecFields {...editor} app={{ stack: app.stack, app: app.name }} isEmbedded />
         </>
       ) : (
         <Panel title={t('version.spec', { version: version.number })}>
@@ -112,7 +112,7 @@ function healthText({ http, tcp, command, none }: HealthSpec): string {
 function DeletePanel({ app, containerCount }: { readonly app: App; readonly containerCount: number }) {
   const description = t('app.deleteDescription', { containers: containerCount });
   const remove = async (): Promise<void> => {
-    const operation = await call('deleteApp', { params: { group: app.group, app: app.name } });
+    const operation = await call('deleteApp', { params: { stack: app.stack, app: app.name } });
     goTo(linkTo(['operations', operation.id]));
   };
   const dialog = () => (

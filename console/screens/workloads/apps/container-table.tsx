@@ -33,7 +33,7 @@ export function ContainerTable({ containers, isOnHost = false }: ContainerTableP
   const locationColumn: Column<Container> = isOnHost
     ? {
         label: t('app.one'),
-        cell: ({ group, app }) => <a href={linkTo(['apps', group, app])}>{`${group}/${app}`}</a>,
+        cell: ({ stack, app }) => <a href={linkTo(['apps', stack, app])}>{`${stack}/${app}`}</a>,
       }
     : { label: t('host.one'), cell: ({ hostId, hostName }) => <a href={linkTo(['hosts', hostId])}>{hostName}</a> };
   const sizeColumn: Column<Container> = {

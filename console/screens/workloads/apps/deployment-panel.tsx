@@ -22,7 +22,7 @@ const AutoscalePanel = lazy(async () => (await import('./autoscale-panel.tsx')).
 const RollbackDialog = lazy(async () => (await import('./rollback-dialog.tsx')).RollbackDialog);
 
 interface DeploymentPanelProps {
-  readonly name: { readonly group: string; readonly app: string };
+  readonly name: { readonly stack: string; readonly app: string };
   readonly deployment: Deployment;
   readonly isGlobal: boolean;
   readonly isAsleep: boolean;
@@ -114,7 +114,7 @@ export function DeploymentPanel({ name, deployment, isGlobal, isAsleep, containe
 }
 
 interface InClusterProps {
-  readonly name: { readonly group: string; readonly app: string };
+  readonly name: { readonly stack: string; readonly app: string };
   readonly cluster: string;
 }
 

@@ -23,7 +23,7 @@ const DEPLOYS_MAX = 5;
 
 /** Shows an app's replicas or runs, with its recent deploys and volumes. */
 export function OverviewTab({ app, containers }: { readonly app: App; readonly containers: readonly Container[] }) {
-  const name = { group: app.group, app: app.name };
+  const name = { stack: app.stack, app: app.name };
   return (
     <div class="stack">
       <VolumeProblems of={name} />
@@ -45,7 +45,7 @@ function Deployments({ app, containers }: { readonly app: App; readonly containe
           isGlobal={app.mode === 'global'}
           isAsleep={isAsleep(app)}
           key={deployment.cluster}
-          name={{ group: app.group, app: app.name }}
+          name={{ stack: app.stack, app: app.name }}
           deployment={deployment}
           containers={containers.filter(({ cluster }) => cluster === deployment.cluster)}
         />
@@ -61,7 +61,7 @@ function RecentDeploys({ app }: { readonly app: App }) {
     <Panel
       title={appText('recent')}
       isFlush
-      actions={<a href={linkTo(['apps', app.group, app.name], { tab: 'operations' })}>{t('action.all')}</a>}
+      actions={<a href={linkTo(['apps', app.stack, app.name], { tab: 'operations' })}>{t('action.all')}</a>}
     >
       <ul class="item-list">
         {deploys.map((deploy) => {

@@ -17,7 +17,7 @@ export function PlacementTab({ app, containers }: { readonly app: App; readonly 
       {app.deployments.map(({ cluster }) => (
         <div key={cluster} class="stack-tight">
           <h2>{appText('now', { cluster })}</h2>
-          <CapacityTable query={{ app: `${app.group}/${app.name}`, cluster }} />
+          <CapacityTable query={{ app: `${app.stack}/${app.name}`, cluster }} />
         </div>
       ))}
       {decisions.length > 0 && (

@@ -10,7 +10,7 @@ import { formOf, requestOf } from '../deploy/draft.ts';
 import { PolicyFields } from '../deploy/policy-fields.tsx';
 
 interface Props {
-  readonly name: { readonly group: string; readonly app: string };
+  readonly name: { readonly stack: string; readonly app: string };
   readonly cluster: string;
   /** The versions that were previously healthy in this cluster, most recent first. */
   readonly earlier: readonly number[];

@@ -17,7 +17,7 @@ import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { LazyLogs } from '../../inspection/logs/lazy-logs.tsx';
 
-const linkToRun = ({ group, app, id }: Run): string => linkTo(['apps', group, app], { run: id });
+const linkToRun = ({ stack, app, id }: Run): string => linkTo(['apps', stack, app], { run: id });
 
 /** Lists the runs of a job with their results, and shows the output of the selected run or else of the latest one. */
 export function RunsPanel({ name }: { readonly name: AppName }) {
@@ -44,7 +44,7 @@ export function RunsPanel({ name }: { readonly name: AppName }) {
             </Panel>
             {shown !== undefined && (
               <Panel title={t('run.output', { id: shown.id })}>
-                <LazyLogs source={{ ...name, run: shown.id }} name={`${name.group}-${name.app}-${shown.id}`} />
+                <LazyLogs source={{ ...name, run: shown.id }} name={`${name.stack}-${name.app}-${shown.id}`} />
               </Panel>
             )}
           </div>
@@ -99,9 +99,9 @@ function StartRun({ name }: { readonly name: AppName }) {
   );
 }
 
-function StopRun({ run: { group, app, id } }: { readonly run: Run }) {
+function StopRun({ run: { stack, app, id } }: { readonly run: Run }) {
   const onSubmit = async (): Promise<void> => {
-    await call('stopRun', { params: { group, app, run: id } });
+    await call('stopRun', { params: { stack, app, run: id } });
     refresh('listRuns');
   };
   return (

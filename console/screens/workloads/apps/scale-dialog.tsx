@@ -11,7 +11,7 @@ import { PlanView } from '../deploy/plan-view.tsx';
 import { usePlan } from '../deploy/use-plan.ts';
 
 interface ScaleDialogProps {
-  readonly name: { readonly group: string; readonly app: string };
+  readonly name: { readonly stack: string; readonly app: string };
   readonly deployment: Deployment;
   /** The initial value of the field. */
   readonly replicas: number;
@@ -36,7 +36,7 @@ export function ScaleDialog({ name, deployment: shown, replicas, onStarted = ope
   const planned = usePlan(name, isPlanned ? { cluster, version, replicas: wanted } : undefined);
   return (
     <ActionDialog
-      title={t('scale.title', { app: `${name.group}/${name.app}`, cluster: deployment.cluster })}
+      title={t('scale.title', { app: `${name.stack}/${name.app}`, cluster: deployment.cluster })}
       action={t('scale.action')}
       canSubmit={wanted !== undefined && more !== 0}
       onSubmit={async () => {

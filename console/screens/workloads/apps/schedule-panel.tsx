@@ -66,7 +66,7 @@ export function SchedulePanel({ app, cron }: ScheduleProps) {
 function ToggleSchedule({ app, cron: { suspended } }: ScheduleProps) {
   const action = suspended ? 'cron.resume' : 'cron.suspend';
   const onSubmit = async (): Promise<void> => {
-    await call('putApp', { params: { group: app.group, app: app.name }, body: { suspended: !suspended } });
+    await call('putApp', { params: { stack: app.stack, app: app.name }, body: { suspended: !suspended } });
     refresh('getApp');
   };
   return (
@@ -88,7 +88,7 @@ function EditSchedule({ app, cron }: ScheduleProps) {
   const problem = checkSchedule({ expression: typed.schedule, timeZone: typed.timeZone }, Date.now());
   const errorOf = (field: string) => (problem?.field === field ? detailText(toDetail(problem.message)) : undefined);
   const onSubmit = async (): Promise<void> => {
-    await call('putApp', { params: { group: app.group, app: app.name }, body: changesOf(before, typed) });
+    await call('putApp', { params: { stack: app.stack, app: app.name }, body: changesOf(before, typed) });
     refresh('getApp');
   };
   return (

@@ -14,15 +14,15 @@ import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
 
 interface SecretDialogProps {
-  readonly group: string;
+  readonly stack: string;
   readonly secret?: Secret;
-  /** With it, the group cannot be changed. */
+  /** With it, the stack cannot be changed. */
   readonly onCreated?: (name: string) => void;
 }
 
 /** Creates a secret, or gives `secret` a new value: typed text, a file, or the value of an earlier version. */
 export function SecretDialog({ secret, onCreated, ...initial }: SecretDialogProps) {
-  const [group, setGroup] = useState(initial.group);
+  const [stack, setStack] = useState(initial.stack);
   const [name, setName] = useState(secret?.name ?? '');
   /** `text`, `file` or the number of a version. */
   const [source, setSource] = useState('text');
@@ -40,7 +40,7 @@ export function SecretDialog({ secret, onCreated, ...initial }: SecretDialogProp
   };
   const onSubmit = async (): Promise<void> => {
     const body = { ...(await readValue()), restart: restart === 'yes' };
-    const { restarts = [] } = await call('setSecret', { params: { group, secret: name }, body });
+    const { restarts = [] } = await call('setSecret', { params: { stack, secret: name }, body });
     refresh('listSecrets');
     onCreated?.(name);
     if (restarts.length > 0) openDialog(() => <Restarts title={t('secret.saved')} restarts={restarts} />);
@@ -50,17 +50,17 @@ export function SecretDialog({ secret, onCreated, ...initial }: SecretDialogProp
     <ActionDialog
       title={secret === undefined ? t('secret.create') : t('secret.editTitle', { name })}
       action={t('action.save')}
-      canSubmit={isName(group) && isSecretName(name) && hasValue}
+      canSubmit={isName(stack) && isSecretName(name) && hasValue}
       onSubmit={onSubmit}
     >
       {secret === undefined && (
         <>
           <TextField
-            label={t('deploy.group')}
-            error={group === '' || isName(group) ? undefined : t('deploy.nameError')}
+            label={t('deploy.stack')}
+            error={stack === '' || isName(stack) ? undefined : t('deploy.nameError')}
             isReadOnly={onCreated !== undefined}
-            value={group}
-            onText={setGroup}
+            value={stack}
+            onText={setStack}
           />
           <TextField
             label={t('form.name')}

@@ -12,22 +12,22 @@ import { ResourceView } from '../../../ui/resource-view.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { SecretDialog } from './secret-dialog.tsx';
 
-const nameOf = ({ group, name }: Secret): string => `${group}/${name}`;
+const nameOf = ({ stack, name }: Secret): string => `${stack}/${name}`;
 
-/** Lists the secrets, in one panel per group. */
+/** Lists the secrets, in one panel per stack. */
 export function SecretsTab() {
   const result = useList('listSecrets', { topics: ['apps'], keyOf: nameOf });
   return (
     <ResourceView of={result}>
       {(secrets) =>
         secrets.length === 0 ? (
-          <Panel title={t('secret.many')} isFlush actions={<CreateButton group="" />}>
+          <Panel title={t('secret.many')} isFlush actions={<CreateButton stack="" />}>
             <Empty title={t('secret.none')}>{t('secret.noneDescription')}</Empty>
           </Panel>
         ) : (
-          [...Map.groupBy(secrets, ({ group }) => group)].map(([group, items]) => (
-            <Panel key={group} title={group} isFlush actions={<CreateButton group={group} />}>
-              <Table caption={t('secret.ofGroup', { group })} columns={columns()} items={items} keyOf={nameOf} />
+          [...Map.groupBy(secrets, ({ stack }) => stack)].map(([stack, items]) => (
+            <Panel key={stack} title={stack} isFlush actions={<CreateButton stack={stack} />}>
+              <Table caption={t('secret.ofStack', { stack })} columns={columns()} items={items} keyOf={nameOf} />
             </Panel>
           ))
         )
@@ -36,19 +36,19 @@ export function SecretsTab() {
   );
 }
 
-const CreateButton = ({ group }: { readonly group: string }) => (
+const CreateButton = ({ stack }: { readonly stack: string }) => (
   <IfAllowed permission="secret.set">
-    <button type="button" onClick={() => openDialog(() => <SecretDialog group={group} />)}>
+    <button type="button" onClick={() => openDialog(() => <SecretDialog stack={stack} />)}>
       {t('secret.create')}
     </button>
   </IfAllowed>
 );
 
-const AppLinks = ({ group, apps }: Pick<Secret, 'group' | 'apps'>) => (
+const AppLinks = ({ stack, apps }: Pick<Secret, 'stack' | 'apps'>) => (
   <ul class="row">
     {apps.map((app) => (
       <li key={app}>
-        <a href={linkTo(['apps', group, app])}>{app}</a>
+        <a href={linkTo(['apps', stack, app])}>{app}</a>
       </li>
     ))}
   </ul>
@@ -66,11 +66,11 @@ const columns = (): readonly Column<Secret>[] => [
       <EditAndDelete
         edits="secret.set"
         deletes="secret.delete"
-        edit={() => <SecretDialog group={secret.group} secret={secret} />}
+        edit={() => <SecretDialog stack={secret.stack} secret={secret} />}
         title={t('secret.deleteTitle', { name: nameOf(secret) })}
         description={t('secret.deleteDescription')}
         onDelete={async () => {
-          await call('deleteSecret', { params: { group: secret.group, secret: secret.name } });
+          await call('deleteSecret', { params: { stack: secret.stack, secret: secret.name } });
           refresh('listSecrets');
         }}
       />

@@ -24,7 +24,7 @@ import { YamlPanel } from './yaml-panel.tsx';
 
 /** Lists the versions of an app, and shows the spec and diff of the selected one. */
 export function VersionsPanel({ app }: { readonly app: App }) {
-  const name = { group: app.group, app: app.name };
+  const name = { stack: app.stack, app: app.name };
   const result = useVersions(name);
   const chosen = Number(route.value.query.get('version') ?? app.latestVersion);
   return (
@@ -70,7 +70,7 @@ export function VersionsPanel({ app }: { readonly app: App }) {
 }
 
 function columns(app: App, versions: readonly Version[]): readonly Column<Version>[] {
-  const appLink = ['apps', app.group, app.name];
+  const appLink = ['apps', app.stack, app.name];
   const deployed = new Map(app.deployments.map(({ cluster, version }) => [version, cluster]));
   return [
     {
@@ -105,7 +105,7 @@ function columns(app: App, versions: readonly Version[]): readonly Column<Versio
       cell: ({ number }) => (
         <span class="row">
           <IfAllowed permission="app.deploy">
-            <a class="button" href={linkTo(['deploy'], { group: app.group, app: app.name, version: String(number) })}>
+            <a class="button" href={linkTo(['deploy'], { stack: app.stack, app: app.name, version: String(number) })}>
               {t('version.deploy')}
             </a>
           </IfAllowed>
@@ -118,7 +118,7 @@ function columns(app: App, versions: readonly Version[]): readonly Column<Versio
 
 function DeleteVersion({ app, number }: { readonly app: App; readonly number: number }) {
   const onDelete = async (): Promise<void> => {
-    await call('deleteVersion', { params: { group: app.group, app: app.name, number } });
+    await call('deleteVersion', { params: { stack: app.stack, app: app.name, number } });
     refresh('listVersions');
   };
   return (
@@ -134,7 +134,7 @@ function DeleteVersion({ app, number }: { readonly app: App; readonly number: nu
 const ENV_PATH = /\benv\b/;
 
 interface DiffProps {
-  readonly name: { readonly group: string; readonly app: string };
+  readonly name: { readonly stack: string; readonly app: string };
   readonly to: number;
   readonly others: readonly number[];
 }

@@ -22,7 +22,7 @@ export function YamlPanel({ app, version }: { readonly app: App; readonly versio
         <pre>{yaml}</pre>
         <p class="muted small wrap">
           {isMasked && appText('yamlMasked')} {appText('yamlHint')}{' '}
-          <code>{`shoal deploy ${app.group}/${app.name} -f ${app.name}.yaml`}</code>
+          <code>{`shoal deploy ${app.stack}/${app.name} -f ${app.name}.yaml`}</code>
         </p>
       </div>
     </Panel>

@@ -15,8 +15,8 @@ import { ActionDialog } from '../../../ui/dialog.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 
 /** Saves a container as an image, and then opens the image's page. */
-export function CommitDialog({ container: { id, name, group, app } }: { readonly container: Container }) {
-  const [image, setImage] = useState(`${group}/${app}:saved-${id.slice(-4).toLowerCase()}`);
+export function CommitDialog({ container: { id, name, stack, app } }: { readonly container: Container }) {
+  const [image, setImage] = useState(`${stack}/${app}:saved-${id.slice(-4).toLowerCase()}`);
   const [sizeBytes, setSizeBytes] = useState(0);
   const submit = async (): Promise<void> => {
     const { repository, digest } = await commit(id, image.trim(), setSizeBytes).finally(() => setSizeBytes(0));

@@ -49,7 +49,7 @@ interface ContainerViewProps {
 }
 
 function ContainerView({ container, section, isRemoved }: ContainerViewProps) {
-  const { id, name, group, app, hostId, hostName, version } = container;
+  const { id, name, stack, app, hostId, hostName, version } = container;
   const { tone, label }: StatusDisplay = isRemoved
     ? { tone: 'idle', label: 'container.removed' }
     : containerState(container);
@@ -63,7 +63,7 @@ function ContainerView({ container, section, isRemoved }: ContainerViewProps) {
       <PageHead
         crumbs={
           <>
-            <a href={linkTo(['apps', group, app])}>{`${group}/${app}`}</a>
+            <a href={linkTo(['apps', stack, app])}>{`${stack}/${app}`}</a>
             <span>v{version}</span>·<a href={linkTo(['hosts', hostId])}>{hostName}</a>
             {container.address !== undefined && <span>· {container.address}</span>}
           </>

@@ -4,7 +4,7 @@ import type { VersionSpec } from '../../../../protocol/schemas/workloads/version
 import { call } from '../../../api/client.ts';
 import { problemOf } from '../../../api/problem.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useApps, useGroups } from '../../../store/lists.ts';
+import { useApps, useStackRecords } from '../../../store/lists.ts';
 import { goTo } from '../../../store/router.ts';
 import { detailText, t } from '../../../text/text.ts';
 import { CodeEditor } from '../../../ui/code-editor.tsx';
@@ -24,7 +24,7 @@ import { marksAt } from './yaml.ts';
 
 interface DeployFormProps {
   readonly title: string;
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   /** The key under which the draft is saved until it is deployed. */
   readonly draftKey: string;
@@ -42,7 +42,7 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
     ...names,
     request: given,
   });
-  const { group, app, form, hasOwnReplicas } = typed;
+  const { stack, app, form, hasOwnReplicas } = typed;
   const [isBusy, setBusy] = useState(false);
   const [wasSubmitted, setSubmitted] = useState(false);
   const [problem, setProblem] = useState<Problem>();
@@ -55,12 +55,12 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
     if (failedSubmits > 0) element.current?.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus();
   }, [failedSubmits]);
   const { value: apps = [] } = useApps();
-  const { value: groups } = useGroups();
-  const isNewGroup = groups !== undefined && !groups.some(({ name }) => name === group);
+  const { value: stacks } = useStackRecords();
+  const isNewStack = stacks !== undefined && !stacks.some(({ name }) => name === stack);
   const { routes: entries, ...body } = bodyOf(request, given, version, hasOwnReplicas);
   const routeBody = { routes: isValid ? routeRequestsOf(entries) : [], spec: request.spec };
   const keepImageOf = version === undefined ? undefined : String(version);
-  const planned = usePlan({ group, app }, isValid ? body : undefined, { keepImageOf }, routeBody);
+  const planned = usePlan({ stack, app }, isValid ? body : undefined, { keepImageOf }, routeBody);
   const shownErrors = useMemo(() => withApiErrors(errors, planned.problem, detailText), [errors, planned.problem]);
 
   /** Runs the action if the form is valid, then navigates to the link that it returns. */
@@ -84,7 +84,7 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
   const submit = (event: Event): void => {
     event.preventDefault();
     void act(async () => {
-      const params = { group, app };
+      const params = { stack, app };
       const { awaitedPorts } = await planRoutes(params, routeBody);
       const { id } = await call('deploy', { params, query: { keepImageOf }, body: { ...body, awaitedPorts } });
       drafts.save(operationDraftKey(id), typed);
@@ -97,16 +97,16 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
   const keep = (spec: VersionSpec): void =>
     void act(async () => {
       const { number } = await call('createVersion', {
-        params: { group, app },
+        params: { stack, app },
         query: { keepImageOf },
         body: { spec },
       });
       drafts.discard(draftKey);
-      return linkTo(['apps', group, app], { tab: 'versions', version: String(number) });
+      return linkTo(['apps', stack, app], { tab: 'versions', version: String(number) });
     });
   const nameError = (pointer: string, value: string): string | undefined =>
     (wasSubmitted || value !== '') && errors.has(pointer) ? t('deploy.nameError') : undefined;
-  const exists = !isRedeploy && apps.some((known) => known.group === group && known.name === app);
+  const exists = !isRedeploy && apps.some((known) => known.stack === stack && known.name === app);
 
   return (
     <form ref={element} onSubmit={submit} noValidate>
@@ -150,17 +150,17 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
           <Panel title={t('deploy.names')}>
             <div class="form-grid">
               <Field
-                label={t('deploy.group')}
-                hint={t(isNewGroup && group !== '' ? 'deploy.newGroup' : 'deploy.groupHint')}
-                error={nameError('/group', group)}
+                label={t('deploy.stack')}
+                hint={t(isNewStack && stack !== '' ? 'deploy.newStack' : 'deploy.stackHint')}
+                error={nameError('/stack', stack)}
               >
                 {(inputProps) => (
                   <input
                     {...inputProps}
-                    name="group"
-                    value={group}
+                    name="stack"
+                    value={stack}
                     readOnly={isRedeploy}
-                    onInput={({ currentTarget }) => editor.change({ group: currentTarget.value })}
+                    onInput={({ currentTarget }) => editor.change({ stack: currentTarget.value })}
                   />
                 )}
               </Field>
@@ -177,14 +177,14 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
               </Field>
               {exists && (
                 <p class="note whole">
-                  {t('deploy.exists')} <a href={linkTo(['deploy'], { group, app })}>{t('deploy.fromLatest')}</a>
+                  {t('deploy.exists')} <a href={linkTo(['deploy'], { stack, app })}>{t('deploy.fromLatest')}</a>
                 </p>
               )}
             </div>
           </Panel>
           {view === 'form' ? (
             <SpecFields
-              app={{ group, app }}
+              app={{ stack, app }}
               form={form}
               errors={shownErrors}
               unparsed={unparsed}

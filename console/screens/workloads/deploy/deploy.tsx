@@ -10,28 +10,28 @@ import type { Request } from './draft.ts';
 import { drafts, isOperationDraftKey, operationDraftKey } from './drafts.ts';
 
 /**
- * Deploys a new app, or a new version of an app with `#/deploy?group=…&app=…&version=…`. With `after=OPERATION`, the form starts
+ * Deploys a new app, or a new version of an app with `#/deploy?stack=…&app=…&version=…`. With `after=OPERATION`, the form starts
  * from the input of that operation, so that the user can fix it and retry. Input is saved as a draft until it is deployed.
  * `image=…` fills in the image of a new app, and `#/deploy/example` fills in a whole example.
  */
 export function DeployScreen() {
   const { parts, query } = route.value;
   const [resetCount, reset] = useReducer<number, void>((before) => before + 1, 0);
-  const [group, app] = [query.get('group') ?? '', query.get('app') ?? ''];
+  const [stack, app] = [query.get('stack') ?? '', query.get('app') ?? ''];
   const [cluster, version, after] = [query.get('cluster'), query.get('version'), query.get('after')];
   const image = query.get('image') ?? '';
-  const draftKey = after === null ? [group, app, cluster].join(' ') + image : operationDraftKey(after);
-  const props = { group, app, draftKey, onReset: () => reset() };
+  const draftKey = after === null ? [stack, app, cluster].join(' ') + image : operationDraftKey(after);
+  const props = { stack, app, draftKey, onReset: () => reset() };
   const key = `${draftKey} ${version} ${resetCount}`;
   if (parts[1] === 'example')
     return <DeployForm key={`example ${resetCount}`} title={t('deploy.title')} {...props} {...example} />;
-  if (group === '' || app === '')
+  if (stack === '' || app === '')
     return <DeployForm key={key} title={t('deploy.title')} {...props} request={{ spec: { image } }} />;
   return <Redeploy key={key} {...props} cluster={cluster} version={version} />;
 }
 
 const example = {
-  group: 'demo',
+  stack: 'demo',
   app: 'hello',
   draftKey: 'example',
   request: { spec: { image: 'nginx:alpine' }, routes: ['80'] },
@@ -40,7 +40,7 @@ const example = {
 const blank = { spec: { image: '' } };
 
 interface AppProps {
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   /** The key under which the draft is saved. */
   readonly draftKey: string;

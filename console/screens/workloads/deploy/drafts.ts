@@ -3,7 +3,7 @@ import type { Form, Request } from './draft.ts';
 
 /** Unsubmitted input of the deploy form. */
 export interface Draft {
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   readonly form: Form;
   /** The request that the form started from. It holds the properties that have no form field. */
@@ -11,7 +11,7 @@ export interface Draft {
   readonly hasOwnReplicas: boolean;
 }
 
-/** A group name cannot contain `=`, so these keys never collide with those of apps. */
+/** A stack name cannot contain `=`, so these keys never collide with those of apps. */
 const AFTER = 'after=';
 
 export const drafts = new DraftStore<Draft>();

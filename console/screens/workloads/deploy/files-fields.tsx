@@ -12,7 +12,7 @@ import { type FileDraft, newFile } from './file-draft.ts';
 import { errorAt, type FieldsProps } from './form-fields.tsx';
 
 interface FilesFieldsProps extends FieldsProps {
-  readonly app: { readonly group: string; readonly app: string };
+  readonly app: { readonly stack: string; readonly app: string };
 }
 
 /** Edits the configuration files that are mounted into the container. */
@@ -52,7 +52,7 @@ export function FilesFields({ app, form: { files }, errors, wasSubmitted, onChan
 }
 
 interface OneFileProps {
-  readonly app: { readonly group: string; readonly app: string };
+  readonly app: { readonly stack: string; readonly app: string };
   readonly file: FileDraft;
   readonly error: (part: 'path' | 'mode' | 'content') => string | undefined;
   readonly onChange: (to: Partial<FileDraft>) => void;
@@ -110,7 +110,7 @@ function OneFile({ app, file: { path, mode, content, before }, error, onChange, 
 }
 
 interface KeptContentProps {
-  readonly app: { readonly group: string; readonly app: string };
+  readonly app: { readonly stack: string; readonly app: string };
   readonly sha256: string | undefined;
   readonly sizeBytes: number;
   readonly onText: (text: string) => void;

@@ -22,9 +22,9 @@ export const pathColumn = (key = 'target'): RowColumn => ({
 
 const readOnlyColumn = (): RowColumn => ({ key: 'readOnly', label: fieldText('readOnly'), checked: 'on' });
 
-/** Edits the volumes to mount. It offers those of the group. */
-export function VolumeRows({ group, form: { volumes }, errors, onChange }: FieldsProps & { readonly group: string }) {
-  const names = useVolumes().value?.flatMap((each) => (each.group === group ? each.name : []));
+/** Edits the volumes to mount. It offers those of the stack. */
+export function VolumeRows({ stack, form: { volumes }, errors, onChange }: FieldsProps & { readonly stack: string }) {
+  const names = useVolumes().value?.flatMap((each) => (each.stack === stack ? each.name : []));
   const sharing = (['', 'per-replica', 'shared'] as const).map((value) => ({
     value,
     label: fieldText(`sharing.${value}`),
@@ -65,8 +65,8 @@ export const ScratchRows = (props: LinesProps) => (
 );
 
 /** Edits the secrets that an app gets, as files or variables. A secret that does not exist yet can be created here. */
-export function SecretRows({ group, ...props }: LinesProps & { readonly group: string }) {
-  const names = useSecretNames(group);
+export function SecretRows({ stack, ...props }: LinesProps & { readonly stack: string }) {
+  const names = useSecretNames(stack);
   const use = (name: string) => props.onText([props.value, name].filter(Boolean).join('\n'));
   const rare = (key: 'uid' | 'gid' | 'mode'): RowColumn => ({
     key,
@@ -111,8 +111,8 @@ export function SecretRows({ group, ...props }: LinesProps & { readonly group: s
         <button
           type="button"
           class="compact quiet"
-          disabled={!isName(group)}
-          onClick={() => openDialog(() => <SecretDialog group={group} onCreated={use} />)}
+          disabled={!isName(stack)}
+          onClick={() => openDialog(() => <SecretDialog stack={stack} onCreated={use} />)}
         >
           {t('secret.create')}
         </button>

@@ -19,8 +19,8 @@ export function NetworkFields({ app, ...props }: FieldsProps & { readonly app: A
   // All routes are loaded, so that typing the app's name causes no requests.
   const { value: routes = [] } = useRoutes();
   const networks = useList('listNetworks', { topics: ['apps'], keyOf: ({ name }) => name }).value ?? [];
-  const shared = networks.map(({ name }) => name.replace(`${app.group}/`, '')).filter((name) => !name.includes('/'));
-  const existing = routes.filter((route) => route.group === app.group && route.app === app.app).map(formatRoute);
+  const shared = networks.map(({ name }) => name.replace(`${app.stack}/`, '')).filter((name) => !name.includes('/'));
+  const existing = routes.filter((route) => route.stack === app.stack && route.app === app.app).map(formatRoute);
   return (
     <Collapsible
       title={t('deploy.network')}
@@ -67,5 +67,5 @@ export function NetworkFields({ app, ...props }: FieldsProps & { readonly app: A
 function describe({ routes, ports, networkMode, networks }: Form, existing: readonly string[]): string {
   const names = lines(networks).map((line) => line.split(/[\s,]/, 1)[0]);
   const joined = networkMode === '' ? names.join(', ') : t(`deploy.networkMode.${networkMode}`);
-  return [...new Set([...existing, ...lines(routes), ...lines(ports)]), joined || t('network.ofGroup')].join(' · ');
+  return [...new Set([...existing, ...lines(routes), ...lines(ports)]), joined || t('network.ofStack')].join(' · ');
 }

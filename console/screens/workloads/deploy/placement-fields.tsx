@@ -13,9 +13,9 @@ import { type FieldsProps, fieldsOf } from './form-fields.tsx';
 const affinityRules = ['with', 'with!', 'apart', 'apart!', 'near'] as const;
 
 /** Edits the placement rules: constraints, affinity, spread, the limit per host and the priority. */
-export function PlacementFields({ group, ...props }: FieldsProps & { readonly group: string }) {
+export function PlacementFields({ stack, ...props }: FieldsProps & { readonly stack: string }) {
   const labels = useHostLabels();
-  const apps = useApps().value?.map((app) => (app.group === group ? app.name : `${app.group}/${app.name}`));
+  const apps = useApps().value?.map((app) => (app.stack === stack ? app.name : `${app.stack}/${app.name}`));
   const { input, bind, choice, hasError } = fieldsOf(props);
   return (
     <Collapsible

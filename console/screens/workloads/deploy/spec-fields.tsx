@@ -21,7 +21,7 @@ import { ScheduleFields } from './schedule-fields.tsx';
 const modes = ['replicated', 'global', 'job', 'cron'] as const;
 
 interface SpecFieldsProps extends FieldsProps {
-  readonly app: { readonly group: string; readonly app: string };
+  readonly app: { readonly stack: string; readonly app: string };
   /** Leaves out the cluster and the variables, because the app page has its own controls for them. */
   readonly isEmbedded?: boolean;
 }
@@ -67,7 +67,7 @@ export function SpecFields({ app, isEmbedded, ...props }: SpecFieldsProps) {
           .join(' · ')}
         hasError={hasError('secrets')}
       >
-        <SecretRows group={app.group} {...bind('secrets', 'secret.many')} />
+        <SecretRows stack={app.stack} {...bind('secrets', 'secret.many')} />
       </Collapsible>
       <Collapsible
         title={t('deploy.volumes')}
@@ -75,7 +75,7 @@ export function SpecFields({ app, isEmbedded, ...props }: SpecFieldsProps) {
         hasError={hasError('scratch') || (props.wasSubmitted && errorAt(props.errors, '/spec/volumes') !== undefined)}
       >
         <div class="stack">
-          <VolumeRows {...props} group={app.group} />
+          <VolumeRows {...props} stack={app.stack} />
           <ScratchRows {...bind('scratch', 'extras.scratch', 'extras.scratchHint')} />
         </div>
       </Collapsible>
@@ -102,7 +102,7 @@ export function SpecFields({ app, isEmbedded, ...props }: SpecFieldsProps) {
       <FilesFields {...props} app={app} />
       <ExtraFields {...props} />
       <OptionFields {...props} />
-      <PlacementFields {...props} group={app.group} />
+      <PlacementFields {...props} stack={app.stack} />
       <RolloutFields {...props} />
     </>
   );

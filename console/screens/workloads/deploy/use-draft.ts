@@ -12,7 +12,7 @@ type View = 'form' | 'yaml';
 interface DraftOptions {
   /** The key of the saved draft. If that draft exists, it overrides the other options. */
   readonly draftKey: string;
-  readonly group: string;
+  readonly stack: string;
   readonly app: string;
   readonly request: Request;
 }
@@ -20,10 +20,10 @@ interface DraftOptions {
 const noUnparsedFields: UnparsedFields = new Set();
 
 /** Holds the state of the deploy form. It keeps the form and YAML views in sync, validates them and saves the draft. */
-export function useDraft({ draftKey, group, app, request: given }: DraftOptions) {
+export function useDraft({ draftKey, stack, app, request: given }: DraftOptions) {
   const [saved] = useState(() => drafts.find(draftKey));
   const [initial] = useState<Draft>(
-    () => saved ?? { group, app, form: formOf(given), base: given, hasOwnReplicas: false },
+    () => saved ?? { stack, app, form: formOf(given), base: given, hasOwnReplicas: false },
   );
   const [draft, setDraft] = useState(initial);
   const [view, setView] = useState<View>('form');
@@ -40,8 +40,8 @@ export function useDraft({ draftKey, group, app, request: given }: DraftOptions)
       : { request: base, unparsed: noUnparsedFields, yamlError: parsed.detail };
   }, [view, form, base, yaml]);
   const errors = useMemo(
-    () => validate(draft.group, draft.app, request, describeSchemaError, detailText),
-    [draft.group, draft.app, request, language.value],
+    () => validate(draft.stack, draft.app, request, describeSchemaError, detailText),
+    [draft.stack, draft.app, request, language.value],
   );
   const isOwnYaml = view === 'yaml' && yaml !== written;
   // The form cannot represent an invalid request, so switching to it would lose input.

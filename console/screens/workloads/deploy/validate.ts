@@ -5,7 +5,7 @@ import { readRouteEntry } from '../../../../protocol/route-settings.ts';
 import { Name, type Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import { DeployRequest } from '../../../../protocol/schemas/workloads/app.ts';
 
-/** Validation errors by JSON pointer into the request. The group and app names use `/group` and `/app`. */
+/** Validation errors by JSON pointer into the request. The stack and app names use `/stack` and `/app`. */
 export type FieldErrors = ReadonlyMap<string, string>;
 
 const ERRORS_MAX = 20;
@@ -25,7 +25,7 @@ type SchemaError = ReturnType<typeof Errors>[number];
 
 /** Validates a request with the API's own schema. Errors that depend on the state of the mesh come from the plan request. */
 export function validate(
-  group: string,
+  stack: string,
   app: string,
   request: unknown,
   describe: (error: SchemaError) => string = ({ message }) => message,
@@ -35,7 +35,7 @@ export function validate(
   const add = (pointer: string, text: string): void => {
     if (!found.has(pointer) && found.size < ERRORS_MAX) found.set(pointer, text);
   };
-  for (const error of Errors(Name, group)) add('/group', describe(error));
+  for (const error of Errors(Name, stack)) add('/stack', describe(error));
   for (const error of Errors(Name, app)) add('/app', describe(error));
   for (const error of Errors(RequestWithRoutes, request)) {
     // Each unknown field is also reported by an error of its own.
@@ -48,9 +48,9 @@ export function validate(
   return found;
 }
 
-/** Returns whether the request body is valid, ignoring the group and app names. */
+/** Returns whether the request body is valid, ignoring the stack and app names. */
 export const isRequest = (errors: FieldErrors): boolean =>
-  [...errors.keys()].every((at) => at === '/group' || at === '/app');
+  [...errors.keys()].every((at) => at === '/stack' || at === '/app');
 
 /**
  * Adds the field errors of an API problem. The form's own errors take precedence.

@@ -33,15 +33,15 @@ export function useHostLabels(): ReadonlyMap<string, readonly string[]> {
   return new Map([...Map.groupBy(pairs, ([key]) => key)].map(([key, all]) => [key, all.map(([, value]) => value)]));
 }
 
-/** Returns the names of a group's secrets. */
-export const useSecretNames = (group: string) =>
-  useList('listSecrets', { topics: ['apps'], keyOf: (each) => `${each.group}/${each.name}` }).value?.flatMap((each) =>
-    each.group === group ? each.name : [],
+/** Returns the names of a stack's secrets. */
+export const useSecretNames = (stack: string) =>
+  useList('listSecrets', { topics: ['apps'], keyOf: (each) => `${each.stack}/${each.name}` }).value?.flatMap((each) =>
+    each.stack === stack ? each.name : [],
   );
 
-/** Edits a list of secrets of a group. */
-export const SecretNames = ({ group, ...props }: LinesProps & { readonly group: string }) => (
-  <ListField {...props} suggestions={useSecretNames(group)} />
+/** Edits a list of secrets of a stack. */
+export const SecretNames = ({ stack, ...props }: LinesProps & { readonly stack: string }) => (
+  <ListField {...props} suggestions={useSecretNames(stack)} />
 );
 
 export const asChoices = (values: readonly string[]): Choice[] => values.map((value) => ({ value, label: value }));
@@ -99,16 +99,16 @@ export const PortRows = (props: LinesProps) => (
   />
 );
 
-interface GroupedNameProps extends LinesProps {
-  /** The label of the part after the group. */
+interface StackAndNameProps extends LinesProps {
+  /** The label of the part after the stack. */
   readonly noun: string;
-  /** Existing things, as `GROUP/NAME` or `GROUP`. The user may enter others. */
+  /** Existing things, as `STACK/NAME` or `STACK`. The user may enter others. */
   readonly known: readonly string[];
   readonly placeholder?: string;
 }
 
-/** Edits a `GROUP/NAME` in two inputs. */
-export function GroupedName({ noun, known, placeholder, ...props }: GroupedNameProps) {
+/** Edits a `STACK/NAME` in two inputs. */
+export function StackAndName({ noun, known, placeholder, ...props }: StackAndNameProps) {
   const parts = known.map((each) => each.split('/'));
   return (
     <LineRows
@@ -116,12 +116,12 @@ export function GroupedName({ noun, known, placeholder, ...props }: GroupedNameP
       isSingle
       format={pair('/', true)}
       columns={({ name }) => [
-        { key: 'name', label: fieldText('group'), suggestions: parts.map(([group = '']) => group) },
+        { key: 'name', label: fieldText('stack'), suggestions: parts.map(([stack = '']) => stack) },
         {
           key: 'value',
           label: noun,
           placeholder,
-          suggestions: parts.flatMap(([group, own]) => (group === name && own) || []),
+          suggestions: parts.flatMap(([stack, own]) => (stack === name && own) || []),
         },
       ]}
     />

@@ -10,7 +10,7 @@ import { PlanView } from '../deploy/plan-view.tsx';
 import { usePlan } from '../deploy/use-plan.ts';
 
 interface Props {
-  readonly name: { readonly group: string; readonly app: string };
+  readonly name: { readonly stack: string; readonly app: string };
   readonly deployment: Deployment;
   readonly onStarted: (operationId: string) => void;
 }
@@ -33,7 +33,7 @@ export function AddContainerDialog({ name, deployment, onStarted }: Props) {
   const planned = usePlan(name, rollout === undefined && containers !== undefined ? request : undefined);
   return (
     <ActionDialog
-      title={t('topology.addContainerTitle', { app: `${name.group}/${name.app}`, cluster })}
+      title={t('topology.addContainerTitle', { app: `${name.stack}/${name.app}`, cluster })}
       action={t('topology.add')}
       canSubmit={containers !== undefined}
       onSubmit={async () => {

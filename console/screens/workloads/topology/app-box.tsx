@@ -40,8 +40,8 @@ export function AppBox({ card, search = '', isOutOfView, state, detail, onStarte
   return (
     <>
       <div class="graph-title">
-        <a href={linkTo(['apps', app.group, app.name])} title={name}>
-          {!isInStack && <span class="muted">{app.group}/</span>}
+        <a href={linkTo(['apps', app.stack, app.name])} title={name}>
+          {!isInStack && <span class="muted">{app.stack}/</span>}
           {app.name}
         </a>
         {cluster && (
@@ -77,21 +77,21 @@ export function AppBox({ card, search = '', isOutOfView, state, detail, onStarte
 }
 
 function Routes({ card: { routes, tree } }: { readonly card: Card }) {
-  const { group, name } = tree.app;
+  const { stack, name } = tree.app;
   const more = routes.length - ROUTES_MAX;
   return (
     <>
       {routes.slice(0, ROUTES_MAX).map((route) => {
         const url = mainUrl(route) ?? formatRoute(route);
         return (
-          <a key={route.id} class="graph-row" href={linkTo(['network', group, name, route.id])} title={url}>
+          <a key={route.id} class="graph-row" href={linkTo(['network', stack, name, route.id])} title={url}>
             <Icon name={route.state === 'active' ? 'network' : 'warning'} size={14} />
             <span>{url.replace(/^https?:\/\//, '')}</span>
           </a>
         );
       })}
       {more > 0 && (
-        <a class="graph-row" href={linkTo(['apps', group, name], { tab: 'network' })}>
+        <a class="graph-row" href={linkTo(['apps', stack, name], { tab: 'network' })}>
           {t('topology.more', { more })}
         </a>
       )}
@@ -118,7 +118,7 @@ export function Chips({ tree: { app }, containers, search }: ChipsProps) {
       {sorted.slice(0, CHIPS_MAX).map((container) => (
         <Chip key={container.id} container={container} />
       ))}
-      {more > 0 && <a href={linkTo(['apps', app.group, app.name])}>{t('topology.more', { more })}</a>}
+      {more > 0 && <a href={linkTo(['apps', app.stack, app.name])}>{t('topology.more', { more })}</a>}
     </div>
   );
 }

@@ -67,7 +67,7 @@ export function graphOf(
     const isSplit = isRolledOut || (isJob(app) ? clusters : clusters.flatMap(({ versions }) => versions)).length > 1;
     return layOutApp({ ...card, isSplit });
   });
-  const sets = Map.groupBy(all, ({ name, tree, isInStack }) => (isInStack ? tree.app.group : name));
+  const sets = Map.groupBy(all, ({ name, tree, isInStack }) => (isInStack ? tree.app.stack : name));
   return [...sets]
     .map(([key, cards]): CardSet => {
       const sizes = cards.map(({ layout }) => layout);
@@ -81,15 +81,15 @@ export function graphOf(
 
 /** Joins apps with their routes and their stacks. */
 export function cardsOf(trees: readonly AppNode[], routes: readonly Route[], stacks: readonly Stack[]): Card[] {
-  const routesByApp = Map.groupBy(routes, ({ group, app }) => `${group}/${app}`);
+  const routesByApp = Map.groupBy(routes, ({ stack, app }) => `${stack}/${app}`);
   const dependencies = new Map<string, readonly string[]>();
-  for (const { name: group, services } of stacks)
+  for (const { name: stack, services } of stacks)
     for (const { name, dependsOn = [], releaseJob } of services) {
-      dependencies.set(`${group}/${name}`, dependsOn);
-      if (releaseJob) dependencies.set(`${group}/${releaseJob}`, []);
+      dependencies.set(`${stack}/${name}`, dependsOn);
+      if (releaseJob) dependencies.set(`${stack}/${releaseJob}`, []);
     }
   return trees.map((tree) => {
-    const name = `${tree.app.group}/${tree.app.name}`;
+    const name = `${tree.app.stack}/${tree.app.name}`;
     const [own = [], dependsOn = []] = [routesByApp.get(name), dependencies.get(name)];
     return { name, tree, routes: own, dependsOn, isInStack: dependencies.has(name), isSplit: false };
   });

@@ -14,7 +14,7 @@ export interface HostLanes {
 const collator = new Intl.Collator('en', { numeric: true });
 
 /**
- * Groups containers by host, sorted by host name. An unchanged host keeps its previous object, so that it is not rendered again.
+ * Stacks containers by host, sorted by host name. An unchanged host keeps its previous object, so that it is not rendered again.
  *
  * @param known the previous result by host id, which is updated in place
  */
@@ -37,7 +37,7 @@ export function lanesOf(
 }
 
 const searchTextOf = (host: Host, containers: readonly Container[]): string =>
-  [host.name, host.zone, ...containers.map(({ group, app, name }) => `${group}/${app} ${name}`)]
+  [host.name, host.zone, ...containers.map(({ stack, app, name }) => `${stack}/${app} ${name}`)]
     .join(' ')
     .toLowerCase();
 
@@ -45,4 +45,4 @@ const searchTextOf = (host: Host, containers: readonly Container[]): string =>
 export const coloursOf = (apps: readonly string[]): ReadonlyMap<string, string> =>
   new Map(apps.map((app, index) => [app, `oklch(${[74, 82, 68][index % 3]}% 0.12 ${(230 + index * 137.5) % 360})`]));
 
-export const appOf = ({ group, app }: Container): string => `${group}/${app}`;
+export const appOf = ({ stack, app }: Container): string => `${stack}/${app}`;

@@ -31,7 +31,7 @@ export function clusterMenu(
   deployment: Deployment | undefined,
   onStarted: (operationId: string) => void,
 ): readonly MenuItem[] {
-  const name = { group: app.group, app: app.name };
+  const name = { stack: app.stack, app: app.name };
   const ask = (dialog: (deployment: Deployment) => ComponentChildren): void => {
     if (deployment !== undefined) openDialog(() => dialog(deployment));
   };
@@ -54,15 +54,15 @@ export function clusterMenu(
     {
       label: t('app.deployVersion'),
       permission: 'app.deploy',
-      onChoose: () => goTo(linkTo(['deploy'], { group: app.group, app: app.name, cluster })),
+      onChoose: () => goTo(linkTo(['deploy'], { stack: app.stack, app: app.name, cluster })),
     },
-    { label: t('app.open'), permission: 'read', onChoose: () => goTo(linkTo(['apps', app.group, app.name])) },
+    { label: t('app.open'), permission: 'read', onChoose: () => goTo(linkTo(['apps', app.stack, app.name])) },
   ]);
 }
 
 /** Returns the menu for a container. */
 export function containerMenu(container: Container): readonly MenuItem[] {
-  const { id, name, group, app, hostId, wanted } = container;
+  const { id, name, stack, app, hostId, wanted } = container;
   const isReachable = container.hostStatus === 'alive';
   const act = (action: 'start' | 'stop' | 'restart'): GuardedItem => ({
     label: t(`container.${action}`),
@@ -119,7 +119,7 @@ export function containerMenu(container: Container): readonly MenuItem[] {
           </ActionDialog>
         )),
     },
-    { label: t('app.open'), permission: 'read', onChoose: () => goTo(linkTo(['apps', group, app])) },
+    { label: t('app.open'), permission: 'read', onChoose: () => goTo(linkTo(['apps', stack, app])) },
     { label: t('host.open'), permission: 'read', onChoose: () => goTo(linkTo(['hosts', hostId])) },
   ]);
 }

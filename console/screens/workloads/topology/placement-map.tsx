@@ -25,7 +25,7 @@ export function PlacementMap({ apps, hosts, containers, search }: PlacementMapPr
   // Oldest first, so that a new app does not change the colours of the others.
   const names = apps
     .toSorted((a, b) => a.createdAt.localeCompare(b.createdAt))
-    .map(({ group, name }) => `${group}/${name}`);
+    .map(({ stack, name }) => `${stack}/${name}`);
   const colours = useMemo(() => coloursOf(names), [names.join()]);
   const picked = [hovered, selected].find((app) => app !== undefined && colours.has(app));
   // Unchanged hosts keep their objects, so they are not rendered again.

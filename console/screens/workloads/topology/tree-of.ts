@@ -21,14 +21,14 @@ export interface VersionNode {
   readonly containers: readonly Container[];
 }
 
-const nameOf = ({ group, name }: App): string => `${group}/${name}`;
+const nameOf = ({ stack, name }: App): string => `${stack}/${name}`;
 
 /** Builds the trees of the apps that match the search by app, cluster, host or container name. */
 export function treeOf(apps: readonly App[], containers: readonly Container[], search: string): readonly AppNode[] {
   const byApp = Map.groupBy(containers, ({ app }) => app);
   const wanted = search.trim().toLowerCase();
   return apps
-    .map((app) => nodeOf(app, byApp.get(app.name)?.filter(({ group }) => group === app.group) ?? []))
+    .map((app) => nodeOf(app, byApp.get(app.name)?.filter(({ stack }) => stack === app.stack) ?? []))
     .filter((node) => wanted === '' || searchTermsOf(node).some((term) => term.toLowerCase().includes(wanted)))
     .sort((a, b) => (nameOf(a.app) < nameOf(b.app) ? -1 : 1));
 }

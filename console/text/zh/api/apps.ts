@@ -1,27 +1,27 @@
 import type { apps as english } from '../../../../protocol/messages/apps.ts';
 
 export const apps: Record<keyof typeof english, string> = {
-  // Groups, apps and versions
-  'apps.group-not-found': '组“{group}”不存在。',
-  'apps.group-not-found-create': '组“{group}”不存在，请先创建。',
-  'apps.group-not-empty': '组“{group}”中仍有应用：{apps}。请先删除它们。',
+  // Stacks, apps and versions
+  'apps.stack-not-found': '堆栈“{stack}”不存在。',
+  'apps.stack-not-found-create': '堆栈“{stack}”不存在，请先创建。',
+  'apps.stack-not-empty': '堆栈“{stack}”中仍有应用：{apps}。请先删除它们。',
   'apps.and-more': '{items} 以及另外 {count} 个',
   'apps.default-reservation-above-limit':
     '默认内存预留 {reservation} 超过了默认内存限制 {limit}。请降低预留或提高限制。',
-  'apps.too-many-groups': '组的数量已达上限 {max}，请先删除一个。',
-  'apps.app-not-found': '应用“{group}/{app}”不存在。',
-  'apps.app-not-found-create': '应用“{group}/{app}”不存在。请先创建，或在部署时提供规格。',
-  'apps.dns-name-taken': '应用“{app}”的 DNS 名称 {dnsName} 已属于应用“{group}/{existing}”。请选择其他名称。',
-  'apps.app-being-deleted': '应用“{group}/{app}”正在删除。请等待删除完成后再重新创建。',
-  'apps.too-many-apps': '组“{group}”的应用数量已达上限 {max}，请使用其他组。',
-  'apps.version-not-found': '应用“{group}/{app}”没有版本 {version}。',
-  'apps.version-not-found-latest': '应用“{group}/{app}”没有版本 {version}，最新版本为 {latest}。',
-  'apps.no-versions': '应用“{group}/{app}”还没有版本。请先创建版本，或在部署时提供规格。',
+  'apps.too-many-stacks': '堆栈的数量已达上限 {max}，请先删除一个。',
+  'apps.app-not-found': '应用“{stack}/{app}”不存在。',
+  'apps.app-not-found-create': '应用“{stack}/{app}”不存在。请先创建，或在部署时提供规格。',
+  'apps.dns-name-taken': '应用“{app}”的 DNS 名称 {dnsName} 已属于应用“{stack}/{existing}”。请选择其他名称。',
+  'apps.app-being-deleted': '应用“{stack}/{app}”正在删除。请等待删除完成后再重新创建。',
+  'apps.too-many-apps': '堆栈“{stack}”的应用数量已达上限 {max}，请使用其他堆栈。',
+  'apps.version-not-found': '应用“{stack}/{app}”没有版本 {version}。',
+  'apps.version-not-found-latest': '应用“{stack}/{app}”没有版本 {version}，最新版本为 {latest}。',
+  'apps.no-versions': '应用“{stack}/{app}”还没有版本。请先创建版本，或在部署时提供规格。',
   'apps.version-without-number': '负责的成员返回的版本没有编号。',
   'apps.invalid-spec': '规格无效。{errors*；}。',
   'apps.resolve-timed-out': '解析镜像“{image}”超时，未做任何更改。请检查镜像仓库后重试。',
   'apps.app-files-too-large': '该应用所有版本的文件将超过 {max} 字节或 {count} 个不同文件的上限，请创建新应用。',
-  'apps.file-not-found': '应用“{group}/{app}”没有摘要为 {sha256} 的文件。',
+  'apps.file-not-found': '应用“{stack}/{app}”没有摘要为 {sha256} 的文件。',
   'apps.file-not-on-member': '此成员没有该文件的内容。',
   'apps.file-unavailable': '可访问的成员都没有其内容',
   'apps.file-copy-left':
@@ -30,24 +30,24 @@ export const apps: Record<keyof typeof english, string> = {
 
   // Deploying
   'apps.mode-fixed':
-    '应用 {group}/{app} 的模式是 {mode}，不能改为 {wanted}。请换一个名称，或先删除该应用：shoal app rm {group}/{app}',
+    '应用 {stack}/{app} 的模式是 {mode}，不能改为 {wanted}。请换一个名称，或先删除该应用：shoal app rm {stack}/{app}',
   'apps.cron-job-has-no-replicas':
-    '{group}/{app} 是定时任务，没有副本和滚动发布。启动一次运行：shoal job cron run {group}/{app}。删除定时任务：shoal app rm {group}/{app}',
+    '{stack}/{app} 是定时任务，没有副本和滚动发布。启动一次运行：shoal job cron run {stack}/{app}。删除定时任务：shoal app rm {stack}/{app}',
   'apps.job-has-no-replicas':
-    '{group}/{app} 是任务，没有副本和滚动发布。启动一次运行：shoal run {group}/{app}。删除任务：shoal app rm {group}/{app}',
+    '{stack}/{app} 是任务，没有副本和滚动发布。启动一次运行：shoal run {stack}/{app}。删除任务：shoal app rm {stack}/{app}',
   'apps.not-a-job-settings':
-    '{group}/{app} 不是任务，不能设置重试、超时或重启策略“never”。请移除这些设置，或使用 shoal deploy --mode job 部署新应用。',
+    '{stack}/{app} 不是任务，不能设置重试、超时或重启策略“never”。请移除这些设置，或使用 shoal deploy --mode job 部署新应用。',
   'apps.too-many-runs':
-    '{group}/{app} 已有 {max} 个未结束的运行。请等待其结束，或停止它们：shoal job stop {group}/{app}',
+    '{stack}/{app} 已有 {max} 个未结束的运行。请等待其结束，或停止它们：shoal job stop {stack}/{app}',
   'apps.global-has-no-count':
-    '应用 {group}/{app} 是全局应用，在每台符合条件的主机上运行一个副本，因此不能设置副本数。若要在更少的主机上运行，请添加约束或取消部署。',
+    '应用 {stack}/{app} 是全局应用，在每台符合条件的主机上运行一个副本，因此不能设置副本数。若要在更少的主机上运行，请添加约束或取消部署。',
   'apps.global-no-host': '没有主机能运行此全局应用。',
   'apps.event-hosts-skipped': '{app} 暂时跳过 {count} 台主机，稍后重试：{reasons*；}',
   'apps.move-global': '全局应用，在其他容器全部迁出后停止',
   'apps.one-source': 'version、spec 和 image 只能指定其中一个。',
   'apps.cluster-not-found': '集群“{cluster}”不存在。请先创建，或使用包含所有主机的“default”。',
-  'apps.cluster-in-use': '应用“{group}/{app}”部署在集群“{cluster}”中，请先将其下线。',
-  'apps.not-deployed': '应用“{group}/{app}”未部署在集群“{cluster}”中，请先部署。',
+  'apps.cluster-in-use': '应用“{stack}/{app}”部署在集群“{cluster}”中，请先将其下线。',
+  'apps.not-deployed': '应用“{stack}/{app}”未部署在集群“{cluster}”中，请先部署。',
   'apps.too-many-deployments': '该应用已部署在 {max} 个集群中，达到上限。请先从其中一个下线。',
   'apps.version-unreadable': '无法放置副本：版本 {version} 的记录缺失或无法读取。请重新部署。',
   'apps.cluster-unreadable': '无法放置副本：集群“{cluster}”的记录缺失或无法读取。请重新部署。',
@@ -57,11 +57,11 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.no-live-hosts': '此集群中没有存活的主机。',
   'apps.failed-without-reason': '因未知原因失败',
   'apps.dry-run-timed-out': '试运行超时，请重试。',
-  'apps.capacity-app-not-found': '应用“{group}/{app}”不存在或没有版本。',
+  'apps.capacity-app-not-found': '应用“{stack}/{app}”不存在或没有版本。',
   'apps.capacity-size-required': '请指定副本大小：memoryBytes 或一个应用。',
 
   // Operations
-  'apps.operation-not-found': '应用“{group}/{app}”没有操作 {id}。',
+  'apps.operation-not-found': '应用“{stack}/{app}”没有操作 {id}。',
   'apps.operation-in-progress': '该应用的操作 {id}（{kind}）正在进行。请等待其完成、中止它或取代它。',
   'apps.operation-timed-out': '操作未在 {minutes} 分钟内完成，已恢复到之前的状态。',
   'apps.already-succeeded': '操作 {id} 已成功。',
@@ -80,9 +80,9 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.hold-needs-blue-green': '只有蓝绿发布可以在移除旧容器前等待批准。滚动发布请使用金丝雀。',
   'apps.traffic-needs-hold': '只能为等待继续的发布设置流量。请使用金丝雀，或使用带 hold 的蓝绿方式开始发布。',
   'apps.too-many-canaries': '只有 {replicas} 个副本，无法运行 {canaries} 个金丝雀。',
-  'apps.canary-not-found': '应用“{group}/{app}”在集群“{cluster}”中没有副本 {unknown}。可选：{known}。',
-  'apps.no-earlier-version': '应用“{group}/{app}”在集群“{cluster}”中没有运行过更早的版本。请指定要回滚到的版本。',
-  'apps.no-rollout': '应用“{group}/{app}”在集群“{cluster}”中没有正在进行的发布。',
+  'apps.canary-not-found': '应用“{stack}/{app}”在集群“{cluster}”中没有副本 {unknown}。可选：{known}。',
+  'apps.no-earlier-version': '应用“{stack}/{app}”在集群“{cluster}”中没有运行过更早的版本。请指定要回滚到的版本。',
+  'apps.no-rollout': '应用“{stack}/{app}”在集群“{cluster}”中没有正在进行的发布。',
   'apps.rollout-superseded': '该发布已被 v{version} 的发布（操作 {id}）取代。',
   'apps.previous-version-missing': '无法中止：之前的版本 v{version} 已不存在。请部署或回滚到其他版本。',
   'apps.continue-paused': '发布已暂停，请先恢复。',
@@ -141,9 +141,9 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.containers-moved': '{total} 个容器中已迁移 {count} 个',
 
   // Events
-  'apps.event-group-defaults-set': '已更改组的全局默认值',
-  'apps.event-group-set': '已保存组 {group}',
-  'apps.event-group-deleted': '已删除组 {group}',
+  'apps.event-stack-defaults-set': '已更改堆栈的全局默认值',
+  'apps.event-stack-set': '已保存堆栈 {stack}',
+  'apps.event-stack-deleted': '已删除堆栈 {stack}',
   'apps.event-cluster-deleted': '已删除集群 {cluster}',
   'apps.event-app-set': '已保存应用 {app}',
   'apps.event-app-deleting': '正在删除 {app}',
@@ -204,8 +204,8 @@ export const apps: Record<keyof typeof english, string> = {
 
   // Field errors. Clients show them after the name of the field.
   'apps.field-not-found': '不存在',
-  'apps.field-no-group': '组“{group}”不存在',
-  'apps.field-no-app': '应用“{group}/{app}”不存在',
+  'apps.field-no-stack': '堆栈“{stack}”不存在',
+  'apps.field-no-app': '应用“{stack}/{app}”不存在',
   'apps.field-no-cluster': '集群“{cluster}”不存在',
   'apps.field-no-version': '没有该版本',
   'apps.field-secret-env-or-file': 'env 不能与 target、uid、gid 或 mode 同时使用。如需两者，请将该密钥列出两次',
@@ -230,7 +230,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.field-unresolved': '无法解析',
   'apps.field-reservation-above-cpu-limit': '不能超过 CPU 上限 {limit}',
   'apps.field-reservation-above-limit': '不能超过内存限制 {limit}',
-  'apps.field-reservation-above-group-limit': '不能超过该组的默认内存限制 {limit}，除非同时设置更高的限制',
+  'apps.field-reservation-above-stack-limit': '不能超过该堆栈的默认内存限制 {limit}，除非同时设置更高的限制',
   'apps.field-reserved-container-name': '“{name}”是保留名称，请换一个名称',
   'apps.field-scratch-count': '一个副本最多只能有 {max} 个临时卷',
   'apps.field-replica-files': '一个副本的所有容器合计最多只能有 {count} 个文件、{max} 字节',

@@ -30,7 +30,7 @@ export const buildSource = {
   'build-source.file-changed': '“{path}”在读取时发生了变化。请重试，或用 .dockerignore 排除它。',
   'build-source.ignore-too-long': '.dockerignore 中的模式超过 {max} 个字符。请用通配符合并它们。',
   'build-source.ignore-invalid': '.dockerignore 中的模式“{pattern}”无效。请检查方括号。',
-  'build-source.too-many-uploads': '组“{group}”正在进行的上传过多。请在某个上传完成后重试。',
+  'build-source.too-many-uploads': '堆栈“{stack}”正在进行的上传过多。请在某个上传完成后重试。',
   'build-source.upload-gone': '上传的构建上下文已不可用。请重新上传。',
   'build-source.upload-invalid': '上传的构建上下文不是完整的 .tar.gz 文件。请重新上传。',
   'build-source.project-too-large': 'Compose 项目读取的仓库文件过多，或超过 {max}。请改为将大文件复制到镜像中。',

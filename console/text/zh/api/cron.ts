@@ -2,9 +2,9 @@ import type { cron as english } from '../../../../protocol/messages/cron.ts';
 
 export const cron: Record<keyof typeof english, string> = {
   'cron.not-cron':
-    '{group}/{app} 不是定时任务，没有计划。创建定时任务：shoal deploy GROUP/NAME --image IMAGE --schedule "0 3 * * *"',
+    '{stack}/{app} 不是定时任务，没有计划。创建定时任务：shoal deploy STACK/NAME --image IMAGE --schedule "0 3 * * *"',
   'cron.schedule-required': '定时任务必须有计划。例如，shoal deploy --schedule "0 3 * * *" 表示每天 03:00 运行。',
-  'cron.history-needs-job': '{group}/{app} 不是任务或定时任务，没有运行历史。请移除历史记录上限。',
+  'cron.history-needs-job': '{stack}/{app} 不是任务或定时任务，没有运行历史。请移除历史记录上限。',
   'cron.field-only-for-cron': '仅适用于定时任务',
   'cron.field-required': '定时任务必须填写',
   'cron.missed-late': '未能在计划时间后 {minutes} 分钟内开始运行。',

@@ -14,7 +14,7 @@ export const detect: Record<keyof typeof english, string> = {
   'detect.link': '{path} 是符号链接。请将其替换为目标文件的副本，或添加 Dockerfile。',
   'detect.too-long': '生成的 Dockerfile 将超过 {max} 个字符。请将较长的命令移到脚本中，或添加 Dockerfile。',
   'detect.not-needed': '此构建有自己的 Dockerfile 或基础镜像，因此 Shoal 不会为其生成 Dockerfile。',
-  'detect.no-group': '分组“{group}”尚不存在。请先保存设置。',
+  'detect.no-stack': '堆栈“{stack}”尚不存在。请先保存设置。',
   'detect.no-build': '该服务没有 build。',
   'detect.invalid-patterns': '最多可填写 {max} 个变量名或前缀（如 VITE_*）。',
 };

@@ -50,7 +50,7 @@ export const images: Record<keyof typeof english, string> = {
     '仓库“{repository}”有 {count} 个标签和清单，无法一次删除。请先删除部分镜像，或设置保留规则。',
   'images.repository-in-use': '仓库“{repository}”正被{dependent}使用。请先删除后者，或强制删除。',
   'images.image-in-use': '镜像“{repository}@{digest}”正被{dependent}使用。请先删除后者，或强制删除。',
-  'images.dependent-version': '应用“{group}/{app}”（版本 {number}）',
+  'images.dependent-version': '应用“{stack}/{app}”（版本 {number}）',
   'images.dependent-index': '标签为“{tag}”的索引',
   'images.quota-full': '命名空间“{namespace}”已满：{quota} 的配额已使用 {used}。请删除镜像，或调高配额。',
   'images.quota-upload-too-large':

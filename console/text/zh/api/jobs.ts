@@ -1,9 +1,9 @@
 import type { jobs as english } from '../../../../protocol/messages/jobs.ts';
 
 export const jobs: Record<keyof typeof english, string> = {
-  'jobs.job-not-found': '任务 {group}/{app} 不存在。创建任务：shoal run {group}/{app} --image IMAGE',
-  'jobs.run-not-found': '任务 {group}/{app} 没有运行“{id}”。列出其运行：shoal job ls {group}/{app}',
-  'jobs.from-not-found': '应用 {group}/{app} 不存在或没有版本。任务只能借用同一分组中的应用。',
+  'jobs.job-not-found': '任务 {stack}/{app} 不存在。创建任务：shoal run {stack}/{app} --image IMAGE',
+  'jobs.run-not-found': '任务 {stack}/{app} 没有运行“{id}”。列出其运行：shoal job ls {stack}/{app}',
+  'jobs.from-not-found': '应用 {stack}/{app} 不存在或没有版本。任务只能借用同一堆栈中的应用。',
   'jobs.image-required': '运行需要镜像。请指定镜像，或从应用借用。',
   'jobs.field-image-required': '除非从应用借用，否则必填',
   'jobs.logs-expired': '容器已被删除，其输出不再保留',

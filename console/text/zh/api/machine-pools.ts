@@ -41,6 +41,6 @@ export const machinePools = {
   'machine-pools.kept-volume': '卷 {volume} 的副本',
   'machine-pools.kept-directory': '堆栈 {stack} 的目录 {path}',
   'machine-pools.kept-job': '任务 {app} 的一次运行',
-  'machine-pools.kept-build': '{group} 的一次构建',
+  'machine-pools.kept-build': '{stack} 的一次构建',
   'machine-pools.price-set': '{host} 的价格已更改',
 };

@@ -41,7 +41,7 @@ export const mapping = {
   'mapping.default-access':
     '无论文件的权限和属主如何，容器中的所有用户都能读取此内容。如需限制，请在服务中设置 mode 和 uid。',
   'mapping.no-content': '没有内容。请设置 file、environment 或 external。',
-  'mapping.external-config': '该配置读取自堆栈所在分组的密钥“{name}”。',
+  'mapping.external-config': '该配置读取自堆栈所在堆栈的密钥“{name}”。',
   'mapping.volume-name': '卷“{volume}”属于此堆栈。使用同一名称的其他堆栈会得到各自的卷。',
   'mapping.shipped-file': '{path} 作为只读文件随服务分发，除私有文件外属主为 root。修改在部署后生效。',
   'mapping.shipped-writable': '{path} 将作为可写文件分发。每个副本各自保留一份，直到你更改该文件或其主机发生故障。',

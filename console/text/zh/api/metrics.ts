@@ -5,7 +5,7 @@ export const metrics: Record<keyof typeof english, string> = {
   'metrics.file-damaged':
     '{host} 上的历史文件 metrics/{file} 已损坏。图表中相应位置会有空缺，新的数据点仍会记录。请检查磁盘。',
   'metrics.no-endpoint':
-    '{name} 没有指标端点。它必须在容器网络上运行，且其应用必须声明端点：shoal app set {group}/{app} --metrics PORT',
+    '{name} 没有指标端点。它必须在容器网络上运行，且其应用必须声明端点：shoal app set {stack}/{app} --metrics PORT',
   'metrics.range-empty': '时间范围为空。开始时间必须在过去，且早于结束时间。',
   'metrics.range-not-kept': '该时间的指标已不再保留。请选择在 {since} 之后结束的范围。',
   'metrics.scrape-failed': '无法读取 {name} 在端口 {port}、路径 {path} 上的指标：{reason}',

@@ -21,7 +21,7 @@ export const policies: Record<keyof typeof english, string> = {
     '重定向到 {to} 会形成循环。要重定向到 HTTPS，请在路由上设置 redirectHttps，或使用 shoal route add --redirect-https',
   'policies.team-needs-name':
     '团队登录需要带主机名的路由，因为其 Cookie 只对一个名称有效。请使用 shop.example.com:8080 这样的路由。',
-  'policies.auth-app-not-found': '此路由所属的团队中不存在认证应用 {group}/{app}。请先部署它。',
+  'policies.auth-app-not-found': '此路由所属的团队中不存在认证应用 {stack}/{app}。请先部署它。',
   'policies.bypassed':
     '路由 {route} 的访问策略可被绕过：{way}无需经过该策略即可到达 {app} 的端口 {port}。请删除该入口，或同样对其加以保护。',
   'policies.way-route': '路由 {route} ',

@@ -11,7 +11,7 @@ export const pushes = {
   'pushes.plan-changed': '对“{stack}”的此次推送的计划已变更。请重新查看。',
   'pushes.wrong-signature': '签名错误，或堆栈“{stack}”没有 Webhook。请检查代码托管平台中的 URL 和密钥。',
   'pushes.secret-in-use': '堆栈“{stack}”使用此密钥读取其 git 仓库。请先更换其登录方式或断开关联。',
-  'pushes.group-in-use': '堆栈“{stack}”关联了 git 仓库。请先将其删除：shoal stack rm {stack}',
+  'pushes.stack-in-use': '堆栈“{stack}”关联了 git 仓库。请先将其删除：shoal stack rm {stack}',
   'pushes.event-saved': '堆栈 {stack} 已关联 {url}',
   'pushes.event-disconnected': '已断开堆栈 {stack} 与其仓库的关联',
   'pushes.event-queued': '提交 {commit} 已加入堆栈 {stack} 的队列',

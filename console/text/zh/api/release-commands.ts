@@ -10,7 +10,7 @@ export const releaseCommands = {
   'release-commands.timeout-alone': '该服务没有发布命令。',
   'release-commands.logs': '输出：shoal job logs {job}',
   'release-commands.failed': '“{name}”的发布命令失败：{reason}',
-  'release-commands.unhealthy': '{names} 未达到健康状态，因此命令未启动。请检查：shoal stack show {group}',
+  'release-commands.unhealthy': '{names} 未达到健康状态，因此命令未启动。请检查：shoal stack show {stack}',
   'release-commands.unknown': '命令可能已完成，也可能仍在运行，因此没有再次启动。再次部署前请检查其结果。',
   'release-commands.timed-out': '如果需要更多时间，请在 x-shoal 中设置 releaseTimeout。',
   'release-commands.undeclared': '命令运行时 {names} 尚未启动。如果需要其中的服务，请将其加入“{name}”的 depends_on。',
@@ -26,5 +26,5 @@ export const releaseCommands = {
   'release-commands.snapshot-failed': '命令未启动，因为之前的快照失败：{reason}',
   'release-commands.restore': '如需恢复“{name}”的发布命令运行之前的数据，请运行：shoal stack restore {stack} {id}',
   'release-commands.would-skip':
-    '{group}/{name} 的新镜像需要“{service}”的发布命令，该命令只在部署堆栈时运行。请用 shoal stack deploy {group} 部署新镜像，或让堆栈跟随其 git 仓库。如需更换镜像而不运行该命令，请使用 shoal upgrade --skip-release。',
+    '{stack}/{name} 的新镜像需要“{service}”的发布命令，该命令只在部署堆栈时运行。请用 shoal stack deploy {stack} 部署新镜像，或让堆栈跟随其 git 仓库。如需更换镜像而不运行该命令，请使用 shoal upgrade --skip-release。',
 } as const;

@@ -1,5 +1,5 @@
 export const snapshots = {
-  'snapshots.not-found': '组“{group}”中不存在快照 {id}。',
+  'snapshots.not-found': '堆栈“{stack}”中不存在快照 {id}。',
   'snapshots.seed-conflict':
     '未向卷 {volume} 复制任何内容，因为应用已更改：{names}。如需用你的文件替换，请在 shoal stack deploy --overwrite 中指定该目录',
   'snapshots.too-many-files': '该目录的文件和文件夹超过 {max} 个。请挂载较小的目录，或将文件加入镜像',
@@ -12,9 +12,9 @@ export const snapshots = {
   'snapshots.no-data': '卷“{volume}”在任何主机上都没有数据，无法创建快照。',
   'snapshots.no-schedule': '卷“{volume}”没有自己的快照计划。',
   'snapshots.host-down': '该卷位于无法访问的主机 {host} 上。请在主机恢复后重试。',
-  'snapshots.too-many': '一个组最多可以有 {max} 个快照。请先删除一些。',
-  'snapshots.too-many-schedules': '一个组最多可以有 {max} 个快照计划。请先删除一些。',
-  'snapshots.too-many-volumes': '一个组最多可以有 {max} 个卷。请恢复到现有的卷。',
+  'snapshots.too-many': '一个堆栈最多可以有 {max} 个快照。请先删除一些。',
+  'snapshots.too-many-schedules': '一个堆栈最多可以有 {max} 个快照计划。请先删除一些。',
+  'snapshots.too-many-volumes': '一个堆栈最多可以有 {max} 个卷。请恢复到现有的卷。',
   'snapshots.too-large': '一个快照最多可容纳 {max}。',
   'snapshots.being-restored': '快照 {id} 正在恢复。请等待或取消恢复。',
   'snapshots.no-space': '有足够空间存放快照的主机不足。请调高 SHOAL_IMAGES_QUOTA，或删除快照或镜像。',
@@ -27,7 +27,7 @@ export const snapshots = {
   'snapshots.exec-no-container': '没有运行中的容器挂载该卷，无法执行命令。请启动应用，或在不执行命令的情况下创建快照。',
   'snapshots.exec-timeout': '命令未在 {minutes} 分钟内完成，因此未创建快照。',
   'snapshots.exec-failed': '命令在 {container} 中以退出码 {exitCode} 退出，因此未创建快照。{output}',
-  'snapshots.group-not-empty': '组“{group}”仍有 {count} 个快照。请先删除这些快照。',
+  'snapshots.stack-not-empty': '堆栈“{stack}”仍有 {count} 个快照。请先删除这些快照。',
   'snapshots.event-requested': '已请求为卷 {volume} 创建快照',
   'snapshots.event-added': '已保存卷 {volume} 的快照 {id}',
   'snapshots.event-restore': '已请求在 {host} 上恢复卷 {volume}',

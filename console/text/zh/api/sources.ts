@@ -15,7 +15,7 @@ export const sources = {
   'sources.too-many': '一个堆栈最多存储 {variables} 个变量和 {max} 个路由或 profile。请先移除一些。',
   'sources.settings-too-large': '等待下次部署的变量超过 90 KB。请先部署，或将较大的值放入密钥。',
   'sources.no-env-file': '缺少 .env 文件，因此服务改用 shoal stack env set 设置的变量。目前没有设置任何变量。',
-  'sources.secret-of-group': '缺少 {path}，因此使用现有密钥 {secret}。',
+  'sources.secret-of-stack': '缺少 {path}，因此使用现有密钥 {secret}。',
   'sources.secret-missing': '无法读取 {path}。请添加该文件，或创建密钥：shoal secret set {secret}',
   'sources.secret-sealed':
     '{names} 的已存储值属于密钥，而文件现在将其用于其他可被读取的位置。如需允许，请在此次部署中再次提供该值。',

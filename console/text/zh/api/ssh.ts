@@ -13,7 +13,7 @@ export const ssh: Record<keyof typeof english, string> = {
   'ssh.listen-failed': '无法启动 SSH 服务器：{reason}。请将 SHOAL_SSH_LISTEN 设为其他地址或 "off"。',
   'ssh.access-changed': '你的访问权限已被吊销或更改。请重新连接。',
   'ssh.target-not-found':
-    '没有与“{target}”匹配的运行中容器。请使用 GROUP/APP/REPLICA、GROUP.APP.REPLICA 或 shoal ps 中的名称。',
+    '没有与“{target}”匹配的运行中容器。请使用 STACK/APP/REPLICA、STACK.APP.REPLICA 或 shoal ps 中的名称。',
   'ssh.request-invalid': '边车名称无效，或命令过长。请通过标准输入发送长脚本。',
   'ssh.recorded': '此终端正在录制。',
   'ssh.shell-lost': '与容器的连接已断开。请重新连接。',

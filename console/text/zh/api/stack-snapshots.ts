@@ -4,7 +4,7 @@ export const stackSnapshots = {
   'stack-snapshots.host-down': '卷“{volume}”位于 {host}，该主机无法访问。堆栈快照需要所有卷。请在主机恢复后重试。',
   'stack-snapshots.too-many': '一个堆栈最多可有 {max} 个快照。请用 shoal stack rm-snapshot 删除一些。',
   'stack-snapshots.too-many-volumes':
-    '一个堆栈快照最多包含 {max} 个卷，同一主机上同一组的卷最多 {perHost} 个。请用 shoal volume snapshot 逐个创建快照。',
+    '一个堆栈快照最多包含 {max} 个卷，同一主机上同一堆栈的卷最多 {perHost} 个。请用 shoal volume snapshot 逐个创建快照。',
   'stack-snapshots.too-many-running': '该团队正在创建快照或恢复的堆栈过多。请等待以下操作之一结束：{ids}。',
   'stack-snapshots.left-out-nfs': '快照不包含 NFS 卷：{names}。',
   'stack-snapshots.left-out-plugin': '快照不包含插件卷：{names}。',
@@ -13,7 +13,7 @@ export const stackSnapshots = {
   'stack-snapshots.not-taken': '未创建快照。',
   'stack-snapshots.unchanged': '未更改任何卷。',
   'stack-snapshots.volume-taken': '卷“{volume}”上已开始另一个操作。请在其结束后重试。',
-  'stack-snapshots.transferred': '组“{group}”现在与该堆栈属于不同的团队。',
+  'stack-snapshots.transferred': '堆栈“{stack}”现在与该堆栈属于不同的团队。',
   'stack-snapshots.host-returned': '卷“{volume}”在 {host} 上可用，但本次恢复选择了另一台主机。请重新开始恢复。',
   'stack-snapshots.repeated': '本次恢复多次指定了卷“{volume}”。',
   'stack-snapshots.already-switched': '操作 {id} 已切换卷，无法取消。',
@@ -22,10 +22,10 @@ export const stackSnapshots = {
     '快照 {id} 是堆栈“{stack}”的快照 {set} 的一部分。如需一并删除，请运行 shoal stack rm-snapshot {stack} {set}。',
   'stack-snapshots.member-missing':
     '卷“{volume}”的快照已被删除，或属于其他团队。请使用其他堆栈快照，或用 shoal volume restore 恢复单个卷。',
-  'stack-snapshots.group-not-empty':
-    '组“{group}”仍有 {count} 个堆栈快照。请用 shoal stack snapshots {group} 列出并先删除它们。',
+  'stack-snapshots.stack-not-empty':
+    '堆栈“{stack}”仍有 {count} 个堆栈快照。请用 shoal stack snapshots {stack} 列出并先删除它们。',
   'stack-snapshots.nothing-left': '除跳过的数据库外，没有可恢复的内容。',
-  'stack-snapshots.database-unknown': '快照中没有数据库“{database}”。请以 GROUP/NAME 的形式指定数据库。',
+  'stack-snapshots.database-unknown': '快照中没有数据库“{database}”。请以 STACK/NAME 的形式指定数据库。',
   'stack-snapshots.database-twice': '数据库“{database}”不能同时被包含和跳过。',
   'stack-snapshots.database-shared':
     '{names} 也在使用数据库“{database}”，其数据也会被回滚。如需这样做，请运行 shoal stack restore --include-database {database}。如需保持不变，请运行 shoal stack restore --skip-database {database}。',

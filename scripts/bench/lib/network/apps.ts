@@ -6,7 +6,7 @@ import type { RealHost } from '../../../../test/framework/real-host.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
 
 const DEADLINE_MS = 180_000;
-const GROUP = '/v1/groups/bench';
+const STACK = '/v1/stack-records/bench';
 const DEFAULT_SPEC = { image: 'shoal-test:1', memoryBytes: 32 * 2 ** 20 };
 
 /** Manages the benchmark's apps through the API of h1. Each method waits for its operation to succeed. */
@@ -19,21 +19,21 @@ export class Apps {
 
   static async create(cluster: RealCluster): Promise<Apps> {
     const apps = new Apps(cluster.host(1));
-    await apps.#send('PUT', GROUP, {});
+    await apps.#send('PUT', STACK, {});
     return apps;
   }
 
   deploy(app: string, replicas: number, spec: object = {}): Promise<void> {
     const body = { spec: { ...DEFAULT_SPEC, ...spec }, replicas };
-    return this.#operate('POST', `${GROUP}/apps/${app}/deployments`, body);
+    return this.#operate('POST', `${STACK}/apps/${app}/deployments`, body);
   }
 
   scale(app: string, replicas: number): Promise<void> {
-    return this.#operate('PATCH', `${GROUP}/apps/${app}/deployments/default`, { replicas });
+    return this.#operate('PATCH', `${STACK}/apps/${app}/deployments/default`, { replicas });
   }
 
   remove(app: string): Promise<void> {
-    return this.#operate('DELETE', `${GROUP}/apps/${app}`);
+    return this.#operate('DELETE', `${STACK}/apps/${app}`);
   }
 
   drain(host: RealHost): Promise<void> {
@@ -42,7 +42,7 @@ export class Apps {
 
   /** Serves the app's port 80 as `APP.test`. */
   async route(app: string): Promise<void> {
-    await this.#send('POST', `${GROUP}/apps/${app}/routes`, { host: `${app}.test`, targetPort: 80 });
+    await this.#send('POST', `${STACK}/apps/${app}/routes`, { host: `${app}.test`, targetPort: 80 });
   }
 
   async #operate(method: string, path: string, body?: object): Promise<void> {

@@ -20,7 +20,7 @@ export class ShoalOrchestrator implements Orchestrator {
   }
 
   async prepare(): Promise<void> {
-    await this.#send('PUT', '/v1/groups/bench', {});
+    await this.#send('PUT', '/v1/stack-records/bench', {});
   }
 
   async resume(): Promise<void> {
@@ -61,7 +61,7 @@ export class ShoalOrchestrator implements Orchestrator {
     await waitFor(
       `${replicas} replicas of ${app}`,
       async () => {
-        const { body } = await this.#host.api<{ items: Container[] }>('GET', `/v1/containers?group=bench&app=${app}`);
+        const { body } = await this.#host.api<{ items: Container[] }>('GET', `/v1/containers?stack=bench&app=${app}`);
         return body.items.filter(({ ready, hostStatus }) => ready && hostStatus === 'alive').length === replicas;
       },
       DEADLINE_MS,
@@ -77,7 +77,7 @@ export class ShoalOrchestrator implements Orchestrator {
   }
 
   async #operate(app: string, method: string, path: string, body?: object): Promise<void> {
-    const { id } = await this.#send<Operation>(method, `/v1/groups/bench/apps/${app}${path}`, body);
+    const { id } = await this.#send<Operation>(method, `/v1/stacks/bench/apps/${app}${path}`, body);
     this.#operations.set(app, id);
     await this.#ended(id);
   }

@@ -13,13 +13,13 @@ const time = (rng: Rng): string => new Date(Date.UTC(2026, 0, 1) - rng() * 30 * 
 
 /** Creates a running container that shares no name, id or digest with any other, which is the worst case for compression. */
 export function randomContainer(rng: Rng): ContainerState {
-  const [group, app, replica] = [word(rng), word(rng), intBetween(rng, 0, 9)];
-  const repository = `registry.example.com/${group}/${app}`;
+  const [stack, app, replica] = [word(rng), word(rng), intBetween(rng, 0, 9)];
+  const repository = `registry.example.com/${stack}/${app}`;
   return {
     id: `ct_${ulid(rng)}` as ContainerId,
     engineId: hex(rng, 64),
-    name: `${group}-${app}-${replica}-${hex(rng, 4)}`,
-    group,
+    name: `${stack}-${app}-${replica}-${hex(rng, 4)}`,
+    stack,
     app,
     appUid: ulid(rng),
     cluster: 'default',

@@ -28,7 +28,7 @@ import { hostRecordOf, randomContainer } from './host-records.ts';
 const [HOSTS, APPS, REPLICAS, LOCAL_REPLICAS] = [300, 2_000, 5, 33];
 const [WARM_UP_CHANGES, CHANGES, CHANGE_EVERY_MS] = [200, 400, 100];
 const INGRESS = join(import.meta.dirname, '../../../../bin/shoal-ingress');
-const group = 'team';
+const stack = 'team';
 
 /**
  * Measures one host of a mesh with 300 hosts, 2,000 routed apps and 10,000 containers, while other hosts' replicas turn ready and unready.
@@ -130,9 +130,9 @@ async function growMesh(
 ): Promise<HostRecord[]> {
   const { services, dataplane, id: self } = mesh.host(1);
   const { catalog } = services;
-  await mesh.run(1, { kind: 'group.put', group });
+  await mesh.run(1, { kind: 'stack.put', stack });
   await deployed(mesh, 1, deployOf('local', LOCAL_REPLICAS));
-  await mesh.run(1, { kind: 'route.put', group, app: 'local', ...routeRequest('bench.test:80') });
+  await mesh.run(1, { kind: 'route.put', stack, app: 'local', ...routeRequest('bench.test:80') });
   const first = <T>(list: readonly { value: T }[]): T => list[0]?.value ?? assert.fail('a record is missing');
   const { versionIds: _, ...app } = first(catalog.list(appRecords.prefix()));
   const [version, route] = [first(catalog.list(versionRecords.prefix())), first(catalog.list(routeRecords.prefix()))];
@@ -170,7 +170,7 @@ async function growMesh(
       const address = numberToAddress(parseCidr(subnet).first + 2 + containers.length);
       containers.push({
         ...randomContainer(Math.random),
-        group,
+        stack,
         app: name,
         appUid: name,
         version: 1,
@@ -184,13 +184,13 @@ async function growMesh(
   const deployments = app.deployments.map((deployment) => ({ ...deployment, replicas: REPLICAS }));
   for (let index = 0; index < APPS; index++) {
     const [name, id] = [`app${index}`, `${index}`.padStart(route.id.length, '0')];
-    const own = { group, app: name, appUid: name };
+    const own = { stack, app: name, appUid: name };
     const address = numberToAddress(parseCidr(serviceRange).first + 1 + index);
     writes.push(
-      { key: appRecords.key(group, name), value: { ...app, name, uid: name, deployments } },
-      { key: versionRecords.key(group, name, 1), value: { ...version, ...own } },
-      { key: serviceAddressRecords.key(group, name), value: { ...own, address, claimedAt: allocation.claimedAt } },
-      { key: routeRecords.key(group, name, id), value: { ...route, ...own, id, path: `/${name}` } },
+      { key: appRecords.key(stack, name), value: { ...app, name, uid: name, deployments } },
+      { key: versionRecords.key(stack, name, 1), value: { ...version, ...own } },
+      { key: serviceAddressRecords.key(stack, name), value: { ...own, address, claimedAt: allocation.claimedAt } },
+      { key: routeRecords.key(stack, name, id), value: { ...route, ...own, id, path: `/${name}` } },
     );
   }
   const committed = catalog.commit(catalog.draft(writes));

@@ -5,7 +5,7 @@ import { subnetRecords } from '../../../../agent/foundation/hosts/records.ts';
 import type { CatalogWrite } from '../../../../agent/foundation/mesh/core/records/draft.ts';
 import { chooseSubnet } from '../../../../agent/traffic/network/core/address-plan.ts';
 import { serviceAddressRecords } from '../../../../agent/traffic/network/records.ts';
-import { appRecords, groupRecords, versionRecords } from '../../../../agent/workloads/apps/records.ts';
+import { appRecords, stackRecords, versionRecords } from '../../../../agent/workloads/apps/records.ts';
 import { engineName } from '../../../../agent/workloads/runtime/core/engine-name.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import { type ContainerId, newId } from '../../../../protocol/ids.ts';
@@ -13,7 +13,7 @@ import { numberToAddress, parseCidr } from '../../../../protocol/ipv4.ts';
 import { MemoryMesh } from '../../../../test/framework/memory-mesh.ts';
 import { deployed, deployOf } from '../../../../test/sim/framework/agent-scenario.ts';
 
-const APPS_PER_GROUP = 10;
+const APPS_PER_STACK = 10;
 const { signal } = new AbortController();
 const first = <T>(list: readonly { value: T }[]): T => list[0]?.value ?? assert.fail('a record is missing');
 
@@ -28,7 +28,7 @@ async function template(replicas: number) {
   return {
     state: dataplane.state ?? assert.fail('the network has no state'),
     container: creates.calls[0]?.arguments[0] as CreateContainer,
-    group: first(catalog.list(groupRecords.prefix())),
+    stack: first(catalog.list(stackRecords.prefix())),
     app: first(catalog.list(appRecords.prefix())),
     version: first(catalog.list(versionRecords.prefix())),
     service: first(catalog.list(serviceAddressRecords.prefix())),
@@ -53,13 +53,13 @@ export async function seedApps(mesh: MemoryMesh, apps: number, replicas: number)
   }
   const starts: Promise<unknown>[] = [];
   for (let index = 0; index < apps; index++) {
-    const [group, app] = [`group${Math.floor(index / APPS_PER_GROUP)}`, `app${index}`];
-    const owner = { group, app, appUid: app };
+    const [stack, app] = [`stack${Math.floor(index / APPS_PER_STACK)}`, `app${index}`];
+    const owner = { stack, app, appUid: app };
     const serviceAddress = numberToAddress(parseCidr(from.state.serviceRange).first + 1 + index);
-    records.set(groupRecords.key(group), { ...from.group, name: group });
-    records.set(appRecords.key(group, app), { ...from.app, group, name: app, uid: app, versionIds: undefined });
-    records.set(versionRecords.key(group, app, 1), { ...from.version, ...owner });
-    records.set(serviceAddressRecords.key(group, app), { ...from.service, ...owner, address: serviceAddress });
+    records.set(stackRecords.key(stack), { ...from.stack, name: stack });
+    records.set(appRecords.key(stack, app), { ...from.app, stack, name: app, uid: app, versionIds: undefined });
+    records.set(versionRecords.key(stack, app, 1), { ...from.version, ...owner });
+    records.set(serviceAddressRecords.key(stack, app), { ...from.service, ...owner, address: serviceAddress });
     for (let replica = 0; replica < replicas; replica++) {
       const [host, slot] = [starts.length % subnets.length, Math.floor(starts.length / subnets.length)];
       const id = newId<ContainerId>('container', mesh.clock.nowMs(), () => mesh.clock.random());
@@ -67,7 +67,7 @@ export async function seedApps(mesh: MemoryMesh, apps: number, replicas: number)
       const labels = {
         ...from.container.labels,
         [labelKeys.container]: id,
-        [labelKeys.group]: group,
+        [labelKeys.stack]: stack,
         [labelKeys.app]: app,
         [labelKeys.appUid]: app,
         [labelKeys.replica]: `${replica}`,
@@ -75,7 +75,7 @@ export async function seedApps(mesh: MemoryMesh, apps: number, replicas: number)
       };
       const { network: _network, ...request } = {
         ...from.container,
-        name: engineName(group, app, replica, id),
+        name: engineName(stack, app, replica, id),
         labels,
       };
       const { engine } = mesh.host(host + 1);

@@ -21,7 +21,7 @@ export async function measureWake() {
     await apps.scale('web', 1);
     await apps.route('web');
     await waitForStatus(cluster, 'web', 200);
-    await first.api('PUT', '/v1/groups/bench/apps/web', { body: { sleepAfterMs: SLEEP_AFTER_MS.min } });
+    await first.api('PUT', '/v1/stacks/bench/apps/web', { body: { sleepAfterMs: SLEEP_AFTER_MS.min } });
     const results = [];
     for (let run = 0; run < runs(9); run++) {
       await waitFor('the app to sleep', async () => (await containersOf(first, 'bench/web')).length === 0, 120_000);

@@ -134,7 +134,7 @@ it("confines a team's container and build, and stops the container with its gran
   await on('h1', 'shoal team revoke red kernel-tuning --stop');
   expect(await on('h1', 'shoal app show red/nightly --json')).toContain('revokedGrants');
   await expect(asTeam('job cron resume red/nightly')).rejects.toThrow('needs the grant kernel-tuning');
-  await eventually('h1', 'docker ps -qf label=shoal.group=red').toBe('');
+  await eventually('h1', 'docker ps -qf label=shoal.stack=red').toBe('');
 });
 
 it('keeps sending messages to the systemd watchdog', async () => {

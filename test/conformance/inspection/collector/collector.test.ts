@@ -19,7 +19,7 @@ const signal = new AbortController().signal;
 const line = (text: string): ForwardedLine => ({
   at: '2026-01-31T12:00:00.123456789Z',
   host: 'h1',
-  group: 'team',
+  stack: 'team',
   app: 'web',
   replica: 0,
   version: 1,

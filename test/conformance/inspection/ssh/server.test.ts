@@ -17,11 +17,11 @@ let users = 0;
 beforeAll(async () => {
   mesh = await MemoryMesh.start({ hosts: 1 });
   await mesh.run(1, { kind: 'team.put', team: 'red' });
-  await mesh.run(1, { kind: 'group.put', group: 'shop' });
-  await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'shop', team: 'red', from: null });
+  await mesh.run(1, { kind: 'stack.put', stack: 'shop' });
+  await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'red', from: null });
   await mesh.run(1, {
     kind: 'app.deploy',
-    group: 'shop',
+    stack: 'shop',
     app: 'web',
     cluster: 'default',
     replicas: 1,

@@ -53,10 +53,10 @@ function hostOf(allocatableBytes: number, index: number): LiveHost {
 }
 
 function moveOf(index: number, count: number, needs: Partial<Requirement>): Move {
-  const [group, name, cluster] = ['g', `a${index}`, 'default'];
+  const [stack, name, cluster] = ['g', `a${index}`, 'default'];
   const deployment = { cluster, version: 1, replicas: count, operationId: '' };
-  const app = { group, name, uid: name, latestVersion: 1, deployments: [], createdAt: '', updatedAt: '' };
-  const plain = { group, app: name, appUid: name, cluster, image: 'i', cpuMilli: 0, ports: [], constraints: [] };
+  const app = { stack, name, uid: name, latestVersion: 1, deployments: [], createdAt: '', updatedAt: '' };
+  const plain = { stack, app: name, appUid: name, cluster, image: 'i', cpuMilli: 0, ports: [], constraints: [] };
   const workload = {
     key: `g/${name}`,
     app: { ...app, state: 'active' as const },

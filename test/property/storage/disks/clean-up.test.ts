@@ -81,7 +81,7 @@ describe('a copy of a volume', () => {
     const view = new World();
     const copies = stories.map(
       ({ generation, ageHours, isOfMove, isStandby, expiredHoursAgo }, index): VolumeCopy => ({
-        group: 'team',
+        stack: 'team',
         volume: 'data',
         id: ulid(nowMs - ageHours * HOUR_MS, () => index / 32),
         hostId: hostA,

@@ -5,7 +5,7 @@ import type { FileRecord, FileSpec } from '../../../../protocol/schemas/workload
 import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { newWorld, type World } from '../../../framework/model-world.ts';
 
-const app = { group: 'web', app: 'shop' };
+const app = { stack: 'web', app: 'shop' };
 const segment = fc.constantFrom('a', 'b', 'c', 'etc', '..', '.', '', 'ü~1');
 const path = fc.array(segment, { minLength: 1, maxLength: 4 }).map((parts) => `/${parts.join('/')}`);
 const bytes = fc.uint8Array({ maxLength: 40 });

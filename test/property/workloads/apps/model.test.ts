@@ -7,7 +7,7 @@ import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { newWorld, type World } from '../../../framework/model-world.ts';
 
-const names = { group: 'web', app: 'shop', cluster: 'default' } as const;
+const names = { stack: 'web', app: 'shop', cluster: 'default' } as const;
 const count = fc.integer({ min: 0, max: 4 });
 const image = fc.constantFrom('nginx:1', 'nginx:2', 'nginx:3');
 
@@ -23,10 +23,10 @@ const act: fc.Arbitrary<Act> = fc.oneof(
   fc.record({ kind: fc.constant('app.deploy' as const), ...constants(names), replicas: count }),
   fc.record({ kind: fc.constant('app.scale' as const), ...constants(names), replicas: count }),
   fc.record({ kind: fc.constant('app.undeploy' as const), ...constants(names) }),
-  fc.record({ kind: fc.constant('app.delete' as const), group: fc.constant('web'), app: fc.constant('shop') }),
+  fc.record({ kind: fc.constant('app.delete' as const), stack: fc.constant('web'), app: fc.constant('shop') }),
   fc.record({
     kind: fc.constant('version.create' as const),
-    group: fc.constant('web'),
+    stack: fc.constant('web'),
     app: fc.constant('shop'),
     spec: fc.record({ image }),
   }),
@@ -48,7 +48,7 @@ function perform(world: World, what: Act): void {
   }
   const running = runningOnes(world)[0];
   if (running === undefined) return;
-  if (what === 'cancel') world.try({ kind: 'operation.cancel', group: 'web', app: 'shop', operationId: running.id });
+  if (what === 'cancel') world.try({ kind: 'operation.cancel', stack: 'web', app: 'shop', operationId: running.id });
   else if (running.kind === 'delete-app') finishDeletion(world, running);
   else if (what === 'succeed') world.change(`operations/${running.id}`, { state: 'succeeded' });
   else if (what === 'fail') world.change(`operations/${running.id}`, { state: 'failed' });

@@ -16,7 +16,7 @@ it('runs on its schedule, reports a failure until the next success, and is not b
     await mesh.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
     const backup = await site.backUp();
     const schedule = (expression: string) =>
-      mesh.run(1, { kind: 'drill.schedule', group: 'shop', schedule: { expression } });
+      mesh.run(1, { kind: 'drill.schedule', stack: 'shop', schedule: { expression } });
     await expect(schedule('*/5 * * * *')).rejects.toThrow('one hour apart');
     await schedule(`${new Date(mesh.clock.nowMs() + 61_000).getUTCMinutes()} * * * *`);
     const later = drillProblems(
@@ -44,7 +44,7 @@ it('runs on its schedule, reports a failure until the next success, and is not b
         shop
           .platform()
           .volumes.list()
-          .some(({ group, hostId }) => group === copy && hostId),
+          .some(({ stack, hostId }) => stack === copy && hostId),
     );
     await site.backUp();
     const { result, notices, restoreMs } = await site.ended();
@@ -102,7 +102,7 @@ it('fails with the reason, and leaves production as it is', () =>
     await site.backUp();
     await fails(/would prove nothing/);
     expect(shop.rowsOf('shop/web')).toEqual(['a']);
-    await mesh.run(1, { kind: 'drill.unschedule', group: 'shop' });
+    await mesh.run(1, { kind: 'drill.unschedule', stack: 'shop' });
     expect(site.problems()).toEqual([]);
   }));
 
@@ -144,7 +144,7 @@ it('removes its copy after a cancellation and in a paused mesh', () =>
     const { catalog } = mesh.host(1).services;
     const pause = { hostId: mesh.host(1).id, hostName: 'h1', pausedAt: new Date(mesh.clock.nowMs()).toISOString() };
     for (const stop of [
-      () => mesh.run(1, { kind: 'drill.cancel', group: 'shop' }),
+      () => mesh.run(1, { kind: 'drill.cancel', stack: 'shop' }),
       () => mesh.settle(catalog.commit(catalog.draft([{ key: outsidePauseRecord.key(), value: pause }]))),
     ]) {
       await site.start();

@@ -72,9 +72,9 @@ it('shows failures in status and doctor', async () => {
   restic.isMissing = false;
 });
 
-it('shows a team only the backups that were made while it owned the group', async () => {
+it('shows a team only the backups that were made while it owned the stack', async () => {
   const [{ id }] = await json('backup ls');
-  await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'shop', team: 'blue', from: null });
+  await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'blue', from: null });
   expect(await json('backup ls', asDeveloper)).toEqual([]);
   expect(await fails(`backup show ${id}`, asDeveloper)).toContain('does not exist');
   await backUp();

@@ -30,8 +30,8 @@ export async function putTarget(
 async function backupsOn(mesh: MemoryMesh) {
   const steward = mesh.host(mesh.stewardOf(BACKUPS_STEWARD_KEY));
   const [first = steward, second = steward] = mesh.hosts.filter((host) => host !== steward);
-  await deployed(mesh, 1, { kind: 'volume.create', group: 'shop', volume: 'one', hostId: first.id });
-  await deployed(mesh, 1, { kind: 'volume.create', group: 'shop', volume: 'two', hostId: second.id });
+  await deployed(mesh, 1, { kind: 'volume.create', stack: 'shop', volume: 'one', hostId: first.id });
+  await deployed(mesh, 1, { kind: 'volume.create', stack: 'shop', volume: 'two', hostId: second.id });
   await stackOn(mesh).up({ db: 'volumes: ["one:/data"]', files: 'volumes: ["two:/data"]' });
   await putTarget(mesh, first);
   const stored = mesh.backupServer.repositories.get(repository.address) ?? expect.unreachable();

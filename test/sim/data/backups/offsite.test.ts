@@ -69,7 +69,7 @@ it('reads a volume whose copy does not fit only as its snapshot schedule allows'
     const { mesh, second } = site;
     const yearly = {
       kind: 'snapshot.schedule',
-      group: 'shop',
+      stack: 'shop',
       volume: 'two',
       schedule: { expression: '@yearly' },
       keep: 1,
@@ -174,7 +174,7 @@ it('backs up the other volumes when one fails, and follows the snapshot schedule
     expect(await site.run()).toMatch(/shop\/two.*sparse files/);
     const settings = {
       kind: 'snapshot.schedule',
-      group: 'shop',
+      stack: 'shop',
       schedule: { expression: '@yearly' },
       keep: 1,
     } as const;

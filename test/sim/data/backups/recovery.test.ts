@@ -49,8 +49,8 @@ describe('the restore of one volume', () => {
     actor = admin,
   ) {
     const { recovery, volumes } = mesh.host(1).platform;
-    const found = await mesh.settle(recovery.sourceOf(from, target.group, actor, signal));
-    const toHostId = await mesh.settle(volumes.chooseHost(target.group, target.volume, undefined, signal));
+    const found = await mesh.settle(recovery.sourceOf(from, target.stack, actor, signal));
+    const toHostId = await mesh.settle(volumes.chooseHost(target.stack, target.volume, undefined, signal));
     const { operationId = '' } = await mesh.run(
       1,
       { kind: 'volume.restore-backup', ...target, toHostId, ...found },
@@ -60,7 +60,7 @@ describe('the restore of one volume', () => {
   }
 
   it(
-    'takes the latest or a chosen backup, also into another group and after a deletion',
+    'takes the latest or a chosen backup, also into another stack and after a deletion',
     scenario(async (mesh) => {
       await withData(mesh, 'db', 'first');
       const first = await backUp(mesh);
@@ -70,10 +70,10 @@ describe('the restore of one volume', () => {
       await restore(mesh, onData);
       await mesh.until('the latest data', () => rowOf(mesh) === 'second');
 
-      await deployed(mesh, 1, { kind: 'app.delete', group: 'team', app: 'db' });
+      await deployed(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'db' });
       await mesh.run(1, { kind: 'volume.delete', ...onData });
-      await restore(mesh, { group: 'other', volume: 'copy' }, { ...onData, backup: first });
-      await deployed(mesh, 1, { ...deployOf('db', 1, { volumes: [{ ...data, name: 'copy' }] }), group: 'other' });
+      await restore(mesh, { stack: 'other', volume: 'copy' }, { ...onData, backup: first });
+      await deployed(mesh, 1, { ...deployOf('db', 1, { volumes: [{ ...data, name: 'copy' }] }), stack: 'other' });
       expect(rowOf(mesh)).toBe('first');
     }),
   );
@@ -101,26 +101,26 @@ describe('the restore of one volume', () => {
   );
 
   it(
-    "tells a team nothing about another team's backup, even if it has reused the name of the group",
+    "tells a team nothing about another team's backup, even if it has reused the name of the stack",
     scenario(async (mesh) => {
       const [red, blue] = [developerOf('red'), developerOf('blue')];
       for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
-      await mesh.run(1, { kind: 'group.put', group: 'shop' }, { actor: red });
-      await mesh.run(1, { kind: 'group.put', group: 'blog' }, { actor: blue });
-      const shop = { group: 'shop', volume: 'data' };
+      await mesh.run(1, { kind: 'stack.put', stack: 'shop' }, { actor: red });
+      await mesh.run(1, { kind: 'stack.put', stack: 'blog' }, { actor: blue });
+      const shop = { stack: 'shop', volume: 'data' };
       await deployed(mesh, 1, { kind: 'volume.create', ...shop, hostId: mesh.host(1).id });
       const backup = await backUp(mesh);
       const refusalOf = (...args: [typeof shop, typeof shop & { backup?: string }]) =>
         restore(mesh, ...args, blue).then(String, String);
-      const blog = { ...shop, group: 'blog' };
+      const blog = { ...shop, stack: 'blog' };
       expect(await refusalOf(blog, { ...shop, backup })).toBe(await refusalOf(blog, { ...shop, volume: 'none' }));
       expect((await restore(mesh, shop, shop, red)).state).toBe('succeeded');
 
       await mesh.run(1, { kind: 'volume.delete', ...shop });
       await mesh.advance(5_000);
-      await mesh.run(1, { kind: 'group.delete', group: 'shop' });
-      await mesh.run(1, { kind: 'group.put', group: 'shop' });
-      await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'shop', team: 'blue', from: 'red' });
+      await mesh.run(1, { kind: 'stack.discard', stack: 'shop' });
+      await mesh.run(1, { kind: 'stack.put', stack: 'shop' });
+      await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'blue', from: 'red' });
       const unknown = await refusalOf(shop, { ...shop, backup: 'op_none' });
       expect(unknown).toContain('No such off-site backup');
       expect([await refusalOf(shop, shop), await refusalOf(shop, { ...shop, backup })]).toEqual([unknown, unknown]);
@@ -206,9 +206,9 @@ describe('the restore of a mesh', () => {
       await withData(old, 'db', 'older', pinnedTo('h2'));
       await withData(old, 'wiki', 'first');
       await withData(old, 'cache', 'left out');
-      await old.run(1, { kind: 'volume.update', group: 'team', volume: 'cache', backup: false });
+      await old.run(1, { kind: 'volume.update', stack: 'team', volume: 'cache', backup: false });
       await deployed(old, 1, deployOf('files', 1, { ...pinnedTo('h1'), binds: ['/srv/files:/files'] }));
-      await old.run(1, { kind: 'route.put', group: 'team', app: 'wiki', host: 'wiki.example.com', targetPort: 80 });
+      await old.run(1, { kind: 'route.put', stack: 'team', app: 'wiki', host: 'wiki.example.com', targetPort: 80 });
       old.host(1).restic.hostPaths.set('/srv/files', new Map([['a', 'b']]));
       const keep = { last: 9, daily: 0, weekly: 0, monthly: 0 };
       const hostPaths = [{ host: 'h1', path: '/srv/files' }];
@@ -257,7 +257,7 @@ describe('the restore of a mesh', () => {
         ]);
 
         const { id: hostId } = mesh.host(1);
-        await deployed(mesh, 1, { kind: 'volume.reset', group: 'team', volume: 'cache', toHostId: hostId });
+        await deployed(mesh, 1, { kind: 'volume.reset', stack: 'team', volume: 'cache', toHostId: hostId });
         await mesh.run(1, { kind: 'host.set', hostId, labels: { 'restored.team.files': 'true' } });
         await mesh.until('the rest', () => replicasOf(mesh, 'cache').length + onEngines(mesh, 'files').length === 2);
       });
@@ -309,7 +309,7 @@ describe('the restore of a mesh', () => {
         nameServers: old.host(1).platform.dnsZones.chooseNameServers(zone, {}),
       });
       for (const host of [`web.${zone}`, 'example.com'])
-        await old.run(1, { kind: 'route.put', group: 'team', app: 'web', host, targetPort: 80 });
+        await old.run(1, { kind: 'route.put', stack: 'team', app: 'web', host, targetPort: 80 });
       await backUp(old);
 
       await onRestored(old, { address: '203.0.113.9' }, async (mesh) => {
@@ -355,7 +355,7 @@ describe('the restore of a mesh', () => {
       await deployed(old, 1, { ...job, schedule: '* * * * *' });
       await deployed(old, 1, deployOf('web', 1));
       const nfs = { server: '192.0.2.1', path: '/export' };
-      await old.run(1, { kind: 'volume.create', group: 'team', volume: 'share', nfs });
+      await old.run(1, { kind: 'volume.create', stack: 'team', volume: 'share', nfs });
       await begin(old, 1, deployOf('writer', 0, { volumes: [{ name: 'share', target: '/share' }] }));
       await old.run(1, { kind: 'log-forward.put', forward: 'main', url: 'https://collector.test/', scope: {} });
       const encryptedUrl = old.host(1).platform.notifications.encrypt('ops', 'https://hooks.test/secret');
@@ -366,12 +366,12 @@ describe('the restore of a mesh', () => {
         repository: 'team/web',
         pollIntervalMs: 60_000,
       } as const;
-      await old.run(1, { kind: 'build-definition.put', group: 'team', name: 'web', spec });
+      await old.run(1, { kind: 'build-definition.put', stack: 'team', name: 'web', spec });
       const newAccount = old.host(1).platform.certificates.newAcmeAccount();
       await old.run(1, { kind: 'acme.set', isEnabled: true, email: 'ops@example.com', newAccount });
       // It stays down in the restored mesh, which is an incident.
       await withData(old, 'cache', 'left out');
-      await old.run(1, { kind: 'volume.update', group: 'team', volume: 'cache', backup: false });
+      await old.run(1, { kind: 'volume.update', stack: 'team', volume: 'cache', backup: false });
       await backUp(old);
       const snapshots = () => old.backupServer.repositories.get(repository.address)?.snapshots.size;
       const before = snapshots();
@@ -383,10 +383,10 @@ describe('the restore of a mesh', () => {
         const polls = vi.spyOn(mesh.git, 'listRefs');
         const runs = platform.runs({}).length;
         await mesh.advance(3_000);
-        await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', host: 'web.example.com', targetPort: 80 });
+        await mesh.run(1, { kind: 'route.put', stack: 'team', app: 'web', host: 'web.example.com', targetPort: 80 });
         const writer = await begin(mesh, 1, {
           kind: 'app.scale',
-          group: 'team',
+          stack: 'team',
           app: 'writer',
           cluster: 'default',
           replicas: 1,
@@ -399,7 +399,7 @@ describe('the restore of a mesh', () => {
         await expect(mesh.run(1, { kind: 'backup.start', operation: 'backup-run' })).rejects.toThrow(
           'shoal backup restore resume',
         );
-        await expect(mesh.run(1, { kind: 'previews.refresh', group: 'team' })).rejects.toThrow(
+        await expect(mesh.run(1, { kind: 'previews.refresh', stack: 'team' })).rejects.toThrow(
           'shoal backup restore resume',
         );
         expect([posts, mesh.collectors.lines.size, platform.runs({}).length, snapshots()]).toEqual([

@@ -95,8 +95,8 @@ it('adopts matching containers without a restart, and reports and keeps the othe
     await deployed(mesh, FRESH, deployOf('added', 1));
     await mesh.advance(30_000);
     expect(status(mesh).unmatched).toHaveLength(4);
-    for (const { id, group, app } of status(mesh).unmatched)
-      await mesh.run(FRESH, { kind: 'container.power', group, app, containerId: id, action: 'remove' });
+    for (const { id, stack, app } of status(mesh).unmatched)
+      await mesh.run(FRESH, { kind: 'container.power', stack, app, containerId: id, action: 'remove' });
     await settledAt(mesh, 'upgraded', 2);
     await settledAt(mesh, 'scaled', 2);
   }));

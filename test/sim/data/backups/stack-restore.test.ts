@@ -42,8 +42,8 @@ it('brings back a deleted stack with its database, its routes and its overrides,
     const files = { ...services, api: 'ports: ["7100:81"]' };
     await stack.up(files);
     await stack.put({ host: 'extra.shop.test', targetPort: 80 });
-    await shop.succeeds({ kind: 'app.scale', group: 'shop', app: 'api', cluster: 'default', replicas: 2 });
-    await mesh.run(1, { kind: 'drill.schedule', group: 'shop', schedule: { expression: '@yearly' } });
+    await shop.succeeds({ kind: 'app.scale', stack: 'shop', app: 'api', cluster: 'default', replicas: 2 });
+    await mesh.run(1, { kind: 'drill.schedule', stack: 'shop', schedule: { expression: '@yearly' } });
     const state = async () => [
       stack
         .routes()
@@ -89,7 +89,7 @@ it('replaces what a removed stack has left, unless others use it', () =>
 
 it('starts nothing on an empty volume unless it is told to', () =>
   withBackups({ hosts: 1 }, async (site, shop) => {
-    await shop.mesh.run(1, { kind: 'volume.update', group: 'shop', volume: 'one', backup: false });
+    await shop.mesh.run(1, { kind: 'volume.update', stack: 'shop', volume: 'one', backup: false });
     await site.backUp();
     await site.removeStack();
     for (const request of [{}, { as: 'copy' }])
@@ -105,7 +105,7 @@ it('hides the backups of a name from its next team', () =>
     await site.removeStack();
     await site.removeDatabase();
     await mesh.run(1, { kind: 'team.put', team: 'blue' });
-    await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'shop', team: 'blue', from: 'red' });
+    await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'blue', from: 'red' });
     // A refusal that needed the repository would say that it is down.
     mesh.backupServer.fault = 'down';
     const blue = developerOf('blue');
@@ -115,7 +115,7 @@ it('hides the backups of a name from its next team', () =>
     const { stackBackups, offsite } = shop.platform();
     const seen = [
       stackBackups.list('shop', blue.actor),
-      offsite.backups({}, (group) => group === 'shop'),
+      offsite.backups({}, (stack) => stack === 'shop'),
       site.status().drills,
     ];
     expect(seen).toEqual([[], [], []]);

@@ -23,21 +23,21 @@ function backupsOf(shop: Shop) {
     /** Returns the problem of the restore. */
     restore: async (request: StackBackupRequest = {}, sender: PlanContext = context) =>
       shop.problemOf(await shop.begin(await site.command(request, sender), sender)),
-    removeStack: (volumes = true) => shop.succeeds({ kind: 'stack.delete', group: 'shop', volumes }),
+    removeStack: (volumes = true) => shop.succeeds({ kind: 'stack.delete', stack: 'shop', volumes }),
     async removeDatabase(): Promise<void> {
       await shop.db.unlink('team/db', 'shop');
-      await shop.succeeds({ kind: 'database.delete', group: 'team', database: 'db', volumes: true });
+      await shop.succeeds({ kind: 'database.delete', stack: 'team', database: 'db', volumes: true });
     },
     status: () => shop.platform().drills.of('shop'),
     latest: () => site.status().drills[0] ?? expect.unreachable(),
     problems: () => site.status().problems.map(({ kind }) => kind),
-    start: (request: DrillRequest = {}) => mesh.run(shop.via, { kind: 'drill.start', group: 'shop', ...request }),
+    start: (request: DrillRequest = {}) => mesh.run(shop.via, { kind: 'drill.start', stack: 'shop', ...request }),
     /** Waits for the drill to end, and checks that nothing of its copy is left. */
     async ended() {
       await mesh.until('the drill to end', () => site.status().drills[0]?.phase === 'done', 900_000);
       const { copy } = site.latest();
       const { catalog } = mesh.host(shop.via).services;
-      const prefixes = ['groups/', 'stacks/', 'apps/', 'volumes/', 'databases/', 'dblinks/'];
+      const prefixes = ['stacks/', 'stacks/', 'apps/', 'volumes/', 'databases/', 'dblinks/'];
       expect(
         prefixes.flatMap((prefix) => catalog.keys(prefix as never)).filter((key) => key.includes(`/${copy}`)),
       ).toEqual([]);

@@ -3,7 +3,7 @@ import { begin, deployed, deployOf, scaleOf } from '../../framework/agent-scenar
 import { testImage } from '../../images/registry/image-scenario.ts';
 import { context, gzipped, onDb, pullable, withDatabase } from './scenario.ts';
 
-const onApp = { group: 'team', app: 'db', cluster: 'default' };
+const onApp = { stack: 'team', app: 'db', cluster: 'default' };
 const failure = (text: string) => ({ state: 'failed', problem: { detail: expect.stringContaining(text) } });
 
 describe('a database', () => {
@@ -34,7 +34,7 @@ describe('a database', () => {
       await expect(db.create()).rejects.toThrow('already exists');
       await deployed(mesh, db.other, { kind: 'database.delete', ...onDb });
       expect(db.record?.status).toBe('removed');
-      const deleteSecret = mesh.run(1, { kind: 'secret.delete', group: 'team', secret: 'db.database-password' });
+      const deleteSecret = mesh.run(1, { kind: 'secret.delete', stack: 'team', secret: 'db.database-password' });
       await expect(deleteSecret).rejects.toThrow('is the password of database team/db');
       await expect(db.create({ version: '18' })).rejects.toThrow('still has data of postgres 17');
       await expect(db.create({ engine: 'redis' })).rejects.toThrow('still has data of postgres 17');
@@ -44,7 +44,7 @@ describe('a database', () => {
 
       await deployed(mesh, db.other, { kind: 'database.delete', ...onDb, volumes: true });
       await mesh.advance(500);
-      await mesh.run(1, { kind: 'group.delete', group: 'team' });
+      await mesh.run(1, { kind: 'stack.discard', stack: 'team' });
       expect(db.record).toBeUndefined();
       await db.create({ engine: 'redis' });
       expect((await connection()).password).not.toBe(before.password);
@@ -63,7 +63,7 @@ describe('a database', () => {
       const shared = { name: 'db-data-1', target: '/var/lib/postgresql/data', sharing: 'shared' } as const;
       await refuses(deployOf('db', 2, { image: 'postgres:17', volumes: [shared] }), 'only one replica');
       await refuses(
-        { kind: 'volume.update', group: 'team', volume: 'db-data-1', multiWriter: true },
+        { kind: 'volume.update', stack: 'team', volume: 'db-data-1', multiWriter: true },
         'only one replica',
       );
       const checkRows = db.insertRows();
@@ -101,7 +101,7 @@ describe('a database', () => {
         expect((await db.finished(operationId)).problem).toBeUndefined();
       }
       db.servers.forEach(({ files }) => void files.set('rows', 'abc'));
-      const upgrade = { kind: 'database.upgrade', group: 'shop', database: 'postgres', image: 'postgres:18' } as const;
+      const upgrade = { kind: 'database.upgrade', stack: 'shop', database: 'postgres', image: 'postgres:18' } as const;
       expect((await db.finished((await mesh.run(1, upgrade, developer)).operationId ?? '')).problem).toBeUndefined();
     }),
   );
@@ -156,7 +156,7 @@ describe('an upgrade', () => {
     'loses no write, moves the snapshot schedule, and keeps a volume that the database can return to',
     withDatabase(async (db, mesh) => {
       const schedule = { expression: '0 3 * * *', timeZone: 'UTC' };
-      await mesh.run(1, { kind: 'snapshot.schedule', group: 'team', volume: 'db-data-1', schedule, keep: 3 });
+      await mesh.run(1, { kind: 'snapshot.schedule', stack: 'team', volume: 'db-data-1', schedule, keep: 3 });
       const checkRows = db.insertRows();
       expect(await db.finished(await db.upgrade())).toMatchObject({ state: 'succeeded' });
       checkRows();
@@ -263,7 +263,7 @@ describe('an import', () => {
       checkRows();
       db.expectOnly('db-data-1');
       expect(db.record?.containerId).toBe(containerId);
-      await expect(begin(mesh, 1, { kind: 'database.import', group: 'team', database: 'web' })).rejects.toThrow(
+      await expect(begin(mesh, 1, { kind: 'database.import', stack: 'team', database: 'web' })).rejects.toThrow(
         'does not exist',
       );
     }),

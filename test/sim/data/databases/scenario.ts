@@ -11,7 +11,7 @@ import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, onMesh } from '../../framework/agent-scenario.ts';
 
-export const onDb = { group: 'team', database: 'db' };
+export const onDb = { stack: 'team', database: 'db' };
 export const context = { actor: { id: 'admin', role: 'admin' }, signal: new AbortController().signal } as const;
 /** The images that the engines can pull. Teams cannot use local ones. */
 export const pullable: string[] = [];

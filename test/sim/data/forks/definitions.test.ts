@@ -32,7 +32,7 @@ secrets: { mail: { file: mail.txt }, root: { file: root.txt }, outside: { extern
     'mail.txt': 'live-mail\n',
     'root.txt': 'opens-root\n',
   };
-  await cli('app group create keys');
+  await cli('app stack create keys');
   await cli('secret set keys/outside', { input: 'live-outside' });
   await cli('stack deploy keys', { files });
   await cli('deploy keys/web --from latest -e HAND_SECRET=live-hand');
@@ -90,7 +90,7 @@ networks: { proxy: { name: proxy } }`),
   expect(volumeOf('same', './site').get('uploads/b')).toBe('from a user');
   expect(version('same').spec.networks?.map(({ name }) => name.split('--')[0])).toEqual(['default', 'same', 'same']);
   const check = async () => {
-    expect(platform.ingress.routes({ group: 'same' })).toMatchObject([
+    expect(platform.ingress.routes({ stack: 'same' })).toMatchObject([
       { host: 'web-same.apps.test', options: { policies: [{ allow: ['10.0.0.0/8'] }] } },
     ]);
     expect([version('same').spec.memoryBytes, platform.app('same', 'report')?.item.cron?.suspended]).toEqual([

@@ -29,7 +29,7 @@ export const filesOf = (mesh: MemoryMesh, app: string): Map<string, string> =>
   mesh.running.flatMap(({ engine }) =>
     engine.containers
       .filter(
-        ({ labels, state }) => state === 'running' && `${labels[labelKeys.group]}/${labels[labelKeys.app]}` === app,
+        ({ labels, state }) => state === 'running' && `${labels[labelKeys.stack]}/${labels[labelKeys.app]}` === app,
       )
       .flatMap(({ volumes = {} }) => engine.volumes.get(Object.values(volumes)[0] ?? '')?.files ?? []),
   )[0] ?? expect.unreachable(`${app} does not run on a volume`);
@@ -71,7 +71,7 @@ function shopOn(mesh: MemoryMesh) {
         240_000,
       ),
     rowsOf: (...apps: string[]) => apps.map((app) => filesOf(mesh, app).get('row')),
-    /** Lists the keys of the fork's records, and the snapshots of all groups. */
+    /** Lists the keys of the fork's records, and the snapshots of all stacks. */
     leftovers: (): string[] =>
       recordKinds
         .filter(({ name }) => !HISTORY.test(name))
@@ -81,7 +81,7 @@ function shopOn(mesh: MemoryMesh) {
     hasRouteOut(name: string): boolean {
       const [verdict] = mesh.running.flatMap(({ dataplane: { state }, id }) => {
         const own = state?.containers.find(
-          ({ group, app, hostId, phase }) => !phase && hostId === id && `${group}/${app}` === name,
+          ({ stack, app, hostId, phase }) => !phase && hostId === id && `${stack}/${app}` === name,
         );
         if (!state || !own) return [];
         const isForwarded = new NameResolver(state).resolve(own.address, 'example.com').kind === 'forward';
@@ -112,12 +112,12 @@ export const withShop = (
   onMesh({ hosts, latencyMs: 2, memoryBytes: 2 ** 33, localImages: [...databaseImages, 'other:1'] }, async (mesh) => {
     const shop = shopOn(mesh);
     await mesh.run(1, { kind: 'ingress.set', domain: 'apps.test' });
-    await mesh.run(1, { kind: 'group.put', group: 'shop' });
+    await mesh.run(1, { kind: 'stack.put', stack: 'shop' });
     if (team !== undefined) {
       await mesh.run(1, { kind: 'team.put', team });
       for (const [type, name] of [
-        ['group', 'shop'],
-        ['group', 'team'],
+        ['stack', 'shop'],
+        ['stack', 'team'],
         ['domain', 'shop.test'],
       ] as const)
         await mesh.run(1, { kind: 'owner.set', type, name, team, from: null });

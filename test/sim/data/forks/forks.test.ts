@@ -5,7 +5,7 @@ import { CommandRunner } from '../../../../agent/foundation/catalog/command-runn
 import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
 import type { KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
-import { stackRecords } from '../../../../agent/stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../../agent/stacks/deploys/records.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
@@ -13,7 +13,7 @@ import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { context, stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { filesOf, type Shop, services, withShop } from './fork-scenario.ts';
 
-const remove: Command = { kind: 'stack.delete', group: 'copy' };
+const remove: Command = { kind: 'stack.delete', stack: 'copy' };
 const databaseOf = (shop: Shop) => `copy/${shop.platform().databases.list('copy')[0]?.name}`;
 const developerOf = (team: string) => ({
   ...context,
@@ -30,10 +30,10 @@ function watchStarts({ mesh }: Shop): string[] {
       const { labels = {}, volumes = {} } = engine.containers.find((each) => each.engineId === engineId) ?? {};
       const app = labels[labelKeys.app];
       const rules = dataplane.state?.containers.filter(
-        (each) => each.group === 'copy' && each.app === app && each.hostId === host.id,
+        (each) => each.stack === 'copy' && each.app === app && each.hostId === host.id,
       );
       const row = engine.volumes.get(Object.values(volumes)[0] ?? '')?.files.get('row');
-      if (labels[labelKeys.group] === 'copy')
+      if (labels[labelKeys.stack] === 'copy')
         starts.push(`${row} ${rules?.length && rules.every(({ isInternal }) => isInternal)}`);
       return start(engineId, ...rest);
     });
@@ -68,7 +68,7 @@ describe.each([{ team: 'red' }, {}])('a fork of a stack of %j', (options) => {
       await shop.fork({}, sender);
       const database = databaseOf(shop);
       expect(starts).toEqual(['team/db true', 'shop/web true']);
-      expect(shop.platform().access.ownerOf('group', 'copy')).toBe(options.team);
+      expect(shop.platform().access.ownerOf('stack', 'copy')).toBe(options.team);
       expect(db.envOf('copy/web').DATABASE_URL).toBe(await db.urlOf(database));
       expect(new URL(await db.urlOf(database)).password).toBe(new URL(await db.urlOf('team/db')).password);
       filesOf(mesh, 'copy/web').set('row', 'changed');
@@ -86,10 +86,10 @@ describe.each([{ team: 'red' }, {}])('a fork of a stack of %j', (options) => {
       const state = () => [ran('copy/mail'), shop.hasRouteOut('copy/web'), shop.served()];
       expect([ran('shop/mail'), shop.hasRouteOut('shop/web')]).toEqual([true, true]);
       expect(state()).toEqual([false, false, ['shop.test', 'web-copy.apps.test team']]);
-      await mesh.run(2, { kind: 'fork.set-limits', group: 'copy', lift: ['network'] }, sender);
+      await mesh.run(2, { kind: 'fork.set-limits', stack: 'copy', lift: ['network'] }, sender);
       await mesh.advance(1_000);
       expect(state()).toEqual([false, true, ['shop.test', 'web-copy.apps.test team']]);
-      await mesh.run(2, { kind: 'fork.set-limits', group: 'copy', lift: ['cron', 'url'], apply: ['network'] }, sender);
+      await mesh.run(2, { kind: 'fork.set-limits', stack: 'copy', lift: ['cron', 'url'], apply: ['network'] }, sender);
       await mesh.advance(61_000);
       expect(state()).toEqual([true, false, ['shop.test', 'web-copy.apps.test']]);
 
@@ -115,7 +115,7 @@ it.each(['forks.taking-snapshot', 'forks.filling', 'forks.starting-databases', '
         .map(({ hostId }) => hostId);
       const steward = mesh.hosts.find(({ id }) => !holders.includes(id)) ?? expect.unreachable();
       const names = Array.from({ length: 50 }, (_, index) => `copy${index}`);
-      const name = names.find((each) => mesh.stewardOf(stackRecords.key(each)) === steward.number) ?? '';
+      const name = names.find((each) => mesh.stewardOf(deployStateRecords.key(each)) === steward.number) ?? '';
       shop.via = mesh.hosts.find((host) => host !== steward)?.number ?? 1;
       await mesh.run(shop.via, { kind: 'host.set', hostId: steward.id, cordoned: true });
       await mesh.advance(1_000);
@@ -134,7 +134,7 @@ describe('a fork that cannot be finished', () => {
     withShop({}, async (shop) => {
       const { mesh, db } = shop;
       db.settings.isDatabaseBroken = true;
-      const steward = mesh.stewardOf(stackRecords.key('copy'));
+      const steward = mesh.stewardOf(deployStateRecords.key('copy'));
       shop.via = (steward % 3) + 1;
       const id = await shop.begin(await shop.commandOf());
       await shop.reaches(id, 'forks.removing');
@@ -153,7 +153,7 @@ describe('a fork that cannot be finished', () => {
       slowDownCopies(shop);
       const id = await shop.begin(await shop.commandOf());
       await shop.reaches(id, 'forks.filling');
-      const cancel: Command = { kind: 'stack-operation.cancel', group: 'copy', operationId: id as never };
+      const cancel: Command = { kind: 'stack-operation.cancel', stack: 'copy', operationId: id as never };
       await shop.problemOf(await shop.begin(action === 'removed' ? remove : cancel));
       expect([shop.platform().operation(id)?.state, shop.leftovers()]).toEqual(['cancelled', []]);
     }),
@@ -167,7 +167,8 @@ describe('a fork that cannot be finished', () => {
         command,
         sender,
       ) {
-        if (command.kind === 'group.delete') return Promise.reject(new ShoalError('conflict', verbatim('It is busy.')));
+        if (command.kind === 'stack.discard')
+          return Promise.reject(new ShoalError('conflict', verbatim('It is busy.')));
         return run.call(this, command, sender);
       });
       shop.db.settings.isDatabaseBroken = true;
@@ -185,7 +186,7 @@ it('fails if its source is deleted before the snapshot, and does not need it aft
     const late = await shop.commandOf();
     const id = await shop.begin(await shop.commandOf({ name: 'early' }));
     await shop.reaches(id, 'forks.filling');
-    await shop.succeeds({ kind: 'stack.delete', group: 'shop', volumes: true });
+    await shop.succeeds({ kind: 'stack.delete', stack: 'shop', volumes: true });
     expect([await shop.problemOf(id), shop.rowsOf('early/web')]).toEqual([undefined, ['shop/web']]);
     expect(await shop.problemOf(await shop.begin(late))).toContain('"copy" was removed again');
     expect(shop.leftovers()).toEqual([]);
@@ -208,7 +209,7 @@ it('waits for the snapshot of another fork, joins a repeated request, and refuse
     ];
     const ids = [await shop.begin(first), await shop.begin(second)];
     expect(await shop.begin(await shop.commandOf())).toBe(ids[0]);
-    await shop.mesh.run(2, { kind: 'group.put', group: 'third' });
+    await shop.mesh.run(2, { kind: 'stack.put', stack: 'third' });
     await shop.mesh.advance(500);
     await expect(shop.begin(rival)).rejects.toThrow('"third" is in use');
     for (const id of ids) expect(await shop.problemOf(id)).toBeUndefined();
@@ -232,14 +233,14 @@ it('refuses what would get around a limit, even from a mesh admin', () =>
   withShop({ hosts: 1 }, async (shop) => {
     const { mesh, db } = shop;
     await shop.fork();
-    const deploy = (group: string, spec: object): Command => ({
+    const deploy = (stack: string, spec: object): Command => ({
       kind: 'app.deploy',
-      group,
+      stack,
       app: 'tool',
       cluster: 'default',
       spec: { image: 'test:1', ...spec },
     });
-    const tcp: Command = { kind: 'route.put', group: 'copy', app: 'web', protocol: 'tcp', port: 7000, targetPort: 80 };
+    const tcp: Command = { kind: 'route.put', stack: 'copy', app: 'web', protocol: 'tcp', port: 7000, targetPort: 80 };
     const joining = deploy('copy', { networks: [{ name: 'shop--default' }] });
     for (const command of [
       joining,
@@ -248,20 +249,20 @@ it('refuses what would get around a limit, even from a mesh admin', () =>
       deploy('copy', { binds: ['/srv:/srv'] }),
       deploy('copy', { ports: [{ container: 80, host: 8080 }] }),
       deploy('shop', { networks: [{ name: 'copy--default' }] }),
-      { kind: 'route.put', group: 'copy', app: 'web', targetPort: 80 } as const,
+      { kind: 'route.put', stack: 'copy', app: 'web', targetPort: 80 } as const,
       tcp,
     ])
       await expect(mesh.run(1, command), JSON.stringify(command)).rejects.toThrow('would get around the limit');
     await expect(db.link('team/db', 'copy', { env: 'LIVE' })).rejects.toThrow('can use no others');
     await expect(db.link(databaseOf(shop), 'shop', { env: 'TEST' })).rejects.toThrow('serve only that fork');
 
-    await mesh.run(1, { kind: 'fork.set-limits', group: 'copy', lift: ['network', 'url'] });
+    await mesh.run(1, { kind: 'fork.set-limits', stack: 'copy', lift: ['network', 'url'] });
     await shop.succeeds(joining);
     await mesh.run(1, tcp);
-    await expect(mesh.run(1, { kind: 'fork.set-limits', group: 'copy', apply: ['network'] })).rejects.toThrow(
+    await expect(mesh.run(1, { kind: 'fork.set-limits', stack: 'copy', apply: ['network'] })).rejects.toThrow(
       'copy/tool',
     );
-    await expect(mesh.run(1, { kind: 'fork.set-limits', group: 'copy', apply: ['url'] })).rejects.toThrow('7000');
+    await expect(mesh.run(1, { kind: 'fork.set-limits', stack: 'copy', apply: ['url'] })).rejects.toThrow('7000');
     await shop.succeeds(remove);
     expect(shop.leftovers()).toEqual([]);
   }));
@@ -269,15 +270,15 @@ it('refuses what would get around a limit, even from a mesh admin', () =>
 it('copies a stack as it was stored, with data from elsewhere', () =>
   withShop({ hosts: 2 }, async (shop) => {
     const { catalog } = shop.mesh.host(1).services;
-    await shop.succeeds({ kind: 'stack-snapshot.create', group: 'shop' });
+    await shop.succeeds({ kind: 'stack-snapshot.create', stack: 'shop' });
     const { members = [], createdAt: takenAt = '' } = shop.platform().stackSnapshots.list()[0] ?? {};
     const all = recordKinds.flatMap(({ name }) => catalogViewOf(catalog).list(`${name}/` as KeyPrefix<object>));
     const records = overlay({ get: () => undefined, list: () => [] }, all);
     filesOf(shop.mesh, 'shop/web').set('row', 'newer');
     await shop.stack.up({ web: 'image: "other:1"' });
-    const dataOf = ({ group, volume }: { group: string; volume: string }) => {
-      const id = members.find((each) => each.group === group && each.volume === volume)?.snapshot;
-      return id === undefined ? undefined : { source: { type: 'snapshot' as const, group, id }, sizeBytes: 0 };
+    const dataOf = ({ stack, volume }: { stack: string; volume: string }) => {
+      const id = members.find((each) => each.stack === stack && each.volume === volume)?.snapshot;
+      return id === undefined ? undefined : { source: { type: 'snapshot' as const, stack, id }, sizeBytes: 0 };
     };
     await expect(shop.commandOf({ stored: { records, takenAt, dataOf: () => undefined } })).rejects.toThrow('shop/one');
     await shop.fork({ stored: { records, takenAt, dataOf } });

@@ -16,7 +16,7 @@ it('gives new previews a copy of the data once an admin asks for it, but never t
     await db.create('shop/db', { image: 'shop/server:17' });
     await db.link('shop/db', 'shop');
     for (const app of ['shop/web', 'shop/db']) filesOf(mesh, app).set('row', 'live');
-    const rowsOf = (group: string) => ['web', 'db'].map((app) => filesOf(mesh, `${group}/${app}`).get('row'));
+    const rowsOf = (stack: string) => ['web', 'db'].map((app) => filesOf(mesh, `${stack}/${app}`).get('row'));
     const setting = platform.previews.setCommand('shop', { copiesData: true });
     await expect(mesh.run(1, setting, as('developer'))).rejects.toThrow('Only a team admin');
     await mesh.run(1, setting, as('admin'));
@@ -38,7 +38,7 @@ it('gives new previews a copy of the data once an admin asks for it, but never t
 
     const commit = push(2, {}, true);
     await mesh.until('the pull request', () => previews().items.length === 2);
-    await mesh.run(1, { kind: 'preview.approve', group: 'shop', number: 2, commit });
+    await mesh.run(1, { kind: 'preview.approve', stack: 'shop', number: 2, commit });
     await shows(commit, 'succeeded');
     expect(rowsOf('shop-pr-2')).toEqual([undefined, undefined]);
     expect(previews().items[0]?.detail).toContain('never gets a copy');

@@ -7,16 +7,16 @@ import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { context } from '../../stacks/deploys/stack-scenario.ts';
 
 function idOf(text: string) {
-  const [group = '', name = ''] = text.split('/');
-  return { group, name };
+  const [stack = '', name = ''] = text.split('/');
+  return { stack, name };
 }
 
 function targetOf(text: string) {
-  const [group = '', app] = text.split('/');
-  return { group, ...(app && { app }) };
+  const [stack = '', app] = text.split('/');
+  return { stack, ...(app && { app }) };
 }
 
-/** Creates and links databases through h1. Databases and apps are named `group/name`. */
+/** Creates and links databases through h1. Databases and apps are named `stack/name`. */
 export function linksOn(mesh: MemoryMesh) {
   const platform = () => mesh.host(1).platform;
   async function succeeds(operationId = ''): Promise<void> {
@@ -32,16 +32,16 @@ export function linksOn(mesh: MemoryMesh) {
     ...watchContainers(mesh),
     platform,
     async create(database: string, request?: Partial<DatabaseRequest>): Promise<string> {
-      const { group, name } = idOf(database);
+      const { stack, name } = idOf(database);
       await succeeds(
-        (await mesh.settle(platform().databases.create(group, { name, engine: 'postgres', ...request }, context)))
+        (await mesh.settle(platform().databases.create(stack, { name, engine: 'postgres', ...request }, context)))
           .operationId,
       );
       return this.urlOf(database);
     },
     async urlOf(database: string): Promise<string> {
-      const { group, name } = idOf(database);
-      return (await mesh.settle(platform().databases.connection(group, name, context.signal))).url;
+      const { stack, name } = idOf(database);
+      return (await mesh.settle(platform().databases.connection(stack, name, context.signal))).url;
     },
     link: (database: string, target: string, options?: Partial<LinkRequest>, actor: Actor = context.actor) =>
       applied(platform().links.link(idOf(database), { ...targetOf(target), ...options }, { ...context, actor })),

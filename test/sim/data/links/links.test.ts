@@ -15,8 +15,8 @@ const scenario =
     );
 
 function deploy(mesh: MemoryMesh, name: string, spec?: Partial<VersionSpec>) {
-  const [group = '', app = ''] = name.split('/');
-  return deployed(mesh, 1, { ...deployOf(app, 1, spec), group });
+  const [stack = '', app = ''] = name.split('/');
+  return deployed(mesh, 1, { ...deployOf(app, 1, spec), stack });
 }
 
 /** `%{` stands for `${`. */
@@ -38,10 +38,10 @@ it(
   scenario(async (db, _stack, mesh) => {
     db.settings.isDatabaseBroken = true;
     await mesh.settle(db.platform().databases.create('data', { name: 'db', engine: 'postgres' }, context));
-    const waited = db.platform().links.untilRunning({ group: 'data', name: 'db' });
+    const waited = db.platform().links.untilRunning({ stack: 'data', name: 'db' });
     await expect(mesh.settle(waited)).rejects.toThrow('data/db is not running');
     await waited.catch((error) =>
-      db.platform().links.reportFailure({ group: 'data', name: 'db' }, { group: 'shop' }, error),
+      db.platform().links.reportFailure({ stack: 'data', name: 'db' }, { stack: 'shop' }, error),
     );
     const events = () => db.platform().events({ kind: 'database.link-failed' });
     await mesh.until('the event', () => events().length > 0);
@@ -171,10 +171,10 @@ describe('a database', () => {
   it(
     'outlives a prune, a removal with volumes and a time to live, even with the name of a former service',
     scenario(async (db, stack, mesh) => {
-      const remove = () => deployed(mesh, 1, { kind: 'stack.delete', group: 'shop', volumes: true });
+      const remove = () => deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop', volumes: true });
       const takeOver = async (name: string) => {
         await stack.up({ web: '', [name]: '' });
-        await deployed(mesh, 1, { kind: 'app.delete', group: 'shop', app: name });
+        await deployed(mesh, 1, { kind: 'app.delete', stack: 'shop', app: name });
         await db.create(`shop/${name}`);
       };
       await takeOver('db');
@@ -217,7 +217,7 @@ describe('a database', () => {
       const racing = await begin(mesh, 1, await stack.commandOf(slow));
       const creation = {
         kind: 'database.create',
-        group: 'shop',
+        stack: 'shop',
         database: 'db',
         engine: 'postgres',
         image: 'postgres:18',
@@ -239,8 +239,8 @@ describe('a database', () => {
         );
 
       await db.link('shop/db', 'team/web');
-      const deletion = { kind: 'database.delete', group: 'shop', database: 'db', volumes: true } as const;
-      for (const command of [deletion, { kind: 'group.delete', group: 'team' } as const])
+      const deletion = { kind: 'database.delete', stack: 'shop', database: 'db', volumes: true } as const;
+      for (const command of [deletion, { kind: 'stack.discard', stack: 'team' } as const])
         await expect(mesh.run(1, command)).rejects.toThrow('shoal db unlink shop/db team/web');
       expect(db.running('shop/db')).toEqual(server);
       await db.unlink('shop/db', 'team/web');
@@ -250,12 +250,12 @@ describe('a database', () => {
   );
 });
 
-describe('a link between two groups', () => {
+describe('a link between two stacks', () => {
   it(
     'connects only its app and its database, until it is removed',
     scenario(async (db, stack, mesh) => {
       await db.create('data/db');
-      await mesh.run(1, { kind: 'group.put', group: 'blog' });
+      await mesh.run(1, { kind: 'stack.put', stack: 'blog' });
       for (const app of ['team/web', 'team/other', 'blog/web', 'data/admin']) await deploy(mesh, app);
       await deployed(
         mesh,
@@ -285,7 +285,7 @@ describe('a link between two groups', () => {
     scenario(async (db, _stack, mesh) => {
       const red: Actor = { id: 'al', role: 'member', teams: [{ team: 'red', role: 'developer' }] };
       const transfer = (via: number, name: string, team: string, from: string | null) =>
-        mesh.run(via, { kind: 'owner.set', type: 'group', name, team, from });
+        mesh.run(via, { kind: 'owner.set', type: 'stack', name, team, from });
       await db.create('data/db');
       await deploy(mesh, 'team/web');
       for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
@@ -296,7 +296,7 @@ describe('a link between two groups', () => {
       await expect(db.link('data/db', 'team', {}, red)).rejects.toMatchObject({ code: 'not-found' });
       await db.link('data/db', 'new', {}, red);
       await expect(transfer(1, 'new', 'blue', 'red')).rejects.toThrow('shoal db unlink data/db new');
-      await expect(mesh.run(1, { kind: 'owner.delete', type: 'group', name: 'data' })).rejects.toThrow(
+      await expect(mesh.run(1, { kind: 'owner.delete', type: 'stack', name: 'data' })).rejects.toThrow(
         'cannot cross teams',
       );
 

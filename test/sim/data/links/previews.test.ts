@@ -13,7 +13,7 @@ describe.each([{ team: 'red' }, {}])('a preview of a linked stack of %j', (optio
     withPreviews(options, async ({ mesh, repository, push, shows, edit, removed }) => {
       const db = linksOn(mesh);
       if ('team' in options)
-        await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'team', team: 'red', from: null });
+        await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'team', team: 'red', from: null });
       for (const tag of ['17', '8']) await pushImage(mesh, 1, testImage(tag, 10), 'shop/server', tag);
       const live = [
         await db.create('shop/db', { image: 'shop/server:17' }),
@@ -39,8 +39,8 @@ describe.each([{ team: 'red' }, {}])('a preview of a linked stack of %j', (optio
       await expect(db.link('shop/db', preview, { env: 'LIVE' })).rejects.toThrow('A preview shares no database');
 
       const { losses } = await mesh.settle(db.platform().whatIf({}, asAdmin));
-      const severitiesOf = (group: string) =>
-        losses.flatMap(({ findings }) => findings.flatMap((each) => (each.group === group ? each.severity : [])));
+      const severitiesOf = (stack: string) =>
+        losses.flatMap(({ findings }) => findings.flatMap((each) => (each.stack === stack ? each.severity : [])));
       expect(severitiesOf('shop')).toContain('critical');
       expect(new Set(severitiesOf(preview))).toEqual(new Set(['warning']));
 

@@ -5,7 +5,7 @@ import type { VersionSpec } from '../../../../protocol/schemas/workloads/version
 import { deployOf } from '../../framework/agent-scenario.ts';
 import { composeOf, withPreviews } from './preview-scenario.ts';
 
-const group = 'shop-pr-1';
+const stack = 'shop-pr-1';
 const greedy = `services:
   renamed:
     build: web
@@ -31,7 +31,7 @@ describe.each([{ team: 'red' }, {}])('a preview of %j', (options) => {
       const protect = (allow: string) =>
         mesh.run(1, {
           kind: 'route.put',
-          group: 'shop',
+          stack: 'shop',
           app: 'web',
           host: 'shop.test',
           targetPort: 80,
@@ -41,23 +41,23 @@ describe.each([{ team: 'red' }, {}])('a preview of %j', (options) => {
       await protect('10.0.0.0/8');
       await shows(push(1), 'succeeded');
       await shows(push(1, { 'compose.yaml': greedy }), 'succeeded');
-      const { networks = [], ports, env } = specOf(group, 'renamed') ?? {};
-      expect(networks.map(({ name }) => name.split('--')[0])).toEqual(['default', group, group]);
+      const { networks = [], ports, env } = specOf(stack, 'renamed') ?? {};
+      expect(networks.map(({ name }) => name.split('--')[0])).toEqual(['default', stack, stack]);
       expect([ports, env?.MODE]).toEqual([undefined, 'default']);
       expect(leftovers(/^volumes\//)).toEqual([
-        `volumes/${group}/data`,
-        `volumes/${group}/files`,
-        `volumes/${group}/share`,
+        `volumes/${stack}/data`,
+        `volumes/${stack}/files`,
+        `volumes/${stack}/share`,
         'volumes/shop/data',
       ]);
-      expect(platform.ingress.routes({ group })).toMatchObject([
+      expect(platform.ingress.routes({ stack })).toMatchObject([
         { inheritedRules: ['allow'] },
         { inheritedRules: ['allow'] },
       ]);
       await protect('10.0.0.1');
       await mesh.advance(1_000);
       expect(served()).toEqual(
-        [`renamed-${group}.apps.test`, `${group}.apps.test`, 'shop.test'].map((host) => `${host} 10.0.0.1`),
+        [`renamed-${stack}.apps.test`, `${stack}.apps.test`, 'shop.test'].map((host) => `${host} 10.0.0.1`),
       );
     }));
 
@@ -79,15 +79,15 @@ describe.each([{ team: 'red' }, {}])('a preview of %j', (options) => {
       await configure({ variables: { 'stripe-key': 'test' } });
       await shows(commit, 'succeeded');
 
-      const deploy = (spec: Partial<VersionSpec>): Command => ({ ...deployOf('extra', 1, spec), group });
+      const deploy = (spec: Partial<VersionSpec>): Command => ({ ...deployOf('extra', 1, spec), stack });
       const route = (fields: Partial<RouteRequest>): Command => ({
         kind: 'route.put',
-        group,
+        stack,
         app: 'web',
         targetPort: 80,
         ...fields,
       });
-      const [host, forwardAuth] = [`${group}.apps.test`, { group: 'shop', app: 'web', port: 80 }];
+      const [host, forwardAuth] = [`${stack}.apps.test`, { stack: 'shop', app: 'web', port: 80 }];
       const refused: [Command, string][] = [
         [deploy({ binds: ['/srv:/srv'] }), 'no grants'],
         [deploy({ networkMode: 'host' }), 'no grants'],
@@ -105,7 +105,7 @@ describe.each([{ team: 'red' }, {}])('a preview of %j', (options) => {
 describe('a preview', () => {
   it("takes another name if its own is taken, and counts against its team's quota", () =>
     withPreviews({ team: 'red' }, async ({ mesh, push, shows }) => {
-      await mesh.run(1, { kind: 'group.put', group });
+      await mesh.run(1, { kind: 'stack.put', stack });
       await mesh.run(1, { kind: 'quota.set', team: 'red', containers: 2 });
       expect((await shows(push(1), 'succeeded')).url).toMatch(/^https:\/\/shop-pr-1-\w{5}\.apps\.test$/);
       expect((await shows(push(2), 'failed')).description).toContain('quota');

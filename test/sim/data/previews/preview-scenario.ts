@@ -20,10 +20,10 @@ function shopOn(mesh: MemoryMesh) {
   const repository = mesh.git.repository(url);
   const { pullRequests, statuses } = mesh.forges;
   const platform = () => mesh.host(1).platform;
-  function specOf(group: string, app = 'web') {
-    const number = platform().app(group, app)?.item.deployments[0]?.version;
+  function specOf(stack: string, app = 'web') {
+    const number = platform().app(stack, app)?.item.deployments[0]?.version;
     return platform()
-      .versions(group, app)
+      .versions(stack, app)
       .find((version) => version.number === number)?.spec;
   }
   /** Lists the keys in the catalog that match, by default those of previews. */
@@ -41,13 +41,13 @@ function shopOn(mesh: MemoryMesh) {
     repository,
     specOf,
     leftovers,
-    envOf: (group: string) => specOf(group)?.env,
+    envOf: (stack: string) => specOf(stack)?.env,
     previews: () => platform().previews.get('shop'),
     configure: (change: PreviewsChange) => mesh.run(1, platform().previews.setCommand('shop', change)),
     removed: () => waitFor(() => leftovers().length === 0, leftovers),
     setSecret(secret: string) {
       const encrypted = mesh.host(1).platform.secrets.encrypt('shop', secret, Buffer.from('production'));
-      return mesh.run(1, { kind: 'secret.set', group: 'shop', secret, encrypted });
+      return mesh.run(1, { kind: 'secret.set', stack: 'shop', secret, encrypted });
     },
     /** Opens or updates a pull request without a webhook, and returns its new commit. */
     push(number: number, files: Files = {}, isFork = false): string {
@@ -79,10 +79,10 @@ export function withPreviews(
     pullBuiltImages(mesh, registry);
     const shop = shopOn(mesh);
     await mesh.run(1, { kind: 'ingress.set', domain: 'apps.test' });
-    await mesh.run(1, { kind: 'group.put', group: 'shop' });
+    await mesh.run(1, { kind: 'stack.put', stack: 'shop' });
     if (team !== undefined) {
       await mesh.run(1, { kind: 'team.put', team });
-      await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'shop', team, from: null });
+      await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team, from: null });
       await mesh.run(1, { kind: 'owner.set', type: 'domain', name: 'shop.test', team, from: null });
     }
     await shop.setSecret('git');

@@ -14,12 +14,12 @@ describe('a pull request', () => {
       expect(envOf('shop-pr-7')).toMatchObject({ MODE: 'test', SHOAL_PULL_REQUEST: '7' });
       expect(mesh.host(1).platform.gitStacks.get('shop-pr-7').pushes).toMatchObject([{ notices: [] }]);
       await shows(push(7, { 'compose.yaml': composeOf('x-shoal: { release: sleep 1 }') }), 'succeeded');
-      expect(mesh.host(1).platform.runs({ group: 'shop-pr-7' })).toMatchObject([{ state: 'succeeded' }]);
+      expect(mesh.host(1).platform.runs({ stack: 'shop-pr-7' })).toMatchObject([{ state: 'succeeded' }]);
       await configure({ variables: { MODE: null } });
       await mesh.until('the default', () => envOf('shop-pr-7')?.MODE === 'default');
       await deployed(mesh, 1, {
         ...deployOf('debug', 1, { volumes: [{ name: 'notes', target: '/n' }] }),
-        group: 'shop-pr-7',
+        stack: 'shop-pr-7',
       });
       expect(leftovers()).toEqual(
         expect.arrayContaining(['volumes/shop-pr-7/data', expect.stringMatching(/^manifests/)]),
@@ -90,7 +90,7 @@ describe('a pull request', () => {
       mesh.forges.failure = new ForgeError('rate-limited', msg('forges.rate-limited', { host: 'git.test' }), 40_000);
       await mesh.until('the problem', () => previews().problem !== undefined);
       const { requests } = mesh.forges;
-      await mesh.run(1, { kind: 'previews.refresh', group: 'shop' });
+      await mesh.run(1, { kind: 'previews.refresh', stack: 'shop' });
       await mesh.advance(30_000);
       expect([mesh.forges.requests, previews().items[0]?.state]).toEqual([requests, 'running']);
       mesh.forges.failure = undefined;
@@ -104,7 +104,7 @@ describe('a pull request', () => {
       const [first, second] = [push(1), push(2)];
       expect((await shows(second, 'waiting')).description).toContain('limit of 1 preview');
       await shows(first, 'succeeded');
-      await mesh.run(1, { kind: 'stack.delete', group: 'shop-pr-1' });
+      await mesh.run(1, { kind: 'stack.delete', stack: 'shop-pr-1' });
       await shows(second, 'succeeded');
       await configure({ ttlMs: 20_000 });
       await removed();
@@ -116,7 +116,7 @@ describe('a pull request', () => {
   it('from a fork is built only at an approved commit, and crowds nobody out', () =>
     withPreviews({ team: 'red' }, async ({ mesh, push, shows, configure }) => {
       const approve = (number: number, commit: string) =>
-        mesh.run(1, { kind: 'preview.approve', group: 'shop', number, commit });
+        mesh.run(1, { kind: 'preview.approve', stack: 'shop', number, commit });
       await configure({ maxPreviews: 2 });
       const [reviewed, own] = [push(1, {}, true), push(2)];
       for (let number = 3; number < 150; number++) push(number, {}, true);
@@ -132,8 +132,8 @@ describe('a pull request', () => {
       const built = mesh
         .host(1)
         .platform.builds.list()
-        .filter(({ group }) => group !== 'shop');
-      expect(built.map(({ group, result }) => `${group} ${result?.commit}`).sort()).toEqual([
+        .filter(({ stack }) => stack !== 'shop');
+      expect(built.map(({ stack, result }) => `${stack} ${result?.commit}`).sort()).toEqual([
         `shop-pr-1 ${reviewed}`,
         `shop-pr-2 ${own}`,
       ]);
@@ -145,17 +145,17 @@ describe('a pull request', () => {
       withPreviews({ hosts: 3, seed }, async ({ mesh, push, shows, configure, leftovers, removed }) => {
         const steward = mesh.stewardOf(previewRecords.key('shop'));
         const commit = push(1);
-        await mesh.until('the group', () => leftovers().includes('groups/shop-pr-1'));
+        await mesh.until('the stack', () => leftovers().includes('stacks/shop-pr-1'));
         mesh.kill(steward);
         await shows(commit, 'succeeded');
         await mesh.restart(steward);
         await mesh.advance(5_000);
-        expect(leftovers().filter((key) => key.startsWith('groups/'))).toEqual(['groups/shop-pr-1']);
+        expect(leftovers().filter((key) => key.startsWith('stacks/'))).toEqual(['stacks/shop-pr-1']);
         await configure({ isEnabled: false });
         await removed();
         await configure({ isEnabled: true });
         await shows(push(1), 'succeeded');
-        await mesh.run(1, { kind: 'stack.delete', group: 'shop' });
+        await mesh.run(1, { kind: 'stack.delete', stack: 'shop' });
         await removed();
         expect(leftovers(/^(previews|pullrequests|forge)/)).toEqual([]);
       }),
@@ -166,7 +166,7 @@ describe('a push to the branch', () => {
   it("cannot mount the forge's token", () =>
     withPreviews({}, async ({ mesh, repository, shows, setSecret }) => {
       await setSecret('api-token');
-      await mesh.run(1, { kind: 'stack-forge.set', group: 'shop', tokenSecret: 'api-token' });
+      await mesh.run(1, { kind: 'stack-forge.set', stack: 'shop', tokenSecret: 'api-token' });
       const file = `${composeOf('secrets: [api-token]')}secrets: { api-token: { external: true } }`;
       expect((await shows(repository.commit({ 'compose.yaml': file }), 'failed')).description).toContain('api-token');
     }));

@@ -7,7 +7,7 @@ import { cutPower, boot as powerOn } from '../../storage/standbys/scenario.ts';
 import { MINUTE_MS, MiB, startCloud } from './scenario.ts';
 
 const inPool = { constraints: [{ label: 'pool', op: '==' as const, values: ['cloud'] }] };
-const web = { group: 'shop', app: 'web', cluster: 'default' } as const;
+const web = { stack: 'shop', app: 'web', cluster: 'default' } as const;
 const volumes = [{ name: 'data', target: '/data' }];
 
 /** Starts a pool whose machines have joined. */
@@ -57,15 +57,15 @@ it('keeps the machines with the volume of a sleeping app and with its standby, u
   const { mesh, self, platform, cloud, put, succeeds, keptFor } = await startPool(2);
   const spec = { image: 'test:1', allowWorkers: true as const, volumes, ...inPool };
   await succeeds((await mesh.run(self, { kind: 'app.deploy', ...web, spec, sleepAfterMs: 10_000 })).operationId);
-  const data = { group: 'shop', volume: 'data' };
+  const data = { stack: 'shop', volume: 'data' };
   await mesh.run(self, { kind: 'volume.update', ...data, standbyIntervalMs: 60_000 });
   await mesh.until('the standby', () => keptFor()?.length === 2);
-  await mesh.run(self, { kind: 'route.put', group: 'shop', app: 'web', host: 'shop.test', targetPort: 80 });
+  await mesh.run(self, { kind: 'route.put', stack: 'shop', app: 'web', host: 'shop.test', targetPort: 80 });
   await mesh.until('the app to sleep', () => platform.containers().length === 0, 2 * MINUTE_MS);
   await put({});
   await mesh.advance(3 * MINUTE_MS);
   expect(cloud.machines).toHaveLength(2);
-  await succeeds((await mesh.run(self, { kind: 'app.delete', group: 'shop', app: 'web' })).operationId);
+  await succeeds((await mesh.run(self, { kind: 'app.delete', stack: 'shop', app: 'web' })).operationId);
   await mesh.run(self, { kind: 'volume.delete', ...data });
   await mesh.until('no machines', () => cloud.machines.length === 0, 5 * MINUTE_MS);
 });

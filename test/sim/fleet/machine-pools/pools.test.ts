@@ -22,7 +22,7 @@ it('grows for a deploy that would fit, creates nothing for one that would not, a
   expect([phases(), cloud.createdCount]).toEqual(['joined joined', 2]);
   expect(platform.hosts().flatMap(({ pricePerHour }) => pricePerHour ?? [])).toEqual([0.5, 0.5]);
 
-  await mesh.run(self, { kind: 'app.scale', group: 'shop', app: 'web', cluster: 'default', replicas: 3 });
+  await mesh.run(self, { kind: 'app.scale', stack: 'shop', app: 'web', cluster: 'default', replicas: 3 });
   await mesh.until('no machines', () => cloud.machines.length === 0, 3 * MINUTE_MS);
   expect(platform.hosts()).toHaveLength(3);
   expect(platform.containers().filter(({ ready }) => ready)).toHaveLength(3);
@@ -68,11 +68,11 @@ it('keeps machines with a volume or a job, unreachable and unknown ones, and all
   for (const [id, number] of numbers)
     await mesh.run(self, { kind: 'host.set', hostId: mesh.host(number).id, labels: { id } });
   const on = (machine?: FakeMachine) => ({ constraints: [{ label: 'id', op: '==', values: [machine?.id] }] });
-  await mesh.run(self, { kind: 'group.put', group: 'shop' });
-  await mesh.run(self, { kind: 'volume.create', group: 'shop', volume: 'data' });
+  await mesh.run(self, { kind: 'stack.put', stack: 'shop' });
+  await mesh.run(self, { kind: 'volume.create', stack: 'shop', volume: 'data' });
   const db = await deploy('db', 1, { ...on(withVolume), volumes: [{ name: 'data', target: '/data' }] });
   expect((await mesh.finished(self, db)).problem?.detail).toBeUndefined();
-  await mesh.run(self, { kind: 'app.scale', group: 'shop', app: 'db', cluster: 'default', replicas: 0 });
+  await mesh.run(self, { kind: 'app.scale', stack: 'shop', app: 'db', cluster: 'default', replicas: 0 });
   await deploy('report', 1, on(withJob), 'job');
   mesh.kill(numbers.get(lost?.id ?? '') ?? 0);
   cloud.machines.push({ ...(lost ?? expect.unreachable()), id: 'copy' });
@@ -135,8 +135,8 @@ it("does not believe a machine that claims more than the pool's size, and bills 
 }, async () => {
   const { mesh, cloud, self, platform, put, boot, deploy, phases } = await startCloud(2);
   await mesh.run(self, { kind: 'team.put', team: 'blue' });
-  await mesh.run(self, { kind: 'group.put', group: 'shop' });
-  await mesh.run(self, { kind: 'owner.set', type: 'group', name: 'shop', team: 'blue', from: null });
+  await mesh.run(self, { kind: 'stack.put', stack: 'shop' });
+  await mesh.run(self, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'blue', from: null });
   await put({ memoryCapacityBytes: 768 * MiB, pricePerHour: 3.6 });
   const id = await deploy('web', 2, {
     memoryBytes: 400 * MiB,
@@ -160,7 +160,7 @@ it('cancels a drain when replicas need the room', { tags: 'long' }, async () => 
   const id = await deploy('web', 4);
   await boot(1);
   await mesh.finished(self, id);
-  await mesh.run(self, { kind: 'app.scale', group: 'shop', app: 'web', cluster: 'default', replicas: 3 });
+  await mesh.run(self, { kind: 'app.scale', stack: 'shop', app: 'web', cluster: 'default', replicas: 3 });
   cloud.refused.add('create');
   await mesh.until('the drain', () => phases() === 'draining', 3 * MINUTE_MS);
   const other = await deploy('other', 1);

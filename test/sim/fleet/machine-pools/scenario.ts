@@ -81,7 +81,7 @@ export async function startCloud(machineCount: number) {
     },
     async deploy(app: string, replicas: number, spec: object = {}, mode?: 'job') {
       const full = { image: 'test:1', memoryBytes: 600 * MiB, allowWorkers: true as const, ...spec };
-      const command = { kind: 'app.deploy', group: 'shop', app, cluster: 'default', spec: full } as const;
+      const command = { kind: 'app.deploy', stack: 'shop', app, cluster: 'default', spec: full } as const;
       return (await mesh.run(self, { ...command, ...(mode ? { mode } : { replicas }) })).operationId ?? '';
     },
   };

@@ -148,7 +148,7 @@ describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
       const specs = { free: {}, pinned: onHost(2), wiki: { ...onHost(2), volumes: [data] } };
       for (const [app, spec] of Object.entries(specs)) {
         await deployed(mesh, 1, { ...deployOf(app, 1, spec), sleepAfterMs: 10_000 });
-        await mesh.run(1, { kind: 'route.put', group: 'team', app, host: `${app}.test`, targetPort: 80 });
+        await mesh.run(1, { kind: 'route.put', stack: 'team', app, host: `${app}.test`, targetPort: 80 });
       }
       await mesh.until('sleep', () => mesh.host(1).platform.containers().length === 0);
       expect((await start(mesh)).plan.outages).toEqual([

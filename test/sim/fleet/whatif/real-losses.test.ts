@@ -16,7 +16,7 @@ async function addApp(mesh: MemoryMesh, rng: Rng, app: string, earlier: readonly
   const chance = (share: number) => rng() < share;
   const names = mesh.hosts.map(({ name }) => name);
   const kind = pick(rng, ['plain', 'plain', 'plain', 'plain', 'volume', 'volume', 'per-replica', 'plugin', 'global']);
-  const volume = { group: 'team', volume: app };
+  const volume = { stack: 'team', volume: app };
   const spec: Partial<VersionSpec> = {
     memoryBytes: pick(rng, [32, 64, 100, 150, 200, 300, 400]) * MiB,
     ...(chance(0.25) && { cpuMilli: pick(rng, [1_000, 3_000, 5_000]) }),
@@ -50,7 +50,7 @@ async function addApp(mesh: MemoryMesh, rng: Rng, app: string, earlier: readonly
       replace: pick(rng, ['never', 'majority', 'always'] as const),
       afterMs: pick(rng, [0, 20_000]),
     };
-    await mesh.run(1, { kind: 'app.put', group: 'team', app, onHostLoss });
+    await mesh.run(1, { kind: 'app.put', stack: 'team', app, onHostLoss });
   }
   const autoFailover = mesh.hosts.length >= 3 && chance(0.8);
   if ((kind === 'volume' || kind === 'per-replica') && chance(0.7))

@@ -10,22 +10,22 @@ import { asAdmin, lossOf } from './scenario.ts';
 const { mesh, cli, fails, json, pushImage } = await startStackCli(3);
 const { platform } = mesh.host(1);
 
-const hostOf = (group: string, app = 'web') => platform.containers({ group, app })[0]?.hostName ?? expect.unreachable();
-async function findingsOf(group: string, subject = hostOf(group)): Promise<LossFinding[]> {
+const hostOf = (stack: string, app = 'web') => platform.containers({ stack, app })[0]?.hostName ?? expect.unreachable();
+async function findingsOf(stack: string, subject = hostOf(stack)): Promise<LossFinding[]> {
   await mesh.advance(2_000);
   const { losses }: WhatIf = await json(`host whatif ${subject}`);
-  return losses.flatMap(({ findings }) => findings).filter((finding) => finding.group === group);
+  return losses.flatMap(({ findings }) => findings).filter((finding) => finding.stack === stack);
 }
 const brief = (findings: readonly LossFinding[]) =>
   findings.map(({ kind, subject, severity, until }) => [kind, subject, severity, until].join(' ').trim());
 
 /** Runs the command of the first finding as a user would, and returns the findings that are left. */
-async function remedy(group: string, subject: string, command: string): Promise<LossFinding[]> {
-  const [finding] = await findingsOf(group, subject);
+async function remedy(stack: string, subject: string, command: string): Promise<LossFinding[]> {
+  const [finding] = await findingsOf(stack, subject);
   expect(finding?.command, finding?.detail).toBe(`shoal ${command}`);
   await cli(command);
   await mesh.advance(5_000);
-  return findingsOf(group, subject);
+  return findingsOf(stack, subject);
 }
 
 it('says that an empty mesh can lose any host, and refuses what is no host or zone', async () => {
@@ -151,16 +151,16 @@ it('reports names that lose their last ingress host, or whose DNS records lead t
 
 it('shows a team only its own findings, also from the cache', async () => {
   await cli('deploy blue/web --image test:1');
-  await cli('team transfer group blue blue');
+  await cli('team transfer stack blue blue');
   const admin: WhatIf = await json('host whatif');
   const text = await cli('host whatif --json', { user: 'developer' });
-  const groupsOf = ({ losses }: WhatIf) =>
-    new Set(losses.flatMap(({ findings }) => findings.map(({ group }) => group)));
-  expect(groupsOf(admin)).toContain('shop');
-  expect([...groupsOf(JSON.parse(text))]).toEqual(['blue']);
+  const stacksOf = ({ losses }: WhatIf) =>
+    new Set(losses.flatMap(({ findings }) => findings.map(({ stack }) => stack)));
+  expect(stacksOf(admin)).toContain('shop');
+  expect([...stacksOf(JSON.parse(text))]).toEqual(['blue']);
   expect(text).not.toMatch(/shop|example\.com/);
   const cached = await platform.whatIf({ maxAgeMs: 60_000 }, asAdmin);
-  expect([cached.computedAt, groupsOf(cached)]).toEqual([JSON.parse(text).computedAt, groupsOf(admin)]);
+  expect([cached.computedAt, stacksOf(cached)]).toEqual([JSON.parse(text).computedAt, stacksOf(admin)]);
 });
 
 it('changes nothing, and runs one computation for requests that wait together', async () => {
@@ -196,7 +196,7 @@ it('follows a database link', () =>
     await links.create('data/pg');
     await deployed(own, 1, deployOf('web', 2));
     await links.link('data/pg', 'team/web');
-    const { findings } = await lossOf(own, { host: links.platform().containers({ group: 'data' })[0]?.hostName ?? '' });
+    const { findings } = await lossOf(own, { host: links.platform().containers({ stack: 'data' })[0]?.hostName ?? '' });
     expect(findings.map(({ detail }) => detail)).toContain(
       'team/web depends on data/pg, which stops until the host returns',
     );

@@ -27,12 +27,12 @@ let mesh: MemoryMesh;
 beforeAll(async () => {
   const registry = [`127.0.0.1:5000/team/base@${base.digest}`];
   mesh = await MemoryMesh.start({ hosts: 2, workers: [W], latencyMs: 1, memoryBytes: 2_560 * MiB, registry });
-  await mesh.run(1, { kind: 'group.put', group: 'team' });
+  await mesh.run(1, { kind: 'stack.put', stack: 'team' });
   await push(mesh, 1, base, 'team/base', 'v1');
   await push(mesh, 1, foreign, 'rival/app', 'v1');
   for (const secret of ['npm', 'git']) {
     const encrypted = mesh.host(1).platform.secrets.encrypt('team', secret, Buffer.from(`${secret}-marker`));
-    await mesh.run(1, { kind: 'secret.set', group: 'team', secret, encrypted });
+    await mesh.run(1, { kind: 'secret.set', stack: 'team', secret, encrypted });
   }
   await mesh.run(1, { kind: 'host.set', hostId: mesh.host(1).id, labels: { builds: 'off' } });
 });
@@ -46,13 +46,13 @@ async function start(change: Partial<BuildDefinitionSpec>): Promise<() => Build 
   const recipe: BuildDefinitionSpec['recipe'] = { type: 'script', baseImage: 'team/base:v1', secrets: ['npm'] };
   const git = { url, auth: { type: 'token', secret: 'git' } } as const;
   const spec = { git, recipe, repository: 'team/web', ...change };
-  await mesh.run(1, { kind: 'build-definition.put', group: 'team', name: 'web', spec });
+  await mesh.run(1, { kind: 'build-definition.put', stack: 'team', name: 'web', spec });
   const repository = mesh.git.repository(url);
   const commit = repository.commit({ version: String(repository.commits.size) });
   const ref = 'refs/heads/main';
   const { body } = await mesh.run(1, {
     kind: 'build.start',
-    group: 'team',
+    stack: 'team',
     definition: 'web',
     trigger: 'manual',
     ref,
@@ -90,7 +90,7 @@ it('never runs a build that has not asked for workers', async () => {
   const build = await start({});
   await mesh.advance(5_000);
   expect(build()).toMatchObject({ state: 'queued', attempts: [] });
-  await mesh.run(1, { kind: 'build.cancel', group: 'team', definition: 'web', id: build()?.id ?? '' });
+  await mesh.run(1, { kind: 'build.cancel', stack: 'team', definition: 'web', id: build()?.id ?? '' });
 });
 
 it('gets only its secrets and base image, and the member keeps the log and the image', async () => {
@@ -145,6 +145,6 @@ it('starts again after its worker restarts, and stops when it is cancelled', asy
   mesh.kill(W);
   await mesh.restart(W);
   await mesh.until('the second attempt', () => signals.length === 2, 120_000);
-  await mesh.run(1, { kind: 'build.cancel', group: 'team', definition: 'web', id: build()?.id ?? '' });
+  await mesh.run(1, { kind: 'build.cancel', stack: 'team', definition: 'web', id: build()?.id ?? '' });
   await mesh.until('the stop', () => signals[1]?.aborted === true);
 });

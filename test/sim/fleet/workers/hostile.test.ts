@@ -33,21 +33,21 @@ async function audited(action: string): Promise<string[]> {
   const { items } = await mesh.settle(mesh.host(1).platform.audit.search(search, { id: 'admin', role: 'admin' }));
   return items.map(({ target = '' }) => target);
 }
-function setSecret(group: string, secret: string, value: string) {
-  const encrypted = mesh.host(1).platform.secrets.encrypt(group, secret, Buffer.from(value));
-  return mesh.run(1, { kind: 'secret.set', group, secret, encrypted });
+function setSecret(stack: string, secret: string, value: string) {
+  const encrypted = mesh.host(1).platform.secrets.encrypt(stack, secret, Buffer.from(value));
+  return mesh.run(1, { kind: 'secret.set', stack, secret, encrypted });
 }
 
 beforeAll(async () => {
   mesh = await MemoryMesh.start({ hosts: 4, workers: [W], zones: ['a', 'a', 'a', 'edge'], latencyMs: 1 });
   worker = new HostileWorker(mesh, W);
   await worker.restart();
-  for (const group of ['team', 'vault-group']) await mesh.run(1, { kind: 'group.put', group });
-  await setSecret('vault-group', 'key', MARKER);
+  for (const stack of ['team', 'vault-stack']) await mesh.run(1, { kind: 'stack.put', stack });
+  await setSecret('vault-stack', 'key', MARKER);
   await setSecret('team', 'unused-secret', MARKER);
   await setSecret('team', 'own', 'own-value');
   const vault = deployOf('vault', 3, { env: { MARKER }, secrets: [{ name: 'key', env: 'KEY' }] });
-  await deployed(mesh, 1, { ...vault, group: 'vault-group' });
+  await deployed(mesh, 1, { ...vault, stack: 'vault-stack' });
   await deployed(mesh, 1, deployOf('edge', 1, { ...onlyWorkers, secrets: [{ name: 'own', env: 'OWN' }] }));
 });
 beforeEach(() => {
@@ -59,7 +59,7 @@ afterAll(() => mesh.stop());
 
 it('is refused every call that is not meant for workers, also under the name of a member', async () => {
   const methods = Object.keys(calls).map((code) => code.slice('calls.'.length));
-  const body = JSON.stringify({ group: 'vault-group', known: [{ name: 'key', id: '' }] });
+  const body = JSON.stringify({ stack: 'vault-stack', known: [{ name: 'key', id: '' }] });
   const results = new Map<string, string>();
   for (const method of methods) results.set(method, await worker.relay(2, method, body));
   // These tell a worker only its own address, and the member's release.
@@ -88,7 +88,7 @@ it('cannot write the catalog, run commands, or declare a member dead', async () 
   const [victim, at] = [mesh.host(1).id, new Date(mesh.clock.nowMs()).toISOString()];
   const death = { id: 'ev_1', at, kind: 'host.dead', message: 'h1 is dead', source: ownId(), host: victim };
   const writes = [
-    { key: appRecords.key('vault-group', 'vault'), value: undefined },
+    { key: appRecords.key('vault-stack', 'vault'), value: undefined },
     { key: evictionRecords.key(victim), value: {} },
     { key: hostIntentRecords.key(ownId()), value: { hostId: ownId(), labels: { zone: 'a' }, cordoned: false } },
     { key: eventRecords.key(death.id), value: death },
@@ -96,7 +96,7 @@ it('cannot write the catalog, run commands, or declare a member dead', async () 
       ? [
           {
             key: assignmentRecords.key(ownId(), assignment.containerId),
-            value: { ...assignment, group: 'vault-group' },
+            value: { ...assignment, stack: 'vault-stack' },
           },
         ]
       : []),
@@ -129,11 +129,11 @@ it('cannot reorder, enlarge or displace the events of others', async () => {
     await mesh.settle(catalog.commit(catalog.draft(writes)));
   }
   await mesh.advance(2_000);
-  await mesh.run(1, { kind: 'group.put', group: 'later' });
+  await mesh.run(1, { kind: 'stack.put', stack: 'later' });
   await mesh.advance(2_000);
   const flood = platform.events({ kind: event.kind, since: before.at(-1)?.at, host: ownId() });
   expect([flood.length, flood.some((each) => 'extra' in each)]).toEqual([400, false]);
-  expect(platform.events().at(-1)?.group).toBe('later');
+  expect(platform.events().at(-1)?.stack).toBe('later');
   expect(member().catalog.list(surplusEventRecords.prefix()).length).toBeGreaterThanOrEqual(100);
   const features = { key: supportedFeatureRecords.key(ownId()), value: { features: ['x'.repeat(20_000)] } };
   await expect(mesh.settle(catalog.commit(catalog.draft([features])))).rejects.toMatchObject({ code: 'forbidden' });
@@ -161,7 +161,7 @@ it("cannot forge another host's record", async () => {
 });
 
 it("is not believed about its name, zone, labels, memory, or other apps' containers", async () => {
-  const [vault] = member().view.containersOf('vault-group', 'vault');
+  const [vault] = member().view.containersOf('vault-stack', 'vault');
   const { hostId: _id, hostStatus: _status, hostLostMs: _ms, ...stolen } = vault ?? expect.fail('vault runs');
   worker.forgeRecord = (record) => ({
     ...record,
@@ -191,7 +191,7 @@ it('is not asked to bid for other apps, and cannot inflate its bid', async () =>
     memoryFreeBytes: 2 ** 40,
   });
   await worker.restart();
-  await deployed(mesh, 1, { ...deployOf('vault', 8, { env: { MARKER } }), group: 'vault-group' });
+  await deployed(mesh, 1, { ...deployOf('vault', 8, { env: { MARKER } }), stack: 'vault-stack' });
   expect(onEngines(mesh, 'vault', [mesh.host(W)])).toEqual([]);
   const large = deployOf('large', 3, { ...onlyWorkers, memoryBytes: 512 * MiB });
   expect((await mesh.finished(1, await begin(mesh, 1, large))).state).toBe('failed');
@@ -208,7 +208,7 @@ it('has received and stored nothing of other apps', async () => {
   for (const secret of [MARKER, btoa(MARKER), 'unused-secret', 'own-value'])
     expect(all.includes(secret), secret).toBe(false);
   // The worker has made up the containers that it was told to remove.
-  expect(all.includes('vault-group')).toBe(false);
+  expect(all.includes('vault-stack')).toBe(false);
 });
 
 it('gets no new value of a secret by staying away while the app leaves it', async () => {

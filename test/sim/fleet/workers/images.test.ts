@@ -34,7 +34,7 @@ let mesh: MemoryMesh;
 beforeAll(async () => {
   const registry = [`team/app@${app.digest}`, `${UPSTREAM}@${index.digest}`].map((name) => `127.0.0.1:5000/${name}`);
   mesh = await MemoryMesh.start({ hosts: 3, workers: [W], latencyMs: 1, registry });
-  await mesh.run(1, { kind: 'group.put', group: 'team' });
+  await mesh.run(1, { kind: 'stack.put', stack: 'team' });
   await push(mesh, 1, app, 'team/app', 'v1');
   await push(mesh, 1, other, 'team/app', 'other');
   putUpstream(mesh, side, 'side', 'amd64');

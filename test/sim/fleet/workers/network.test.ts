@@ -73,10 +73,10 @@ describe('a worker', () => {
     expect(stateOn(5).nat?.paths?.[mesh.host(2).id]).toEqual({ relay: mesh.host(1).id });
   });
 
-  it('reaches a linked database in another group, and no other app there', async () => {
-    await mesh.run(1, { kind: 'group.put', group: 'data' });
-    for (const app of ['orders', 'payroll']) await deployed(mesh, 1, { ...deployOf(app, 1, on(1)), group: 'data' });
-    const link = { group: 'team', app: 'web', env: 'DATABASE_URL', database: { group: 'data', name: 'orders' } };
+  it('reaches a linked database in another stack, and no other app there', async () => {
+    await mesh.run(1, { kind: 'stack.put', stack: 'data' });
+    for (const app of ['orders', 'payroll']) await deployed(mesh, 1, { ...deployOf(app, 1, on(1)), stack: 'data' });
+    const link = { stack: 'team', app: 'web', env: 'DATABASE_URL', database: { stack: 'data', name: 'orders' } };
     const value = { ...link, createdAt: new Date(0).toISOString(), createdBy: 'admin' };
     const { catalog } = mesh.host(1).services;
     await mesh.settle(catalog.commit(catalog.draft([{ key: linkRecords.key(link), value }])));
@@ -91,7 +91,7 @@ describe('a worker', () => {
   });
 
   it('gets the traffic of routes, but serves none', async () => {
-    await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', protocol: 'tcp', port: 8000, targetPort: 80 });
+    await mesh.run(1, { kind: 'route.put', stack: 'team', app: 'web', protocol: 'tcp', port: 8000, targetPort: 80 });
     await mesh.until('the route', () => stateOn(1).portForwards.length === 1);
     expect(endpointsOn(1, 'web')).toMatchObject([{ hostId: mesh.host(2).id }]);
     expect(stateOn(2).portForwards).toEqual([]);

@@ -40,7 +40,7 @@ async function connected(): Promise<void> {
 
 async function setSecret(secret: string, value: string): Promise<void> {
   const encrypted = mesh.host(1).platform.secrets.encrypt('team', secret, Buffer.from(value));
-  await mesh.run(1, { kind: 'secret.set', group: 'team', secret, encrypted });
+  await mesh.run(1, { kind: 'secret.set', stack: 'team', secret, encrypted });
 }
 
 async function refusals(): Promise<string[]> {
@@ -50,7 +50,7 @@ async function refusals(): Promise<string[]> {
 
 beforeAll(async () => {
   mesh = await MemoryMesh.start({ hosts: 5, workers: [W, 5], latencyMs: 1 });
-  await mesh.run(1, { kind: 'group.put', group: 'team' });
+  await mesh.run(1, { kind: 'stack.put', stack: 'team' });
   await setSecret('db', 'password');
   await deployed(mesh, 1, deployOf('web', 1, { ...onWorker, secrets: [{ name: 'db' }] }));
   await connected();
@@ -106,7 +106,7 @@ describe('a worker', () => {
         .services.controllers.queues()
         .find(({ definition }) => definition.name === 'worker-views')?.runs;
     const before = [views(), worker().disk.writes];
-    for (let index = 0; index < 10; index++) await mesh.run(1, { kind: 'group.put', group: `other${index}` });
+    for (let index = 0; index < 10; index++) await mesh.run(1, { kind: 'stack.put', stack: `other${index}` });
     await mesh.advance(2_000);
     expect([views(), worker().disk.writes]).toEqual(before);
   });
@@ -115,7 +115,7 @@ describe('a worker', () => {
     await setSecret('brief', 'password');
     await deployed(mesh, 1, deployOf('short-lived', 1, { ...onWorker, secrets: [{ name: 'brief' }] }));
     expect(await worker().disk.text()).toContain('team/brief');
-    await deployed(mesh, 1, { kind: 'app.scale', group: 'team', app: 'short-lived', cluster: 'default', replicas: 0 });
+    await deployed(mesh, 1, { kind: 'app.scale', stack: 'team', app: 'short-lived', cluster: 'default', replicas: 0 });
     await mesh.until(
       'the secret to leave',
       () => worker().services.catalog.keys(secretVersionRecords.prefix()).length === 1,
@@ -237,7 +237,7 @@ describe('the only member', () => {
   it('replaces no replica of its worker when it restarts, and sees the worker shut down', async () => {
     mesh.stop();
     mesh = await MemoryMesh.start({ hosts: 2, workers: [2], latencyMs: 1 });
-    await mesh.run(1, { kind: 'group.put', group: 'team' });
+    await mesh.run(1, { kind: 'stack.put', stack: 'team' });
     await deployed(mesh, 1, deployOf('web', 4, { allowWorkers: true }));
     const status = () => mesh.host(1).services.view.host(mesh.host(2).id)?.status;
     const before = onEngines(mesh, 'web');

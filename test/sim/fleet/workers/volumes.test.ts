@@ -49,7 +49,7 @@ describe('volumes on workers', () => {
 
   beforeAll(async () => {
     mesh = await MemoryMesh.start(options);
-    await mesh.run(1, { kind: 'group.put', group: 'team' });
+    await mesh.run(1, { kind: 'stack.put', stack: 'team' });
     await deployed(mesh, 1, deployOf('private', 1, { volumes: [{ name: 'private', target: '/data' }] }));
     const constraints = [{ label: 'worker-host', op: '==' as const, values: ['true'] }];
     await deployed(mesh, 1, deployOf('db', 1, { ...deployDb.spec, constraints }));
@@ -161,13 +161,13 @@ describe('volumes on workers', () => {
     checkRows();
     const toHostId = mesh.host(9 - first.number).id;
     for (const kind of ['volume.move', 'volume.reset'] as const)
-      expect(await problemOf({ kind, group: 'team', volume: 'private', toHostId })).toContain('may run there');
+      expect(await problemOf({ kind, stack: 'team', volume: 'private', toHostId })).toContain('may run there');
   });
 
   it('keeps the data of a removed app, and deletes it with its volume', async () => {
     const stored = () => [4, 5].flatMap((number) => [...mesh.host(number).engine.volumes.keys()]);
     const before = stored();
-    await deployed(mesh, 1, { kind: 'app.delete', group: db.group, app: db.app });
+    await deployed(mesh, 1, { kind: 'app.delete', stack: db.stack, app: db.app });
     await mesh.advance(5_000);
     expect(stored()).toEqual(before);
     await mesh.run(1, { kind: 'volume.delete', ...onData });
@@ -184,7 +184,7 @@ describe('volumes on workers', () => {
     const plugin = mesh
       .host(1)
       .platform.volumes.encryptPlugin('team', 'remote', { driver, options: { pass: 'hunter2' } });
-    await mesh.run(1, { kind: 'volume.create', group: 'team', volume: 'remote', plugin });
+    await mesh.run(1, { kind: 'volume.create', stack: 'team', volume: 'remote', plugin });
     await mesh.advance(2_000);
     await deployed(mesh, 1, deployOf('files', 1, { allowWorkers, volumes: [{ name: 'remote', target: '/data' }] }));
     expect([...(host?.engine.volumes.values() ?? [])]).toMatchObject([{ options: { pass: 'hunter2' } }]);
@@ -259,14 +259,14 @@ it('snapshots, restores and backs up a stack that spans two workers in one pause
     const hosts = { one: 4, two: 5 };
     const { platform, restic } = mesh.host(1);
     for (const [volume, number] of Object.entries(hosts))
-      await deployed(mesh, 1, { kind: 'volume.create', group: 'shop', volume, hostId: mesh.host(number).id });
+      await deployed(mesh, 1, { kind: 'volume.create', stack: 'shop', volume, hostId: mesh.host(number).id });
     const names = Object.keys(hosts);
     await stackOn(mesh).up(
       Object.fromEntries(names.map((name) => [name, `volumes: ["${name}:/data"], x-shoal: { allowWorkers: true }`])),
     );
     const files = () => names.flatMap((name) => replicasOf(mesh, name).map((replica) => replica.files));
     for (const each of files()) each.set('row', 'saved');
-    await deployed(mesh, 1, { kind: 'stack-snapshot.create', group: 'shop' });
+    await deployed(mesh, 1, { kind: 'stack-snapshot.create', stack: 'shop' });
     for (const each of files()) each.set('row', 'changed');
     const id = platform.stackSnapshots.list('shop')[0]?.id ?? '';
     await deployed(mesh, 1, await mesh.settle(platform.stackSnapshots.restoreCommand('shop', id, {}, context.signal)));

@@ -45,7 +45,7 @@ const containerOf = (app: string) => mesh.host(1).platform.containers({ app })[0
 beforeAll(async () => {
   mesh = await MemoryMesh.start({ hosts: 5, workers: [SHARED, OWN], workerTeams: { [OWN]: 'red' }, latencyMs: 1 });
   for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
-  await mesh.run(1, { kind: 'group.put', group: 'team' }, red);
+  await mesh.run(1, { kind: 'stack.put', stack: 'team' }, red);
   await mesh.run(1, { kind: 'cluster.put', cluster: 'lab', selector: [] }, red);
   await mesh.run(1, { kind: 'cluster.add-host', cluster: 'lab', hostId: mesh.host(3).id });
   const { catalog } = mesh.host(1).services;
@@ -62,7 +62,7 @@ it('places apps, global apps and jobs on a worker only if they ask for it', asyn
   await deployed(mesh, 1, { ...deployOf('private', 2), cluster: 'lab' });
   await deployed(mesh, 1, {
     kind: 'app.deploy',
-    group: 'team',
+    stack: 'team',
     app: 'agent',
     mode: 'global',
     cluster: 'default',
@@ -96,7 +96,7 @@ it('takes the replicas and secrets of an app that stops asking for workers off t
 it('gives a replica the value of a secret that was changed just before', async () => {
   for (const value of ['first', 'second']) {
     const encrypted = mesh.host(2).platform.secrets.encrypt('team', 'db', Buffer.from(value));
-    await mesh.run(2, { kind: 'secret.set', group: 'team', secret: 'db', encrypted });
+    await mesh.run(2, { kind: 'secret.set', stack: 'team', secret: 'db', encrypted });
     await deployed(mesh, 2, deployOf('edge', 1, { ...onShared, env: { value }, secrets: [{ name: 'db', env: 'DB' }] }));
     expect(JSON.stringify(mesh.host(SHARED).engine.startedWith(containerOf('edge').engineId ?? ''))).toMatch(
       new RegExp(`DB\\W+${value}`),
@@ -112,13 +112,13 @@ it('reads and forwards the logs of a worker, which does not learn the collector'
   await mesh.until('the line to arrive', () => mesh.collectors.lines.has(url));
   expect(mesh.collectors.lines.get(url)).toMatchObject([{ host: 'h4', app: 'edge', text: 'hello' }]);
   expect(await mesh.host(SHARED).disk.text()).not.toContain('secret-path');
-  const logs = mesh.host(3).platform.searchLogs({ group: 'team', app: 'edge' }, { follow: false }, signal);
+  const logs = mesh.host(3).platform.searchLogs({ stack: 'team', app: 'edge' }, { follow: false }, signal);
   expect((await mesh.settle(Array.fromAsync(logs))).flat()).toMatchObject([{ hostName: 'h4', text: 'hello' }]);
   expect((await mesh.settle(mesh.host(3).platform.usage())).missing).toEqual([]);
 });
 
 it('keeps the replicas of a cut-off worker under their host loss policy, even if no member has its record', async () => {
-  await mesh.run(1, { kind: 'app.put', group: 'team', app: 'kept', onHostLoss: { replace: 'never', afterMs: 0 } });
+  await mesh.run(1, { kind: 'app.put', stack: 'team', app: 'kept', onHostLoss: { replace: 'never', afterMs: 0 } });
   await deployed(mesh, 1, deployOf('kept', 3, { allowWorkers: true }));
   const before = onEngines(mesh, 'kept');
   mesh.partition([1, 2, 3, OWN], [SHARED]);
@@ -204,7 +204,7 @@ it("lets a team's admins manage only the team's own hosts, which stay in its clu
   const cordon = (number: number): Command => ({ kind: 'host.set', hostId: mesh.host(number).id, cordoned: true });
   for (const number of [3, SHARED]) await refused(mesh.run(1, cordon(number), red), 'forbidden');
   await refused(mesh.run(1, cordon(OWN), blue), 'forbidden');
-  await deployed(mesh, 1, { kind: 'app.delete', group: 'team', app: 'root' });
+  await deployed(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'root' });
   await refused(mesh.run(1, { kind: 'host.set', hostId: mesh.host(OWN).id, pricePerHour: 0 }, red), 'forbidden');
   await mesh.run(1, cordon(OWN), red);
   await refused(
@@ -233,7 +233,7 @@ it('never lets own-hosts put host options on a member, whatever is revoked or ma
 
   const gpu1 = mesh.host(1).platform.host('gpu1') ?? expect.fail('gpu1 has joined');
   await mesh.run(1, { kind: 'host.remove', hostId: gpu1.id, force: true });
-  await deployed(mesh, 1, { kind: 'app.delete', group: 'team', app: 'private' });
+  await deployed(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'private' });
   await mesh.run(1, { kind: 'cluster.remove-host', cluster: 'lab', hostId: mesh.host(3).id });
   await mesh.run(1, { kind: 'owner.delete', type: 'cluster', name: 'lab' });
   await mesh.run(1, { kind: 'cluster.put', cluster: 'lab', selector: [] });
@@ -255,7 +255,7 @@ it('refuses workers until every member supports them', () =>
 it('advises a worker if an app that runs only on workers would lose its host', async () => {
   const small = await MemoryMesh.start({ hosts: 2, workers: [2], latencyMs: 1 });
   onTestFinished(() => small.stop());
-  await small.run(1, { kind: 'group.put', group: 'team' });
+  await small.run(1, { kind: 'stack.put', stack: 'team' });
   const constraints = [{ label: WORKER_LABEL, op: '==' as const, values: ['true'] }];
   await deployed(small, 1, deployOf('edge', 1, { allowWorkers: true, constraints }));
   const { findings } = await lossOf(small, { host: 'h2' });

@@ -40,12 +40,12 @@ export async function createThings(
   const team = { team: VICTIM };
   await create('PUT', 'teams/other');
   await create('PUT', 'teams/*');
-  await create('PUT', 'groups/*');
+  await create('PUT', 'stacks/*');
   await create('POST', 'networks', { name: VICTIM });
   await create('PUT', 'clusters/*', { selector: [] });
   for (const thing of ['network/*', 'cluster/*', 'domain/*.test']) await create('PUT', `owners/${thing}`, team);
   await push(mesh, 1, testImage(VICTIM, 100), `${VICTIM}/app`, VICTIM);
-  await create('PUT', 'groups/*/secrets/*', { value: 'secret' });
+  await create('PUT', 'stacks/*/secrets/*', { value: 'secret' });
   const service = {
     image: 'test:1',
     environment: { NAME: VARIABLE },
@@ -56,20 +56,20 @@ export async function createThings(
   const operation = await create('PUT', 'stacks/*', {
     compose: { files: { 'compose.yaml': JSON.stringify(compose) } },
   });
-  const route = await create('POST', 'groups/*/apps/*/routes', { host: `${VICTIM}.test`, targetPort: 80 });
-  await create('PUT', 'groups/*/apps/web/deployments/default/autoscaler', { max: 2, cpuPercent: 80 });
-  await create('PUT', 'groups/*/volumes/*/schedule', { schedule: { expression: '@daily' }, keep: 1 });
-  await create('POST', 'groups/*/volumes/*/snapshots');
-  await create('POST', 'groups/*/apps/job/runs', { spec: { image: 'test:1' } });
+  const route = await create('POST', 'stacks/*/apps/*/routes', { host: `${VICTIM}.test`, targetPort: 80 });
+  await create('PUT', 'stacks/*/apps/web/deployments/default/autoscaler', { max: 2, cpuPercent: 80 });
+  await create('PUT', 'stacks/*/volumes/*/schedule', { schedule: { expression: '@daily' }, keep: 1 });
+  await create('POST', 'stacks/*/volumes/*/snapshots');
+  await create('POST', 'stacks/*/apps/job/runs', { spec: { image: 'test:1' } });
   await create('PUT', 'notification-channels/*?team=*', { url: `https://${VICTIM}.test/hook` });
   const git = { url: 'https://git.test/app.git' };
   mesh.git.repository(git.url).commit({ Dockerfile: 'FROM scratch' });
-  await create('PUT', 'groups/*/build-definitions/*', {
+  await create('PUT', 'stacks/*/build-definitions/*', {
     git,
     recipe: { type: 'dockerfile', args: { NAME: VARIABLE } },
     repository: `${VICTIM}/app`,
   });
-  const build = await create('POST', 'groups/*/build-definitions/*/builds');
+  const build = await create('POST', 'stacks/*/build-definitions/*/builds');
   const { platform } = mesh.host(1);
   return {
     operation,
@@ -77,7 +77,7 @@ export async function createThings(
     build,
     host: 'h1',
     member: platform.hostId,
-    kind: 'group',
+    kind: 'stack',
     action: 'pause',
     number: '1',
     from: '1',

@@ -102,19 +102,19 @@ it('admits exactly the callers in the reviewed table', async () => {
 
 it("responds with 404 to another team's ids, or with 403 if the owner is refused as well", () => {
   const refusedToOwner = routesOf(by('team-admin').filter(({ status }) => status === 403));
-  const direct = /\{(group|container|operation|cluster|network|repository|namespace|team)\}(?!.*stream$)/;
+  const direct = /\{(stack|container|operation|cluster|network|repository|namespace|team)\}(?!.*stream$)/;
   const wrong = by('other-developer', 'other-admin').filter(
     ({ route, status }) => direct.test(route) && status !== 404 && !(status === 403 && refusedToOwner.includes(route)),
   );
   // A webhook ignores tokens, and responds with 401 whether or not its definition exists.
-  expect(routesOf(wrong).toSorted()).toEqual(['POST /v1/webhooks/{group}', 'POST /v1/webhooks/{group}/{definition}']);
+  expect(routesOf(wrong).toSorted()).toEqual(['POST /v1/webhooks/{stack}', 'POST /v1/webhooks/{stack}/{definition}']);
 });
 
 it('shows the things of a team to its members and to no other team', () => {
   const showing = (...wanted: Caller[]) =>
     routesOf(by(...wanted).filter(({ status, text }) => status < 300 && text.includes(VICTIM)));
   const lists =
-    `apps autoscalers clusters containers events events/stream groups networks operations repositories routes runs
+    `apps autoscalers clusters containers events events/stream stacks networks operations repositories routes runs
     build-definitions builds secrets services snapshot-schedules snapshots stacks teams traffic volumes`.split(/\s+/);
   expect(showing('team-guest')).toEqual(expect.arrayContaining(lists.map((list) => `GET /v1/${list}`)));
   expect(showing('anonymous', 'other-developer', 'other-admin')).toEqual([]);
@@ -132,7 +132,7 @@ it('shows variables only to developers and admins', () => {
 
 it('lets guests and other teams change nothing', () => {
   const changing = (...wanted: Caller[]) => routesOf(by(...wanted).filter((attempt) => attempt.commands.length > 0));
-  expect(changing('developer')).toContain('DELETE /v1/groups/{group}/apps/{app}');
+  expect(changing('developer')).toContain('DELETE /v1/stacks/{stack}/apps/{app}');
   expect(changing('anonymous', 'other-developer', 'other-admin', 'team-guest', 'mesh-guest')).toEqual([]);
 });
 

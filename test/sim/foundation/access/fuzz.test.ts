@@ -117,7 +117,7 @@ function urlOf(
 }
 
 /** These create the thing that they name, so each request gets a new name, and does not conflict with the one before it. */
-const NEW_NAMES: { readonly [N in RouteName]?: string } = { deploy: 'app', startRun: 'app', deployStack: 'group' };
+const NEW_NAMES: { readonly [N in RouteName]?: string } = { deploy: 'app', startRun: 'app', deployStack: 'stack' };
 
 function renamed(body: unknown, count: number): unknown {
   const text = JSON.stringify(body)?.replace(

@@ -11,7 +11,7 @@ import { addAnn } from '../users/enrol.ts';
 import { createThings, inject, VICTIM } from './api-scenario.ts';
 
 const LISTS =
-  `apps autoscalers builds build-definitions clusters containers events groups hosts networks operations repositories routes
+  `apps autoscalers builds build-definitions clusters containers events stacks hosts networks operations repositories routes
   runs secrets services snapshot-schedules stacks teams users volumes`.split(/\s+/);
 
 /** A mesh with one thing of each kind, which notes whatever goes wrong in it. */

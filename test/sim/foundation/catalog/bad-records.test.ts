@@ -26,9 +26,9 @@ async function give(mesh: MemoryMesh, record: CatalogRecord): Promise<void> {
 
 const operation = operationRecords.key('op_01J00000000000000000000000' as OperationId);
 const bad: Record<string, readonly [key: string, value: string]> = {
-  'an app without deployments': [appRecords.key('team', 'odd'), '{"group":"team","name":"odd"}'],
+  'an app without deployments': [appRecords.key('team', 'odd'), '{"stack":"team","name":"odd"}'],
   'an app with an invalid name': [appRecords.key('team', 'odd'), '{"name":7}'],
-  'an operation with an invalid group': [operation, '{"state":"running","group":7}'],
+  'an operation with an invalid stack': [operation, '{"state":"running","stack":7}'],
   'a version without a spec': [versionRecords.key('team', 'web', 2), '{"number":2}'],
   'an event without a source': [eventRecords.key('ev_1'), '{"message":[]}'],
   'a cluster with a null selector': [clusterRecords.key('odd'), '{"name":"odd","selector":null}'],

@@ -5,7 +5,7 @@ import { deployed, deployOf, onEngines, onMesh, replicasOn } from '../../framewo
 
 const three = { hosts: 3, seed: 1 };
 /** Returns a name whose record has the given host as its steward. */
-function nameFor(mesh: MemoryMesh, family: 'groups' | 'apps/team', steward: number): string {
+function nameFor(mesh: MemoryMesh, family: 'stacks' | 'apps/team', steward: number): string {
   const names = Array.from({ length: 100 }, (_, index) => `n${index}`);
   const name = names.find((each) => mesh.stewardOf(`${family}/${each}`) === steward);
   if (name === undefined) throw new Error(`h${steward} is the steward of none of the names`);
@@ -17,19 +17,19 @@ describe('a host whose disk is full', () => {
     await onMesh(three, async (mesh) => {
       const host = mesh.host(3);
       host.disk.isFull = true;
-      const group = nameFor(mesh, 'groups', 1);
-      await expect(mesh.run(3, { kind: 'group.put', group })).rejects.toMatchObject({ code: 'not-stored' });
+      const stack = nameFor(mesh, 'stacks', 1);
+      await expect(mesh.run(3, { kind: 'stack.put', stack })).rejects.toMatchObject({ code: 'not-stored' });
       const nothing = { code: 'not-stored', message: expect.stringContaining('nothing was changed') };
-      await expect(mesh.run(3, { kind: 'group.put', group: 'y' })).rejects.toMatchObject(nothing);
+      await expect(mesh.run(3, { kind: 'stack.put', stack: 'y' })).rejects.toMatchObject(nothing);
       await mesh.advance(1_000);
-      expect(mesh.host(1).platform.group('y')).toBeUndefined();
+      expect(mesh.host(1).platform.stack('y')).toBeUndefined();
       expect(host.platform.readiness()).toEqual({ ready: false, reason: msg('hosts.not-ready-disk') });
 
       host.disk.isFull = false;
       await mesh.advance(10_000);
       expect(host.platform.readiness().ready).toBe(true);
-      await mesh.run(3, { kind: 'group.put', group: 'y' });
-      expect(host.disk.catalog).toContain('catalog/groups/y');
+      await mesh.run(3, { kind: 'stack.put', stack: 'y' });
+      expect(host.disk.catalog).toContain('catalog/stacks/y');
     });
   });
 
@@ -52,17 +52,17 @@ describe('a host whose disk is full', () => {
 
       host.disk.isFull = false;
       await mesh.advance(10_000);
-      await mesh.run(3, { kind: 'group.put', group: 'y' });
-      expect(host.disk.catalog).toContain('catalog/groups/y');
+      await mesh.run(3, { kind: 'stack.put', stack: 'y' });
+      expect(host.disk.catalog).toContain('catalog/stacks/y');
     });
   });
 
   it('does not block changes to keys that it is the steward of, which are stored on two other disks', async () => {
     await onMesh(three, async (mesh) => {
       mesh.host(3).disk.isFull = true;
-      const group = nameFor(mesh, 'groups', 3);
-      await mesh.run(1, { kind: 'group.put', group });
-      for (const number of [1, 2]) expect(mesh.host(number).disk.catalog).toContain(`catalog/groups/${group}`);
+      const stack = nameFor(mesh, 'stacks', 3);
+      await mesh.run(1, { kind: 'stack.put', stack });
+      for (const number of [1, 2]) expect(mesh.host(number).disk.catalog).toContain(`catalog/stacks/${stack}`);
       const app = nameFor(mesh, 'apps/team', 3);
       await deployed(mesh, 2, deployOf(app, 3));
       expect(replicasOn(mesh, app)).toEqual([0, 1, 2]);
@@ -72,8 +72,8 @@ describe('a host whose disk is full', () => {
   it('fails a change when no second disk can store it', async () => {
     await onMesh({ hosts: 2, seed: 1 }, async (mesh) => {
       mesh.host(2).disk.isFull = true;
-      const group = nameFor(mesh, 'groups', 2);
-      await expect(mesh.run(1, { kind: 'group.put', group })).rejects.toMatchObject({ code: 'not-stored' });
+      const stack = nameFor(mesh, 'stacks', 2);
+      await expect(mesh.run(1, { kind: 'stack.put', stack })).rejects.toMatchObject({ code: 'not-stored' });
     });
   });
 });

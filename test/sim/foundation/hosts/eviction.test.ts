@@ -23,7 +23,7 @@ describe('an evicted host', () => {
         await mesh.advance(LONG_MS);
         expect(onEngines(mesh, 'web', [victim])).toEqual([]);
         expect(victim.platform.readiness()).toEqual({ ready: false, reason: msg('hosts.not-ready-evicted') });
-        await expect(mesh.run(3, { kind: 'group.put', group: 'more' })).rejects.toMatchObject({ code: 'evicted' });
+        await expect(mesh.run(3, { kind: 'stack.put', stack: 'more' })).rejects.toMatchObject({ code: 'evicted' });
       });
     }
   });

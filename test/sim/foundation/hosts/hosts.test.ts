@@ -46,7 +46,7 @@ describe('a replica that is pinned to one host', () => {
         .toSorted((a, b) => a.replica - b.replica);
       if (first === undefined || second === undefined) throw new Error('two replicas were deployed');
       const remove = ({ id: containerId }: typeof first) =>
-        mesh.run(1, { kind: 'container.power', group: 'team', app: 'db', containerId, action: 'remove' });
+        mesh.run(1, { kind: 'container.power', stack: 'team', app: 'db', containerId, action: 'remove' });
       await mesh.run(1, { kind: 'host.drain', hostId: first.hostId, moves: [], deadlineMs: 0 });
       await mesh.advance(10_000);
       await remove(second);
@@ -119,7 +119,7 @@ describe('a lost host', () => {
       await onMesh({ ...three, seed }, async (mesh) => {
         await mesh.run(1, {
           kind: 'app.put',
-          group: 'team',
+          stack: 'team',
           app: 'db',
           onHostLoss: { replace: 'never', afterMs: 0 },
         });
@@ -142,7 +142,7 @@ describe('a lost host', () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         const onHostLoss = { replace: 'never', afterMs: 0 } as const;
-        await mesh.run(1, { kind: 'app.put', group: 'team', app: 'db', onHostLoss });
+        await mesh.run(1, { kind: 'app.put', stack: 'team', app: 'db', onHostLoss });
         await deployed(mesh, 1, deployOf('web', 3));
         await deployed(mesh, 1, deployOf('db', 3));
         const away = mesh.stewardOf('apps/team/web');
@@ -162,7 +162,7 @@ describe('a lost host', () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...three, seed }, async (mesh) => {
         const onHostLoss = { replace: 'never', afterMs: 0 } as const;
-        await mesh.run(1, { kind: 'app.put', group: 'team', app: 'db', onHostLoss });
+        await mesh.run(1, { kind: 'app.put', stack: 'team', app: 'db', onHostLoss });
         await deployed(mesh, 1, deployOf('web', 3));
         await deployed(mesh, 1, deployOf('db', 3));
         await mesh.advance(10_000);
@@ -329,16 +329,16 @@ describe('a skewed clock', () => {
   it('that is too far ahead fails writes with a clear error, for the records that its host wrote before it reached a member', async () => {
     await onMesh(three, async (mesh) => {
       const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
-      const group = names.find((name) => mesh.stewardOf(`groups/${name}`) === 2) ?? '';
+      const stack = names.find((name) => mesh.stewardOf(`stacks/${name}`) === 2) ?? '';
       mesh.kill(2);
       mesh.partition([2], [1, 3]);
       mesh.host(2).skewMs = 20 * 60_000;
       await mesh.restart(2);
-      await mesh.run(2, { kind: 'group.put', group });
+      await mesh.run(2, { kind: 'stack.put', stack });
       mesh.heal();
       await mesh.advance(5_000);
       const refusal = { code: 'not-replicated', message: expect.stringMatching(/clock/) };
-      await expect(mesh.run(1, { kind: 'group.put', group })).rejects.toMatchObject(refusal);
+      await expect(mesh.run(1, { kind: 'stack.put', stack })).rejects.toMatchObject(refusal);
     });
   });
 });

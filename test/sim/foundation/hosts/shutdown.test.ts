@@ -88,7 +88,7 @@ describe.each(seeds(5))('a clean shutdown, seed %i', (seed) => {
       ] as const;
       for (const onHostLoss of policies) {
         await deployed(mesh, 1, deployOf(onHostLoss.replace, 2));
-        await mesh.run(1, { kind: 'app.put', group: 'team', app: onHostLoss.replace, onHostLoss });
+        await mesh.run(1, { kind: 'app.put', stack: 'team', app: onHostLoss.replace, onHostLoss });
       }
       const counts = () => policies.map(({ replace }) => onEngines(mesh, replace).length);
       await mesh.settle(shutDown(mesh, 2));

@@ -44,7 +44,7 @@ describe.each([1, -1])('a clock that is off by %i h', (hours) => {
             host.engine.recover();
             await mesh.restart(host.number);
           }
-          if (cause.endsWith('partition')) await mesh.run(host.number, { kind: 'group.put', group: 'alone' });
+          if (cause.endsWith('partition')) await mesh.run(host.number, { kind: 'stack.put', stack: 'alone' });
           mesh.heal();
           if (cause !== 'a step') await mesh.advance(5_000);
           await expectWorking(mesh);

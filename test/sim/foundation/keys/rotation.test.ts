@@ -13,7 +13,7 @@ const containers = (mesh: MemoryMesh) => mesh.hosts.flatMap(({ engine }) => engi
 
 function setSecret(mesh: MemoryMesh, via: number, secret: string) {
   const encrypted = mesh.host(via).platform.secrets.encrypt('team', secret, Buffer.from(`${secret} value`));
-  return mesh.run(via, { kind: 'secret.set', group: 'team', secret, encrypted });
+  return mesh.run(via, { kind: 'secret.set', stack: 'team', secret, encrypted });
 }
 
 async function expectReadable(mesh: MemoryMesh, host: number, secret: string): Promise<void> {
@@ -31,7 +31,7 @@ it('a new key reaches a host that was offline, never an evicted one, and restart
   onMesh({ hosts: 4, latencyMs: 2 }, async (mesh) => {
     await setSecret(mesh, 1, 'db');
     await expectReadable(mesh, 1, 'db');
-    await mesh.run(1, { kind: 'route.put', group: 'team', app: 'db1', host: 'a.internal', targetPort: 80 });
+    await mesh.run(1, { kind: 'route.put', stack: 'team', app: 'db1', host: 'a.internal', targetPort: 80 });
     await mesh.advance(2_000);
     const before = structuredClone(containers(mesh));
     const served = mesh.host(1).proxy.state?.certificates;

@@ -12,15 +12,15 @@ const options = { folder: 'b', isFatal: () => false, doctor: { checks: ['ok'] } 
 it('has the logs of the hosts that respond, names the others, and masks secrets', () =>
   onMesh({ hosts: 3, latencyMs: 2 }, async (mesh) => {
     const { platform } = mesh.host(1);
-    await mesh.run(1, { kind: 'group.put', group: 'shop' });
+    await mesh.run(1, { kind: 'stack.put', stack: 'shop' });
     const encrypted = platform.secrets.encrypt('shop', 'db', Buffer.from('correct-horse'));
-    await mesh.run(1, { kind: 'secret.set', group: 'shop', secret: 'db', encrypted });
+    await mesh.run(1, { kind: 'secret.set', stack: 'shop', secret: 'db', encrypted });
     const spec = {
       image: 'web',
       memoryBytes: 64 * MiB,
       env: { API_TOKEN: 'battery-staple', MODE: 'not-in-the-bundle' },
     };
-    await mesh.run(1, { kind: 'app.deploy', group: 'shop', app: 'web', cluster: 'default', spec });
+    await mesh.run(1, { kind: 'app.deploy', stack: 'shop', app: 'web', cluster: 'default', spec });
     mesh.host(2).serviceLogs.set('shoal', 'refused correct-horse and battery-staple\n');
     mesh.host(1).serviceLogs.set('shoal-network', 'tunnel is up\n');
     mesh.kill(3);

@@ -14,7 +14,7 @@ import { replicasOf } from '../../storage/volumes/scenario.ts';
 import { alertsAre, kindsOn, MINUTE_MS, notifiedKinds } from './alert-scenario.ts';
 
 const setAlerts = (mesh: MemoryMesh, alerts: AlertThresholds) =>
-  mesh.run(1, { kind: 'app.put', group: 'team', app: 'web', alerts });
+  mesh.run(1, { kind: 'app.put', stack: 'team', app: 'web', alerts });
 
 async function crash(mesh: MemoryMesh, replica: number, isOomKilled = false): Promise<void> {
   const { host, engineId } = replicasOf(mesh, 'web').find((each) => each.replica === replica) ?? expect.unreachable();
@@ -65,7 +65,7 @@ it('reports a replica that keeps crashing beside ready ones, but not one crash o
     expect(kindsOn(mesh)).toEqual([]);
     await crash(mesh, 0);
     expect(mesh.host(1).platform.alerts()).toMatchObject([
-      { kind: 'app.crash-loop', group: 'team', app: 'web', hostName: 'h1' },
+      { kind: 'app.crash-loop', stack: 'team', app: 'web', hostName: 'h1' },
     ]);
     const running = replicasOf(mesh, 'web');
     await setAlerts(mesh, { crashes: 'off' });
@@ -80,7 +80,7 @@ it('shows an OOM kill only to the team of the app, until a new version is deploy
   onMesh({ hosts: 1 }, async (mesh) => {
     const { platform, meter, engine } = mesh.host(1);
     await mesh.run(1, { kind: 'team.put', team: 'red' });
-    await mesh.run(1, { kind: 'owner.set', type: 'group', from: null, name: 'team', team: 'red' });
+    await mesh.run(1, { kind: 'owner.set', type: 'stack', from: null, name: 'team', team: 'red' });
     await deployed(mesh, 1, deployOf('web', 1));
     meter.memoryUsedBytes = 4_000 * MiB;
     await alertsAre(mesh, ['host.memory'], 6 * MINUTE_MS);
@@ -121,7 +121,7 @@ it('reports an app that stays near its memory limit, by a threshold that survive
 it("judges a route's error rate over all hosts, and ignores a burst and too few requests", () =>
   onMesh({ hosts: 2 }, async (mesh) => {
     await deployed(mesh, 1, deployOf('web', 2));
-    const route = { kind: 'route.put', group: 'team', app: 'web', host: 'shop.test', targetPort: 80 } as const;
+    const route = { kind: 'route.put', stack: 'team', app: 'web', host: 'shop.test', targetPort: 80 } as const;
     const { id } = (await mesh.run(1, route)).body as RouteRecord;
     /** Every 10 seconds, h1 serves `good` requests, and h2 fails 2 of 10. Returns the alerts in that time. */
     async function serve(durationMs: number, good: number, errors = 2): Promise<string[]> {
@@ -175,7 +175,7 @@ it(
     await stack.up(source('crashes: off, errorPercent: 10%'));
     expect(alerts()).toEqual({ crashes: 'off', errorPercent: 10 });
     const running = replicasOf(mesh, 'web');
-    await mesh.run(1, { kind: 'app.put', group: 'shop', app: 'web', alerts: { ...alerts(), memoryPercent: 99 } });
+    await mesh.run(1, { kind: 'app.put', stack: 'shop', app: 'web', alerts: { ...alerts(), memoryPercent: 99 } });
     expect((await stack.plan(source('errorPercent: 20'))).diff?.map(({ field }) => field)).toEqual([
       'alerts.crashes',
       'alerts.errorPercent',

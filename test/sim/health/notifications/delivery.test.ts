@@ -45,8 +45,8 @@ const sleep = (mesh: MemoryMesh, ms: number) =>
 const pinnedTo = (...hosts: readonly MemoryHost[]) => ({
   constraints: [{ label: 'host', op: 'in' as const, values: hosts.map(({ name }) => name) }],
 });
-const failJob = (host: MemoryHost, text: string, group = 'team') =>
-  host.services.events.record({ kind: 'run.failed', group, message: verbatim(text) });
+const failJob = (host: MemoryHost, text: string, stack = 'team') =>
+  host.services.events.record({ kind: 'run.failed', stack, message: verbatim(text) });
 
 it.each(seeds(6))('sends one message about a failover, and one when the host is back (seed %i)', (seed) =>
   onMesh({ hosts: 3, seed, latencyMs: 2 }, async (mesh) => {
@@ -236,18 +236,18 @@ it('tells a team only about its own apps, and lets it silence only that', () =>
     const via = senderOf(mesh).number;
     for (const team of ['red', 'blue', 'green']) {
       await mesh.run(via, { kind: 'team.put', team });
-      await mesh.run(via, { kind: 'group.put', group: team });
+      await mesh.run(via, { kind: 'stack.put', stack: team });
     }
     await mesh.advance(1_000);
     const ops = await addChannel(mesh);
     const [red, blue] = [await addChannel(mesh, 'ops', 'red'), await addChannel(mesh, 'ops', 'blue')];
     const green = await addChannel(mesh, 'ops', 'green');
-    for (const group of ['red', 'blue']) await deployed(mesh, via, { ...deployOf('web', 1, pinnedTo(lost)), group });
+    for (const stack of ['red', 'blue']) await deployed(mesh, via, { ...deployOf('web', 1, pinnedTo(lost)), stack });
     const actor: Actor = { id: 'robot:blue/ci', role: 'member', teams: [{ team: 'blue', role: 'developer' }] };
     const silence = (scope: object) =>
       mesh.run(via, { kind: 'silence.create', durationMs: 120_000, reason: 'test', ...scope }, { actor });
     await expect(silence({})).rejects.toMatchObject({ code: 'forbidden' });
-    for (const scope of [{ team: 'red' }, { team: 'blue', group: 'red' }])
+    for (const scope of [{ team: 'red' }, { team: 'blue', stack: 'red' }])
       await expect(silence(scope)).rejects.toMatchObject({ code: 'not-found' });
     await silence({ team: 'blue' });
     cutPower(mesh, lost);
@@ -259,7 +259,7 @@ it('tells a team only about its own apps, and lets it silence only that', () =>
       .host(via)
       .platform.alerts()
       .filter(({ silencedUntil }) => silencedUntil);
-    expect(silenced).toMatchObject([{ kind: 'app.down', group: 'blue' }]);
+    expect(silenced).toMatchObject([{ kind: 'app.down', stack: 'blue' }]);
     await mesh.advance(50_000);
     expect([ops, blue, green].map(titlesOf)).toEqual([title('2 apps'), title('1 app'), []]);
   }));

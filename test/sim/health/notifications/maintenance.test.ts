@@ -49,7 +49,7 @@ async function boot(mesh: MemoryMesh, number: number): Promise<void> {
 it('sends nothing for a redeploy, a restart, a stop, a snapshot that stops the app, a restore and a move', () =>
   onMesh(two, async (mesh) => {
     const notified = await withSlowApp(mesh, { volumes: [data] });
-    const route = { kind: 'route.put', group: 'team', app: 'db', host: 'db.test', targetPort: 80 } as const;
+    const route = { kind: 'route.put', stack: 'team', app: 'db', host: 'db.test', targetPort: 80 } as const;
     const { id } = (await mesh.run(1, route)).body as RouteRecord;
     const { proxy } = mesh.host(1);
     mesh.clock.every(1_000, () => {
@@ -58,7 +58,7 @@ it('sends nothing for a redeploy, a restart, a stop, a snapshot that stops the a
     });
     const power = (action: 'stop' | 'start' | 'restart') => {
       const { id: containerId } = mesh.host(1).platform.containers({})[0] ?? expect.unreachable();
-      return mesh.run(1, { kind: 'container.power', group: 'team', app: 'db', containerId, action });
+      return mesh.run(1, { kind: 'container.power', stack: 'team', app: 'db', containerId, action });
     };
     const steps = {
       redeploy: () => succeeds(mesh, begin(mesh, 1, deployOf('db', 1, { health, volumes: [data], env: { V: '2' } }))),

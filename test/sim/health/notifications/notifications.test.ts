@@ -62,7 +62,7 @@ it('reports once that an uploaded certificate has 14 days left', () =>
   onMesh({ hosts: 2 }, async (mesh) => {
     const kinds = await addChannel(mesh);
     await deployed(mesh, 1, deployOf('web', 1));
-    await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', host: 'shop.test', targetPort: 80 });
+    await mesh.run(1, { kind: 'route.put', stack: 'team', app: 'web', host: 'shop.test', targetPort: 80 });
     const nowMs = mesh.clock.nowMs();
     const validity = { notBeforeMs: nowMs - 100 * DAY_MS, notAfterMs: nowMs + 14 * DAY_MS + 90_000 };
     const issued = await x509Signer.issue(await x509Signer.createAuthority('CA', validity), 'shop.test', validity);

@@ -22,7 +22,7 @@ it('lets each team create, see and end only its own silences', () =>
   onMesh({ hosts: 1 }, async (mesh) => {
     for (const team of ['red', 'blue']) {
       await mesh.run(1, { kind: 'team.put', team });
-      await mesh.run(1, { kind: 'group.put', group: team });
+      await mesh.run(1, { kind: 'stack.put', stack: team });
     }
     const authenticate = async (token: string) => actors[token];
     const platform = { ...mesh.host(1).platform, authenticate, isRevoked: () => false };
@@ -39,11 +39,11 @@ it('lets each team create, see and end only its own silences', () =>
 
     const own = await create('red', { host: 'h1' });
     expect(own).toMatchObject({ status: 201, body: { team: 'red', host: { name: 'h1' } } });
-    const ofAdmin = await create('admin', { group: 'red' });
+    const ofAdmin = await create('admin', { stack: 'red' });
     const refused = [
-      await create('blue', { group: 'red' }),
+      await create('blue', { stack: 'red' }),
       await create('blue', { team: 'red' }),
-      await create('red', { group: 'red', app: 'typo' }),
+      await create('red', { stack: 'red', app: 'typo' }),
       await create('red', { host: 'typo' }),
       await send('blue', 'DELETE', `/${own.body.id}`),
       await send('red', 'DELETE', `/${ofAdmin.body.id}`),

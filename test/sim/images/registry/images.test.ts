@@ -547,9 +547,9 @@ describe('garbage collection', () => {
       await push(mesh, 1, used, 'team/app', 'used');
       await push(mesh, 1, left, 'team/app', 'left');
       const resolvedImage = `team/app@${used.digest}`;
-      await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web' });
+      await mesh.run(1, { kind: 'app.put', stack: 'team', app: 'web' });
       const spec = { image: 'team/app:used', memoryBytes: 64 * MiB };
-      await mesh.run(1, { kind: 'version.create', group: 'team', app: 'web', spec, resolvedImage });
+      await mesh.run(1, { kind: 'version.create', stack: 'team', app: 'web', spec, resolvedImage });
       await mesh.run(1, { kind: 'image.untag', repository: 'team/app', tag: 'used' });
       await mesh.run(2, { kind: 'image.untag', repository: 'team/app', tag: 'left' });
       await mesh.advance(70_000);

@@ -7,7 +7,7 @@ import { asAdmin, descriptorOf, namedBy, pulling, push, putUpstream, sha256, tes
 const { signal, actor: admin } = asAdmin;
 const image = testImage('secret', 1_000);
 const layer = sha256(image.layers[0] ?? new Uint8Array());
-/** A developer in both teams. The group decides which team's images apply. */
+/** A developer in both teams. The stack decides which team's images apply. */
 const developer: Actor = {
   id: 'dev',
   role: 'member',
@@ -21,8 +21,8 @@ const withTeams = (play: (mesh: MemoryMesh) => Promise<void>) => () =>
   });
 
 /** Returns the repository that a spec's image resolves to, `local`, or the error code. */
-const resolved = (mesh: MemoryMesh, group: string, name: string, actor = developer): Promise<string> =>
-  mesh.settle(mesh.host(1).platform.images.resolve(name, { actor, group, signal })).then(
+const resolved = (mesh: MemoryMesh, stack: string, name: string, actor = developer): Promise<string> =>
+  mesh.settle(mesh.host(1).platform.images.resolve(name, { actor, stack, signal })).then(
     (found) => found?.repository ?? 'local',
     (error) => error.code,
   );

@@ -12,10 +12,10 @@ beforeAll(async () => {
   for (const team of ['red', 'blue']) {
     await mesh.run(1, { kind: 'team.put', team });
   }
-  await mesh.run(1, { kind: 'group.put', group: 'shop' });
-  await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'shop', team: 'red', from: null });
+  await mesh.run(1, { kind: 'stack.put', stack: 'shop' });
+  await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'red', from: null });
   const spec = { image: 'test:1' };
-  await mesh.run(1, { kind: 'app.deploy', group: 'shop', app: 'web', cluster: 'default', replicas: 1, spec });
+  await mesh.run(1, { kind: 'app.deploy', stack: 'shop', app: 'web', cluster: 'default', replicas: 1, spec });
   await mesh.until('the app runs', () => container()?.phase === 'running');
 });
 afterAll(() => mesh.stop());

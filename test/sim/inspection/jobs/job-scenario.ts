@@ -5,7 +5,7 @@ import type { VersionSpec } from '../../../../protocol/schemas/workloads/version
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployOf } from '../../framework/agent-scenario.ts';
 
-export const job = { group: 'team', app: 'job' };
+export const job = { stack: 'team', app: 'job' };
 
 /** Builds the command that `shoal run team/job` sends. */
 export const runOf = (script: string, spec: Partial<VersionSpec> = {}): CommandOf<'app.deploy'> => ({

@@ -11,7 +11,7 @@ import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 
 const three = { hosts: 3, latencyMs: 2, seed: 1 };
-const web = { group: 'team', app: 'web' };
+const web = { stack: 'team', app: 'web' };
 
 async function addRoute(mesh: MemoryMesh, host = 'shop.test'): Promise<string> {
   const { body } = await mesh.run(1, { kind: 'route.put', ...web, host, targetPort: 80 });
@@ -83,7 +83,7 @@ it('requests of all hosts are merged by time, filtered, and name their container
     await api.ready();
     const headers = { authorization: 'Bearer shoal_token' };
     const get = (query: string) =>
-      mesh.settle(api.inject({ url: `/v1/groups/team/apps/web/access-log?${query}`, headers }));
+      mesh.settle(api.inject({ url: `/v1/stacks/team/apps/web/access-log?${query}`, headers }));
     expect((await get('until=30s&requestId=/old')).json()).toMatchObject({ hostName: 'h2', container });
     expect((await get('route=000000000000')).statusCode).toBe(404);
     expect((await get('since=2026-13-45T00:00:00Z')).statusCode).toBe(400);

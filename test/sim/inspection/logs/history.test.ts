@@ -11,7 +11,7 @@ import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 
 const three = { hosts: 3, latencyMs: 2, seed: 1 };
-const web = { group: 'team', app: 'web' };
+const web = { stack: 'team', app: 'web' };
 const saying = (script: string, replicas = 1) =>
   deployOf('web', replicas, { command: ['sh', '-c', `${script}; sleep 1000000`] });
 
@@ -213,7 +213,7 @@ it("a team reads the history of its own deleted app, but not another team's, eve
     await api.ready();
     const read = async (team: string, query = 'history=true') => {
       const request = {
-        url: `/v1/groups/team/apps/web/logs?${query}`,
+        url: `/v1/stacks/team/apps/web/logs?${query}`,
         headers: { authorization: `Bearer shoal_${team}` },
       };
       const { statusCode, body } = await mesh.settle(api.inject(request));
@@ -222,7 +222,7 @@ it("a team reads the history of its own deleted app, but not another team's, eve
         : statusCode;
     };
     const giveTo = async (team: string, from: string | null) => {
-      await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'team', team, from });
+      await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'team', team, from });
       await mesh.advance(2_000);
     };
     for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });

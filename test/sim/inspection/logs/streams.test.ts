@@ -17,7 +17,7 @@ describe('forwarded logs', () => {
   it('from every host arrive exactly once, even if an agent is killed while the collector is down', async () => {
     await onMesh(three, async (mesh) => {
       mesh.collectors.dead.add(URL);
-      await mesh.run(1, { kind: 'log-forward.put', forward: 'main', url: URL, scope: { group: 'team' } });
+      await mesh.run(1, { kind: 'log-forward.put', forward: 'main', url: URL, scope: { stack: 'team' } });
       await deployed(mesh, 1, talker('talk'));
       await mesh.advance(5_000);
       const states = await mesh.settle(mesh.host(3).platform.forwards.list());
@@ -40,7 +40,7 @@ describe('forwarded logs', () => {
 
 it('the output of a container that exits immediately is forwarded exactly once', async () => {
   await onMesh(three, async (mesh) => {
-    await mesh.run(1, { kind: 'log-forward.put', forward: 'main', url: URL, scope: { group: 'team' } });
+    await mesh.run(1, { kind: 'log-forward.put', forward: 'main', url: URL, scope: { stack: 'team' } });
     await mesh.advance(2_000);
     const command = ['sh', '-c', 'echo no database; exit 1'];
     const id = await begin(mesh, 1, deployOf('migrate', 1, { command, restart: 'never' }));
@@ -69,7 +69,7 @@ describe('a followed log', () => {
       await mesh.advance(30_000);
       expect(entries.flatMap((entry) => (entry.type === 'line' ? [entry.text] : []))).toEqual(['one', 'two']);
       expect(isOver).toBe(false);
-      const { operationId = '' } = await mesh.run(1, { kind: 'app.delete', group: 'team', app: 'talk' });
+      const { operationId = '' } = await mesh.run(1, { kind: 'app.delete', stack: 'team', app: 'talk' });
       await mesh.finished(1, operationId);
       await mesh.advance(10_000);
       expect(isOver).toBe(true);
@@ -126,9 +126,9 @@ describe('the last output of removed containers', () => {
     await onMesh(three, async (mesh) => {
       await deployed(mesh, 1, talker('talk'));
       await mesh.advance(3_000);
-      const { operationId = '' } = await mesh.run(1, { kind: 'app.delete', group: 'team', app: 'talk' });
+      const { operationId = '' } = await mesh.run(1, { kind: 'app.delete', stack: 'team', app: 'talk' });
       await mesh.finished(1, operationId);
-      const of = { group: 'team', app: 'talk' };
+      const of = { stack: 'team', app: 'talk' };
       const read = async () => {
         const entries: LogEntry[] = [];
         for await (const batch of await mesh.host(2).platform.previousLogs(of, { follow: false }, never))

@@ -4,7 +4,7 @@ import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 import { scenario } from '../../stacks/deploys/stack-scenario.ts';
 
-const web = { group: 'team', app: 'web' };
+const web = { stack: 'team', app: 'web' };
 const on = (host: string) => deployOf('web', 1, { constraints: [{ label: 'host', op: '==', values: [host] }] });
 const addRoute = async (mesh: MemoryMesh) =>
   (
@@ -130,7 +130,7 @@ it(
     });
     await stack.up({ web: '' });
     expect(endpoints()).toEqual([undefined]);
-    await mesh.run(1, { kind: 'app.put', group: 'shop', app: 'web', metrics: { port: 81, path: '/m' } });
+    await mesh.run(1, { kind: 'app.put', stack: 'shop', app: 'web', metrics: { port: 81, path: '/m' } });
     await stack.up({ web: '' });
     expect([stack.overrides(), endpoints()]).toEqual([['metrics'], [{ address, port: 81, path: '/m' }]]);
     await stack.reset({});

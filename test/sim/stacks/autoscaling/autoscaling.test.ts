@@ -14,7 +14,7 @@ import {
 } from '../../framework/agent-scenario.ts';
 
 const three = { hosts: 3, latencyMs: 2 };
-const web = { group: 'team', app: 'web', cluster: 'default' };
+const web = { stack: 'team', app: 'web', cluster: 'default' };
 const KEY = 'apps/team/web';
 const byCpu = { max: 10, cpuMilli: 100, scaleDownWindowMs: 30_000 };
 
@@ -70,7 +70,7 @@ describe('an autoscaled app', () => {
     await onMesh(three, async (mesh) => {
       await steady(mesh, 1, { max: 10, requestsPerSecond: 10, scaleDownWindowMs: 0 });
       expect(await statusOf(mesh)).toMatchObject({ state: 'no-metrics', metrics: [] });
-      const { id } = (await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', targetPort: 80 }))
+      const { id } = (await mesh.run(1, { kind: 'route.put', stack: 'team', app: 'web', targetPort: 80 }))
         .body as RouteRecord;
       await mesh.advance(15_000);
       const stopTraffic = mesh.clock.every(1_000, () => {

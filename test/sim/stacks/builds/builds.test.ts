@@ -10,15 +10,15 @@ import { MiB, onMesh } from '../../framework/agent-scenario.ts';
 const three = { hosts: 3, latencyMs: 2, memoryBytes: 2_560 * MiB };
 const one = { ...three, hosts: 1 };
 const url = 'ssh://git@git.test/web.git';
-const web = { group: 'team', definition: 'web' };
+const web = { stack: 'team', definition: 'web' };
 const { signal } = new AbortController();
 
-const put = (change: Partial<BuildDefinitionSpec> = {}, { group, definition: name } = web) =>
+const put = (change: Partial<BuildDefinitionSpec> = {}, { stack, definition: name } = web) =>
   ({
     kind: 'build-definition.put',
-    group,
+    stack,
     name,
-    spec: { git: { url }, recipe: { type: 'dockerfile' }, repository: `${group}/web`, ...change },
+    spec: { git: { url }, recipe: { type: 'dockerfile' }, repository: `${stack}/web`, ...change },
   }) as const;
 
 async function start(mesh: MemoryMesh, queue = web): Promise<Build> {
@@ -211,7 +211,7 @@ describe('a build definition', () => {
       expect((await mesh.run(1, put({ git, limits: { cpuMilli: 500 } }))).body).toMatchObject({ revision: 1 });
       const changed = await mesh.run(1, put({ git, recipe: { type: 'dockerfile', target: 'app' } }));
       expect(changed.body).toMatchObject({ revision: 2, spec: { git: { auth } } });
-      await expect(mesh.run(1, { kind: 'secret.delete', group: 'team', secret: auth?.secret ?? '' })).rejects.toThrow(
+      await expect(mesh.run(1, { kind: 'secret.delete', stack: 'team', secret: auth?.secret ?? '' })).rejects.toThrow(
         'uses this secret',
       );
 
@@ -228,19 +228,19 @@ describe('a build definition', () => {
           .map(({ number }) => number),
       ).toEqual([1, 2, 8]);
 
-      await mesh.run(1, { kind: 'build-definition.delete', group: 'team', name: 'web' });
+      await mesh.run(1, { kind: 'build-definition.delete', stack: 'team', name: 'web' });
       await reserves(mesh, 0);
       await mesh.advance(2_000);
       expect([builds.list(), secrets.list(), await mesh.host(1).folder('build-logs').list()]).toEqual([[], [], []]);
     }));
 
-  it("has only its team's rights, and loses them with the group", () =>
+  it("has only its team's rights, and loses them with the stack", () =>
     onMesh(one, async (mesh) => {
       for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
       await mesh.run(1, { kind: 'cluster.put', cluster: 'private', selector: [] });
       await mesh.run(1, { kind: 'owner.set', type: 'cluster', name: 'private', team: 'blue', from: null });
       const actor: Actor = { id: 'ann', role: 'member', teams: [{ team: 'red', role: 'developer' }] };
-      const shop = { group: 'shop', definition: 'web' };
+      const shop = { stack: 'shop', definition: 'web' };
       const save = (change: Partial<BuildDefinitionSpec>) => mesh.run(1, put(change, shop), { actor });
       await expect(save({ repository: 'blue/web' })).rejects.toThrow('cannot push to blue/web');
       await expect(save({ cluster: 'private' })).rejects.toMatchObject({ fieldErrors: [{ pointer: '/cluster' }] });
@@ -254,7 +254,7 @@ describe('a build definition', () => {
 
       await allow(mesh, 1, 'off');
       const queued = await start(mesh, shop);
-      await mesh.run(1, { kind: 'owner.delete', type: 'group', name: 'shop' });
+      await mesh.run(1, { kind: 'owner.delete', type: 'stack', name: 'shop' });
       await expect(start(mesh, shop)).rejects.toThrow('new owner');
       await allow(mesh, 1, 'on');
       expect((await reaches(mesh, queued, 'failed')).detail).toContain('new owner');
@@ -265,7 +265,7 @@ describe('the builds of two teams', () => {
   async function queue(mesh: MemoryMesh, team: string, count: number, memoryBytes = 256 * MiB): Promise<Build[]> {
     const builds = [];
     for (let n = 0; n < count; n++) {
-      const id = { group: team, definition: `web${n}` };
+      const id = { stack: team, definition: `web${n}` };
       await mesh.run(1, put({ limits: { memoryBytes, cpuMilli: 100 } }, id));
       builds.push(await start(mesh, id));
     }
@@ -286,7 +286,7 @@ describe('the builds of two teams', () => {
       .filter((build) => build.state === state);
   const running = (mesh: MemoryMesh) =>
     inState(mesh, 'running')
-      .map(({ group }) => group)
+      .map(({ stack }) => stack)
       .sort();
 
   it(
@@ -305,7 +305,7 @@ describe('the builds of two teams', () => {
     withTeams(async (mesh) => {
       const finish = hold(mesh);
       await queue(mesh, 'red', 1, 2_000 * MiB);
-      await start(mesh, { group: 'red', definition: 'web0' });
+      await start(mesh, { stack: 'red', definition: 'web0' });
       await queue(mesh, 'blue', 1, 2_000 * MiB);
       hold(mesh);
       finish();
@@ -320,14 +320,14 @@ describe('the builds of two teams', () => {
       const finish = hold(mesh);
       const builds = await queue(mesh, 'red', 2, 2_000 * MiB);
       const rerun = (user: string, index: number) => {
-        const { group, definition, id } = builds[index] as Build;
+        const { stack, definition, id } = builds[index] as Build;
         const actor: Actor = { id: user, role: 'member', teams: [{ team: 'red', role: 'developer' }] };
-        return mesh.run(1, { kind: 'build.rerun', group, ...(definition && { definition }), id }, { actor });
+        return mesh.run(1, { kind: 'build.rerun', stack, ...(definition && { definition }), id }, { actor });
       };
       for (let n = 0; n < 10; n++) await rerun('ann', 0);
       await expect(rerun('ann', 0)).rejects.toThrow('ann already has 10 of the 32 places');
       await rerun('bob', 0);
-      await mesh.run(1, { kind: 'build.cancel', group: 'red', definition: 'web1', id: (builds[1] as Build).id });
+      await mesh.run(1, { kind: 'build.cancel', stack: 'red', definition: 'web1', id: (builds[1] as Build).id });
       const finishAnn = hold(mesh);
       finish();
       await mesh.advance(10_000);
@@ -359,7 +359,7 @@ describe('the builds of two teams', () => {
   );
 });
 
-it('a member cannot read a repository through a group that does not exist, which has no allow-list', () =>
+it('a member cannot read a repository through a stack that does not exist, which has no allow-list', () =>
   onMesh(one, async (mesh) => {
     mesh.git.repository(url).commit({ 'index.html': '' });
     const detect = (role: Actor['role']) =>

@@ -14,7 +14,7 @@ const MAIN = 'refs/heads/main';
 const bases = ['team/base', 'registry.test/library/base'].flatMap((name) =>
   ['one', 'two'].map((content) => `${name}@${testImage(content, 10).digest}`),
 );
-const named = { group: 'team', name: 'web' };
+const named = { stack: 'team', name: 'web' };
 
 /** Drives the definition `team/web` through a host that is not its steward. */
 function projectOn(mesh: MemoryMesh, pullable: string[]) {
@@ -68,7 +68,7 @@ function projectOn(mesh: MemoryMesh, pullable: string[]) {
     async ship(commit: string, options: Partial<CommandOf<'build.start'>> = {}, unfinished = ['pending', 'deploying']) {
       await mesh.run(via, {
         kind: 'build.start',
-        group: 'team',
+        stack: 'team',
         definition: 'web',
         trigger: 'manual',
         ref: MAIN,
@@ -294,7 +294,7 @@ describe('deploy on success', () => {
       await define({ deploy: { app: 'worker' } });
       await ship(first, { trigger: 'poll' });
       expect(outcome()).toEqual(['worker succeeded 1', 'web succeeded 2']);
-      await mesh.run(via, { kind: 'app.delete', group: 'team', app: 'worker' });
+      await mesh.run(via, { kind: 'app.delete', stack: 'team', app: 'worker' });
       await mesh.until('the deletion', () => platform.app('team', 'worker') === undefined);
       const second = repository.commit({ a: '2' });
       await ship(second, { trigger: 'poll' });
@@ -318,7 +318,7 @@ describe('deploy on success', () => {
       await ship(repository.commit({ a: '2' }), {}, ['pending']);
       await mesh.advance(20_000);
       expect(builds().map(({ deploy }) => deploy?.state)).toEqual(['skipped', 'deploying']);
-      await mesh.run(via, { kind: 'app.rollout', group: 'team', app: 'web', cluster: 'default', action: 'abort' });
+      await mesh.run(via, { kind: 'app.rollout', stack: 'team', app: 'web', cluster: 'default', action: 'abort' });
       await mesh.until('the result', () => builds()[1]?.deploy?.state === 'failed');
       expect(image()).toBe('test:1');
     }),

@@ -6,10 +6,10 @@ import { begin, deployed } from '../../framework/agent-scenario.ts';
 import { composeWith, onShop } from './git-scenario.ts';
 import { named, type Services, scenario, type TestStack } from './stack-scenario.ts';
 
-const web = { group: 'shop', app: 'web', cluster: 'default' };
+const web = { stack: 'shop', app: 'web', cluster: 'default' };
 const putRoute = (host: string): Command => ({
   kind: 'route.put',
-  group: 'shop',
+  stack: 'shop',
   app: 'web',
   ...named,
   host,
@@ -29,7 +29,7 @@ const source = (number: number, keys = '', release = ''): Services => ({
 async function startRelease(stack: TestStack, mesh: MemoryMesh, services: Services): Promise<string> {
   const id = await begin(mesh, 1, await stack.commandOf(services));
   await mesh.until('the release command runs', () =>
-    mesh.hosts.every(({ platform }) => platform.runs({ group: 'shop' }).some(({ state }) => state === 'running')),
+    mesh.hosts.every(({ platform }) => platform.runs({ stack: 'shop' }).some(({ state }) => state === 'running')),
   );
   return id;
 }
@@ -43,10 +43,10 @@ it(
     const refused: Command[] = [
       setVariable,
       putRoute('a.test'),
-      { kind: 'route.delete', group: 'shop', app: 'web', route },
+      { kind: 'route.delete', stack: 'shop', app: 'web', route },
       { kind: 'app.rollback', ...web },
       { kind: 'app.undeploy', ...web },
-      { kind: 'app.delete', group: 'shop', app: 'web' },
+      { kind: 'app.delete', stack: 'shop', app: 'web' },
     ];
     for (const command of refused)
       await expect.soft(mesh.run(2, command), command.kind).rejects.toThrow(`shoal op cancel ${id}`);
@@ -67,7 +67,7 @@ it(
     const operationId = await startRelease(stack, mesh, source(1, 'deploy: { replicas: 2 }', 'sleep 60'));
     for (const command of [scale(3), autoscale])
       await expect(mesh.run(1, command)).rejects.toMatchObject({ code: 'in-progress' });
-    await mesh.run(1, { kind: 'stack-operation.cancel', group: 'shop', operationId } as Command);
+    await mesh.run(1, { kind: 'stack-operation.cancel', stack: 'shop', operationId } as Command);
     await mesh.finished(1, operationId);
     await deployed(mesh, 1, scale(3));
   }),

@@ -46,7 +46,7 @@ function stackOn(mesh: MemoryMesh) {
     async seedUntracked(path: string, texts: Texts) {
       const name = hashedName(path);
       await mesh.settle(snapshots.import('shop', name, packSeed(itemsOfTexts(texts)), context.actor, context.signal));
-      await deployed(mesh, 1, { kind: 'snapshot.restore', group: 'shop', volume: name, toHostId: mesh.host(2).id });
+      await deployed(mesh, 1, { kind: 'snapshot.restore', stack: 'shop', volume: name, toHostId: mesh.host(2).id });
     },
   };
 }
@@ -68,7 +68,7 @@ it(
     expect(files()).toEqual({ a: '4', own: 'app' });
     const stored = () => mesh.host(1).platform.snapshots.list().length;
     await mesh.until('three versions are kept', () => stored() === 3);
-    await deployed(mesh, 1, { kind: 'stack.delete', group: 'shop', volumes: true });
+    await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop', volumes: true });
     await mesh.until('none is kept', () => stored() === 0);
   }),
 );

@@ -17,8 +17,8 @@ const alertsOf = (mesh: MemoryMesh) => eventsOf(mesh).flatMap((event) => failure
 
 async function giveTo(mesh: MemoryMesh, team: string, name = 'shop', from: string | null = null): Promise<void> {
   await mesh.run(1, { kind: 'team.put', team });
-  await mesh.run(1, { kind: 'group.put', group: name });
-  for (const type of ['group', 'namespace'] as const) await mesh.run(1, { kind: 'owner.set', type, name, team, from });
+  await mesh.run(1, { kind: 'stack.put', stack: name });
+  for (const type of ['stack', 'namespace'] as const) await mesh.run(1, { kind: 'owner.set', type, name, team, from });
   await mesh.advance(500);
 }
 
@@ -100,7 +100,7 @@ it('stops deploying when the stack changes owner, until the new one connects it'
   }));
 
 describe('a stack without a team', () => {
-  it('waits for a mesh admin the first time that it reaches beyond its group', () =>
+  it('waits for a mesh admin the first time that it reaches beyond its stack', () =>
     onShop(async ({ mesh, ...shop }) => {
       await shop.run({ kind: 'network.create', network: 'bank' });
       await giveTo(mesh, 'bank', 'vault');

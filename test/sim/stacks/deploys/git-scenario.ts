@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import type { FakeRepository } from '../../../../agent/stacks/builds/source/git-fake.ts';
-import { stackRecords } from '../../../../agent/stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../../agent/stacks/deploys/records.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
@@ -42,7 +42,7 @@ export function pullBuiltImages(mesh: MemoryMesh, pullable: string[]): void {
 
 /** Drives the stack `shop` through a host that is not its steward. */
 function shopOn(mesh: MemoryMesh, pullable: string[]) {
-  const steward = mesh.stewardOf(stackRecords.key('shop'));
+  const steward = mesh.stewardOf(deployStateRecords.key('shop'));
   const via = (steward % mesh.hosts.length) + 1;
   const { platform } = mesh.host(via);
   const repository = mesh.git.repository(url);
@@ -102,7 +102,7 @@ function shopOn(mesh: MemoryMesh, pullable: string[]) {
     async deliver(ref = 'refs/heads/main', id = `d${++sent}`, token?: string) {
       if (secret === '') {
         const { encrypted, ...generated } = platform.stackWebhooks.generate('shop');
-        await shop.run({ kind: 'git-stack.set-webhook', group: 'shop', encrypted });
+        await shop.run({ kind: 'git-stack.set-webhook', stack: 'shop', encrypted });
         secret = generated.secret;
       }
       const headers = { 'x-gitlab-token': token ?? secret, 'idempotency-key': id };
@@ -115,7 +115,7 @@ function shopOn(mesh: MemoryMesh, pullable: string[]) {
       return shop.reached(commit, states);
     },
     async confirm({ id, planDigest = '' }: Pick<Push, 'id' | 'planDigest'>) {
-      await shop.run({ kind: 'git-stack.confirm', group: 'shop', id, planDigest });
+      await shop.run({ kind: 'git-stack.confirm', stack: 'shop', id, planDigest });
       return shop.reached();
     },
     /** Makes builds wait until the returned function is called. */

@@ -72,7 +72,7 @@ describe('connecting a repository', () => {
       expect(await shop.connect({ auth: { type: 'deploy-key' } })).toMatchObject(succeeded);
       expect(shop.git().settings.auth).toEqual(auth);
       const secret = auth?.secret ?? '';
-      await expect(shop.run({ kind: 'secret.delete', group: 'shop', secret })).rejects.toThrow('git repository');
+      await expect(shop.run({ kind: 'secret.delete', stack: 'shop', secret })).rejects.toThrow('git repository');
       const stolen = await shop.push(
         composeWith({ api: { secrets: [secret] } }, { secrets: { [secret]: { external: true } } }),
       );
@@ -85,8 +85,8 @@ describe('connecting a repository', () => {
       repository.accepts = () => true;
       expect(await shop.reached(missed)).toMatchObject(succeeded);
       expect(shop.stack()?.status).toBe('running');
-      expect(await shop.perform({ kind: 'stack.delete', group: 'shop' })).toBe('succeeded');
-      expect(platform.group('shop')).toBeUndefined();
+      expect(await shop.perform({ kind: 'stack.delete', stack: 'shop' })).toBe('succeeded');
+      expect(platform.stack('shop')).toBeUndefined();
     }));
 });
 
@@ -124,7 +124,7 @@ describe('a push', () => {
       ]).toEqual(['ignored', 'accepted', 'duplicate']);
       await expect(shop.deliver(undefined, 'b', 'wrong')).rejects.toThrow('signature is wrong');
       await shop.reached(shop.first);
-      await shop.run({ kind: 'build.rerun', group: 'shop', id: builds[0]?.buildId ?? '' });
+      await shop.run({ kind: 'build.rerun', stack: 'shop', id: builds[0]?.buildId ?? '' });
       const other = repository.commit({ 'web/code': '2' }, { branch: 'next' });
       repository.refs.delete('refs/heads/main');
       await shop.deliver();
@@ -192,7 +192,7 @@ describe('a push', () => {
       const web = shop.spec('web');
       const failed = await shop.push({ 'web/code': '2', ...composeWith({ api: { command: 'false' } }) });
       expect([failed.state, shop.spec('web'), shop.commits()]).toEqual(['failed', web, [shop.first]]);
-      await shop.perform({ kind: 'app.deploy', group: 'shop', app: 'web', cluster: 'default', image: 'test:1' });
+      await shop.perform({ kind: 'app.deploy', stack: 'shop', app: 'web', cluster: 'default', image: 'test:1' });
       await mesh.advance(25_000);
       expect(shop.spec('web')?.image).toBe('test:1');
       await shop.push({ 'web/code': 'web', ...composeWith() });
@@ -257,7 +257,7 @@ describe('the end of a connection', () => {
       await expect(
         mesh.settle(platform.stacks.deployCommand('shop', { promote: { from: 'other' } }, asAdmin)),
       ).rejects.toThrow('disconnect');
-      await shop.run({ kind: 'git-stack.delete', group: 'shop' });
+      await shop.run({ kind: 'git-stack.delete', stack: 'shop' });
       expect([shop.stack()?.git, shop.containers()]).toEqual([undefined, before]);
       expect(await shop.perform(await deploy())).toBe('succeeded');
     }));
@@ -276,7 +276,7 @@ describe('the end of a connection', () => {
           );
           await mesh.advance(20_000);
         }
-        expect(await shop.perform({ kind: 'stack.delete', group: 'shop' })).toBe('succeeded');
+        expect(await shop.perform({ kind: 'stack.delete', stack: 'shop' })).toBe('succeeded');
         release();
         shop.repository.commit({ 'api/code': '2' });
         await mesh.advance(45_000);

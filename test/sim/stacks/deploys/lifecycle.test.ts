@@ -266,7 +266,7 @@ it(
   scenario(async (mesh) => {
     await up(mesh, { db: { ...checked, volumes: ['data:/data'] } });
     const toHostId = mesh.host((await find(mesh, 'db')).host === 2 ? 3 : 2).id;
-    const id = await begin(mesh, 1, { kind: 'volume.move', group: 'shop', volume: 'data', toHostId });
+    const id = await begin(mesh, 1, { kind: 'volume.move', stack: 'shop', volume: 'data', toHostId });
     expect((await mesh.finished(1, id)).problem?.detail).toContain('still in its first start');
     expect(await starts(mesh)).toBe(1);
   }),

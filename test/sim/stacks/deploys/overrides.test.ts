@@ -5,7 +5,7 @@ import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed } from '../../framework/agent-scenario.ts';
 import { context, named, routed, scenario, stackOn, withPassword } from './stack-scenario.ts';
 
-const web = { group: 'shop', app: 'web', cluster: 'default' };
+const web = { stack: 'shop', app: 'web', cluster: 'default' };
 const appOf = (mesh: MemoryMesh) => mesh.host(1).platform.app('shop', 'web')?.item;
 function specOf(mesh: MemoryMesh) {
   const deployed = appOf(mesh)?.deployments.find(({ cluster }) => cluster === 'default');
@@ -79,8 +79,8 @@ describe('overrides', () => {
       await stack.up(source);
       await mesh.run(1, { kind: 'autoscale.set', ...web, policy: { min: 2, max: 3 } });
       await deployed(mesh, 1, { kind: 'app.scale', ...web, replicas: 2 });
-      await mesh.run(1, { kind: 'app.put', group: 'shop', app: 'web', rollout: { batch: 2 } });
-      await mesh.run(1, { kind: 'app.put', group: 'shop', app: 'tick', schedule: '0 2 1 1 *', suspended: true });
+      await mesh.run(1, { kind: 'app.put', stack: 'shop', app: 'web', rollout: { batch: 2 } });
+      await mesh.run(1, { kind: 'app.put', stack: 'shop', app: 'tick', schedule: '0 2 1 1 *', suspended: true });
       await mesh.run(1, { kind: 'cluster.put', cluster: 'all', selector: [] });
       await deployed(mesh, 1, { kind: 'app.deploy', ...web, cluster: 'all' });
       await stack.up({ ...source, web: `${source.web}, environment: [A=1]` });
@@ -144,7 +144,7 @@ describe('overrides', () => {
       });
       await stack.put({ host: 'b.test', targetPort: 80 });
       const route = stack.routes().find(({ port }) => port === 8080)?.id ?? '';
-      await mesh.run(1, { kind: 'route.delete', group: 'shop', app: 'web', route });
+      await mesh.run(1, { kind: 'route.delete', stack: 'shop', app: 'web', route });
       expect(await stack.plan({ web: source })).toMatchObject(unchanged);
       for (const more of ['environment: [A=1]', 'deploy: { mode: global }']) {
         await stack.up({ web: `${source}, ${more}` });
@@ -168,7 +168,7 @@ describe('overrides', () => {
     scenario(async (stack, mesh) => {
       await stack.up({ web: '' });
       await mesh.run(1, { kind: 'team.put', team: 'red' });
-      await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'shop', team: 'red', from: null });
+      await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'red', from: null });
       await mesh.run(1, { kind: 'quota.set', team: 'red', cpuMilli: 4_000 });
       await edit(mesh, { user: 'app' });
       expect([stack.overrides(), specOf(mesh)?.cpuMilli]).toEqual([['user'], 250]);
@@ -201,7 +201,7 @@ describe('overrides', () => {
       });
       await stack.up({}, withSecret('one'));
       const encrypted = mesh.host(1).platform.secrets.encrypt('shop', 'key', Buffer.from('rotated'));
-      await mesh.run(1, { kind: 'secret.set', group: 'shop', secret: 'key', encrypted });
+      await mesh.run(1, { kind: 'secret.set', stack: 'shop', secret: 'key', encrypted });
       await stack.up({}, withSecret('one'));
       expect((await stack.plan({}, withSecret('two'))).overrides).toEqual([
         { field: 'secret.key', from: '(hidden)', to: '(hidden)', outcome: 'replaced' },

@@ -37,9 +37,9 @@ const project = (stage: string, code: string, replicas: number) => ({
   'data/key': stage,
   'data/page': code,
 });
-const mounted = (group: string) =>
-  version(group).spec.files?.map(({ sha256 }) =>
-    String(Buffer.from(mesh.host(1).platform.file(group, 'web', sha256) ?? [])),
+const mounted = (stack: string) =>
+  version(stack).spec.files?.map(({ sha256 }) =>
+    String(Buffer.from(mesh.host(1).platform.file(stack, 'web', sha256) ?? [])),
   );
 
 it("deploys the tested files and digests with the target's own values, routes and replica counts", async () => {

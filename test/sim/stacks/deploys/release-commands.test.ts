@@ -38,7 +38,7 @@ function stackOn(mesh: MemoryMesh) {
     runs: () =>
       stack
         .platform()
-        .runs({ group: 'shop' })
+        .runs({ stack: 'shop' })
         .map(({ state }) => state),
     plan: async (services: Services) =>
       (await mesh.settle(stack.platform().stacks.plan('shop', requestOf(services), context))).notices
@@ -145,7 +145,7 @@ it("gets the service's overrides, and runs again in the target of a promotion, w
     const { spec } = platform().versions('shop', 'web')[0] ?? expect.unreachable();
     await deployed(mesh, 1, {
       kind: 'app.deploy',
-      group: 'shop',
+      stack: 'shop',
       app: 'web',
       cluster: 'default',
       spec: { ...spec, env: { MODE: 'test' } },
@@ -156,12 +156,12 @@ it("gets the service's overrides, and runs again in the target of a promotion, w
       1,
       await mesh.settle(platform().stacks.deployCommand('live', { promote: { from: 'shop' } }, context)),
     );
-    const jobs = ['shop', 'live'].map((group) => platform().versions(group, 'web-release').at(-1)?.spec);
+    const jobs = ['shop', 'live'].map((stack) => platform().versions(stack, 'web-release').at(-1)?.spec);
     expect(jobs.map((job) => [job?.image, job?.env?.MODE])).toEqual([
       ['app:2', 'test'],
       ['app:2', undefined],
     ]);
-    expect(platform().runs({ group: 'live' })).toMatchObject([{ state: 'succeeded' }]);
+    expect(platform().runs({ stack: 'live' })).toMatchObject([{ state: 'succeeded' }]);
   }));
 
 it('keeps the job of a failed first deploy until the stack is removed', () =>
@@ -170,15 +170,15 @@ it('keeps the job of a failed first deploy until the stack is removed', () =>
       'add that to depends_on',
     );
     expect([runs(), platform().stacks.list()]).toMatchObject([['failed'], [{ status: 'failed' }]]);
-    await deployed(mesh, 1, { kind: 'stack.delete', group: 'shop' });
-    expect(platform().group('shop')).toBeUndefined();
+    await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop' });
+    expect(platform().stack('shop')).toBeUndefined();
   }));
 
 it.for([true, false])('is stopped by a cancel (rollback: %s)', (rollback) =>
   scenario(async ({ mesh, start, running, runs }) => {
     const operationId = (await start(shop(1, 'sleep 999'), { rollback })) as OperationId;
     await mesh.until('it runs', () => running('web-release') !== undefined);
-    await mesh.run(1, { kind: 'stack-operation.cancel', group: 'shop', operationId });
+    await mesh.run(1, { kind: 'stack-operation.cancel', stack: 'shop', operationId });
     expect(await mesh.finished(1, operationId)).toMatchObject({ state: 'cancelled' });
     await mesh.until('it has stopped', () => runs()[0] === 'cancelled');
   }),
@@ -214,7 +214,7 @@ it('does not start while an unchanged dependency is unhealthy', () =>
 it('is skipped outside a stack deploy only on request', () =>
   scenario(async ({ mesh, up, runs }) => {
     await up(shop(1));
-    const upgrade = { kind: 'app.deploy', group: 'shop', app: 'web', cluster: 'default', image: 'app:2' } as const;
+    const upgrade = { kind: 'app.deploy', stack: 'shop', app: 'web', cluster: 'default', image: 'app:2' } as const;
     for (const app of ['web', 'worker'])
       await expect(mesh.run(1, { ...upgrade, app })).rejects.toThrow('needs the release command of "web"');
     await deployed(mesh, 1, { ...upgrade, app: 'db', image: 'db:2' });
@@ -230,7 +230,7 @@ it('is refused by the plan if its name is taken or the quota has no room for it'
     expect(await plan({ ...shop(1), 'web-release': { image: 'app:1' } })).toContain('another app has that name');
     await up(shop(1));
     await mesh.run(1, { kind: 'team.put', team: 'red' });
-    await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'shop', team: 'red', from: null });
+    await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'red', from: null });
     await mesh.run(1, { kind: 'quota.set', team: 'red', containers: 3 });
     expect(await plan(shop(2))).toMatch(/cannot run next to its replicas.*quota/);
   }));

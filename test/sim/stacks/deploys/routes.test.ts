@@ -39,7 +39,7 @@ describe('the routes of a stack', () => {
       );
       await mesh.until('both routes', () => stack.routes().length === 2);
       expect(stack.routes()).toMatchObject([{ host: 'a.test' }, { host: 'a.test' }]);
-      await mesh.run(1, { kind: 'stack-operation.cancel', group: 'shop', operationId: operationId as OperationId });
+      await mesh.run(1, { kind: 'stack-operation.cancel', stack: 'shop', operationId: operationId as OperationId });
       await mesh.until('no route', () => stack.routes().length === 0);
     }),
   );
@@ -87,7 +87,7 @@ describe('the routes of a stack', () => {
     scenario(async (stack, mesh) => {
       await stack.up({ web: routed() });
       const originalRequest = { ...named, options: { policies: [{ basicAuth: [{ name: 'al', password: 'x' }] }] } };
-      const command = { kind: 'route.put', group: 'shop', app: 'web', ...originalRequest } as const;
+      const command = { kind: 'route.put', stack: 'shop', app: 'web', ...originalRequest } as const;
       const send = () => mesh.run(1, command, { idempotencyKey: 'key', originalRequest });
       await send();
       expect(await send()).toMatchObject({ replayed: true });
@@ -219,7 +219,7 @@ it(
   'a restart keeps the order of the file, so that two databases never share a host path',
   scenario(async (stack, mesh) => {
     await stack.up({ db: 'volumes: ["/srv/db:/data"]' });
-    const id = await begin(mesh, 1, { kind: 'app.restart', group: 'shop', app: 'db', cluster: 'default' });
+    const id = await begin(mesh, 1, { kind: 'app.restart', stack: 'shop', app: 'db', cluster: 'default' });
     await mesh.until('the restart to end', () => {
       const running = mesh.hosts.flatMap(({ engine }) => engine.containers).filter(({ state }) => state === 'running');
       expect(running.length).toBeLessThan(2);

@@ -41,9 +41,9 @@ export function stackOn(mesh: MemoryMesh, name = 'shop') {
         .overrides(name)
         .map(({ field }) => field)
         .sort(),
-    put: (route: RouteRequest) => mesh.run(1, { kind: 'route.put', group: name, app: 'web', ...route }),
-    routes: () => ingress.routes({ group: name }),
-    options: () => ingress.routes({ group: name })[0]?.options,
+    put: (route: RouteRequest) => mesh.run(1, { kind: 'route.put', stack: name, app: 'web', ...route }),
+    routes: () => ingress.routes({ stack: name }),
+    options: () => ingress.routes({ stack: name })[0]?.options,
   };
 }
 

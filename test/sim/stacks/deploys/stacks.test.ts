@@ -46,10 +46,10 @@ const images = (mesh: MemoryMesh) =>
     .map(({ app, image }) => `${app} ${image}`)
     .sort();
 const ids = (mesh: MemoryMesh, app?: string) => containers(mesh, app).map(({ name }) => name);
-const ports = (mesh: MemoryMesh, group = 'shop') =>
+const ports = (mesh: MemoryMesh, stack = 'shop') =>
   mesh
     .host(1)
-    .platform.ingress.routes({ group })
+    .platform.ingress.routes({ stack })
     .map((route) => (route.default ? 80 : route.port))
     .sort();
 
@@ -143,9 +143,9 @@ describe('a stack', () => {
       await expect(mesh.run(2, other)).rejects.toThrow('is still running');
       expect(await begin(mesh, 1, await commandOf(mesh, stages))).toBe(id);
       await mesh.advance(2_000);
-      await mesh.run(1, { kind: 'stack-operation.cancel', group: 'shop', operationId: id as OperationId });
+      await mesh.run(1, { kind: 'stack-operation.cancel', stack: 'shop', operationId: id as OperationId });
       expect(await mesh.finished(1, id)).toMatchObject({ state: 'cancelled' });
-      expect([images(mesh), stacksOf(mesh).list(), mesh.host(1).platform.group('shop')]).toEqual([[], [], undefined]);
+      expect([images(mesh), stacksOf(mesh).list(), mesh.host(1).platform.stack('shop')]).toEqual([[], [], undefined]);
     }),
   );
 
@@ -234,7 +234,7 @@ describe('a stack', () => {
       await expect(stacksOf(mesh).deployCommand('shop', { compose }, context)).rejects.toThrow(
         /compose.yaml:4: .*os-release/,
       );
-      expect(mesh.host(1).platform.group('shop')).toBeUndefined();
+      expect(mesh.host(1).platform.stack('shop')).toBeUndefined();
     }),
   );
 
@@ -250,7 +250,7 @@ describe('a stack', () => {
         [80, 8080],
         [true, true],
       ]);
-      await deployed(mesh, 1, { kind: 'stack.delete', group: 'shop' });
+      await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop' });
       await up(mesh, services, { name: 'copy' });
       expect(ports(mesh, 'copy')).toEqual(assigned);
     }),
@@ -270,12 +270,12 @@ describe('a stack', () => {
       await up(mesh, services);
       const [a, , , d] = hosts();
       expect(hosts()).toEqual([a, a, a, d, d]);
-      await deployed(mesh, 1, { kind: 'stack.delete', group: 'shop' });
+      await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop' });
       await up(mesh, services.slice(4));
       await up(mesh, services);
       expect(hosts()).toEqual([a, a, a, d, d]);
-      for (const volumes of [false, true]) await deployed(mesh, 1, { kind: 'stack.delete', group: 'shop', volumes });
-      expect(mesh.host(1).platform.group('shop')).toBeUndefined();
+      for (const volumes of [false, true]) await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop', volumes });
+      expect(mesh.host(1).platform.stack('shop')).toBeUndefined();
     }),
   );
 

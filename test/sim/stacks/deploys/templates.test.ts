@@ -38,7 +38,7 @@ it('installs from a catalog, keeps the password, and takes a newer version only 
   expect(await cli('stack template show blog')).toMatch(/SERVICE_PASSWORD_ADMIN +generated +The admin's password/);
   const output = await cli('stack deploy blog --template blog -e TITLE=Mine');
   const { PASSWORD = '', SERVICE_URL_WEB_8080: url = '' } = envOf('blog');
-  expect([PASSWORD.length, platform.ingress.routes({ group: 'blog' })[0]?.urls]).toEqual([32, [url]]);
+  expect([PASSWORD.length, platform.ingress.routes({ stack: 'blog' })[0]?.urls]).toEqual([32, [url]]);
   expect(output).toContain(url);
   expect(await cli('stack env ls blog --with-values')).toContain(PASSWORD);
   expect(await cli('stack export blog', { user: 'guest' })).not.toContain(PASSWORD);
@@ -82,7 +82,7 @@ it('serves the paths of several services under one name', async () => {
   expect(await fails('stack deploy paths --template t.yaml', machine)).toContain('--route web=NAME:8080');
   await cli('stack deploy paths --template t.yaml --route web=p.example.com:8080', machine);
   await cli('stack deploy paths --route web=q.example.com:8080 --remove-route web=p.example.com:8080 --yes');
-  const routes = platform.ingress.routes({ group: 'paths' }).map(({ app, urls }) => `${app} ${urls.at(-1)}`);
+  const routes = platform.ingress.routes({ stack: 'paths' }).map(({ app, urls }) => `${app} ${urls.at(-1)}`);
   expect(routes.sort()).toEqual(['api https://q.example.com/api', 'web https://q.example.com']);
 });
 
@@ -144,7 +144,7 @@ it.each(['privileged: true', 'network_mode: host', 'cap_add: [SYS_ADMIN]', 'devi
   },
 );
 
-it("gives a hostile template nothing of the user's machine, and asks before it reads a secret of the group", async () => {
+it("gives a hostile template nothing of the user's machine, and asks before it reads a secret of the stack", async () => {
   const machine = {
     files: { ...local('hostname: "a%{CI_TOKEN}"').files, '.env': 'CI_TOKEN=file' },
     env: { CI_TOKEN: 'shell' },

@@ -14,8 +14,8 @@ const stackOf = (volume: string, web = '', name = 'files') =>
   });
 const withPassword = 'driver_opts: { pass: "%{PASS}" }';
 const env = { PASS: PASSWORD };
-const optionsIn = (group: string) =>
-  [...engine.volumes].flatMap(([name, { options }]) => (name.startsWith(`${group}.`) ? [options] : []));
+const optionsIn = (stack: string) =>
+  [...engine.volumes].flatMap(([name, { options }]) => (name.startsWith(`${stack}.`) ? [options] : []));
 
 beforeAll(async () => {
   await pushImage('blue/web', 'web');

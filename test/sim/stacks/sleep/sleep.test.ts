@@ -6,12 +6,12 @@ import { composeOf, withPreviews } from '../../data/previews/preview-scenario.ts
 import { deployed, deployOf, onEngines, onMesh, scaleOf, settledAt } from '../../framework/agent-scenario.ts';
 
 const three = { hosts: 3, latencyMs: 2 };
-const web = { group: 'team', app: 'web' };
+const web = { stack: 'team', app: 'web' };
 const KEY = 'apps/team/web';
 const UNIT = 'team/web';
 
-const phaseOf = (mesh: MemoryMesh, group = 'team', app = 'web') =>
-  mesh.running[0]?.platform.app(group, app)?.item.sleep?.phase;
+const phaseOf = (mesh: MemoryMesh, stack = 'team', app = 'web') =>
+  mesh.running[0]?.platform.app(stack, app)?.item.sleep?.phase;
 const eventsOf = (mesh: MemoryMesh, kind: string) =>
   (mesh.running[0]?.platform.events() ?? []).flatMap((event) => (event.kind === kind ? event.message : []));
 const routeOn = (mesh: MemoryMesh, number: number) => mesh.host(number).proxy.state?.routes[0];
@@ -173,23 +173,23 @@ it('the routed services of a preview sleep by default, and wake together', { tag
   db: { build: web, restart: always }
 `;
     const files = (keys?: string) => ({ 'compose.yaml': composeOf(keys).replace('services:\n', services) });
-    const group = 'shop-pr-7';
+    const stack = 'shop-pr-7';
     const { platform, proxy } = mesh.host(1);
-    const running = () => platform.containers({ group }).flatMap(({ app, ready }) => (ready ? app : []));
+    const running = () => platform.containers({ stack }).flatMap(({ app, ready }) => (ready ? app : []));
     await shows(push(7, files()), 'succeeded');
-    expect(platform.app(group, 'web')?.item.sleepAfterMs).toBe(30 * 60_000);
+    expect(platform.app(stack, 'web')?.item.sleepAfterMs).toBe(30 * 60_000);
     expect(platform.app('shop', 'web')?.item.sleepAfterMs).toBeUndefined();
     await shows(push(7, files('x-shoal: { sleepAfter: 20s }')), 'succeeded');
     await mesh.until('sleep', () => running().join() === 'db');
-    expect(platform.stacks.list().find(({ name }) => name === group)).toMatchObject({ status: 'running' });
-    proxy.want(group);
+    expect(platform.stacks.list().find(({ name }) => name === stack)).toMatchObject({ status: 'running' });
+    proxy.want(stack);
     const isHeld = () => proxy.state?.routes.some(({ sleep }) => sleep?.isHeld);
     await mesh.until('the release', () => !isHeld());
     expect(running().sort()).toEqual(['api', 'db', 'web']);
     await mesh.until('sleep', () => running().join() === 'db');
-    await mesh.run(1, { kind: 'app.put', group, app: 'api', sleepAfterMs: 15_000 });
+    await mesh.run(1, { kind: 'app.put', stack, app: 'api', sleepAfterMs: 15_000 });
     await shows(push(7, files('x-shoal: { sleepAfter: off }')), 'succeeded');
-    expect(platform.app(group, 'api')?.item.sleepAfterMs).toBe(15_000);
+    expect(platform.app(stack, 'api')?.item.sleepAfterMs).toBe(15_000);
     await mesh.until('sleep without web', () => running().sort().join() === 'db,web');
   }),
 );

@@ -7,7 +7,7 @@ const releasing = (command: string, setting = '{ keep: 2 }') => ({
   ...services,
   web: `x-shoal: { release: "${command}", releaseSnapshot: ${setting} }`,
 });
-const releaseRuns = ({ via }: Shop) => via.platform.runs({ group: 'shop' });
+const releaseRuns = ({ via }: Shop) => via.platform.runs({ stack: 'shop' });
 
 it('takes a snapshot before each release command, and keeps the one from before the first failure', () =>
   withShop(async (shop) => {
@@ -48,7 +48,7 @@ it.for(['snapshot', 'command'] as const)(
       shop.via = mesh.hosts.find((host) => host !== steward) ?? expect.unreachable();
       const deploy = await stack.commandOf(releasing('sleep 20'));
       second.volumeFiles.passMs = 5_000;
-      await shop.begin({ kind: 'volume.move', group: 'shop', volume: 'two', toHostId: shop.first.id });
+      await shop.begin({ kind: 'volume.move', stack: 'shop', volume: 'two', toHostId: shop.first.id });
       const id = await shop.begin(deploy);
       const step = () => {
         const operation = shop.via.platform.operation(id);

@@ -143,9 +143,9 @@ it('the registry neither serves nor collects a snapshot', () =>
 it('a snapshot outlives its volume, and frees its space when it is deleted', () =>
   withSnapshot(async (mesh, host) => {
     const snapshot = listed(mesh)[0]?.id ?? '';
-    await deployed(mesh, 1, { kind: 'app.delete', group: 'team', app: 'db' });
+    await deployed(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'db' });
     await mesh.run(1, { kind: 'volume.delete', ...onData });
-    await expect(mesh.run(1, { kind: 'group.delete', group: 'team' })).rejects.toThrow('1 snapshot');
+    await expect(mesh.run(1, { kind: 'stack.discard', stack: 'team' })).rejects.toThrow('1 snapshot');
     const target = otherThan(mesh, host);
     await deployed(mesh, 1, restoreOn(target));
     await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
@@ -154,7 +154,7 @@ it('a snapshot outlives its volume, and frees its space when it is deleted', () 
     await deployed(mesh, 1, deployOf('clone', 1, { volumes: [{ ...data, name: 'copy' }] }));
     expect(onlyReplica(mesh, 'clone').files.get('row')).toBe('saved');
 
-    await mesh.run(1, { kind: 'snapshot.delete', group: 'team', snapshot });
+    await mesh.run(1, { kind: 'snapshot.delete', stack: 'team', snapshot });
     await mesh.until('empty stores', () => mesh.hosts.every(({ layers }) => layers.list().length === 0), 5_000);
   }));
 
@@ -239,18 +239,18 @@ it("a team's slow snapshots do not delay those of another team", () =>
   onMesh({ ...three, hosts: 1 }, async (mesh) => {
     const names = ['a', 'b', 'c', 'd'];
     const volumes = names.map((name) => ({ ...data, name, target: `/${name}` }));
-    for (const group of ['red', 'blue']) {
-      await mesh.run(1, { kind: 'team.put', team: group });
-      await deployed(mesh, 1, { ...deployOf('db', 1, { volumes }), group });
+    for (const stack of ['red', 'blue']) {
+      await mesh.run(1, { kind: 'team.put', team: stack });
+      await deployed(mesh, 1, { ...deployOf('db', 1, { volumes }), stack });
     }
     const { layers, platform } = mesh.host(1);
     const { promise, resolve } = Promise.withResolvers<void>();
     const slow = vi.spyOn(layers, 'beginUpload').mockImplementation(() => promise.then(() => layers.beginUpload()));
-    for (const volume of names) await begin(mesh, 1, { ...take, group: 'red', volume });
+    for (const volume of names) await begin(mesh, 1, { ...take, stack: 'red', volume });
     await mesh.advance(3_000);
     expect(slow).toHaveBeenCalledTimes(2);
     slow.mockRestore();
-    await deployed(mesh, 1, { ...take, group: 'blue', volume: 'a' });
+    await deployed(mesh, 1, { ...take, stack: 'blue', volume: 'a' });
     resolve();
     await mesh.until('the snapshots of red', () => platform.snapshots.list('red').length === 4);
   }));

@@ -10,7 +10,7 @@ import { begin, deployed, onMesh } from '../../framework/agent-scenario.ts';
 import { context, type Services, stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { replicasOf } from '../volumes/scenario.ts';
 
-export const take = { kind: 'stack-snapshot.create', group: 'shop' } as const;
+export const take = { kind: 'stack-snapshot.create', stack: 'shop' } as const;
 export const services: Services = { db: 'volumes: ["one:/data"]', files: 'volumes: ["two:/data"]' };
 
 /** Deploys a stack with one volume on each of two hosts. The third host is the steward of its volumes. */
@@ -21,7 +21,7 @@ async function shopOn(mesh: MemoryMesh) {
     ['one', first],
     ['two', second],
   ] as const)
-    await deployed(mesh, 1, { kind: 'volume.create', group: 'shop', volume, hostId });
+    await deployed(mesh, 1, { kind: 'volume.create', stack: 'shop', volume, hostId });
   const stack = stackOn(mesh);
   await stack.up(services);
   const replicas = () => ['db', 'files'].flatMap((app) => replicasOf(mesh, app));

@@ -38,7 +38,7 @@ it('restores all volumes as one, keeps the replaced copies, and says what differ
     await mesh.advance(4_000);
     expect(shop.read()).toEqual(['changed', 'changed']);
     const [{ id: snapshot = '' } = {}] = shop.list();
-    const remove = { kind: 'stack-snapshot.delete', group: 'shop', snapshot } as const;
+    const remove = { kind: 'stack-snapshot.delete', stack: 'shop', snapshot } as const;
     await expect(mesh.run(1, remove)).rejects.toThrow('is being restored');
     await expect(mesh.run(1, take)).rejects.toMatchObject({ code: 'in-progress' });
     expect(await shop.problemOf(id)).toBeUndefined();
@@ -48,15 +48,15 @@ it('restores all volumes as one, keeps the replaced copies, and says what differ
       Array(2).fill([{ expiresAt: expect.any(String) }]),
     );
 
-    const member = { kind: 'snapshot.delete', group: 'shop', snapshot: shop.members()[0]?.id ?? '' } as const;
+    const member = { kind: 'snapshot.delete', stack: 'shop', snapshot: shop.members()[0]?.id ?? '' } as const;
     await expect(mesh.run(1, member)).rejects.toThrow(`shoal stack rm-snapshot shop ${snapshot}`);
     await shop.succeeds(take);
     expect(shop.list()[1]?.notices).toMatchObject([{ detail: 'The snapshot leaves out host paths: /srv.' }]);
     await mesh.run(via.number, remove);
     expect([shop.list().length, shop.members().length]).toEqual([1, 2]);
 
-    await shop.succeeds({ kind: 'stack.delete', group: 'shop', volumes: true });
-    await expect(mesh.run(1, { kind: 'group.delete', group: 'shop' })).rejects.toThrow('snapshot');
+    await shop.succeeds({ kind: 'stack.delete', stack: 'shop', volumes: true });
+    await expect(mesh.run(1, { kind: 'stack.discard', stack: 'shop' })).rejects.toThrow('snapshot');
     await shop.succeeds(await shop.restoreOf());
     await stack.up(services);
     await shop.runs('saved');
@@ -76,7 +76,7 @@ it('changes nothing if one host cannot fill its copy, or a user cancels', () =>
     expect([dockerVolumes(mesh), onlyReplica(mesh).engineId]).toEqual(before);
     const operationId = await shop.begin(await shop.restoreOf());
     await mesh.until('one has stopped', () => shop.read().length === 1);
-    await mesh.run(1, { kind: 'stack-snapshot.cancel', group: 'shop', operationId: shop.operation(operationId).id });
+    await mesh.run(1, { kind: 'stack-snapshot.cancel', stack: 'shop', operationId: shop.operation(operationId).id });
     expect(await shop.problemOf(operationId)).toContain('No volume was changed');
     await shop.areIdle();
     await shop.runs('changed');
@@ -191,7 +191,7 @@ it('does not roll back a database that another stack uses, unless asked to', () 
     };
     files().set('row', 'saved');
     await shop.succeeds(take);
-    expect(shop.members().map(({ group }) => group)).toEqual(['data', 'shop', 'shop']);
+    expect(shop.members().map(({ stack }) => stack)).toEqual(['data', 'shop', 'shop']);
     expect(noticesOf(shop)).toBe('');
     await stackOn(mesh, 'blog').up({ web: '' });
     await links.link('data/pg', 'blog');
@@ -208,19 +208,19 @@ it('does not roll back a database that another stack uses, unless asked to', () 
     expect(files().get('row')).toBe('saved');
   }));
 
-it("fills another group of the same team, but not another team's", () =>
+it("fills another stack of the same team, but not another team's", () =>
   withSnapshot(async (shop) => {
     const { mesh } = shop;
     const { targets } = (await shop.restoreOf()) as CommandOf<'stack-snapshot.restore'>;
-    const into = (group: string) =>
-      ({ kind: 'stack-snapshot.restore', group, targets: targets.map((target) => ({ ...target, group })) }) as const;
+    const into = (stack: string) =>
+      ({ kind: 'stack-snapshot.restore', stack, targets: targets.map((target) => ({ ...target, stack })) }) as const;
     await mesh.run(1, { kind: 'team.put', team: 'blue' });
     const eve = { actor: { id: 'eve', role: 'member', teams: [{ team: 'blue', role: 'developer' }] } } as const;
-    await mesh.run(1, { kind: 'group.put', group: 'theirs' }, eve);
-    for (const command of [into('theirs'), { ...into('shop'), group: 'theirs' }, into('shop'), take])
+    await mesh.run(1, { kind: 'stack.put', stack: 'theirs' }, eve);
+    for (const command of [into('theirs'), { ...into('shop'), stack: 'theirs' }, into('shop'), take])
       await expect(mesh.run(1, command, eve)).rejects.toMatchObject({ code: 'not-found' });
 
-    await mesh.run(shop.via.number, { kind: 'group.put', group: 'team' });
+    await mesh.run(shop.via.number, { kind: 'stack.put', stack: 'team' });
     await shop.succeeds(into('team'));
     await deployed(mesh, 1, deployOf('copy', 1, { volumes: [{ ...data, name: 'two' }] }));
     expect([onlyReplica(mesh, 'copy').files.get('row'), shop.read()]).toEqual(['saved', ['changed', 'changed']]);
@@ -230,13 +230,13 @@ it('copies all hosts at one instant, also for more stacks at once than a host ha
   withShop(async (shop) => {
     const { mesh, first, second } = shop;
     const others = ['b', 'c', 'd', 'e'];
-    for (const group of others) {
+    for (const stack of others) {
       for (const [volume, { id: hostId }] of [
         ['one', second],
         ['two', first],
       ] as const)
-        await deployed(mesh, 1, { kind: 'volume.create', group, volume, hostId });
-      await stackOn(mesh, group).up({ web: 'volumes: ["one:/data"]', more: 'volumes: ["two:/data"]' });
+        await deployed(mesh, 1, { kind: 'volume.create', stack, volume, hostId });
+      await stackOn(mesh, stack).up({ web: 'volumes: ["one:/data"]', more: 'volumes: ["two:/data"]' });
     }
     // A request writes to both services, so it waits while either is paused.
     second.volumeFiles.cloneMs = { live: 2_000, final: 100 };
@@ -248,9 +248,9 @@ it('copies all hosts at one instant, also for more stacks at once than a host ha
       yield* archive(volume, signal);
     });
     const ids: string[] = [];
-    for (const group of ['b', 'c', 'd', 'shop']) ids.push(await shop.begin({ ...take, group }));
-    await expect(shop.begin({ ...take, group: 'e' })).rejects.toThrow('Too many stacks');
-    ids.push(await shop.begin({ kind: 'snapshot.create', group: 'e', volume: 'one' }));
+    for (const stack of ['b', 'c', 'd', 'shop']) ids.push(await shop.begin({ ...take, stack }));
+    await expect(shop.begin({ ...take, stack: 'e' })).rejects.toThrow('Too many stacks');
+    ids.push(await shop.begin({ kind: 'snapshot.create', stack: 'e', volume: 'one' }));
     for (const id of ids) expect(await shop.problemOf(id)).toBeUndefined();
     load();
     await shop.succeeds(await shop.restoreOf());
@@ -262,7 +262,7 @@ it("counts towards the team's quota, and leaves nothing if it does not fit", () 
   withSnapshot(async (shop) => {
     const { mesh } = shop;
     await mesh.run(1, { kind: 'team.put', team: 'red' });
-    await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'shop', team: 'red', from: null });
+    await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'red', from: null });
     await mesh.run(1, {
       kind: 'quota.set',
       team: 'red',

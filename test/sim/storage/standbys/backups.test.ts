@@ -8,9 +8,9 @@ const volumeOf = (shop: Shop, fullName: string) =>
   shop
     .platform()
     .volumes.list()
-    .find(({ group, name }) => `${group}/${name}` === fullName);
-const update = (shop: Shop, group: string, volume: string, settings: object = standby) =>
-  shop.mesh.run(1, { kind: 'volume.update', group, volume, ...settings });
+    .find(({ stack, name }) => `${stack}/${name}` === fullName);
+const update = (shop: Shop, stack: string, volume: string, settings: object = standby) =>
+  shop.mesh.run(1, { kind: 'volume.update', stack, volume, ...settings });
 const hasStandbys = (shop: Shop, ...names: string[]) =>
   shop.mesh.until('standbys', () => names.every((name) => volumeOf(shop, name)?.standby?.state === 'current'));
 
@@ -25,7 +25,7 @@ it('gives the standbys of a stack to its restore, but not to its fork', () =>
     await site.backUp();
     await shop.fork();
     expect(volumeOf(shop, 'copy/one')).not.toHaveProperty('standby');
-    await shop.succeeds({ kind: 'stack.delete', group: 'copy', volumes: true });
+    await shop.succeeds({ kind: 'stack.delete', stack: 'copy', volumes: true });
     await site.removeStack();
     await site.removeDatabase();
     await mesh.until('all copies to go', () => mesh.hosts.every(({ engine }) => engine.volumes.size === 0));

@@ -80,7 +80,7 @@ describe('a standby', () => {
       );
       const nfs = { server: '10.0.0.1', path: '/a' };
       await expect(
-        mesh.run(1, { kind: 'volume.create', group: 'team', volume: 'share', nfs, standbyIntervalMs: 60_000 }),
+        mesh.run(1, { kind: 'volume.create', stack: 'team', volume: 'share', nfs, standbyIntervalMs: 60_000 }),
       ).rejects.toThrow('NFS');
       await withStandby(mesh);
       await expect(mesh.run(1, failover)).rejects.toThrow('shoal volume move team/data --to');
@@ -166,7 +166,7 @@ describe('a standby', () => {
         cutPower(mesh, source);
         await mesh.until('the loss', () => volumeOn(third).status === 'unreachable');
         for (const volume of ['data', 'log'])
-          await deployed(mesh, third.number, { kind: 'volume.reset', group: 'team', volume, toHostId: third.id });
+          await deployed(mesh, third.number, { kind: 'volume.reset', stack: 'team', volume, toHostId: third.id });
       }
       const kept = () => volumeOn(standby).oldCopies.find(({ hostId }) => hostId === standby.id);
       await mesh.until('an old copy', () => kept() !== undefined);
@@ -206,7 +206,7 @@ describe('a manual failover', () => {
 
       const idOf = (name: string) => volumeOn(third, name).oldCopies[0]?.id ?? '';
       await mesh.advance(2_000);
-      await mesh.run(third.number, { kind: 'volume-copy.delete', group: 'team', volume: 'log', copy: idOf('log') });
+      await mesh.run(third.number, { kind: 'volume-copy.delete', stack: 'team', volume: 'log', copy: idOf('log') });
       await mesh.run(third.number, { kind: 'volume-copy.recover', ...onData, copy: idOf('data'), name: 'old' });
       await deployed(mesh, third.number, deployOf('reader', 1, { volumes: [{ ...data, name: 'old' }] }));
       expect(Number(onlyReplica(mesh, 'reader').files.get('rows'))).toBeGreaterThan(rows ?? 0);

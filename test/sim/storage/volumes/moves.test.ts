@@ -243,7 +243,7 @@ describe('moving a volume', () => {
         if (fault === 'a full disk') target.volumeFiles.freeBytes = 0;
         else if (fault === 'a refused start')
           target.engine.start = () => Promise.reject(new ShoalError('create-failed', verbatim('no such device')));
-        else await mesh.run(1, { kind: 'volume-operation.cancel', group: 'team', operationId: id as OperationId });
+        else await mesh.run(1, { kind: 'volume-operation.cancel', stack: 'team', operationId: id as OperationId });
         const code = { 'a full disk': 'disk-full', 'a refused start': 'create-failed', 'a cancellation': 'cancelled' }[
           fault
         ];
@@ -285,7 +285,7 @@ describe('a drain that moves volumes', () => {
           ],
         }),
       );
-      await deployed(mesh, 1, { kind: 'volume.create', group: 'team', volume: 'unused', hostId: source.id });
+      await deployed(mesh, 1, { kind: 'volume.create', stack: 'team', volume: 'unused', hostId: source.id });
       expect(await drainWithVolumes(mesh, source)).toMatchObject({ state: 'succeeded' });
       expect(volumesOf(mesh).map(({ hostId }) => hostId === source.id)).toEqual([false, false, false, false]);
       const stuck = mesh

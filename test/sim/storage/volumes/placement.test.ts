@@ -16,7 +16,7 @@ import {
 
 const five = { hosts: 5, latencyMs: 2, registry: ['slow:1'] };
 const volumes = [{ name: 'data', target: '/data', sharing: 'per-replica' as const }];
-const db = { group: 'team', app: 'db', cluster: 'default' };
+const db = { stack: 'team', app: 'db', cluster: 'default' };
 
 const hostsOf = (mesh: MemoryMesh): string[] =>
   onEngines(mesh, 'db')

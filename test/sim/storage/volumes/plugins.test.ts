@@ -149,7 +149,7 @@ it(
     for (const command of commands)
       await expect(mesh.run(1, command)).rejects.toThrow('provided by the volume plugin rclone');
     await expect(mesh.run(1, { kind: 'volume-plugin.disallow', driver })).rejects.toThrow('team/data');
-    await deployed(mesh, 1, { kind: 'app.delete', group: 'team', app: 'db' });
+    await deployed(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'db' });
     await mesh.run(1, { kind: 'volume.delete', ...onData });
     await mesh.run(1, { kind: 'volume-plugin.disallow', driver });
     await mesh.advance(60_000);

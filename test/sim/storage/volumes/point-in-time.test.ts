@@ -9,13 +9,13 @@ const { signal } = new AbortController();
 const log = { name: 'log', target: '/log' };
 const take = (host: MemoryHost, names = ['data'], options: TakeOptions = {}) =>
   host.services.pointInTime.take(
-    names.map((name) => ({ group: 'team', name })),
+    names.map((name) => ({ stack: 'team', name })),
     options,
     signal,
   );
 const failureOf = (mesh: MemoryMesh, work: Promise<unknown>) => mesh.settle(work.catch((error: unknown) => error));
 const isPaused = ({ engine }: MemoryHost) => engine.containers.some(({ state }) => state === 'paused');
-const reported = (mesh: MemoryMesh) => mesh.running[0]?.platform.containers({ group: 'team' }) ?? [];
+const reported = (mesh: MemoryMesh) => mesh.running[0]?.platform.containers({ stack: 'team' }) ?? [];
 
 /** Records the length of each pause on a host. */
 function watchPauses(mesh: MemoryMesh, host: MemoryHost): number[] {
@@ -84,7 +84,7 @@ it('delays a restart until the pause has ended, and discards the copy if a user 
     const taking = take(host);
     await mesh.until('the pause', () => isPaused(host));
     const containerId = reported(mesh)[0]?.id ?? expect.unreachable();
-    await mesh.run(1, { kind: 'container.power', group: 'team', app: 'db', containerId, action: 'restart' });
+    await mesh.run(1, { kind: 'container.power', stack: 'team', app: 'db', containerId, action: 'restart' });
     await mesh.settle(taking);
     await mesh.advance(10_000);
     await settledAt(mesh, 'db', 1);
@@ -125,7 +125,7 @@ const onTwoHosts = (play: (mesh: MemoryMesh, both: (id: string) => TakeOptions) 
   onMesh(three, async (mesh) => {
     for (const [index, volume] of [data, log].entries()) {
       const hostId = mesh.host(index + 1).id;
-      await deployed(mesh, 1, { kind: 'volume.create', group: 'team', volume: volume.name, hostId });
+      await deployed(mesh, 1, { kind: 'volume.create', stack: 'team', volume: volume.name, hostId });
       await deployed(mesh, 1, deployOf(volume.name, 1, { volumes: [volume] }));
     }
     await play(mesh, (id) => ({ together: { id, hostIds: [mesh.host(1).id, mesh.host(2).id] } }));

@@ -5,8 +5,8 @@ import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 
 export const three = { hosts: 3, latencyMs: 2 };
 export const data = { name: 'data', target: '/data' };
-export const onData = { group: 'team', volume: 'data' };
-export const db = { group: 'team', app: 'db', cluster: 'default' };
+export const onData = { stack: 'team', volume: 'data' };
+export const db = { stack: 'team', app: 'db', cluster: 'default' };
 
 /** Lists the running containers of an app, with the files that each has at /data. */
 export const replicasOf = (mesh: MemoryMesh, app = 'db') =>

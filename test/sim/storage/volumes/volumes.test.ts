@@ -16,7 +16,7 @@ import {
 } from './scenario.ts';
 
 const deployDb = deployOf('db', 1, { volumes: [data] });
-const deleteDb = { kind: 'app.delete', group: 'team', app: 'db' } as const;
+const deleteDb = { kind: 'app.delete', stack: 'team', app: 'db' } as const;
 const upgrade = { kind: 'app.deploy', ...db, image: 'test:2' } as const;
 const scenario = (play: (mesh: MemoryMesh) => Promise<void>) => () => onMesh(three, play);
 
@@ -32,7 +32,7 @@ describe('a volume', () => {
       await deployed(mesh, 2, upgrade);
       checkRows();
       await deployed(mesh, 1, deleteDb);
-      await expect(mesh.run(1, { kind: 'group.delete', group: 'team' })).rejects.toThrow('1 volume');
+      await expect(mesh.run(1, { kind: 'stack.discard', stack: 'team' })).rejects.toThrow('1 volume');
       await mesh.run(1, { kind: 'volume.delete', ...onData });
       await mesh.until('the data is gone', () => dockerVolumes(mesh).length === 0);
     }),
@@ -53,7 +53,7 @@ describe('a volume', () => {
     scenario(async (mesh) => {
       const { engine, id: hostId } = mesh.host(2);
       const adopt = (volume: string) =>
-        deployed(mesh, 1, { kind: 'volume.create', group: 'team', volume, hostId, adopt: 'old' });
+        deployed(mesh, 1, { kind: 'volume.create', stack: 'team', volume, hostId, adopt: 'old' });
       await expect(adopt('data')).rejects.toThrow('does not exist on h2');
       engine.volumes.set('old', { labels: {}, options: {}, files: new Map([['a', 'b']]) });
       await adopt('data');
@@ -241,7 +241,7 @@ describe('an NFS volume', () => {
       mesh.prober.set(2049, true);
       await mesh.run(1, { kind: 'team.put', team: 'team' });
       await mesh.run(1, { kind: 'volume.create', ...onData, nfs });
-      await mesh.run(1, { kind: 'owner.set', type: 'group', name: onData.group, team: 'team', from: null });
+      await mesh.run(1, { kind: 'owner.set', type: 'stack', name: onData.stack, team: 'team', from: null });
       await deployed(mesh, 1, deployDb);
       expect([...onlyReplica(mesh).host.engine.volumes.values()]).toMatchObject([
         { options: { o: 'addr=192.0.2.1,nfsvers=4' } },

@@ -16,13 +16,13 @@ import {
   volumesOf,
 } from '../../storage/volumes/scenario.ts';
 
-const web = { group: 'team', app: 'web' };
+const web = { stack: 'team', app: 'web' };
 const withFile = (content: string) => ({ files: [{ path: '/etc/app.conf', content }], env: { SIDE: content } });
 const attached = { networks: [{ name: 'lan' }], secrets: [{ name: 'key' }] };
 const deletions: readonly Command[] = [
   { kind: 'network.delete', network: 'lan' },
-  { kind: 'secret.delete', group: 'team', secret: 'key' },
-  { kind: 'group.delete', group: 'team' },
+  { kind: 'secret.delete', stack: 'team', secret: 'key' },
+  { kind: 'stack.discard', stack: 'team' },
 ];
 const sidesOf = (mesh: MemoryMesh) =>
   mesh
@@ -32,7 +32,7 @@ const sidesOf = (mesh: MemoryMesh) =>
 
 async function deployAttached(mesh: MemoryMesh): Promise<void> {
   const encrypted = mesh.host(1).platform.secrets.encrypt('team', 'key', Buffer.from('value'));
-  await mesh.run(1, { kind: 'secret.set', group: 'team', secret: 'key', encrypted });
+  await mesh.run(1, { kind: 'secret.set', stack: 'team', secret: 'key', encrypted });
   await mesh.run(1, { kind: 'network.create', network: 'lan' });
   await deployed(mesh, 1, deployOf('web', 2, { ...withFile('first'), ...attached }));
 }
@@ -55,7 +55,7 @@ async function heal(mesh: MemoryMesh): Promise<void> {
 describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
   const options = { ...three, seed };
 
-  it('an app that survives its deletion has its versions, files, secret, network, image and group', () =>
+  it('an app that survives its deletion has its versions, files, secret, network, image and stack', () =>
     onMesh(options, async (mesh) => {
       await deployAttached(mesh);
       const image = testImage('one', MiB);
@@ -101,7 +101,7 @@ describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
       for (const command of deletions) await mesh.run(3, command);
       await heal(mesh);
       expect(sidesOf(mesh)).toEqual([]);
-      expect(mesh.host(1).platform.groups()).toEqual([]);
+      expect(mesh.host(1).platform.stackRecords()).toEqual([]);
     }));
 
   it.each([true, false])(
@@ -147,12 +147,12 @@ describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
         files.set('rows', '7');
         const deleter = hasData ? otherThan(mesh, host) : host;
         await cut(mesh, deleter.number);
-        await deployed(mesh, deleter.number, { kind: 'app.delete', group: 'team', app: 'db' });
+        await deployed(mesh, deleter.number, { kind: 'app.delete', stack: 'team', app: 'db' });
         await mesh.run(deleter.number, { kind: 'volume.delete', ...onData });
         await mesh.advance(5_000);
         await mesh.run(otherThan(mesh, deleter).number, {
           kind: 'app.put',
-          group: 'team',
+          stack: 'team',
           app: 'db',
           description: 'edited',
         });
@@ -170,7 +170,7 @@ describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
       files.set('rows', '7');
       const via = otherThan(mesh, host).number;
       await cut(mesh, host.number);
-      await deployed(mesh, via, { kind: 'app.delete', group: 'team', app: 'db' });
+      await deployed(mesh, via, { kind: 'app.delete', stack: 'team', app: 'db' });
       await mesh.run(via, { kind: 'volume.delete', ...onData });
       await deployed(mesh, via, deployOf('db', 1, { volumes: [data] }));
       await heal(mesh);

@@ -3,7 +3,7 @@ import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, deployOf, MiB, onMesh } from '../../framework/agent-scenario.ts';
 import { push, testImage } from '../../images/registry/image-scenario.ts';
 
-const web = { group: 'team', app: 'web' };
+const web = { stack: 'team', app: 'web' };
 const versionsOf = (mesh: MemoryMesh) => mesh.host(1).platform.versions('team', 'web');
 const numbersOf = (mesh: MemoryMesh) => versionsOf(mesh).map(({ number }) => number);
 const specOf = (number: number) => ({ image: 'test:1', files: [{ path: '/number', content: String(number) }] });

@@ -17,9 +17,9 @@ import { data, onData, onlyReplica } from '../../storage/volumes/scenario.ts';
 
 type Limits = Omit<CommandOf<'quota.set'>, 'kind' | 'team'>;
 
-const web = { group: 'team', app: 'web', cluster: 'default' };
+const web = { stack: 'team', app: 'web', cluster: 'default' };
 const bare = { kind: 'app.deploy', ...web, spec: { image: 'test:1' } } as const;
-const give = (type: 'group' | 'namespace', name: string): Command => ({
+const give = (type: 'stack' | 'namespace', name: string): Command => ({
   kind: 'owner.set',
   type,
   name,
@@ -35,7 +35,7 @@ async function setQuota(mesh: MemoryMesh, limits: Limits): Promise<void> {
 const under = (limits: Limits, play: (mesh: MemoryMesh) => Promise<void>) => () =>
   onMesh({ hosts: 3, latencyMs: 5 }, async (mesh) => {
     await mesh.run(1, { kind: 'team.put', team: 'red' });
-    await mesh.run(1, give('group', 'team'));
+    await mesh.run(1, give('stack', 'team'));
     await setQuota(mesh, limits);
     await play(mesh);
   });
@@ -188,8 +188,8 @@ describe('a quota', () => {
       await expect(
         mesh.settle(mesh.host(1).platform.stacks.deployCommand('team', { document: { services } }, context)),
       ).rejects.toThrow('would run 2 containers');
-      await deployed(mesh, 1, { ...deployOf('web', 2), group: 'other' });
-      await refused(mesh.run(2, give('group', 'other')));
+      await deployed(mesh, 1, { ...deployOf('web', 2), stack: 'other' });
+      await refused(mesh.run(2, give('stack', 'other')));
     }),
   );
 
@@ -209,12 +209,12 @@ describe('a quota', () => {
   );
 
   it(
-    'applies to a group that a member is only about to claim',
+    'applies to a stack that a member is only about to claim',
     under({ containers: 1 }, async (mesh) => {
       const actor = { id: 'ann', role: 'member', teams: [{ team: 'red', role: 'developer' }] } as const;
       const context = { actor, signal: new AbortController().signal };
       const { platform } = mesh.host(2);
-      const deploy = { ...deployOf('web', 2), group: 'fresh' };
+      const deploy = { ...deployOf('web', 2), stack: 'fresh' };
       await push(mesh, 2, testImage('web', 100), 'red/web', '1');
       const document = { services: [{ name: 'web', spec: { image: 'red/web:1' }, replicas: 2 }] };
       await refused(mesh.settle(platform.plan(deploy, context)));
@@ -255,7 +255,7 @@ it(
     await mesh.advance(100_000);
     mesh.kill(recorder);
     await mesh.advance(40_000);
-    await deployed(mesh, other, { kind: 'app.delete', group: 'team', app: 'web' });
+    await deployed(mesh, other, { kind: 'app.delete', stack: 'team', app: 'web' });
     await mesh.advance(70_000);
     const usage = new Map(quotas.usageOn(quotas.today()).map(({ name, amounts }) => [name, amounts]));
     expect(Math.abs((usage.get('red/team/web')?.[0] ?? 0) / 64 - 140)).toBeLessThan(6);

@@ -40,7 +40,7 @@ it('keeps a response for more than a day while its operation runs', () =>
   onMesh({ hosts: 2 }, async (mesh) => {
     await deployed(mesh, 1, deployOf('web', 2));
     const upgrade = () => mesh.run(1, deployOf('web', 2, { image: 'test:2' }), { idempotencyKey: 'upgrade' });
-    const pause = { kind: 'app.rollout', action: 'pause', group: 'team', app: 'web', cluster: 'default' } as const;
+    const pause = { kind: 'app.rollout', action: 'pause', stack: 'team', app: 'web', cluster: 'default' } as const;
     const { operationId = '' } = await upgrade();
     await mesh.run(1, pause);
     for (const hours of [13, 13]) await skipHours(mesh, hours);

@@ -20,10 +20,10 @@ function shrink(target: object, change: object): void {
 
 beforeEach(() => {
   const sizes = { 'catalog-memory': 2_000_000, 'request-history': 600_000, 'deleted-values': 100_000 };
-  const counts = { groups: 20, events: 200, deletions: 100, 'job-runs': 200 };
+  const counts = { stacks: 20, events: 200, deletions: 100, 'job-runs': 200 };
   for (const [pool, capacity] of Object.entries({ ...sizes, ...counts })) shrink(pools[pool as PoolName], { capacity });
   for (const rule of retentionRules) if (rule.prefix === 'events/') shrink(rule, { maxCount: counts.events });
-  shrink(limits, { groups: counts.groups });
+  shrink(limits, { stacks: counts.stacks });
 });
 
 const robot = (team: string, name = 'ci') => ({
@@ -31,22 +31,22 @@ const robot = (team: string, name = 'ci') => ({
 });
 const [red, blue] = [robot('red'), robot('blue')];
 const image = testImage('api', 100);
-const web = { group: 'team', app: 'web', cluster: 'default' };
-const large = (app: string, group = 'team'): Command => {
+const web = { stack: 'team', app: 'web', cluster: 'default' };
+const large = (app: string, stack = 'team'): Command => {
   const deploy = deployOf(app, 0);
-  return { ...deploy, group, spec: { image: 'test:1', files: [{ path: '/a', content: 'x'.repeat(75_000) }] } };
+  return { ...deploy, stack, spec: { image: 'test:1', files: [{ path: '/a', content: 'x'.repeat(75_000) }] } };
 };
 
 async function addTeam(mesh: MemoryMesh, team: string): Promise<void> {
   await mesh.run(1, { kind: 'team.put', team });
-  await mesh.run(1, { kind: 'group.put', group: team });
+  await mesh.run(1, { kind: 'stack.put', stack: team });
   await mesh.advance(1_000);
 }
 
 const withTeams = (teams: readonly string[], play: (mesh: MemoryMesh) => Promise<void>) => () =>
   onMesh({ hosts: 3, latencyMs: 5, registry: [`127.0.0.1:5000/red/api@${image.digest}`] }, async (mesh) => {
     for (const team of teams) await addTeam(mesh, team);
-    await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'team', team: 'red', from: null });
+    await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'team', team: 'red', from: null });
     await mesh.advance(1_000);
     await play(mesh);
   });
@@ -104,7 +104,7 @@ async function operateAll(mesh: MemoryMesh): Promise<void> {
     { kind: 'app.rollback', ...web },
     { kind: 'app.restart', ...web },
     { kind: 'app.undeploy', ...web },
-    { kind: 'stack.delete', group: 'red', volumes: false },
+    { kind: 'stack.delete', stack: 'red', volumes: false },
   ];
   for (const command of commands) await finish(mesh, command, asClient());
 }
@@ -121,7 +121,7 @@ it(
     const { reason } = await exhaust(() => mesh.run(2, large('more'), red));
     expect(reason).toMatch(/^Team red needs .* "catalog-memory"/);
     expect(reason).not.toContain('blue');
-    for (const app of stored.slice(0, 3)) await finish(mesh, { kind: 'app.delete', group: 'team', app });
+    for (const app of stored.slice(0, 3)) await finish(mesh, { kind: 'app.delete', stack: 'team', app });
     await finish(mesh, large('more'));
 
     mesh.kill(3);
@@ -146,11 +146,11 @@ it(
 );
 
 it(
-  'leaves groups for the next team and for mesh admins',
+  'leaves stacks for the next team and for mesh admins',
   withTwoTeams(async (mesh) => {
     const fill = (name: string, context: object) =>
-      exhaust((index) => mesh.run(1, { kind: 'group.put', group: `${name}${index}` }, context));
-    expect(await fill('r', red)).toEqual({ count: 7, reason: expect.stringContaining('"groups"') });
+      exhaust((index) => mesh.run(1, { kind: 'stack.put', stack: `${name}${index}` }, context));
+    expect(await fill('r', red)).toEqual({ count: 7, reason: expect.stringContaining('"stacks"') });
     expect((await fill('b', blue)).count).toBe(4);
     expect((await fill('a', {})).count).toBe(6);
   }),
@@ -162,7 +162,7 @@ it(
     await deployAll(mesh);
     const flood = (sender: typeof red) =>
       exhaust((index) =>
-        mesh.run(1, { kind: 'app.put', group: 'team', app: 'web' }, { ...sender, idempotencyKey: `${index}` }),
+        mesh.run(1, { kind: 'app.put', stack: 'team', app: 'web' }, { ...sender, idempotencyKey: `${index}` }),
       );
     expect((await flood(red)).reason).toMatch(/^User robot:red\/ci .* "request-history"/);
     expect((await flood(robot('red', 'second'))).reason).toMatch(/^Team red .* "request-history"/);
@@ -196,12 +196,12 @@ it(
 it(
   "keeps other teams' events during a flood, and the newest of the flood",
   withTwoTeams(async (mesh) => {
-    const record = (host: number, group: string, text: string) =>
-      mesh.host(host).services.events.record({ kind: 'test.noted', group, message: verbatim(text) });
-    const texts = (group: string) =>
+    const record = (host: number, stack: string, text: string) =>
+      mesh.host(host).services.events.record({ kind: 'test.noted', stack, message: verbatim(text) });
+    const texts = (stack: string) =>
       mesh
         .host(2)
-        .platform.events({ kind: 'test.noted', group })
+        .platform.events({ kind: 'test.noted', stack })
         .map(({ message }) => message);
     record(1, 'blue', 'before');
     for (const host of [1, 2]) {
@@ -231,8 +231,8 @@ it("deletes the oldest history of a team near its share after an hour, and no ot
   onMesh({ hosts: 1 }, async (mesh) => {
     shrink(pools['request-history'], { capacity: 40_000 });
     for (const team of ['red', 'blue']) await addTeam(mesh, team);
-    const deploy = async (group: string, app: string, context = {}) =>
-      (await mesh.run(1, { ...deployOf(app, 0), group }, context)).operationId ?? '';
+    const deploy = async (stack: string, app: string, context = {}) =>
+      (await mesh.run(1, { ...deployOf(app, 0), stack }, context)).operationId ?? '';
     const isKept = (id = '') => mesh.host(1).platform.operation(id) !== undefined;
     const ids: string[] = [];
     for (let index = 0; index < 150; index++) {
@@ -256,8 +256,8 @@ it(
     mesh.postWebhook = async (_url, body) => void bodies.push(body);
     const encryptedUrl = mesh.host(1).platform.notifications.encrypt('ops', 'https://hooks.test/secret');
     await mesh.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
-    for (const group of ['blue', ...Array<string>(30).fill('red')])
-      mesh.host(1).services.events.record({ kind: 'run.failed', group, message: verbatim(`${group} failed`) });
+    for (const stack of ['blue', ...Array<string>(30).fill('red')])
+      mesh.host(1).services.events.record({ kind: 'run.failed', stack, message: verbatim(`${stack} failed`) });
     await mesh.until('the incident of blue', () => bodies.join().includes('blue failed'), 30_000);
   }),
 );

@@ -19,9 +19,9 @@ const as = (id: string, role: 'admin' | 'developer', ...teams: string[]): { acto
   signal,
 });
 const [ann, bob, eve] = [as('ann', 'admin', 'red'), as('bob', 'developer', 'red'), as('eve', 'developer', 'blue')];
-const group = (name: string): Command => ({ kind: 'group.put', group: name });
+const stack = (name: string): Command => ({ kind: 'stack.put', stack: name });
 const owners = (mesh: MemoryMesh, name: string) => [
-  ...new Set(mesh.hosts.map(({ platform }) => platform.access.ownerOf('group', name))),
+  ...new Set(mesh.hosts.map(({ platform }) => platform.access.ownerOf('stack', name))),
 ];
 const refused = (result: Promise<unknown>, code: string) => expect(result).rejects.toMatchObject({ code });
 
@@ -48,22 +48,22 @@ async function succeeds(mesh: MemoryMesh, command: Command, sender: typeof bob):
 }
 
 it(
-  'a deploy claims a free group, its dry run does not, and a used name is never claimed',
+  'a deploy claims a free stack, its dry run does not, and a used name is never claimed',
   scenario(async (mesh) => {
-    const deploy = { ...deployOf('web', 1), group: 'shop' };
+    const deploy = { ...deployOf('web', 1), stack: 'shop' };
     expect(await mesh.settle(mesh.host(1).platform.plan(deploy, bob))).toMatchObject({ fits: true });
     expect(owners(mesh, 'shop')).toEqual([undefined]);
     await succeeds(mesh, deploy, bob);
     await refused(mesh.run(1, deploy, eve), 'not-found');
 
     const { actor } = as('max', 'developer', 'red', 'blue');
-    await refused(mesh.run(1, group('old'), { actor }), 'invalid-request');
-    await refused(mesh.run(1, group('old'), { actor: { ...eve.actor, chosenTeam: 'red' } }), 'forbidden');
-    await mesh.run(1, group('old'), { actor: { ...actor, chosenTeam: 'red' } });
-    await mesh.run(1, { kind: 'owner.delete', type: 'group', name: 'old' });
+    await refused(mesh.run(1, stack('old'), { actor }), 'invalid-request');
+    await refused(mesh.run(1, stack('old'), { actor: { ...eve.actor, chosenTeam: 'red' } }), 'forbidden');
+    await mesh.run(1, stack('old'), { actor: { ...actor, chosenTeam: 'red' } });
+    await mesh.run(1, { kind: 'owner.delete', type: 'stack', name: 'old' });
     for (const name of ['old', 'team']) {
-      await mesh.run(1, { kind: 'group.delete', group: name });
-      await refused(mesh.run(1, group(name), eve), 'not-found');
+      await mesh.run(1, { kind: 'stack.discard', stack: name });
+      await refused(mesh.run(1, stack(name), eve), 'not-found');
     }
   }),
 );
@@ -84,8 +84,8 @@ it(
           ),
         )
       ).sort();
-    expect(await race(mesh.begin(1, group('new'), bob), mesh.begin(2, group('new'), eve))).toEqual(['conflict', 'ok']);
-    const to = (team: string): Command => ({ kind: 'owner.set', type: 'group', name: 'team', team, from: null });
+    expect(await race(mesh.begin(1, stack('new'), bob), mesh.begin(2, stack('new'), eve))).toEqual(['conflict', 'ok']);
+    const to = (team: string): Command => ({ kind: 'owner.set', type: 'stack', name: 'team', team, from: null });
     expect(await race(mesh.begin(1, to('red')), mesh.begin(2, to('blue')))).toEqual(['conflict', 'ok']);
   }),
 );
@@ -95,11 +95,11 @@ it(
   scenario(async (mesh) => {
     mesh.partition([1], [2, 3]);
     await mesh.advance(30_000);
-    await mesh.run(1, group('shop'), bob);
-    await mesh.run(1, group('infra'));
+    await mesh.run(1, stack('shop'), bob);
+    await mesh.run(1, stack('infra'));
     await mesh.run(1, { kind: 'membership.delete', team: 'red', user: 'bob' });
     await mesh.advance(1_000);
-    for (const name of ['shop', 'infra']) await mesh.run(2, group(name), eve);
+    for (const name of ['shop', 'infra']) await mesh.run(2, stack(name), eve);
     await mesh.run(2, { kind: 'membership.put', team: 'red', user: 'bob', role: 'admin' });
     mesh.heal();
     await mesh.advance(60_000);
@@ -113,7 +113,7 @@ it(
   scenario(async (mesh) => {
     const cluster = 'vault';
     const host = { cluster, hostId: mesh.host(3).id };
-    const own = { ...deployOf('db', 2), group: 'red', cluster };
+    const own = { ...deployOf('db', 2), stack: 'red', cluster };
     const { replicas: _count, ...everywhere } = deployOf('probe', 1);
     await deployed(mesh, 1, { ...everywhere, mode: 'global' });
     await refused(mesh.run(1, { kind: 'cluster.put', cluster, selector: [] }, bob), 'forbidden');
@@ -129,14 +129,14 @@ it(
     await mesh.run(1, { kind: 'cluster.add-host', ...host });
     await settledAt(mesh, 'probe', 2);
     await succeeds(mesh, own, bob);
-    await succeeds(mesh, { ...deployOf('web', 3), group: 'blue' }, eve);
+    await succeeds(mesh, { ...deployOf('web', 3), stack: 'blue' }, eve);
     expect(['db', 'web', 'probe'].map((app) => onEngines(mesh, app, [mesh.host(3)]).length)).toEqual([2, 0, 0]);
     await refused(mesh.run(1, { kind: 'cluster.remove-host', ...host }, ann), 'conflict');
     await mesh.advance(2_000);
     const [refusal] = mesh.host(1).platform.events({ kind: 'cluster.remove-host-refused' });
     expect(refusal?.message).toMatch(/^Refused the command cluster.remove-host: /);
 
-    const adopt: Command = { kind: 'volume.create', group: 'red', volume: 'data', hostId: host.hostId, adopt: 'old' };
+    const adopt: Command = { kind: 'volume.create', stack: 'red', volume: 'data', hostId: host.hostId, adopt: 'old' };
     const grant = (name: string) =>
       mesh.run(1, { kind: 'grant.set', team: 'red', cluster: name, privileges: ['adopt-volumes'] });
     await grant('default');
@@ -147,7 +147,7 @@ it(
 );
 
 it(
-  "a developer's stack claims its group and networks, and stops when the developer leaves the team",
+  "a developer's stack claims its stack and networks, and stops when the developer leaves the team",
   scenario(async (mesh) => {
     putUpstream(mesh, testImage('db', 100), 'library/db', '1');
     const { platform } = mesh.host(1);
@@ -159,9 +159,9 @@ it(
     const up = () => mesh.settle(platform.stacks.deployCommand('shop', { document }, bob));
     await succeeds(mesh, await up(), bob);
     expect(platform.access.ownedBy('red', 'network')).toEqual(['shop-back']);
-    expect(platform.ingress.routes({ group: 'shop' })).toMatchObject([{ protocol: 'tcp' }]);
-    await succeeds(mesh, { kind: 'stack.delete', group: 'shop' }, bob);
-    expect(platform.group('shop')).toBeUndefined();
+    expect(platform.ingress.routes({ stack: 'shop' })).toMatchObject([{ protocol: 'tcp' }]);
+    await succeeds(mesh, { kind: 'stack.delete', stack: 'shop' }, bob);
+    expect(platform.stack('shop')).toBeUndefined();
 
     await mesh.run(1, { kind: 'membership.delete', team: 'red', user: 'bob' });
     await mesh.advance(500);
@@ -177,7 +177,7 @@ it(
   'a host checks a granted path at every start, also after the grant is revoked and the agent restarts',
   scenario(async (mesh) => {
     const [path, where] = ['path:/srv/a', { team: 'red', cluster: 'default' }] as const;
-    const deploy = (spec: Parameters<typeof deployOf>[2]) => ({ ...deployOf('web', 1, spec), group: 'red' });
+    const deploy = (spec: Parameters<typeof deployOf>[2]) => ({ ...deployOf('web', 1, spec), stack: 'red' });
     await mesh.run(1, { kind: 'grant.set', ...where, privileges: [], laterPrivileges: [path] });
     await refused(mesh.run(1, deploy({ env: { NVIDIA_VISIBLE_DEVICES: 'all' } }), bob), 'forbidden');
     await succeeds(mesh, deploy({ binds: ['/srv/a:/a:ro'] }), bob);
@@ -203,7 +203,7 @@ it(
 it(
   "a team's app gets only the GPUs that it requests, and only a new grant rules out a downgrade",
   scenario(async (mesh) => {
-    const deploy = (spec = {}) => succeeds(mesh, { ...deployOf('web', 1, spec), group: 'red' }, bob);
+    const deploy = (spec = {}) => succeeds(mesh, { ...deployOf('web', 1, spec), stack: 'red' }, bob);
     const variables = () =>
       mesh.hosts.flatMap(({ engine }) =>
         engine.containers.map(({ engineId }) => engine.startedWith(engineId).env.NVIDIA_VISIBLE_DEVICES),
@@ -226,9 +226,9 @@ it(
   }),
 );
 
-it.each(['replicated', 'job'] as const)("a host that lacks the group's owner record still hides GPUs (%s)", (mode) =>
+it.each(['replicated', 'job'] as const)("a host that lacks the stack's owner record still hides GPUs (%s)", (mode) =>
   scenario(async (mesh) => {
-    await mesh.run(1, group('red'), bob);
+    await mesh.run(1, stack('red'), bob);
     await mesh.advance(500);
     const steward = mesh.stewardOf(appRecords.key('red', 'web'));
     const behind = mesh.host((steward % 3) + 1);
@@ -236,7 +236,7 @@ it.each(['replicated', 'job'] as const)("a host that lacks the group's owner rec
     const get = catalog.get.bind(catalog);
     vi.spyOn(catalog, 'get').mockImplementation((key) => (ownerRecords.owns(key) ? undefined : get(key)));
     const deploy = deployOf('web', 1, { constraints: [{ label: 'host', op: '==', values: [`h${behind.number}`] }] });
-    await deployed(mesh, steward, { ...deploy, group: 'red', mode });
+    await deployed(mesh, steward, { ...deploy, stack: 'red', mode });
     const started = mesh.hosts.flatMap(({ engine }) =>
       engine.containers.map(({ engineId }) => engine.startedWith(engineId)),
     );

@@ -12,7 +12,7 @@ const DAY_MS = 86_400_000;
 const never = new AbortController().signal;
 
 const addRoute = (mesh: MemoryMesh, host: string, via = 1) =>
-  mesh.run(via, { kind: 'route.put', group: 'team', app: 'web', host, targetPort: 80 });
+  mesh.run(via, { kind: 'route.put', stack: 'team', app: 'web', host, targetPort: 80 });
 
 function setAcme(mesh: MemoryMesh, isEnabled: boolean) {
   const newAccount = mesh.host(1).platform.certificates.newAcmeAccount();
@@ -69,7 +69,7 @@ describe("the mesh's CA", () => {
       skip(mesh, 60 * DAY_MS);
       await served(mesh, NAME, (certPem) => by(subject)(certPem) && certPem !== first);
 
-      await mesh.run(1, { kind: 'app.delete', group: 'team', app: 'web' });
+      await mesh.run(1, { kind: 'app.delete', stack: 'team', app: 'web' });
       await mesh.until('the certificate is unused', () => listed(mesh.host(1))?.state === 'unused');
       skip(mesh, 90 * DAY_MS);
       await mesh.until('all are deleted', () => mesh.host(1).platform.certificates.list().length === 0, 90_000);

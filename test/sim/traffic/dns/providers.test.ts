@@ -88,7 +88,7 @@ it('follows the majority in a partition, and deletes no name that a minority lac
   const others = ALL.filter((host) => host !== steward);
   mesh.partition([steward], others);
   await leadsTo(SHOP, others);
-  const route = { kind: 'route.put', group: 'shop', app: 'web', host: `new.${ZONE}`, targetPort: 80 } as const;
+  const route = { kind: 'route.put', stack: 'shop', app: 'web', host: `new.${ZONE}`, targetPort: 80 } as const;
   await mesh.run(others[0] ?? 0, route);
   await leadsTo(route.host, others);
   await mesh.advance(30_000);

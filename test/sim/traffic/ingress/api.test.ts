@@ -4,7 +4,7 @@ import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import { deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 
-const routes = '/v1/groups/team/apps/web/routes';
+const routes = '/v1/stacks/team/apps/web/routes';
 
 it('routes are planned, added, read and removed through the HTTP API', async () => {
   await onMesh({ hosts: 2, latencyMs: 2 }, async (mesh) => {
@@ -29,7 +29,7 @@ it('routes are planned, added, read and removed through the HTTP API', async () 
     const { id } = added.json<Route>();
     const expected = { id, urls, options: request.options, endpoints: [{ breaker: 'closed' }], stats: { missing: [] } };
     expect((await ask('GET', `${routes}/${id}`)).json()).toMatchObject(expected);
-    expect((await ask('GET', '/v1/routes?group=team&stats=true')).json()).toMatchObject({ items: [expected] });
+    expect((await ask('GET', '/v1/routes?stack=team&stats=true')).json()).toMatchObject({ items: [expected] });
     expect((await ask('PUT', '/v1/ingress', { domain: 'apps.test' })).json()).toMatchObject({
       domain: 'apps.test',
       hosts: [{ state: 'serving' }, { state: 'serving' }],

@@ -5,7 +5,7 @@ import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 
 const add = async (mesh: MemoryMesh, text: string) =>
-  (await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', ...routeRequest(text) })).body as RouteRecord;
+  (await mesh.run(1, { kind: 'route.put', stack: 'team', app: 'web', ...routeRequest(text) })).body as RouteRecord;
 
 it('an assigned port is open while the proxy has it, also through a restart of the agent', async () => {
   await onMesh({ hosts: 2, latencyMs: 2 }, async (mesh) => {
@@ -31,7 +31,7 @@ it('an assigned port is open while the proxy has it, also through a restart of t
     mesh.kill(2);
     await mesh.restart(2);
     expect(await openPorts()).toEqual([[port], [port]]);
-    await mesh.run(1, { kind: 'route.delete', group: 'team', app: 'web', route: id });
+    await mesh.run(1, { kind: 'route.delete', stack: 'team', app: 'web', route: id });
     expect(await openPorts()).toEqual([undefined, undefined]);
   });
 });

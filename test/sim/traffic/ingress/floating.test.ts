@@ -80,7 +80,7 @@ it("keeps an app's address over a redeploy and an agent restart, and closes a po
   expect(stateOn(2)?.portForwards.map(({ port, address }) => `${address}:${port}`)).toEqual([`${DB}:22`, `${DB}:53`]);
 
   const options = { policies: [{ allow: ['192.0.2.0/24'] }] };
-  await mesh.run(1, { kind: 'route.put', group: 'shop', app: 'db', host: 'db.test', targetPort: 8080, options });
+  await mesh.run(1, { kind: 'route.put', stack: 'shop', app: 'db', host: 'db.test', targetPort: 8080, options });
   await mesh.until('the port to close', () => stateOn(2)?.portForwards.length === 1);
   expect(await cli('status')).toContain('would bypass the access policy');
 });
@@ -88,14 +88,14 @@ it("keeps an app's address over a redeploy and an agent restart, and closes a po
 it('gives a team a share of the pool, and shows it only its own addresses', async () => {
   await mesh.run(1, { kind: 'team.put', team: 'red' });
   for (const app of ['a', 'b']) await cli(`deploy blue/${app} --image test:1`);
-  await cli('team transfer group blue blue');
+  await cli('team transfer stack blue blue');
   await cli('ingress floating rm shop/db');
   for (const line of ['add ingress', 'rm ingress', 'pool none', 'add shop/db -p 1'])
     await fails(`ingress floating ${line}`, developer);
   await cli(`ingress floating add blue/a -p 80 --address ${DB}`, developer);
   await cli('ingress floating add site/web -p 80');
   expect(await fails('ingress floating add blue/b -p 80', developer)).toContain('floating-addresses');
-  expect((await list(developer)).map(({ group }) => group)).toEqual([undefined, 'blue']);
+  expect((await list(developer)).map(({ stack }) => stack)).toEqual([undefined, 'blue']);
   await cli('ingress floating rm site/web');
 });
 
@@ -110,7 +110,7 @@ it('releases the address of a deleted app', async () => {
 it('gives an address that both sides of a partition took to the older claim', async () => {
   const ports = [{ protocol: 'tcp', port: 80, targetPort: 80 } as const];
   const take = (via: number, app: string) =>
-    mesh.run(via, { kind: 'floating-app.put', group: 'blue', app, ports, address: SPARE });
+    mesh.run(via, { kind: 'floating-app.put', stack: 'blue', app, ports, address: SPARE });
   mesh.partition([1, 2], [3]);
   await mesh.advance(30_000);
   await take(3, 'b');

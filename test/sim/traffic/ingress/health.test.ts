@@ -18,7 +18,7 @@ const listenOn = (mesh: MemoryMesh, ports: number[], loopbackPorts: number[] = [
   mesh.prober.listening = { ports, loopbackPorts };
 };
 const add = async (mesh: MemoryMesh, text: string, more: Partial<RouteRequest> = {}) =>
-  (await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', ...routeRequest(text), ...more }))
+  (await mesh.run(1, { kind: 'route.put', stack: 'team', app: 'web', ...routeRequest(text), ...more }))
     .body as RouteRecord;
 const outcomeOf = async (mesh: MemoryMesh, command: Command) => mesh.finished(1, await begin(mesh, 1, command));
 const routesOf = (mesh: MemoryMesh) => mesh.host(1).platform.ingress.routes({});
@@ -107,7 +107,7 @@ describe('a deploy', () => {
     withApp(async (mesh) => {
       await add(mesh, 'shop.test:8080');
       await deployed(mesh, 1, scaleOf('web', 3));
-      await deployed(mesh, 1, { kind: 'app.restart', group: 'team', app: 'web', cluster: 'default' });
+      await deployed(mesh, 1, { kind: 'app.restart', stack: 'team', app: 'web', cluster: 'default' });
       expect((await outcomeOf(mesh, upgrade)).state).toBe('failed');
     }),
   );

@@ -8,7 +8,7 @@ import { begin, deployed, deployOf, onMesh, scaleOf } from '../../framework/agen
 const three = { hosts: 3, latencyMs: 2 };
 
 const add = async (mesh: MemoryMesh, via: number, app: string, text: string) =>
-  (await mesh.run(via, { kind: 'route.put', group: 'team', app, ...routeRequest(text) })).body as RouteRecord;
+  (await mesh.run(via, { kind: 'route.put', stack: 'team', app, ...routeRequest(text) })).body as RouteRecord;
 const routesOn = (host: MemoryHost) => host.proxy.state?.routes ?? [];
 const everywhere = (mesh: MemoryMesh, what: string, holds: (host: MemoryHost) => boolean) =>
   mesh.until(`${what} on every host`, () => mesh.hosts.every(holds));
@@ -48,11 +48,11 @@ describe('a route', () => {
       await mesh.advance(20_000);
       expect(changes()).toEqual(before);
 
-      await mesh.finished(1, await begin(mesh, 1, { kind: 'app.delete', group: 'team', app: 'web' }));
+      await mesh.finished(1, await begin(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'web' }));
       await deployed(mesh, 1, deployOf('web', 1));
       expect(mesh.hosts.flatMap(routesOn)).toEqual([]);
       await mesh.advance(30_000);
-      const remove = mesh.run(1, { kind: 'route.delete', group: 'team', app: 'web', route: id });
+      const remove = mesh.run(1, { kind: 'route.delete', stack: 'team', app: 'web', route: id });
       await expect(remove).rejects.toMatchObject({ code: 'not-found' });
       expect(await statesOf(mesh)).toEqual(['idle', 'idle', 'idle']);
     });
@@ -78,7 +78,7 @@ describe('a route', () => {
       expect(eventsOf(mesh, 'route.conflict')[0]).toMatch(/team\/new conflicts .* team\/old/);
       expect(mesh.host(2).platform.ingress.routes({ app: 'new' })).toMatchObject([{ state: 'conflict', urls: [] }]);
 
-      await mesh.run(2, { kind: 'route.delete', group: 'team', app: 'old', route: winner.id });
+      await mesh.run(2, { kind: 'route.delete', stack: 'team', app: 'old', route: winner.id });
       await everywhere(mesh, 'the other route', serves(loser.id));
     });
   });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { begin, deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 
-const app = { group: 'team', app: 'web' };
+const app = { stack: 'team', app: 'web' };
 const on = (...names: string[]) => deployOf('web', 1, { networks: names.map((name) => ({ name })) });
 const refusalAt = (index: number, text: string) => ({
   code: 'invalid-request',

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 
-const app = { group: 'team', app: 'web' };
+const app = { stack: 'team', app: 'web' };
 
 it("an app's policy follows its exceptions and its owner, and its exceptions last as long as the app", async () => {
   await onMesh({ hosts: 1 }, async (mesh) => {
@@ -18,7 +18,7 @@ it("an app's policy follows its exceptions and its owner, and its exceptions las
     expect(container()).toMatchObject({ version: 2, egress: { canReachMetadata: true, allowLists: [] } });
     // Only the second container started in a mesh with a team.
     expect([...mesh.host(1).dataplane.redirected]).toEqual([container()?.address]);
-    await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'team', team: 'red', from: null });
+    await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'team', team: 'red', from: null });
     await mesh.until("the team's list", () => container()?.egress?.allowLists.length === 1);
 
     await mesh.run(1, { kind: 'app.delete', ...app });

@@ -56,7 +56,7 @@ describe('a macvlan network', () => {
   it("uses only a host's own slice while another host is unreachable, and all addresses after its eviction", async () => {
     await withLan(2, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 2, onLan));
-      await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web', onHostLoss: { replace: 'never', afterMs: 0 } });
+      await mesh.run(1, { kind: 'app.put', stack: 'team', app: 'web', onHostLoss: { replace: 'never', afterMs: 0 } });
       mesh.kill(2);
       await mesh.advance(60_000);
       expect(await failureOf(mesh, 'db', 2)).toContain('unreachable');
@@ -73,7 +73,7 @@ describe('a macvlan network', () => {
       const lans = () => mesh.hosts.flatMap(({ engine }) => [...engine.networks].filter((name) => name !== 'shoal'));
       await deployed(mesh, 1, deployOf('web', 2, onLan));
       expect(lans()).toHaveLength(2);
-      await deployed(mesh, 1, { kind: 'app.delete', group: 'team', app: 'web' });
+      await deployed(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'web' });
       await mesh.run(1, { kind: 'network.delete', network: 'lan' });
       await mesh.until('no macvlan network', () => lans().length === 0);
     });

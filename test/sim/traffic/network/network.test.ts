@@ -66,7 +66,7 @@ describe('a service', () => {
       }
       expect(mesh.hosts.map((host) => serviceOn(host, 'web')?.address)).toEqual([address, address, address]);
 
-      await mesh.finished(1, await begin(mesh, 1, { kind: 'app.delete', group: 'team', app: 'web' }));
+      await mesh.finished(1, await begin(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'web' }));
       await mesh.until('no trace of it', () =>
         mesh.hosts.every(({ dataplane: { state } }) => state?.services.length === 0 && state.containers.length === 0),
       );
@@ -134,7 +134,7 @@ describe('a service', () => {
 
 describe('when a host fails', () => {
   const pinned = async (mesh: MemoryMesh, app: string, replicas: number) => {
-    await mesh.run(1, { kind: 'app.put', group: 'team', app, onHostLoss: { replace: 'never', afterMs: 0 } });
+    await mesh.run(1, { kind: 'app.put', stack: 'team', app, onHostLoss: { replace: 'never', afterMs: 0 } });
     await deployed(
       mesh,
       1,
@@ -217,7 +217,7 @@ describe('after a partition heals', () => {
       await mesh.advance(60_000);
       expect(subnets()).not.toContain(undefined);
       expect(subnets().size).toBeLessThan(10);
-      await mesh.run(6, { kind: 'group.put', group: 'team' });
+      await mesh.run(6, { kind: 'stack.put', stack: 'team' });
       await deployed(mesh, 1, deployOf('left', 5));
       await deployed(mesh, 6, deployOf('right', 5));
       const conflictsBefore = eventKinds(mesh).filter((kind) => kind === 'network.subnet-conflict').length;
@@ -244,7 +244,7 @@ describe('after a partition heals', () => {
       await mesh.advance(20_000);
       for (const number of [1, 2]) {
         for (let index = 0; index < 40; index++)
-          await mesh.run(number, { kind: 'app.put', group: 'team', app: `h${number}-${index}` });
+          await mesh.run(number, { kind: 'app.put', stack: 'team', app: `h${number}-${index}` });
         await mesh.advance(1_000);
       }
       const older = addresses(1);

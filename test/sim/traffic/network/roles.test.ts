@@ -15,7 +15,7 @@ const roles = [
   { name: 'primary', http: { port: 8008 } },
   { name: 'replica', http: { port: 8009 }, shared: true },
 ];
-const db = { group: 'team', app: 'db' } as const;
+const db = { stack: 'team', app: 'db' } as const;
 
 /** Deploys a database. The containers whose addresses are in `primaries` pass one check, and the others the other. */
 async function database(mesh: MemoryMesh, replicas = 3, spec: Partial<VersionSpec> = {}) {

@@ -6,7 +6,7 @@ import { begin, deployed, deployOf, onMesh } from '../../framework/agent-scenari
 
 const REPLICAS = 4;
 const three = { hosts: 3, latencyMs: 20 };
-const web = { group: 'team', app: 'web', cluster: 'default' } as const;
+const web = { stack: 'team', app: 'web', cluster: 'default' } as const;
 const header = { name: 'X-Canary', value: '1' };
 const blueGreen = { rollout: { strategy: 'blue-green' } } as const;
 

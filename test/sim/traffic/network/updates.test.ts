@@ -7,7 +7,7 @@ import { begin, deployed, deployOf, drain, onEngines, onMesh, scaleOf } from '..
 const two = { hosts: 2, latencyMs: 2 };
 const on = (host: string) => ({ constraints: [{ label: 'host', op: '==' as const, values: [host] }] });
 const addRoute = (mesh: MemoryMesh, app: string, text: string) =>
-  mesh.run(1, { kind: 'route.put', group: 'team', app, ...routeRequest(text) });
+  mesh.run(1, { kind: 'route.put', stack: 'team', app, ...routeRequest(text) });
 const endpointsOn2 = (mesh: MemoryMesh) =>
   mesh.host(2).dataplane.model?.services.get('team/web')?.service?.endpoints ?? [];
 
@@ -78,9 +78,9 @@ it('after many changes, a host has the state that a new agent computes from noth
       1,
       deployOf('db', 3, { networks: [{ name: 'inner', aliases: ['sql'] }], endpointMode: 'dnsrr' }),
     );
-    await mesh.finished(1, await begin(mesh, 1, { kind: 'app.delete', group: 'team', app: 'gone' }));
+    await mesh.finished(1, await begin(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'gone' }));
     await mesh.finished(1, await drain(mesh, 1, 3));
-    await mesh.run(1, { kind: 'network-exceptions.set', group: 'team', app: 'web', canReachMetadata: true });
+    await mesh.run(1, { kind: 'network-exceptions.set', stack: 'team', app: 'web', canReachMetadata: true });
     await mesh.advance(10_000);
     const { dataplane, proxy } = mesh.host(2);
     const updated = [dataplane.state, proxy.state];

@@ -28,7 +28,7 @@ const until = (mesh: MemoryMesh, address: string, proxy: string) =>
 it('prefers the own zone, and follows labels, the ingress selector and the setting of the app', () =>
   onMesh(twoZones, async (mesh) => {
     await deployed(mesh, 1, deployOf('web', 2));
-    await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', ...routeRequest('shop.test:80') });
+    await mesh.run(1, { kind: 'route.put', stack: 'team', app: 'web', ...routeRequest('shop.test:80') });
     await until(mesh, '100,100', '100,100');
 
     await mesh.run(1, { kind: 'host.set', hostId: mesh.host(2).id, labels: { zone: 'a' } });
@@ -49,10 +49,10 @@ it("does not overload the zone of an app's only client, or of the holder of a fl
   onMesh({ ...twoZones, hosts: 3, zones: ['a', 'b', 'c'] }, async (mesh) => {
     const [all, even] = ['100,100,100', 'even,even,even'];
     await deployed(mesh, 1, deployOf('web', 3));
-    await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', ...routeRequest('shop.test:80') });
+    await mesh.run(1, { kind: 'route.put', stack: 'team', app: 'web', ...routeRequest('shop.test:80') });
     await deployed(mesh, 1, deployOf('client', 1, { constraints: [{ label: 'zone', op: '==', values: ['a'] }] }));
     await until(mesh, '67,100,100', all);
-    await mesh.run(1, { kind: 'app.delete', group: 'team', app: 'client' });
+    await mesh.run(1, { kind: 'app.delete', stack: 'team', app: 'client' });
     await until(mesh, all, all);
 
     mesh.host(1).dataplane.lan = { addresses: ['10.0.0.1/24'], routers: [], held: [] };
@@ -62,7 +62,7 @@ it("does not overload the zone of an app's only client, or of the holder of a fl
     await mesh.run(1, { kind: 'floating-ingress.delete' });
     await until(mesh, all, all);
     const ports = [{ protocol: 'tcp', port: 80, targetPort: 80 } as const];
-    await mesh.run(1, { kind: 'floating-app.put', group: 'team', app: 'web', ports });
+    await mesh.run(1, { kind: 'floating-app.put', stack: 'team', app: 'web', ports });
     await until(mesh, even, even);
   }));
 
@@ -72,15 +72,15 @@ it('gives a host behind NAT floating addresses, and counts it as a sender of HTT
     const home = mesh.host(2);
     await mesh.until('the detection', () => mesh.host(1).platform.host(home.id)?.isBehindNat === true);
     await deployed(mesh, 1, deployOf('web', 2));
-    await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', ...routeRequest('shop.test:80') });
+    await mesh.run(1, { kind: 'route.put', stack: 'team', app: 'web', ...routeRequest('shop.test:80') });
     await until(mesh, '100,100', 'even,none');
 
     home.dataplane.lan = { addresses: ['192.168.1.2/24'], routers: [], held: [] };
     await mesh.run(1, { kind: 'floating-pool.put', range: '192.168.1.200' });
     const ports = [{ protocol: 'tcp', port: 80, targetPort: 80 } as const];
-    await mesh.run(1, { kind: 'floating-app.put', group: 'team', app: 'web', ports });
+    await mesh.run(1, { kind: 'floating-app.put', stack: 'team', app: 'web', ports });
     await mesh.until('a candidate', () => home.dataplane.model?.local.floating?.[0]?.priority !== undefined);
-    await mesh.run(1, { kind: 'floating-app.delete', group: 'team', app: 'web' });
+    await mesh.run(1, { kind: 'floating-app.delete', stack: 'team', app: 'web' });
 
     await mesh.run(1, { kind: 'ingress.set', selector: [{ label: 'zone', op: 'in', values: ['a', 'b'] }] });
     await until(mesh, '100,100', '100,100');
@@ -90,13 +90,13 @@ it('gives a host behind NAT floating addresses, and counts it as a sender of HTT
 it('waits with a stop for a request from another zone', () =>
   onMesh(twoZones, async (mesh) => {
     await deployed(mesh, 1, deployOf('web', 2));
-    await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', ...routeRequest('shop.test:80') });
+    await mesh.run(1, { kind: 'route.put', stack: 'team', app: 'web', ...routeRequest('shop.test:80') });
     await until(mesh, '100,100', '100,100');
     const [near, far] = [mesh.host(1), mesh.host(2)];
     const remote = near.dataplane.state?.containers.find(({ hostId }) => hostId === far.id);
     near.proxy.inFlight.set(remote?.address ?? '', 1);
     const isRunning = () => far.engine.containers.some(({ state }) => state === 'running');
-    await mesh.run(1, { kind: 'app.delete', group: 'team', app: 'web' });
+    await mesh.run(1, { kind: 'app.delete', stack: 'team', app: 'web' });
     await mesh.advance(3_000);
     expect(isRunning()).toBe(true);
     near.proxy.inFlight.clear();

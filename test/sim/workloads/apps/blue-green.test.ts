@@ -18,7 +18,7 @@ const five = { hosts: 5, latencyMs: 2 };
 const both = [...Array(REPLICAS).fill('v1'), ...Array(REPLICAS).fill('v2')];
 
 const act = (mesh: MemoryMesh, via: number, action: RolloutAction) =>
-  mesh.run(via, { kind: 'app.rollout', group: 'team', app: 'web', cluster: 'default', action });
+  mesh.run(via, { kind: 'app.rollout', stack: 'team', app: 'web', cluster: 'default', action });
 const operation = (mesh: MemoryMesh, via: number, id: string) =>
   mesh.host(via).platform.operation(id) as AppOperation | undefined;
 const versions = (mesh: MemoryMesh, hosts = mesh.hosts) =>

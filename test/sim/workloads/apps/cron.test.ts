@@ -31,7 +31,7 @@ async function hourly(mesh: MemoryMesh, change: CronChange = {}) {
   const states = (via: number) =>
     mesh
       .host(via)
-      .platform.runs({ group: 'team', app: 'report' })
+      .platform.runs({ stack: 'team', app: 'report' })
       .map(({ state }) => state)
       .sort();
   return { steward, others, other: others[0] ?? 0, watch, jumpTo, states };
@@ -46,10 +46,10 @@ describe('a cron job', () => {
       jumpTo(3, -6_000);
       expect(await watch(20_000)).toBe(2);
       expect(states(2)).toEqual(['cancelled', 'missed', 'running']);
-      await mesh.run(2, { kind: 'app.put', group: 'team', app: 'report', suspended: true });
+      await mesh.run(2, { kind: 'app.put', stack: 'team', app: 'report', suspended: true });
       jumpTo(4, -1_000);
       expect(await watch(10_000)).toBe(2);
-      await deployed(mesh, 3, { kind: 'app.delete', group: 'team', app: 'report' });
+      await deployed(mesh, 3, { kind: 'app.delete', stack: 'team', app: 'report' });
       expect(states(3)).toEqual([]);
     });
   });

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
 
 const MiB = 1024 ** 2;
-const app = { group: 'team', app: 'web' } as const;
+const app = { stack: 'team', app: 'web' } as const;
 const spec = { image: 'test:1', memoryBytes: 64 * MiB };
 
 let mesh: MemoryMesh;
@@ -10,7 +10,7 @@ afterEach(() => mesh?.stop());
 
 async function start(hosts: number, memoryBytes = 1024 * MiB): Promise<void> {
   mesh = await MemoryMesh.start({ hosts, memoryBytes });
-  await mesh.run(1, { kind: 'group.put', group: 'team' });
+  await mesh.run(1, { kind: 'stack.put', stack: 'team' });
 }
 
 const places = (number = 1) =>

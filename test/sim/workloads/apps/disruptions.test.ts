@@ -14,7 +14,7 @@ import {
 } from '../../framework/agent-scenario.ts';
 
 const five = { hosts: 5, latencyMs: 2 };
-const inDefault = { group: 'team', app: 'web', cluster: 'default' } as const;
+const inDefault = { stack: 'team', app: 'web', cluster: 'default' } as const;
 
 const drain = (mesh: MemoryMesh, via: number, number: number) => {
   const { id: hostId } = mesh.host(number);
@@ -22,7 +22,7 @@ const drain = (mesh: MemoryMesh, via: number, number: number) => {
     .host(via)
     .platform.containers({ host: hostId })
     .map(
-      (c): Move => ({ containerId: c.id, group: c.group, app: c.app, cluster: c.cluster, replica: c.replica, hostId }),
+      (c): Move => ({ containerId: c.id, stack: c.stack, app: c.app, cluster: c.cluster, replica: c.replica, hostId }),
     );
   return begin(mesh, via, { kind: 'host.drain', hostId, moves });
 };
@@ -146,8 +146,8 @@ describe('the timeline', () => {
       await onMesh({ ...five, seed }, async (mesh) => {
         mesh.partition([1, 2], [3, 4, 5]);
         await mesh.advance(8_000);
-        await mesh.run(1, { kind: 'group.put', group: 'left' });
-        await mesh.run(4, { kind: 'group.put', group: 'right' });
+        await mesh.run(1, { kind: 'stack.put', stack: 'left' });
+        await mesh.run(4, { kind: 'stack.put', stack: 'right' });
         await mesh.advance(2_000);
         mesh.heal();
         const lists = () =>
@@ -160,10 +160,10 @@ describe('the timeline', () => {
         await mesh.until('one timeline', () => new Set(lists()).size === 1 && lists()[0] !== '');
         const kinds = mesh
           .host(3)
-          .platform.events({ kind: 'group.set' })
-          .map(({ group }) => group);
+          .platform.events({ kind: 'stack.set' })
+          .map(({ stack }) => stack);
         expect(
-          kinds.filter((group) => group !== 'team'),
+          kinds.filter((stack) => stack !== 'team'),
           `seed ${seed}`,
         ).toEqual(['left', 'right']);
       });

@@ -100,7 +100,7 @@ describe('a drain', () => {
   it('starts replacements first even with maxSurge 0, and keeps containers that fit nowhere else', async () => {
     await onMesh({ ...five, hosts: 3, memoryBytes: 256 * MiB }, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3, { memoryBytes: 100 * MiB }));
-      await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web', rollout: { maxSurge: 0 } });
+      await mesh.run(1, { kind: 'app.put', stack: 'team', app: 'web', rollout: { maxSurge: 0 } });
       const first = await drain(mesh, 1, 2);
       expect((await watching(mesh, 'web', 'the end', isOver(mesh, 1, first))).minReady).toBe(3);
       expect(operation(mesh, 1, first)?.state).toBe('succeeded');
@@ -121,7 +121,7 @@ describe('a drain', () => {
       expect(step?.detail).toMatch(/needs 150 MiB/);
       await mesh.advance(20_000);
       expect(replicasOn(mesh, 'web')).toEqual([0, 1]);
-      await mesh.run(1, { kind: 'app.scale', group: 'team', app: 'web', cluster: 'default', replicas: 1 });
+      await mesh.run(1, { kind: 'app.scale', stack: 'team', app: 'web', cluster: 'default', replicas: 1 });
       await mesh.until('the end', isOver(mesh, 1, id));
       expect(operation(mesh, 1, id)?.state).toBe('succeeded');
       expect(onEngines(mesh, 'web')).toHaveLength(1);
@@ -195,7 +195,7 @@ describe('a drain', () => {
       await deployed(mesh, 1, deployOf('web', 3, { memoryBytes: 32 * MiB }));
       await begin(mesh, 1, { ...deployOf('web', 3, { image: 'test:2', memoryBytes: 32 * MiB }), canary: { count: 1 } });
       await mesh.advance(10_000);
-      await mesh.run(1, { kind: 'app.rollout', group: 'team', app: 'web', cluster: 'default', action: 'pause' });
+      await mesh.run(1, { kind: 'app.rollout', stack: 'team', app: 'web', cluster: 'default', action: 'pause' });
       await mesh.until('the end', isOver(mesh, 1, await drain(mesh, 1, 2)));
       expect(mesh.host(2).engine.containers).toEqual([]);
       expect(
@@ -219,7 +219,7 @@ describe('a drain', () => {
     for (const seed of seeds(3)) {
       await onMesh({ ...five, seed }, async (mesh) => {
         await deployed(mesh, 1, deployOf('web', 10));
-        await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web', rollout: { batch: 1 } });
+        await mesh.run(1, { kind: 'app.put', stack: 'team', app: 'web', rollout: { batch: 1 } });
         const id = await drain(mesh, 1, 3);
         await mesh.until('its images to be safe', () => operation(mesh, 1, id)?.blobsLeftBytes === 0);
         expect(mesh.host(3).engine.containers).not.toEqual([]);

@@ -120,14 +120,14 @@ describe('a dry run', () => {
     });
   });
 
-  it('is refused like the real deploy, and creates no group', async () => {
+  it('is refused like the real deploy, and creates no stack', async () => {
     await onMesh({ hosts: 2 }, async (mesh) => {
-      const elsewhere = { ...deployOf('web', 1), group: 'new' };
+      const elsewhere = { ...deployOf('web', 1), stack: 'new' };
       expect(await planOf(mesh, 1, elsewhere)).toMatchObject({ fits: true, version: 1 });
       expect(
         mesh
           .host(1)
-          .platform.groups()
+          .platform.stackRecords()
           .map(({ item }) => item.name),
       ).toEqual(['team']);
       const missing = { ...deployOf('web', 1), cluster: 'none' };

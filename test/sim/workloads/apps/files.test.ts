@@ -63,7 +63,7 @@ describe('configuration files in a mesh', () => {
         // The version of a failed rollout is kept, so that users can compare it.
         for (const content of ['one', 'bad']) expect(holders(mesh, 'web', content)).toEqual(['h1', 'h2', 'h3']);
         await settledAt(mesh, 'web', 2);
-        await mesh.finished(2, await begin(mesh, 2, { kind: 'app.delete', group: 'team', app: 'web' }));
+        await mesh.finished(2, await begin(mesh, 2, { kind: 'app.delete', stack: 'team', app: 'web' }));
         await mesh.until('no member has the content', () => holders(mesh, 'web', 'one').length === 0);
         await mesh.until('no host keeps a file', () => mesh.hosts.every((host) => host.files.files.size === 0));
       });
@@ -164,7 +164,7 @@ describe('a writable file', () => {
       expect(await deploy('h1')).toEqual(['h1 again']);
       expect(await deploy('h1', 'two')).toEqual(['h1 two']);
       expect(await deploy('h1')).toEqual(['h1 one']);
-      await mesh.finished(2, await begin(mesh, 2, { kind: 'app.delete', group: 'team', app: 'web' }));
+      await mesh.finished(2, await begin(mesh, 2, { kind: 'app.delete', stack: 'team', app: 'web' }));
       await mesh.until('no copy is left', () => copies(mesh).length === 0);
     });
   });
@@ -181,7 +181,7 @@ describe('a writable file', () => {
   const drain = (mesh: MemoryMesh) => {
     const { id: hostId, engine } = mesh.host(running(mesh)[0] ?? 0);
     const containerId = engine.containers[0]?.labels['shoal.container'] as ContainerId;
-    const moves = [{ containerId, hostId, group: 'team', app: 'web', cluster: 'default', replica: 0 }];
+    const moves = [{ containerId, hostId, stack: 'team', app: 'web', cluster: 'default', replica: 0 }];
     return { kind: 'host.drain' as const, hostId, moves };
   };
 

@@ -65,7 +65,7 @@ describe('a global app', () => {
       await expect(mesh.run(1, scaleOf('agent', 5))).rejects.toThrow(/is global/);
       await expect(mesh.run(1, { ...command, replicas: 2 })).rejects.toThrow(/is global/);
       await expect(mesh.run(1, { ...command, mode: 'replicated' })).rejects.toThrow(/cannot be changed/);
-      await deployed(mesh, 1, { kind: 'app.undeploy', group: 'team', app: 'agent', cluster: 'default' });
+      await deployed(mesh, 1, { kind: 'app.undeploy', stack: 'team', app: 'agent', cluster: 'default' });
       expect(running(mesh)).toBe('');
     });
   });
@@ -94,7 +94,7 @@ describe('a global app', () => {
       await deployed(mesh, 1, globalOf());
       const id = await begin(mesh, 1, { ...globalOf(v2), canary: { count: 1 }, rollout: { maxSurge: 1 } });
       await runsOn(mesh, 'h1 v2, h2 v1, h3 v1');
-      await mesh.run(1, { kind: 'app.rollout', group: 'team', app: 'agent', cluster: 'default', action: 'continue' });
+      await mesh.run(1, { kind: 'app.rollout', stack: 'team', app: 'agent', cluster: 'default', action: 'continue' });
       const isDone = () => mesh.host(1).platform.operation(id)?.state === 'succeeded';
       expect(await watching(mesh, 'agent', 'the end', isDone)).toEqual({ minReady: 3, maxContainers: 4 });
       await deployed(mesh, 1, { ...globalOf({ env: { A: '1' } }), rollout: { strategy: 'blue-green' } });

@@ -36,7 +36,7 @@ describe('a health check run by the agent', () => {
         expect(all(mesh, 'web')).toMatchObject([{ restarts: 0 }]);
         mesh.prober.set(8_080, false);
         const containerId = all(mesh, 'web')[0]?.id as ContainerId;
-        await mesh.run(1, { kind: 'container.power', group: 'team', app: 'web', containerId, action: 'remove' });
+        await mesh.run(1, { kind: 'container.power', stack: 'team', app: 'web', containerId, action: 'remove' });
       };
       await begin(mesh, 1, { ...deployOf('web', 1, checked), rollout: { healthyDeadlineMs: 30_000 } });
       await slowly();
@@ -92,7 +92,7 @@ describe('a health check run by the agent', () => {
     await onMesh(three, async (mesh) => {
       mesh.prober.set(8_080, true);
       await deployed(mesh, 1, deployOf('web', 3, checked));
-      await mesh.run(1, { kind: 'app.delete', group: 'team', app: 'web' });
+      await mesh.run(1, { kind: 'app.delete', stack: 'team', app: 'web' });
       await mesh.until('gone', () => onEngines(mesh, 'web').length === 0);
       const looks = mesh.prober.probes;
       await mesh.advance(20_000);

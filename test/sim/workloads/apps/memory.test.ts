@@ -12,12 +12,12 @@ const bare = (app: string, spec: Partial<VersionSpec> = {}) => ({
 const countedMiB = (mesh: MemoryMesh): number => (mesh.host(1).platform.hosts()[0]?.capacity.promisedBytes ?? 0) / MiB;
 
 describe('a container without a memory limit', () => {
-  it('reserves the default of its group or of the mesh, also after its agent restarts', async () => {
+  it('reserves the default of its stack or of the mesh, also after its agent restarts', async () => {
     await onMesh({ hosts: 1 }, async (mesh) => {
       await deployed(mesh, 1, bare('a'));
-      await mesh.run(1, { kind: 'group-defaults.set', memoryReservationBytes: 100 * MiB });
+      await mesh.run(1, { kind: 'stack-defaults.set', memoryReservationBytes: 100 * MiB });
       await deployed(mesh, 1, bare('b'));
-      await mesh.run(1, { kind: 'group.put', group: 'team', defaultMemoryReservationBytes: 32 * MiB });
+      await mesh.run(1, { kind: 'stack.put', stack: 'team', defaultMemoryReservationBytes: 32 * MiB });
       await deployed(mesh, 1, bare('c'));
       await deployed(mesh, 1, bare('d', { memoryReservationBytes: 16 * MiB, memoryBytes: 512 * MiB }));
       mesh.kill(1);
@@ -68,34 +68,34 @@ describe('a container without a memory limit', () => {
   });
 });
 
-describe('the first deploy to a group', () => {
-  const groupsOf = (mesh: MemoryMesh) =>
+describe('the first deploy to a stack', () => {
+  const stacksOf = (mesh: MemoryMesh) =>
     mesh
       .host(1)
-      .platform.groups()
+      .platform.stackRecords()
       .map(({ item }) => item.name);
 
-  it('creates the group, unless the deploy is refused', async () => {
+  it('creates the stack, unless the deploy is refused', async () => {
     await onMesh({ hosts: 3, latencyMs: 2 }, async (mesh) => {
-      const invalid = { ...deployOf('web', 1, { memoryReservationBytes: 65 * MiB }), group: 'new' };
+      const invalid = { ...deployOf('web', 1, { memoryReservationBytes: 65 * MiB }), stack: 'new' };
       const fieldErrors = [{ pointer: '/spec/memoryReservationBytes' }];
       await expect(mesh.run(1, invalid)).rejects.toMatchObject({ code: 'invalid-request', fieldErrors });
-      expect(groupsOf(mesh)).toEqual(['team']);
-      const deploys = [1, 2, 3].map((via) => mesh.begin(via, { ...bare(`app-${via}`), group: 'new' }));
+      expect(stacksOf(mesh)).toEqual(['team']);
+      const deploys = [1, 2, 3].map((via) => mesh.begin(via, { ...bare(`app-${via}`), stack: 'new' }));
       for (const { operationId = '' } of await mesh.settle(Promise.all(deploys))) {
         expect((await mesh.finished(1, operationId)).state).toBe('succeeded');
       }
-      expect(groupsOf(mesh)).toEqual(['new', 'team']);
+      expect(stacksOf(mesh)).toEqual(['new', 'team']);
     });
   });
 
-  it('keeps the settings of a group that is created at the same time', async () => {
+  it('keeps the settings of a stack that is created at the same time', async () => {
     await onMesh({ hosts: 3, latencyMs: 20 }, async (mesh) => {
-      for (const group of ['a', 'b', 'c', 'd']) {
-        const put = mesh.begin(1, { kind: 'group.put', group, recordShells: 'on' });
-        await mesh.settle(Promise.all([put, mesh.begin(2, { ...bare('web'), group })]));
+      for (const stack of ['a', 'b', 'c', 'd']) {
+        const put = mesh.begin(1, { kind: 'stack.put', stack, recordShells: 'on' });
+        await mesh.settle(Promise.all([put, mesh.begin(2, { ...bare('web'), stack })]));
         await mesh.advance(1_000);
-        expect(mesh.host(3).platform.group(group)?.item.recordShells).toBe('on');
+        expect(mesh.host(3).platform.stack(stack)?.item.recordShells).toBe('on');
       }
     });
   });

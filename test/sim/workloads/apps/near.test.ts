@@ -39,20 +39,20 @@ it('reports a missing app, treats an app that went to another team as missing, a
     const required = deployOf('web', 1, { affinity: [{ app: 'db', rule: 'near', required: true }] });
     await expect(mesh.run(1, required)).rejects.toThrow(/use a constraint/);
 
-    await mesh.run(1, { kind: 'group.put', group: 'data' });
-    await deployed(mesh, 1, { ...db, group: 'data' });
+    await mesh.run(1, { kind: 'stack.put', stack: 'data' });
+    await deployed(mesh, 1, { ...db, stack: 'data' });
     await deployed(mesh, 1, deployOf('web', 1, near('data/db')));
     for (const [name, team] of [
       ['team', 'red'],
       ['data', 'blue'],
     ] as const) {
       await mesh.run(1, { kind: 'team.put', team });
-      await mesh.run(1, { kind: 'owner.set', type: 'group', name, team, from: null });
+      await mesh.run(1, { kind: 'owner.set', type: 'stack', name, team, from: null });
     }
     await mesh.advance(500);
     const scaled = await begin(mesh, 1, {
       kind: 'app.scale',
-      group: 'team',
+      stack: 'team',
       app: 'web',
       cluster: 'default',
       replicas: 2,

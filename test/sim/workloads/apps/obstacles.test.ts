@@ -22,7 +22,7 @@ import { watching } from '../../framework/watch-app.ts';
 const hosts = (count: number) => ({ hosts: count, latencyMs: 2, registry: ['slow:1'] });
 const ports = [{ container: 80, host: 8_080 }];
 const volumes = [{ name: 'data', target: '/data', sharing: 'per-replica' as const }];
-const inDefault = { group: 'team', app: 'web', cluster: 'default' } as const;
+const inDefault = { stack: 'team', app: 'web', cluster: 'default' } as const;
 
 const upgradeOf = (replicas: number, change: Partial<VersionSpec> = {}) =>
   deployOf('web', replicas, { image: 'test:2', ...change });
@@ -41,7 +41,7 @@ function drain(mesh: MemoryMesh, via: number, number: number): Promise<string> {
   const moves = platform
     .containers({ host: hostId })
     .map(
-      (c): Move => ({ containerId: c.id, group: c.group, app: c.app, cluster: c.cluster, replica: c.replica, hostId }),
+      (c): Move => ({ containerId: c.id, stack: c.stack, app: c.app, cluster: c.cluster, replica: c.replica, hostId }),
     );
   return begin(mesh, via, { kind: 'host.drain', hostId, moves });
 }
@@ -120,7 +120,7 @@ it('an upgrade that also adds replicas succeeds when old containers must stop fi
 it('an upgrade proceeds when the old containers are younger than minHealthyMs', async () => {
   await onMesh(hosts(6), async (mesh) => {
     const rollout = { batch: 2, minHealthyMs: 60_000 };
-    await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web', rollout });
+    await mesh.run(1, { kind: 'app.put', stack: 'team', app: 'web', rollout });
     await deployed(mesh, 1, deployOf('web', 6));
     const id = await begin(mesh, 1, upgradeOf(6));
     expect(await mesh.finished(1, id, 210_000)).toMatchObject({ state: 'succeeded' });
@@ -128,7 +128,7 @@ it('an upgrade proceeds when the old containers are younger than minHealthyMs', 
 });
 
 describe('a replica that waits for its lost host', () => {
-  const never = { kind: 'app.put', group: 'team', app: 'web', onHostLoss: { replace: 'never', afterMs: 0 } } as const;
+  const never = { kind: 'app.put', stack: 'team', app: 'web', onHostLoss: { replace: 'never', afterMs: 0 } } as const;
 
   it('does not block the drain of other replicas', async () => {
     await onMesh(hosts(4), async (mesh) => {
@@ -333,7 +333,7 @@ describe('a drain during a rollout', () => {
   it('does not wait for a slow rollout', async () => {
     await onMesh(hosts(6), async (mesh) => {
       const rollout = { batch: 1, minHealthyMs: 120_000 };
-      await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web', rollout });
+      await mesh.run(1, { kind: 'app.put', stack: 'team', app: 'web', rollout });
       await deployed(mesh, 1, deployOf('web', 6));
       await mesh.advance(120_000);
       await begin(mesh, 1, upgradeOf(6));
@@ -360,7 +360,7 @@ describe('a container that a user stopped', () => {
     await onMesh(hosts(3), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3));
       const stopped = mesh.host(1).platform.containers({ app: 'web', host: mesh.host(3).id })[0];
-      const power = { kind: 'container.power', group: 'team', app: 'web', action: 'stop' } as const;
+      const power = { kind: 'container.power', stack: 'team', app: 'web', action: 'stop' } as const;
       await mesh.run(1, { ...power, containerId: stopped?.id as never });
       await mesh.until('its end', () => onEngines(mesh, 'web').length === 2);
       const id = await drain(mesh, 1, 3);

@@ -74,7 +74,7 @@ describe('a partition', () => {
         const idsSeenBy = (number: number) =>
           mesh
             .host(number)
-            .platform.containers({ group: 'team', app: 'web' })
+            .platform.containers({ stack: 'team', app: 'web' })
             .map(({ id }) => id)
             .sort();
         const later = idsSeenBy(3);
@@ -118,7 +118,7 @@ describe('a partition', () => {
         await mesh.until('the canary', proven);
         mesh.partition(minority, majority);
         await mesh.advance(12_000);
-        const act = { kind: 'app.rollout', group: 'team', app: 'web', cluster: 'default' } as const;
+        const act = { kind: 'app.rollout', stack: 'team', app: 'web', cluster: 'default' } as const;
         await mesh.run(4, { ...act, action: 'continue' });
         expect(await mesh.finished(4, operationId), `seed ${seed}`).toMatchObject({ state: 'succeeded' });
         await mesh.run(1, { ...act, action: 'pause' });
@@ -186,7 +186,7 @@ describe('a partition', () => {
           await mesh.advance(12_000);
           const changes = [
             () => begin(mesh, 1, deployOf('web', 4, { image: 'test:2' })),
-            () => begin(mesh, 3, { kind: 'app.delete', group: 'team', app: 'web' }),
+            () => begin(mesh, 3, { kind: 'app.delete', stack: 'team', app: 'web' }),
           ];
           for (const change of isDeletedLast ? changes : changes.reverse()) {
             await change();

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { appRecords, groupRecords } from '../../../../agent/workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../../../agent/workloads/apps/records.ts';
 import type { Priority } from '../../../../protocol/priority.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
@@ -41,7 +41,7 @@ const isRemoving = (mesh: MemoryMesh) =>
     .host(1)
     .platform.containers()
     .some(({ phase }) => phase === 'removing');
-const remove = (mesh: MemoryMesh, app: string) => deployed(mesh, 1, { kind: 'app.delete', group: 'team', app });
+const remove = (mesh: MemoryMesh, app: string) => deployed(mesh, 1, { kind: 'app.delete', stack: 'team', app });
 
 it('stops as few replicas as possible, explains it on both sides, and brings them back', () =>
   onMesh({ hosts: 2, latencyMs: 2 }, async (mesh) => {
@@ -70,13 +70,13 @@ it('lets only a critical replica with a grant displace another team, and names n
   onMesh({ hosts: 1 }, async (mesh) => {
     for (const team of ['red', 'blue']) {
       await mesh.run(1, { kind: 'team.put', team });
-      await mesh.run(1, { kind: 'group.put', group: team }, { actor: adminOf(team) });
+      await mesh.run(1, { kind: 'stack.put', stack: team }, { actor: adminOf(team) });
     }
-    await deployed(mesh, 1, { ...sized('train', 'batch', 2, 512), group: 'blue' });
-    expect(await outcomeOf(mesh, { ...sized('web', 'normal', 1, 512), group: 'red' })).toBe('unplaceable');
-    await deployed(mesh, 1, { ...sized('site', 'normal', 1, 512), group: 'blue' });
+    await deployed(mesh, 1, { ...sized('train', 'batch', 2, 512), stack: 'blue' });
+    expect(await outcomeOf(mesh, { ...sized('web', 'normal', 1, 512), stack: 'red' })).toBe('unplaceable');
+    await deployed(mesh, 1, { ...sized('site', 'normal', 1, 512), stack: 'blue' });
 
-    const core = { ...sized('core', 'critical', 1, 512), group: 'red' };
+    const core = { ...sized('core', 'critical', 1, 512), stack: 'red' };
     const actor = adminOf('red');
     await expect(mesh.run(1, core, { actor })).rejects.toThrow(/needs the grant critical/);
     await mesh.run(1, {
@@ -88,8 +88,8 @@ it('lets only a critical replica with a grant displace another team, and names n
     });
     await mesh.finished(1, (await mesh.run(1, core, { actor })).operationId ?? '');
     expect(counts(mesh, 'train', 'site', 'core')).toEqual([0, 1, 1]);
-    const seenBy = (group: string) =>
-      JSON.stringify(mesh.host(1).platform.events({ group, kind: 'container.displac*' }));
+    const seenBy = (stack: string) =>
+      JSON.stringify(mesh.host(1).platform.events({ stack, kind: 'container.displac*' }));
     expect(seenBy('red')).toMatch(/1 replica of other teams/);
     expect(seenBy('red')).not.toMatch(/blue|train/);
     expect(seenBy('blue')).toMatch(/critical replica of another team/);
@@ -122,7 +122,7 @@ it('displaces nothing for a rollout, and spares local data, stopped replicas and
         .host(1)
         .platform.containers()
         .find(({ app }) => app === 'stopped')?.id ?? expect.unreachable();
-    await mesh.run(1, { kind: 'container.power', group: 'team', app: 'stopped', containerId, action: 'stop' });
+    await mesh.run(1, { kind: 'container.power', stack: 'team', app: 'stopped', containerId, action: 'stop' });
     await deployed(mesh, 1, runOf('sleep 1000', { priority: 'batch', memoryBytes: 128 * MiB }));
     await deployed(mesh, 1, sized('core', 'critical', 1, 256));
     await deployed(mesh, 1, sized('filler', 'batch', 1, 256));
@@ -206,8 +206,8 @@ it('plans a stack that must displace, and displaces nothing for a preview', () =
       createdAt: new Date(mesh.clock.nowMs()).toISOString(),
       preview: { parent: 'shop', number: 1 },
     };
-    await mesh.settle(catalog.commit(catalog.draft([{ key: groupRecords.key(value.name), value }])));
-    expect(await outcomeOf(mesh, { ...sized('web', 'normal', 1, 512), group: 'shop-pr-1' })).toBe('unplaceable');
+    await mesh.settle(catalog.commit(catalog.draft([{ key: stackRecords.key(value.name), value }])));
+    expect(await outcomeOf(mesh, { ...sized('web', 'normal', 1, 512), stack: 'shop-pr-1' })).toBe('unplaceable');
     const services = { web: 'mem_limit: 512m, restart: always, x-shoal: { priority: critical }' };
     expect(JSON.stringify(await stackOn(mesh).plan(services))).toContain('web fits only if it displaces');
     await stackOn(mesh).up(services);

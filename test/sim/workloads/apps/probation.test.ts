@@ -40,7 +40,7 @@ describe('after a rollout', () => {
     await onMesh(three, async (mesh) => {
       const { steward, other, engineId, containerId } = await upgraded(mesh);
       for (const action of ['kill', 'restart'] as const) {
-        await mesh.run(1, { kind: 'container.power', group: 'team', app: 'web', containerId, action });
+        await mesh.run(1, { kind: 'container.power', stack: 'team', app: 'web', containerId, action });
         await mesh.advance(3_000);
       }
       const lost = mesh.host((other.number % 3) + 1);

@@ -13,7 +13,7 @@ import {
 } from '../../framework/agent-scenario.ts';
 
 const five = { hosts: 5, latencyMs: 3 };
-const removal: Command = { kind: 'app.delete', group: 'team', app: 'web' };
+const removal: Command = { kind: 'app.delete', stack: 'team', app: 'web' };
 const noneRunning = (mesh: MemoryMesh): boolean =>
   mesh
     .host(1)
@@ -56,10 +56,10 @@ describe('commands that race', () => {
   it('an undeploy removes the deployment and keeps the app', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
-      await deployed(mesh, 2, { kind: 'app.undeploy', group: 'team', app: 'web', cluster: 'default' });
+      await deployed(mesh, 2, { kind: 'app.undeploy', stack: 'team', app: 'web', cluster: 'default' });
       expect(onEngines(mesh, 'web')).toEqual([]);
       expect(mesh.host(3).platform.app('team', 'web')?.item.deployments).toEqual([]);
-      await deployed(mesh, 3, { kind: 'app.deploy', group: 'team', app: 'web', cluster: 'default', replicas: 2 });
+      await deployed(mesh, 3, { kind: 'app.deploy', stack: 'team', app: 'web', cluster: 'default', replicas: 2 });
       await settledAt(mesh, 'web', 2);
     });
   });

@@ -4,7 +4,7 @@ import { begin, deployed, deployOf, onEngines, onMesh } from '../../framework/ag
 import { watching } from '../../framework/watch-app.ts';
 
 const three = { hosts: 3, latencyMs: 2 };
-const web = { group: 'team', app: 'web', cluster: 'default' } as const;
+const web = { stack: 'team', app: 'web', cluster: 'default' } as const;
 const restart = { kind: 'app.restart', ...web } as const;
 const versions = (mesh: MemoryMesh) => onEngines(mesh, 'web').map((line) => line.split(' ')[1]);
 

@@ -17,7 +17,7 @@ const upgradeOf = (
 ) => ({ ...deployOf('web', replicas, { image: 'test:2', ...change }), ...options });
 
 const act = (mesh: MemoryMesh, via: number, action: RolloutAction) =>
-  mesh.run(via, { kind: 'app.rollout', group: 'team', app: 'web', cluster: 'default', action });
+  mesh.run(via, { kind: 'app.rollout', stack: 'team', app: 'web', cluster: 'default', action });
 
 const operation = (mesh: MemoryMesh, via: number, id: string) => mesh.host(via).platform.operation(id) as AppOperation;
 const known = (mesh: MemoryMesh, via: number, id: string) =>
@@ -134,7 +134,7 @@ describe('canaries', () => {
         .filter(({ version }) => version === 1);
       await mesh.run(1, {
         kind: 'container.power',
-        group: 'team',
+        stack: 'team',
         app: 'web',
         containerId: gone?.id as never,
         action: 'remove',
@@ -265,7 +265,7 @@ describe('users during a rollout', () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 4));
       for (const memoryBytes of [65 * MiB, 66 * MiB]) await deployed(mesh, 1, upgradeOf(4, {}, { memoryBytes }));
-      const back = { kind: 'app.rollback', group: 'team', app: 'web', cluster: 'default' } as const;
+      const back = { kind: 'app.rollback', stack: 'team', app: 'web', cluster: 'default' } as const;
       await deployed(mesh, 2, back);
       expect(versions(mesh)).toEqual(all(4, 'v2'));
       await deployed(mesh, 2, { ...back, to: 1 });
@@ -294,7 +294,7 @@ describe('users during a rollout', () => {
       await deployed(mesh, 1, deployOf('web', 4));
       const id = await begin(mesh, 1, upgradeOf(4, { rollout: { batch: 1 } }));
       await mesh.advance(3_000);
-      await mesh.run(2, { kind: 'app.scale', group: 'team', app: 'web', cluster: 'default', replicas: 7 });
+      await mesh.run(2, { kind: 'app.scale', stack: 'team', app: 'web', cluster: 'default', replicas: 7 });
       expect(await mesh.finished(1, id)).toMatchObject({ state: 'succeeded' });
       await settledAt(mesh, 'web', 7);
       expect(versions(mesh)).toEqual(all(7, 'v2'));

@@ -23,7 +23,7 @@ const usual: Partial<VersionSpec> = {
 
 async function logsOf(mesh: MemoryMesh, container?: string): Promise<string[]> {
   const options = { follow: false, ...(container === undefined ? {} : { container }) };
-  const batches = mesh.host(1).platform.logs({ group: 'team', app: 'web', replica: 0 }, options, never);
+  const batches = mesh.host(1).platform.logs({ stack: 'team', app: 'web', replica: 0 }, options, never);
   const entries = (await mesh.settle(Array.fromAsync(batches))).flat();
   return entries.map((entry) => (entry.type === 'line' ? entry.text : entry.code)).sort();
 }
@@ -32,7 +32,7 @@ const countOn = (mesh: MemoryMesh, number: number) => mesh.host(number).engine.c
 
 it('places, reads, forwards and drains a replica with its sidecars and init containers', async () => {
   await onMesh({ hosts: 2, seed: 1 }, async (mesh) => {
-    await mesh.run(1, { kind: 'log-forward.put', forward: 'main', url: URL, scope: { group: 'team' } });
+    await mesh.run(1, { kind: 'log-forward.put', forward: 'main', url: URL, scope: { stack: 'team' } });
     await deployed(mesh, 1, deployOf('web', 2, usual));
     await mesh.advance(5_000);
     expect(
@@ -81,7 +81,7 @@ it("keeps a sidecar's digest in an upgrade of the main image, checks its secrets
     const { platform, engine } = mesh.host(1);
     await deployed(mesh, 1, deployOf('web', 1));
     await deployed(mesh, 1, { ...deployOf('web', 1, usual), extraImages: { tail: pinned } });
-    await deployed(mesh, 1, { kind: 'app.deploy', group: 'team', app: 'web', cluster: 'default', image: 'test:2' });
+    await deployed(mesh, 1, { kind: 'app.deploy', stack: 'team', app: 'web', cluster: 'default', image: 'test:2' });
     expect(engine.containers.find(({ name }) => name.endsWith('.tail'))?.image).toBe(`127.0.0.1:5000/${pinned}`);
 
     const versions = platform.versions('team', 'web');

@@ -18,7 +18,7 @@ const planHosts = (rng: Rng): HostPlan[] =>
   }));
 
 const appOf = (index: number, rest: Partial<Requirement> = {}): Requirement => ({
-  group: 'shop',
+  stack: 'shop',
   app: `app-${index}`,
   appUid: `a${String(index).padStart(3, '0')}`,
   cluster: 'default',

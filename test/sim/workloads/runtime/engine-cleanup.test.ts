@@ -48,7 +48,7 @@ it('removes only the images of versions that are no longer needed, after a day',
 
     const pulls = () => mesh.hosts.map(({ engine }) => engine.calls.get('pull'));
     const before = pulls();
-    await deployed(mesh, 1, { kind: 'app.rollback', group: 'team', app: 'web', cluster: 'default' });
+    await deployed(mesh, 1, { kind: 'app.rollback', stack: 'team', app: 'web', cluster: 'default' });
     // Replicas are assigned to hosts at random.
     expect(onEngines(mesh, 'web').map((line) => line.replace(/@h\d/, ''))).toEqual(['0 v2', '1 v2']);
     expect(pulls()).toEqual(before);

@@ -11,7 +11,7 @@ const SECRET = 'correct-horse-battery';
 const VARIABLE = 'staple-in-the-environment';
 const CONTENT = 'staple-in-a-file';
 const sha256 = (text: string) => createHash('sha256').update(text).digest('hex');
-const web = '/v1/groups/team/apps/web';
+const web = '/v1/stacks/team/apps/web';
 
 /** Serves the API of h1, where the token is the name of a role. */
 async function serve(mesh: MemoryMesh, log: Log) {
@@ -51,7 +51,7 @@ it('never returns a secret, and shows environment values and file contents only 
       output.push(text);
       return { status, ...JSON.parse(text) };
     };
-    const set = (payload: object) => change('PUT', '/v1/groups/team/secrets/db', payload);
+    const set = (payload: object) => change('PUT', '/v1/stacks/team/secrets/db', payload);
     const containerOf = (suffix: string) => ({
       image: 'test:1',
       memoryBytes: 64 * MiB,
@@ -77,7 +77,7 @@ it('never returns a secret, and shows environment values and file contents only 
 
     const { platform } = mesh.host(1);
     const values: Record<string, string | number | undefined> = {
-      group: 'team',
+      stack: 'team',
       app: 'web',
       secret: 'db',
       number: 1,

@@ -4,13 +4,13 @@ import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh, settledAt } from '../../framework/agent-scenario.ts';
 
 const three = { hosts: 3, latencyMs: 2 };
-const web = { group: 'team', app: 'web', cluster: 'default' } as const;
+const web = { stack: 'team', app: 'web', cluster: 'default' } as const;
 const secrets = [{ name: 'db' }, { name: 'db', env: 'DB' }];
-const remove = { kind: 'secret.delete', group: 'team', secret: 'db' } as const;
+const remove = { kind: 'secret.delete', stack: 'team', secret: 'db' } as const;
 
 function set(mesh: MemoryMesh, via: number, value: string) {
   const encrypted = mesh.host(via).platform.secrets.encrypt('team', 'db', Buffer.from(value));
-  return mesh.run(via, { kind: 'secret.set', group: 'team', secret: 'db', encrypted });
+  return mesh.run(via, { kind: 'secret.set', stack: 'team', secret: 'db', encrypted });
 }
 
 /** Returns `file/variable` for each running container of an app, as it was started. */
@@ -29,7 +29,7 @@ describe('secrets', () => {
     await onMesh(three, async (mesh) => {
       await set(mesh, 1, 'one');
       await deployed(mesh, 1, deployOf('web', 1, { secrets, ...on('h3') }));
-      await mesh.run(1, { kind: 'app.put', group: 'team', app: 'web', onHostLoss: { replace: 'never', afterMs: 0 } });
+      await mesh.run(1, { kind: 'app.put', stack: 'team', app: 'web', onHostLoss: { replace: 'never', afterMs: 0 } });
       const { engine, secretFiles } = mesh.host(3);
       const [{ engineId = '' } = {}] = engine.containers;
       mesh.kill(3);
@@ -112,7 +112,7 @@ describe('secrets', () => {
 
       await deployed(mesh, 1, deployOf('file', 1, { secrets: [{ name: 'db' }] }));
       await expect(mesh.run(2, remove)).rejects.toThrow('is used by 1 app: file');
-      await expect(mesh.run(2, { kind: 'group.delete', group: 'team' })).rejects.toThrow('still has 1 secret: db');
+      await expect(mesh.run(2, { kind: 'stack.discard', stack: 'team' })).rejects.toThrow('still has 1 secret: db');
     });
   });
 
@@ -125,7 +125,7 @@ describe('secrets', () => {
       await deployed(mesh, 1, deployOf('web', 1, { sidecars: [{ name: 'side', image: 'test:1', secrets }] }));
       const notUtf8 = mesh.host(1).platform.secrets.encrypt('team', 'db', Buffer.of(0xff));
       for (const source of [{ encrypted: notUtf8 }, { fromVersion: 2 }])
-        await expect(mesh.run(1, { kind: 'secret.set', group: 'team', secret: 'db', ...source })).rejects.toThrow(
+        await expect(mesh.run(1, { kind: 'secret.set', stack: 'team', secret: 'db', ...source })).rejects.toThrow(
           'is an environment variable of 1 app: web.',
         );
       expect(listed(mesh)).toMatchObject([[{ version: 3 }]]);
@@ -163,7 +163,7 @@ describe('secrets', () => {
       await mesh.until('one container everywhere', () => counts().every(({ length }) => length === 1));
       await deployed(mesh, 4, { kind: 'app.restart', ...web });
       expect(seen(mesh)).toEqual(['right/right']);
-      await mesh.run(4, { kind: 'secret.set', group: 'team', secret: 'db', fromVersion: 2 });
+      await mesh.run(4, { kind: 'secret.set', stack: 'team', secret: 'db', fromVersion: 2 });
       await deployed(mesh, 4, { kind: 'app.restart', ...web });
       expect(seen(mesh)).toEqual(['left/left']);
       const restored = mesh.host(1).platform.events({ kind: 'secret.restored' });

@@ -133,7 +133,7 @@ describe('a service address', () => {
     await expectSilent(a1.namespace.attempt(h2.gateway), internal1.namespace.attempt(VIP));
   });
 
-  it('is not needed to reach a replica in host mode from its own group', async () => {
+  it('is not needed to reach a replica in host mode from its own stack', async () => {
     const others = bed.stateOf(h1).containers.map((c) => (c.id === a1.id ? { ...c, networks: ['shop/default'] } : c));
     await bed.apply({ containers: [...others, { ...containerOf(h2, 'web', h2.gateway), isHostMode: true }] });
     expect(await a1.namespace.get(h2.gateway)).toBe(from('host2', a1));

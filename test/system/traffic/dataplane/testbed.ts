@@ -180,7 +180,7 @@ export const containerOf = (host: Host, name: string, address: string): NetworkC
   networks: [],
   isInternal: false,
   isHostMode: false,
-  group: 'shop',
+  stack: 'shop',
   app: name,
   cluster: 'main',
   replica: 0,
@@ -194,7 +194,7 @@ export const serviceOf = (
   address: string,
   endpoints: readonly (NetworkContainer & { readonly weight?: number })[],
 ): NetworkService => ({
-  group: 'shop',
+  stack: 'shop',
   app,
   address,
   networks: [{ name: 'a' }],

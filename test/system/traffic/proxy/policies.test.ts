@@ -195,7 +195,7 @@ describe('forward authentication', () => {
   const forwardAuth = (backend = backendOf(auth)) => ({
     backend,
     path: '/verify?rd=1',
-    copyHeaders: ['Remote-User', 'Remote-Groups'],
+    copyHeaders: ['Remote-User', 'Remote-Stacks'],
   });
   beforeAll(async () => {
     auth = await world.backend(({ method, url, headers }, response) => {
@@ -209,7 +209,7 @@ describe('forward authentication', () => {
   });
   const forged = {
     remote_user: 'root',
-    'Remote-Groups': 'admins',
+    'Remote-Stacks': 'admins',
     'remote.groups': 'admins',
     'x-forwarded-uri': '/public',
     x_original_url: '/public',
@@ -250,7 +250,7 @@ describe('forward authentication', () => {
 
   it("gives the app the client's token and the route's headers, and the protected app no token that it did not issue", async () => {
     await protect([
-      { requestHeaders: { 'X-Group': 'admins' }, forwardAuth: { ...forwardAuth(), copyHeaders: ['Authorization'] } },
+      { requestHeaders: { 'X-Stack': 'admins' }, forwardAuth: { ...forwardAuth(), copyHeaders: ['Authorization'] } },
     ]);
     const seen = await world.seen('app.test', {
       headers: { cookie: 'session=ann', authorization: 'Bearer t', 'x-group': 'all' },
@@ -292,7 +292,7 @@ describe('forward authentication', () => {
 
 describe('team sign-in', () => {
   const signIn = { consoleUrl: 'https://console.test:7443', key: 'key' };
-  const teamOnly = { team: 'shop', group: 'web', app: 'site' };
+  const teamOnly = { team: 'shop', stack: 'web', app: 'site' };
   const BROWSER = { accept: 'text/html' };
   const https = (url: string, headers = {}) => world.fetch(url, { port: 443, headers: { ...BROWSER, ...headers } });
   const cookieOf = ({ headers }: { headers: { 'set-cookie'?: string[] | undefined } }) =>
@@ -318,7 +318,7 @@ describe('team sign-in', () => {
     const [page, query] = redirect.headers.location?.split('?') ?? [];
     expect(page).toBe('https://console.test:7443/#/route-sign-in/web/site/any');
     const { host = '', nonce = '', path: next = '' } = Object.fromEntries(new URLSearchParams(query));
-    const record = { group: 'web', host: '*.shop.test', options: { policies: [{ teamOnly: true }] } } as RouteRecord;
+    const record = { stack: 'web', host: '*.shop.test', options: { policies: [{ teamOnly: true }] } } as RouteRecord;
     const view = { get: () => ({ team: 'shop' }), list: () => [] } as never;
     const actor = { id: 'ann@example.com', role: 'member', teams: [{ team: 'shop', role: 'guest' }] } as const;
     const url = signInUrl({ host, nonce, path: next }, actor, record, { view, key, nowMs }).replace('https://', '');

@@ -11,7 +11,7 @@ const viewOf = (drills: readonly Drill[]) => overlay({ get: () => undefined, lis
 const drillsFrom = (text: string): Drill[] =>
   text.split(' ').map((each, index) => {
     const [team = '', phase] = each.split(':');
-    const fields = { group: `s${index}`, number: 1, copy: 'copy', createdAt: at(index), notices: [] };
+    const fields = { stack: `s${index}`, number: 1, copy: 'copy', createdAt: at(index), notices: [] };
     return { ...fields, owner: { team, createdAt: at(0) }, phase: phase as Drill['phase'] };
   });
 
@@ -23,14 +23,14 @@ it.each([
   ['red:removing blue:restoring green:waiting', ['s2']],
 ])('of the drills %s, it starts %j', (text, expected) => {
   const drills = drillsFrom(text);
-  expect(drills.filter((drill) => isNext(viewOf(drills), drill)).map(({ group }) => group)).toEqual(expected);
+  expect(drills.filter((drill) => isNext(viewOf(drills), drill)).map(({ stack }) => stack)).toEqual(expected);
 });
 
 it('keeps ten drills, and a failure that only cancelled ones have followed', () => {
   const earlier = drillsFrom(Array(12).fill('red:done').join(' ')).map(
     (drill, index): Drill => ({
       ...drill,
-      group: 'shop',
+      stack: 'shop',
       number: index + 1,
       result: index < 2 ? 'failed' : 'cancelled',
     }),

@@ -11,7 +11,7 @@ import type { BackedUpVolume } from '../../../../protocol/schemas/data/backup-ma
 
 const HOUR_MS = 3_600_000;
 const none = { last: 1, daily: 0, weekly: 0, monthly: 0 };
-const failure = { kind: 'volume', group: 'shop', name: 'data', detail: '' } as const;
+const failure = { kind: 'volume', stack: 'shop', name: 'data', detail: '' } as const;
 
 /** A backup whose id is its time. Without `volume`, the volume has failed. */
 function backup(
@@ -30,7 +30,7 @@ function backup(
     copyId: '',
   };
   const volumes = volume
-    ? [{ group: 'shop', name: 'data', ...stored, settings: { sharing: 'shared' as const, createdAt: '' }, ...volume }]
+    ? [{ stack: 'shop', name: 'data', ...stored, settings: { sharing: 'shared' as const, createdAt: '' }, ...volume }]
     : [];
   const summary = {
     id: time as OperationId,

@@ -16,7 +16,7 @@ test.each([
 });
 
 test('a connection string escapes its password', () => {
-  const database = { group: 'shop', name: 'db', engine: 'mongodb', user: 'app', databaseName: 'app' } as const;
+  const database = { stack: 'shop', name: 'db', engine: 'mongodb', user: 'app', databaseName: 'app' } as const;
   expect(connectionStringOf(database, 'a@b/c')).toBe(
     'mongodb://app:a%40b%2Fc@db.shop.internal:27017/app?authSource=admin',
   );

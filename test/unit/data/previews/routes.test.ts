@@ -9,7 +9,7 @@ import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-pol
 
 const route = (fields: Partial<RouteRecord> = {}, policies: RoutePolicy[] = [], stripPrefix = false): RouteRecord => ({
   id: '',
-  group: 'shop',
+  stack: 'shop',
   app: 'web',
   appUid: '',
   protocol: 'http',
@@ -42,7 +42,7 @@ describe("the policies of a preview's route", () => {
       'an authentication app',
       route(),
       [route({}, [{ forwardAuth }])],
-      [{ forwardAuth: { ...forwardAuth, group: 'shop' } }],
+      [{ forwardAuth: { ...forwardAuth, stack: 'shop' } }],
     ],
     ['secret headers and maintenance', route(), [route({}, [{ requestHeaders: { key: 'x' }, maintenance: {} }])], []],
     ['a parent without routes', route(), [], closed],
@@ -60,9 +60,9 @@ describe("the policies of a preview's route", () => {
 });
 
 describe('the names of a preview', () => {
-  function urlsOf(given: Record<string, Partial<StackService>>, added: RouteRecord[] = [], group = 'shop-pr-7') {
+  function urlsOf(given: Record<string, Partial<StackService>>, added: RouteRecord[] = [], stack = 'shop-pr-7') {
     const services = Object.entries(given).map(([name, fields]) => ({ name, spec: { image: 'a' }, ...fields }));
-    const { routesOf } = previewRoutes(services, added, { group, domain: 'd' });
+    const { routesOf } = previewRoutes(services, added, { stack, domain: 'd' });
     return services.flatMap(({ name }) => routesOf(name).map(({ host, path = '' }) => `${host}${path}`));
   }
   const at = (host: string, path = '') => ({ routes: [{ host, path, targetPort: 80 }] });
@@ -84,9 +84,9 @@ describe('the names of a preview', () => {
   });
 
   it('are distinct DNS labels, however long their parts are', () => {
-    const group = previewNameOf('s'.repeat(63), 999_999_999, 'abcde');
+    const stack = previewNameOf('s'.repeat(63), 999_999_999, 'abcde');
     const services = Object.fromEntries([1, 2, 3].map((n) => [`${'A_'.repeat(31)}${n}`, at(`${n}.test`)]));
-    const names = [...urlsOf(services, [], group).map((url) => url.slice(0, -2)), previewNetworkOf(group, 'other')];
+    const names = [...urlsOf(services, [], stack).map((url) => url.slice(0, -2)), previewNetworkOf(stack, 'other')];
     expect(new Set(names.filter(isName)).size).toBe(4);
   });
 });

@@ -8,11 +8,11 @@ const admin = { id: 'admin', role: 'admin' } as const;
 const guest = { id: 'grafana', role: 'guest' } as const;
 
 describe('an admin', () => {
-  it.each<AccessAction>(['read', 'group.delete', 'member.evict', 'token.create', 'container.power', 'shell.open'])(
+  it.each<AccessAction>(['read', 'stack.discard', 'member.evict', 'token.create', 'container.power', 'shell.open'])(
     'may %s, wherever',
     (action) => {
       expect(may(admin, action, { type: 'mesh' }, records)).toEqual({ ok: true });
-      expect(may(admin, action, { type: 'app', group: 'web', app: 'shop' }, records)).toEqual({ ok: true });
+      expect(may(admin, action, { type: 'app', stack: 'web', app: 'shop' }, records)).toEqual({ ok: true });
     },
   );
 
@@ -27,7 +27,7 @@ describe('a guest', () => {
   });
 
   it('gets a denial that names the required role', () => {
-    expect(may(guest, 'app.deploy', { type: 'app', group: 'web' }, records)).toEqual({
+    expect(may(guest, 'app.deploy', { type: 'app', stack: 'web' }, records)).toEqual({
       ok: false,
       code: 'forbidden',
       reason: { code: 'access.admin-required', params: { action: 'app.deploy', actor: 'grafana' } },

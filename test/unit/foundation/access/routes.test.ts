@@ -54,12 +54,12 @@ describe('a guest', () => {
 
   it('can read but not write', async () => {
     const { app, platform } = await openApi();
-    for (const url of ['/v1', '/v1/groups', '/v1/hosts', '/v1/events', '/v1/credentials', '/metrics']) {
+    for (const url of ['/v1', '/v1/stack-records', '/v1/hosts', '/v1/events', '/v1/credentials', '/metrics']) {
       expect((await app.inject({ url, headers: asGuest })).statusCode, url).toBe(200);
     }
     const before = platform.world.list('');
     for (const [method, url, payload] of [
-      ['PUT', '/v1/groups/web', {}],
+      ['PUT', '/v1/stack-records/web', {}],
       ['POST', '/v1/tokens', { expiresInMs: 60_000, maxUses: 1 }],
       ['POST', '/v1/credentials', { id: 'me', role: 'admin' }],
       ['DELETE', '/v1/credentials/admin', undefined],
@@ -85,9 +85,9 @@ describe('a guest', () => {
       throw new Error('asked');
     };
     for (const [url, payload] of [
-      ['/v1/groups/web/apps/shop/versions', { spec }],
-      ['/v1/groups/web/apps/shop/deployments', { spec, replicas: 1 }],
-      ['/v1/groups/web/apps/shop/deployments/plan', { spec, replicas: 1 }],
+      ['/v1/stacks/web/apps/shop/versions', { spec }],
+      ['/v1/stacks/web/apps/shop/deployments', { spec, replicas: 1 }],
+      ['/v1/stacks/web/apps/shop/deployments/plan', { spec, replicas: 1 }],
     ] as const) {
       expect((await app.inject({ method: 'POST', url, headers: asGuest, payload })).statusCode, url).toBe(403);
     }

@@ -42,17 +42,17 @@ const entries = async (query: string, user = 'root'): Promise<AuditEntry[]> =>
   (await ask(user, 'GET', `/v1/audit?${query}`)).json().items.reverse();
 
 it('records changes and denials, but no ordinary reads', async () => {
-  await ask('dev', 'PUT', '/v1/groups/shop');
-  await ask('dev', 'PUT', '/v1/groups/%73hop/secrets/db', { value: 'hunter2' });
-  await ask('dev', 'GET', '/v1/groups/shop');
-  await ask('dev', 'GET', '/v1/groups/shop/apps/none');
-  await ask('dev', 'DELETE', '/v1/groups/shop/apps/none');
+  await ask('dev', 'PUT', '/v1/stack-records/shop');
+  await ask('dev', 'PUT', '/v1/stacks/%73hop/secrets/db', { value: 'hunter2' });
+  await ask('dev', 'GET', '/v1/stack-records/shop');
+  await ask('dev', 'GET', '/v1/stacks/shop/apps/none');
+  await ask('dev', 'DELETE', '/v1/stacks/shop/apps/none');
   await ask('dev', 'DELETE', '/v1/teams/red');
-  await ask('bob', 'GET', '/v1/groups/shop');
+  await ask('bob', 'GET', '/v1/stack-records/shop');
   await ask('hunter2', 'GET', '/v1/unknown?ticket=hunter2');
   expect(await entries('')).toMatchObject([
-    { actor: 'dev', source: '127.0.0.1', hostName: 'h1', action: 'putGroup', result: 'succeeded', teams: ['red'] },
-    { action: 'setSecret', target: '/v1/groups/shop/secrets/db', details: ['value'] },
+    { actor: 'dev', source: '127.0.0.1', hostName: 'h1', action: 'putStack', result: 'succeeded', teams: ['red'] },
+    { action: 'setSecret', target: '/v1/stacks/shop/secrets/db', details: ['value'] },
     { action: 'deleteApp', result: 'failed', code: 'not-found' },
     { action: 'deleteTeam', result: 'denied', code: 'forbidden' },
     { actor: 'bob', result: 'denied', code: 'not-found', teams: ['red'] },
@@ -61,7 +61,7 @@ it('records changes and denials, but no ordinary reads', async () => {
 });
 
 it("shows team admins only their team's entries, and a transfer to both teams", async () => {
-  await ask('root', 'PUT', '/v1/owners/group/shop', { team: 'blue', from: 'red' });
+  await ask('root', 'PUT', '/v1/owners/stack/shop', { team: 'blue', from: 'red' });
   expect(await entries('', 'ann')).toHaveLength(6);
   expect(await entries('', 'bob')).toMatchObject([{ action: 'setOwner', teams: ['red', 'blue'] }]);
   expect((await ask('bob', 'GET', '/v1/audit/export')).body.trim().split('\n')).toHaveLength(1);

@@ -9,7 +9,7 @@ import { Steward } from '../../../../agent/foundation/catalog/steward.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { decodeJson, encodeJson } from '../../../../agent/foundation/mesh/codec/json.ts';
 import { HISTORY_PREFIX } from '../../../../agent/foundation/mesh/core/records/keys.ts';
-import { groupRecords } from '../../../../agent/workloads/apps/records.ts';
+import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
@@ -17,7 +17,7 @@ import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { callsOver } from '../../../framework/calls-over.ts';
 import { CatalogMember } from '../../../framework/catalog-member.ts';
 
-const described = (description: string, group = 'team'): Command => ({ kind: 'group.put', group, description });
+const described = (description: string, stack = 'team'): Command => ({ kind: 'stack.put', stack, description });
 
 function stewardOn({ catalog, clock }: CatalogMember): Steward {
   return new Steward({
@@ -98,7 +98,7 @@ describe('requests without an Idempotency-Key', () => {
       expect(await retried).toMatchObject({ replayed: true });
       await run(described('later'));
       for (const copy of sent.slice(0, 2)) expect((await deliver(copy)).result.replayed).toBe(true);
-      expect(first.catalog.get(groupRecords.key('team'))?.value).toMatchObject({ description: 'later' });
+      expect(first.catalog.get(stackRecords.key('team'))?.value).toMatchObject({ description: 'later' });
     },
   );
 
@@ -117,5 +117,5 @@ it('reports an unknown outcome if the steward stores a change but its responses 
   const failure = run(described('ours')).catch((error: unknown) => error);
   await clock.advance(15_000);
   expect(await failure).toMatchObject({ code: 'not-replicated', message: expect.stringMatching(/outcome is unknown/) });
-  expect(first.catalog.get(groupRecords.key('team'))).toBeDefined();
+  expect(first.catalog.get(stackRecords.key('team'))).toBeDefined();
 });

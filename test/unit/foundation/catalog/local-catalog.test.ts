@@ -2,34 +2,34 @@ import { describe, expect, it } from 'vitest';
 import type { KeyPrefix, RecordKey } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import { idempotencyRecords } from '../../../../agent/foundation/catalog/records.ts';
 import { evictionRecords } from '../../../../agent/foundation/hosts/records.ts';
-import { groupRecords } from '../../../../agent/workloads/apps/records.ts';
+import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
 import { CatalogMember, hostIdOf } from '../../../framework/catalog-member.ts';
 
-const group = { name: 'team', createdAt: '2030-01-01T00:00:00Z' };
+const stack = { name: 'team', createdAt: '2030-01-01T00:00:00Z' };
 
 describe('LocalCatalog', () => {
   it('reads back what was written, with a new revision after each write', async () => {
     const { catalog, put } = bound(new CatalogMember());
-    await put(groupRecords.key('team'), group);
-    const first = catalog.get(groupRecords.key('team'));
-    expect(first?.value).toEqual(group);
-    await put(groupRecords.key('team'), { ...group, description: 'us' });
-    expect(catalog.get(groupRecords.key('team'))?.revision).not.toBe(first?.revision);
-    expect(catalog.list(groupRecords.prefix())).toHaveLength(1);
+    await put(stackRecords.key('team'), stack);
+    const first = catalog.get(stackRecords.key('team'));
+    expect(first?.value).toEqual(stack);
+    await put(stackRecords.key('team'), { ...stack, description: 'us' });
+    expect(catalog.get(stackRecords.key('team'))?.revision).not.toBe(first?.revision);
+    expect(catalog.list(stackRecords.prefix())).toHaveLength(1);
   });
 
   it('keeps fields that this version does not know', async () => {
     const { catalog, receive } = bound(new CatalogMember());
-    await receive(groupRecords.key('team'), { ...group, colour: 'green' });
-    expect(catalog.get(groupRecords.key('team'))?.value).toMatchObject({ colour: 'green' });
+    await receive(stackRecords.key('team'), { ...stack, colour: 'green' });
+    expect(catalog.get(stackRecords.key('team'))?.value).toMatchObject({ colour: 'green' });
   });
 
   it.each([
-    { name: 'a value of another shape', key: groupRecords.key('team'), value: { name: 7 } },
+    { name: 'a value of another shape', key: stackRecords.key('team'), value: { name: 7 } },
     {
       name: 'a value that belongs under another key',
-      key: groupRecords.key('team'),
-      value: { ...group, name: 'other' },
+      key: stackRecords.key('team'),
+      value: { ...stack, name: 'other' },
     },
     {
       name: 'a value of a record kind that this version does not know',
@@ -57,7 +57,7 @@ describe('LocalCatalog', () => {
 
   it('refuses to write an invalid value', () => {
     const { catalog } = new CatalogMember();
-    const write = () => catalog.draft([{ key: groupRecords.key('team'), value: { name: 7 } }]);
+    const write = () => catalog.draft([{ key: stackRecords.key('team'), value: { name: 7 } }]);
     expect(write).toThrow(expect.objectContaining({ code: 'invalid-request' }));
   });
 
@@ -72,10 +72,10 @@ describe('LocalCatalog', () => {
     const { catalog, put } = bound(new CatalogMember());
     const heard: string[] = [];
     const stop = catalog.onChange((changed) => heard.push(...changed));
-    await put(groupRecords.key('team'), group);
+    await put(stackRecords.key('team'), stack);
     stop();
-    await put(groupRecords.key('team'), undefined);
-    expect(heard).toEqual([groupRecords.key('team')]);
+    await put(stackRecords.key('team'), undefined);
+    expect(heard).toEqual([stackRecords.key('team')]);
   });
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type CommitOptions, Replicator } from '../../../../agent/foundation/catalog/replicator.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
-import { groupRecords } from '../../../../agent/workloads/apps/records.ts';
+import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
@@ -37,11 +37,11 @@ function world(away: readonly string[] = [], aheadMs = 0, ownFailure?: ShoalErro
   const abort = new AbortController();
   const replicator = replicatorOf(self);
   others.forEach(replicatorOf);
-  const group = { name: 'team', createdAt: 'now' };
+  const stack = { name: 'team', createdAt: 'now' };
   const commit = (options?: CommitOptions) =>
-    replicator.commit(self.catalog.draft([{ key: groupRecords.key('team'), value: group }]), options);
+    replicator.commit(self.catalog.draft([{ key: stackRecords.key('team'), value: stack }]), options);
   const holders = () =>
-    [self, ...others].filter(({ catalog }) => catalog.get(groupRecords.key('team')) !== undefined).map((m) => m.hostId);
+    [self, ...others].filter(({ catalog }) => catalog.get(stackRecords.key('team')) !== undefined).map((m) => m.hostId);
   return { self, asked, alive, commit, holders };
 }
 
@@ -101,7 +101,7 @@ describe('Replicator', () => {
     const { commit, holders, self } = world([], 0, new ShoalError('not-stored', verbatim('No space left on device.')));
     await commit({ copiesElsewhere: 1 });
     expect(holders()).toEqual([one, two]);
-    expect(self.catalog.get(groupRecords.key('team'))).toBeUndefined();
+    expect(self.catalog.get(stackRecords.key('team'))).toBeUndefined();
   });
 
   it('fails with the disk error when too few other members are available', async () => {

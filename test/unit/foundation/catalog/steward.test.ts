@@ -6,7 +6,7 @@ import type { CommandRequest } from '../../../../agent/foundation/catalog/reques
 import { Steward } from '../../../../agent/foundation/catalog/steward.ts';
 import { memberRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { tagRecords } from '../../../../agent/images/registry/records.ts';
-import { appRecords, groupRecords } from '../../../../agent/workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../../../agent/workloads/apps/records.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { CatalogMember, hostIdOf } from '../../../framework/catalog-member.ts';
@@ -14,10 +14,10 @@ import { CatalogMember, hostIdOf } from '../../../framework/catalog-member.ts';
 const MiB = 1024 ** 2;
 const here = { isForwarded: false };
 const there = { isForwarded: true };
-const putGroup: Command = { kind: 'group.put', group: 'team' };
+const putStack: Command = { kind: 'stack.put', stack: 'team' };
 const deploy: Command = {
   kind: 'app.deploy',
-  group: 'team',
+  stack: 'team',
   app: 'web',
   cluster: 'default',
   replicas: 2,
@@ -60,48 +60,48 @@ function world() {
 describe('Steward', () => {
   it('decides, stores and returns the revision that it wrote', async () => {
     const { run, member } = world();
-    const { result, records } = await run(putGroup);
+    const { result, records } = await run(putStack);
     expect(result).toMatchObject({ replayed: false, body: { name: 'team' } });
-    expect(result.revision).toBe(member.catalog.get(groupRecords.key('team'))?.revision);
-    expect(records.map(({ key }) => key)).toContain(groupRecords.key('team'));
+    expect(result.revision).toBe(member.catalog.get(stackRecords.key('team'))?.revision);
+    expect(records.map(({ key }) => key)).toContain(stackRecords.key('team'));
   });
 
   it('distinguishes creation from update, even if the sender has not seen the record', async () => {
     const { run } = world();
-    expect((await run(putGroup)).result.isNew).toBe(true);
-    expect((await run({ ...putGroup, description: 'us' }, { known: [] })).result.isNew).toBe(false);
-    await run({ kind: 'group.delete', group: 'team' });
-    expect((await run(putGroup)).result.isNew).toBe(true);
+    expect((await run(putStack)).result.isNew).toBe(true);
+    expect((await run({ ...putStack, description: 'us' }, { known: [] })).result.isNew).toBe(false);
+    await run({ kind: 'stack.discard', stack: 'team' });
+    expect((await run(putStack)).result.isNew).toBe(true);
   });
 
   it('changes nothing when it refuses', async () => {
     const { run, commits } = world();
-    await expect(run({ kind: 'group.delete', group: 'none' })).rejects.toMatchObject({ code: 'not-found' });
+    await expect(run({ kind: 'stack.discard', stack: 'none' })).rejects.toMatchObject({ code: 'not-found' });
     expect(commits).toEqual([]);
   });
 
   it('decides nothing before it has caught up', async () => {
     const { run, state } = world();
     state.isReady = false;
-    await expect(run(putGroup)).rejects.toMatchObject({ code: 'not-ready' });
+    await expect(run(putStack)).rejects.toMatchObject({ code: 'not-ready' });
   });
 
   it('uses the records that the forwarding member sent', async () => {
     const { run } = world();
     const asking = new CatalogMember('asking');
-    await asking.put(groupRecords.key('team'), { name: 'team', createdAt: 'now' });
-    const known = [asking.catalog.record(groupRecords.key('team'))].flatMap((record) => record ?? []);
+    await asking.put(stackRecords.key('team'), { name: 'team', createdAt: 'now' });
+    const known = [asking.catalog.record(stackRecords.key('team'))].flatMap((record) => record ?? []);
     await expect(run(deploy)).rejects.toMatchObject({ code: 'not-found' });
     await expect(run(deploy, { known })).resolves.toMatchObject({ result: { body: { kind: 'deploy' } } });
   });
 
   it('decides commands with the same steward key one at a time', async () => {
     const { run, member } = world();
-    await run(putGroup);
+    await run(putStack);
     await run(deploy);
     const sizes = [3, 4, 5, 6];
     const scale = (replicas: number) =>
-      run({ kind: 'app.scale', group: 'team', app: 'web', cluster: 'default', replicas });
+      run({ kind: 'app.scale', stack: 'team', app: 'web', cluster: 'default', replicas });
     await Promise.all(sizes.map(scale));
     const app = member.catalog.get<{ deployments: { replicas: number }[] }>(appRecords.key('team', 'web'))?.value;
     expect(app?.deployments).toMatchObject([{ replicas: 6 }]);
@@ -112,16 +112,16 @@ describe('Steward', () => {
   describe('with If-Match', () => {
     it('accepts a change if the record is unchanged', async () => {
       const { run } = world();
-      const { result } = await run(putGroup);
+      const { result } = await run(putStack);
       const change = { ifMatch: result.revision ?? '' };
-      await expect(run({ ...putGroup, description: 'us' }, change)).resolves.toBeDefined();
+      await expect(run({ ...putStack, description: 'us' }, change)).resolves.toBeDefined();
     });
 
     it('refuses a change if the record has changed since', async () => {
       const { run } = world();
-      const { result } = await run(putGroup);
-      await run({ ...putGroup, description: 'us' });
-      const late = run({ ...putGroup, description: 'them' }, { ifMatch: result.revision ?? '' });
+      const { result } = await run(putStack);
+      await run({ ...putStack, description: 'us' });
+      const late = run({ ...putStack, description: 'them' }, { ifMatch: result.revision ?? '' });
       await expect(late).rejects.toMatchObject({ code: 'precondition-failed' });
     });
   });
@@ -132,7 +132,7 @@ describe('Steward', () => {
 
     it('returns the first response and executes nothing twice', async () => {
       const { run } = world();
-      await run(putGroup);
+      await run(putStack);
       const first = await run(deploy, again);
       const second = await run(deploy, again);
       expect(second.result).toEqual({ ...first.result, replayed: true });
@@ -140,7 +140,7 @@ describe('Steward', () => {
 
     it('returns and replicates the records again, because the first attempt may have failed midway', async () => {
       const { run, commits } = world();
-      await run(putGroup);
+      await run(putStack);
       const first = await run(deploy, again);
       commits.length = 0;
       const second = await run(deploy, again);
@@ -150,17 +150,17 @@ describe('Steward', () => {
 
     it('refuses the key for another request', async () => {
       const { run } = world();
-      await run(putGroup, again);
-      const other = run({ ...putGroup, description: 'other' }, again);
+      await run(putStack, again);
+      const other = run({ ...putStack, description: 'other' }, again);
       await expect(other).rejects.toMatchObject({ code: 'idempotency-mismatch' });
     });
 
     it('also replays retries of a request without a key, in a separate key space', async () => {
       const { run, member } = world();
       const retried = { ...again, slot };
-      await run(putGroup, retried);
-      expect((await run(putGroup, retried)).result.replayed).toBe(true);
-      expect((await run(putGroup, again)).result.replayed).toBe(false);
+      await run(putStack, retried);
+      expect((await run(putStack, retried)).result.replayed).toBe(true);
+      expect((await run(putStack, again)).result.replayed).toBe(false);
       expect(member.catalog.list(retrySlotRecords.prefix())).toHaveLength(1);
     });
 
@@ -183,15 +183,15 @@ describe('Steward', () => {
 
     it('keeps the same key of two users separate', async () => {
       const { run } = world();
-      await run(putGroup, again);
-      const other = await run(putGroup, { ...again, actor: { id: 'other', role: 'admin' } });
+      await run(putStack, again);
+      const other = await run(putStack, { ...again, actor: { id: 'other', role: 'admin' } });
       expect(other.result.replayed).toBe(false);
     });
   });
 
   it('replicates a running operation that the response mentions but the command did not write', async () => {
     const { run } = world();
-    await run(putGroup);
+    await run(putStack);
     const first = await run(deploy);
     const joined = await run(deploy, {}, there);
     expect(joined.result.operationId).toBe(first.result.operationId);
@@ -201,7 +201,7 @@ describe('Steward', () => {
 
   it("counts the forwarding member's copy, unless that member is being evicted", async () => {
     const { run, commits, member } = world();
-    await run(putGroup, {}, there);
+    await run(putStack, {}, there);
     expect(commits.at(-1)?.options).toMatchObject({ copiesElsewhere: 1, except: undefined });
     for (const name of ['acceptor', 'other']) {
       const record = { hostId: hostIdOf(name), name, addresses: [], joinedAt: 'now', joinedWith: 'init' };
@@ -214,7 +214,7 @@ describe('Steward', () => {
 
   it('runs controller writes in the same queue as commands', async () => {
     const { run, steward, member, state } = world();
-    await run(putGroup);
+    await run(putStack);
     const { promise, resolve } = Promise.withResolvers<void>();
     state.waitFor = promise;
     const command = run(deploy);

@@ -57,7 +57,7 @@ describe('EventRecorder', () => {
 
   it('still records other apps when one app floods the timeline', async () => {
     const { member, recorder, record, events } = world();
-    const of = { kind: 'container.exited', group: 'team', app: 'loop' };
+    const of = { kind: 'container.exited', stack: 'team', app: 'loop' };
     for (let count = 0; count < 500; count++) recorder.record({ ...of, message: verbatim(`${count}`) });
     for (let count = 0; count < 100; count++) record('other');
     await member.clock.advance(1_000);
@@ -67,7 +67,7 @@ describe('EventRecorder', () => {
 
   it('still records user actions when containers flood the timeline', async () => {
     const { member, recorder, events } = world();
-    const of = { group: 'team', app: 'loop' };
+    const of = { stack: 'team', app: 'loop' };
     for (let count = 0; count < 500; count++)
       recorder.record({ kind: 'container.exited', ...of, message: verbatim(`${count}`) });
     recorder.record({ kind: 'shell.opened', ...of, message: verbatim('opened'), actor: 'ann' });

@@ -36,7 +36,7 @@ const recordOf = (hostId: HostId, name: string, apps: readonly string[] = [], en
     addresses: [],
     labels: { zone: 'a' },
     engine: { state: engine },
-    containers: apps.map((app) => ({ id: `ct_${app}`, group: 'team', app }) as unknown as ContainerState),
+    containers: apps.map((app) => ({ id: `ct_${app}`, stack: 'team', app }) as unknown as ContainerState),
   }) as unknown as HostRecord;
 
 describe('MeshView', () => {

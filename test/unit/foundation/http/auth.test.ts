@@ -8,12 +8,12 @@ import { ADMIN_TOKEN } from '../../../framework/platform-fake.ts';
 describe('without a valid token', () => {
   it.each([
     '/v1',
-    '/v1/groups',
+    '/v1/stack-records',
     '/v1/openapi.json',
     '/metrics',
     '/v1/events/stream',
     '/no/such/path',
-    '/v1/groups/../x',
+    '/v1/stacks/../x',
   ])('%s is 401', async (url) => {
     const { app } = await openApi();
     const response = await app.inject({ url });
@@ -53,7 +53,7 @@ describe('without a valid token', () => {
     const { app, platform } = await openApi();
     const response = await app.inject({
       method: 'PUT',
-      url: '/v1/groups/x',
+      url: '/v1/stack-records/x',
       payload: 'x'.repeat(limits.apiBodyBytes * 2),
     });
     expect(response.statusCode).toBe(401);
@@ -74,7 +74,7 @@ it('too many failures from one address give 429 with Retry-After, while a valid 
 
 it('every response names the serving member and its view', async () => {
   const { ask } = await openApi();
-  for (const url of ['/v1', '/v1/groups/none', '/nowhere']) {
+  for (const url of ['/v1', '/v1/stack-records/none', '/nowhere']) {
     expect((await ask({ url })).headers).toMatchObject({ 'x-shoal-host': 'h1', 'x-shoal-view': '2/3' });
   }
   expect((await ask({ url: '/v1' })).json()).toMatchObject({ meshId: 'mesh-1', alive: 2, members: 3, isolated: false });
@@ -90,7 +90,7 @@ it('does not link a database for a token that was revoked while the request wait
     },
     reportFailure: (_database, _target, error) => void reported.push(error),
   };
-  const payload = { group: 'shop', wait: true };
-  expect((await ask({ method: 'POST', url: '/v1/groups/data/databases/db/link', payload })).statusCode).toBe(401);
+  const payload = { stack: 'shop', wait: true };
+  expect((await ask({ method: 'POST', url: '/v1/stacks/data/databases/db/link', payload })).statusCode).toBe(401);
   expect(reported).toMatchObject([{ code: 'unauthenticated' }]);
 });

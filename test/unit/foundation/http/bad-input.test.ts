@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../../../../protocol/limits.ts';
 import { openApi } from '../../../framework/api-fixture.ts';
 
-const deployments = '/v1/groups/web/apps/shop/deployments';
+const deployments = '/v1/stacks/web/apps/shop/deployments';
 const deploy = (payload: object): InjectOptions => ({ method: 'POST', url: deployments, payload });
 const withSpec = (spec: object): InjectOptions => deploy({ replicas: 1, spec: { image: 'nginx:1', ...spec } });
 const json = { 'content-type': 'application/json' };
@@ -48,20 +48,20 @@ describe('bad input', () => {
     ['prototype pollution', { method: 'POST', url: deployments, headers: json, payload: '{"__proto__":{}}' }, 400],
     ['a form', { method: 'POST', url: deployments, headers: { 'content-type': 'text/plain' }, payload: 'a=1' }, 415],
     ['10 MiB', { method: 'POST', url: deployments, headers: json, payload: ' '.repeat(10 * 1024 * 1024) }, 413],
-    ['a group named ../', { method: 'PUT', url: '/v1/groups/..%2F..%2Fetc', payload: {} }, 400, '/group'],
-    ['a group with capitals', { method: 'PUT', url: '/v1/groups/Web', payload: {} }, 400, '/group'],
-    ['path traversal', { url: '/v1/groups/../../etc/passwd' }, 404],
-    ['an invalid percent-encoding', { url: '/v1/groups/%zz' }, 400],
-    ['a NUL in a name', { url: '/v1/groups/a%00b' }, 400, '/group'],
-    ['a very long name', { url: `/v1/groups/${'a'.repeat(200)}` }, 400, '/group'],
-    ['a very long URL', { url: `/v1/groups?cursor=${'a'.repeat(limits.apiUrlBytes)}` }, 413],
-    ['a name longer than the router allows', { url: `/v1/groups/${'a'.repeat(1_000)}` }, 400],
-    ['an unknown query parameter', { url: '/v1/groups?page=2' }, 400, '/page'],
-    ['a limit of 0', { url: '/v1/groups?limit=0' }, 400, '/limit'],
-    ['a limit above 500', { url: '/v1/groups?limit=501' }, 400, '/limit'],
-    ['a non-numeric limit', { url: '/v1/groups?limit=all' }, 400, '/limit'],
-    ['an invalid cursor', { url: '/v1/groups?cursor=-' }, 400, '/cursor'],
-    ['an unsupported method', { method: 'PUT', url: '/v1/groups' }, 404],
+    ['a stack named ../', { method: 'PUT', url: '/v1/stack-records/..%2F..%2Fetc', payload: {} }, 400, '/stack'],
+    ['a stack with capitals', { method: 'PUT', url: '/v1/stack-records/Web', payload: {} }, 400, '/stack'],
+    ['path traversal', { url: '/v1/stacks/../../etc/passwd' }, 404],
+    ['an invalid percent-encoding', { url: '/v1/stack-records/%zz' }, 400],
+    ['a NUL in a name', { url: '/v1/stack-records/a%00b' }, 400, '/stack'],
+    ['a very long name', { url: `/v1/stack-records/${'a'.repeat(200)}` }, 400, '/stack'],
+    ['a very long URL', { url: `/v1/stack-records?cursor=${'a'.repeat(limits.apiUrlBytes)}` }, 413],
+    ['a name longer than the router allows', { url: `/v1/stack-records/${'a'.repeat(1_000)}` }, 400],
+    ['an unknown query parameter', { url: '/v1/stack-records?page=2' }, 400, '/page'],
+    ['a limit of 0', { url: '/v1/stack-records?limit=0' }, 400, '/limit'],
+    ['a limit above 500', { url: '/v1/stack-records?limit=501' }, 400, '/limit'],
+    ['a non-numeric limit', { url: '/v1/stack-records?limit=all' }, 400, '/limit'],
+    ['an invalid cursor', { url: '/v1/stack-records?cursor=-' }, 400, '/cursor'],
+    ['an unsupported method', { method: 'PUT', url: '/v1/stack-records' }, 404],
     ['an invalid operation id', { url: '/v1/operations/1' }, 400, '/operation'],
     [
       'a bad idempotency key',
@@ -69,7 +69,12 @@ describe('bad input', () => {
       400,
       '/idempotency-key',
     ],
-    ['a bad If-Match', { method: 'DELETE', url: '/v1/groups/web', headers: { 'if-match': 'W/"1"' } }, 400, '/if-match'],
+    [
+      'a bad If-Match',
+      { method: 'DELETE', url: '/v1/stack-records/web', headers: { 'if-match': 'W/"1"' } },
+      400,
+      '/if-match',
+    ],
   ];
   it.each(rows)('%s', async (_name, request, status, pointer) => {
     const { ask, platform } = await openApi();
@@ -95,7 +100,7 @@ describe('bad input', () => {
     [deploy([]), 'The request body is not valid: it must be an object.', 'http.field-object'],
     [deploy({ spec: {} }), 'The request body is not valid: /spec/image is required.', 'http.field-required'],
     [
-      { url: '/v1/groups?limit=501' },
+      { url: '/v1/stack-records?limit=501' },
       'The query string is not valid: /limit must be at most 500.',
       'http.field-maximum',
     ],
@@ -122,10 +127,10 @@ describe('bad input', () => {
 
   it('reveals only the request id of an unexpected error', async () => {
     const { ask, platform } = await openApi();
-    platform.groups = () => {
+    platform.stackRecords = () => {
       throw new Error('secret inside');
     };
-    const response = await ask({ url: '/v1/groups' });
+    const response = await ask({ url: '/v1/stack-records' });
     expect(response.statusCode).toBe(500);
     expect(response.body).not.toContain('secret');
     expect(response.json()).toMatchObject({ code: 'internal', instance: expect.stringMatching(/^req_/) });

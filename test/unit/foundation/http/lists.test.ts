@@ -26,13 +26,14 @@ async function allPages(ask: Ask, path: string, limit: number): Promise<string[]
 describe('pages', () => {
   it('return every item once, in order, in pages of the requested size', async () => {
     const { ask } = await openApi();
-    for (const name of ['e', 'c', 'a', 'd', 'b']) await ask({ method: 'PUT', url: `/v1/groups/${name}`, payload: {} });
-    expect(await allPages(ask, '/v1/groups', 2)).toEqual([
+    for (const name of ['e', 'c', 'a', 'd', 'b'])
+      await ask({ method: 'PUT', url: `/v1/stack-records/${name}`, payload: {} });
+    expect(await allPages(ask, '/v1/stack-records', 2)).toEqual([
       ['a', 'b'],
       ['c', 'd'],
       ['e', 'web'],
     ]);
-    expect(await allPages(ask, '/v1/groups', 500)).toEqual([['a', 'b', 'c', 'd', 'e', 'web']]);
+    expect(await allPages(ask, '/v1/stack-records', 500)).toEqual([['a', 'b', 'c', 'd', 'e', 'web']]);
   });
 
   it('continue at the cursor when items are added or removed between requests', () => {
@@ -48,12 +49,12 @@ describe('pages', () => {
     expect(pageOfItems(['1', '2', '3', '4'], String, { cursor: nextCursor }, 'descending').items).toEqual(['1']);
   });
 
-  it('filter: apps of a group, operations by state', async () => {
+  it('filter: apps of a stack, operations by state', async () => {
     const { ask } = await openApi();
-    await ask({ method: 'PUT', url: '/v1/groups/other', payload: {} });
+    await ask({ method: 'PUT', url: '/v1/stack-records/other', payload: {} });
     for (const path of ['web/apps/shop', 'other/apps/mail'])
-      await ask({ method: 'PUT', url: `/v1/groups/${path}`, payload: {} });
-    const apps = (await ask({ url: '/v1/apps?group=other' })).json().items;
+      await ask({ method: 'PUT', url: `/v1/stack-records/${path}`, payload: {} });
+    const apps = (await ask({ url: '/v1/apps?stack=other' })).json().items;
     expect(apps.map(({ name }: { name: string }) => name)).toEqual(['mail']);
     expect((await ask({ url: '/v1/operations?state=running' })).json()).toEqual({ items: [] });
     expect((await ask({ url: '/v1/operations?state=asleep' })).statusCode).toBe(400);

@@ -23,14 +23,14 @@ const line: LogLine = {
   stream: 'stdout',
   text: '<b>\u001b[31m',
 };
-const logsUrl = '/v1/groups/web/apps/shop/logs';
+const logsUrl = '/v1/stacks/web/apps/shop/logs';
 const ticket = 'a'.repeat(32);
 const signOfLife = Buffer.from(encodeShellFrame({ type: 'output', bytes: new Uint8Array(0) }));
 const streamUrl = `/v1/containers/ct_1/shells/sh_01K00000000000000000000000/stream?ticket=${ticket}`;
 
 async function opened() {
   const api = await openApi();
-  await api.ask({ method: 'PUT', url: '/v1/groups/web', payload: {} });
+  await api.ask({ method: 'PUT', url: '/v1/stack-records/web', payload: {} });
   await deploy(api.ask);
   api.platform.logEntries.push(line);
   return api;
@@ -67,7 +67,7 @@ describe('logs', () => {
 
   it('of an unknown container or app are 404', async () => {
     const { ask } = await opened();
-    for (const url of ['/v1/groups/web/apps/none/logs', '/v1/containers/none/logs']) {
+    for (const url of ['/v1/stacks/web/apps/none/logs', '/v1/containers/none/logs']) {
       expect((await ask({ url })).statusCode).toBe(404);
     }
   });

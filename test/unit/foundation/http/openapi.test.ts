@@ -29,7 +29,7 @@ it('is OpenAPI 3.1 with named schemas, and every reference resolves', async () =
   expect(document.openapi).toBe('3.1.0');
   expect(document.info).toMatchObject({ title: 'Shoal', version: '1' });
   const names = Object.keys(document.components.schemas);
-  for (const name of ['Problem', 'Group', 'App', 'Version', 'VersionSpec', 'Operation', 'Container', 'Host', 'Event']) {
+  for (const name of ['Problem', 'Stack', 'App', 'Version', 'VersionSpec', 'Operation', 'Container', 'Host', 'Event']) {
     expect(names).toContain(name);
   }
   expect(names.filter((name) => /^(def|schema)-/.test(name))).toEqual([]);
@@ -62,8 +62,8 @@ it('documents Idempotency-Key and If-Match on the routes that accept them', asyn
   const headers = (path: string, method: string) =>
     (paths[path]?.[method]?.parameters ?? []).filter((p) => p.in === 'header').map(({ name }) => name);
   expect(headers('/v1/tokens', 'post')).toEqual(['idempotency-key']);
-  expect(headers('/v1/groups/{group}', 'put')).toEqual(['if-match']);
-  expect(headers('/v1/groups/{group}', 'get')).toEqual([]);
+  expect(headers('/v1/stack-records/{stack}', 'put')).toEqual(['if-match']);
+  expect(headers('/v1/stack-records/{stack}', 'get')).toEqual([]);
   expect(headers('/v1/containers/{container}/shells', 'post')).toEqual([]);
 });
 

@@ -11,7 +11,7 @@ const containerId = `ct_${'0'.repeat(26)}` as ContainerId;
 const container = {
   id: containerId,
   name: 'web-shop-0-aaaa',
-  group: 'web',
+  stack: 'web',
   app: 'shop',
   phase: 'running',
 } as Container;
@@ -19,7 +19,7 @@ const container = {
 describe('revisions', () => {
   it('an object has an ETag; a write with a stale one is 412 and changes nothing', async () => {
     const { ask } = await openApi();
-    const url = '/v1/groups/team';
+    const url = '/v1/stack-records/team';
     expect((await ask({ method: 'PUT', url, payload: {} })).statusCode).toBe(201);
     const { etag } = (await ask({ url })).headers;
     expect(etag).toMatch(/^"[^"]+"$/);
@@ -39,14 +39,14 @@ describe('revisions', () => {
   it('a conflict has its own error code', async () => {
     const { ask } = await openApi();
     await deploy(ask);
-    const response = await ask({ method: 'DELETE', url: '/v1/groups/web' });
+    const response = await ask({ method: 'DELETE', url: '/v1/stack-records/web' });
     expect(response.statusCode).toBe(409);
     expect(response.json()).toMatchObject({ code: 'conflict', detail: expect.stringContaining('shop') });
   });
 });
 
 describe('a deployment plan', () => {
-  const url = '/v1/groups/web/apps/shop/deployments/plan';
+  const url = '/v1/stacks/web/apps/shop/deployments/plan';
   const spec = { image: 'nginx:1' };
 
   it('takes the same body as a deploy, and runs no command', async () => {
@@ -54,9 +54,9 @@ describe('a deployment plan', () => {
     const response = await ask({ method: 'POST', url, payload: { replicas: 3, spec } });
     expect(response.statusCode).toBe(200);
     expect(response.json()).toMatchObject({ cluster: 'default', replicas: 3, fits: true, auctions: [] });
-    const command = { kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default', replicas: 3, spec };
+    const command = { kind: 'app.deploy', stack: 'web', app: 'shop', cluster: 'default', replicas: 3, spec };
     expect(platform.plans).toMatchObject([{ command }]);
-    await ask({ method: 'POST', url: `${url}?withGroup=true`, payload: { spec } });
+    await ask({ method: 'POST', url: `${url}?withStack=true`, payload: { spec } });
     expect(platform.plans).toHaveLength(2);
     expect(platform.commands).toEqual([]);
   });
@@ -88,7 +88,7 @@ describe('deployments', () => {
     expect(response.headers.location).toBe(`/v1/operations/${operation.id}`);
     expect((await ask({ url: String(response.headers.location) })).json()).toEqual(operation);
     expect(platform.commands[0]).toMatchObject({
-      command: { kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default' },
+      command: { kind: 'app.deploy', stack: 'web', app: 'shop', cluster: 'default' },
       context: { actor: { id: 'admin' }, idempotencyKey: 'k1' },
     });
     const again = await deploy(ask, 2, { 'idempotency-key': 'k1' });
@@ -110,7 +110,7 @@ describe('deployments', () => {
   it('scale, undeploy, cancel and delete are operations as well', async () => {
     const { ask } = await openApi();
     await deploy(ask);
-    const path = '/v1/groups/web/apps/shop';
+    const path = '/v1/stacks/web/apps/shop';
     const scaled = await ask({ method: 'PATCH', url: `${path}/deployments/default`, payload: { replicas: 5 } });
     expect(scaled.json()).toMatchObject({ kind: 'scale', replicas: 5 });
     expect((await ask({ url: `${path}/deployments` })).json().items).toMatchObject([
@@ -138,8 +138,8 @@ describe('deployments', () => {
 describe('versions', () => {
   it('are created once, listed newest first and read by number', async () => {
     const { ask } = await openApi();
-    await ask({ method: 'PUT', url: '/v1/groups/web/apps/shop', payload: {} });
-    const url = '/v1/groups/web/apps/shop/versions';
+    await ask({ method: 'PUT', url: '/v1/stacks/web/apps/shop', payload: {} });
+    const url = '/v1/stacks/web/apps/shop/versions';
     const create = (image: string) => ask({ method: 'POST', url, payload: { spec: { image } } });
     const first = await create('nginx:1');
     expect(first.statusCode).toBe(201);
@@ -150,7 +150,7 @@ describe('versions', () => {
     expect(numbers).toEqual([2, 1]);
     expect((await ask({ url: `${url}/2` })).json()).toMatchObject({ spec: { image: 'nginx:2' } });
     expect((await ask({ url: `${url}/3` })).statusCode).toBe(404);
-    expect((await ask({ url: '/v1/groups/web/apps/none/versions' })).statusCode).toBe(404);
+    expect((await ask({ url: '/v1/stacks/web/apps/none/versions' })).statusCode).toBe(404);
   });
 });
 
@@ -162,7 +162,7 @@ describe('containers', () => {
     await ask({ method: 'POST', url: `/v1/containers/${containerId}/kill`, payload: { signal: 'HUP' } });
     await ask({ method: 'POST', url: `/v1/containers/${containerId}/stop` });
     await ask({ method: 'DELETE', url: `/v1/containers/${containerId}` });
-    const power = { kind: 'container.power', group: 'web', app: 'shop', containerId };
+    const power = { kind: 'container.power', stack: 'web', app: 'shop', containerId };
     expect(platform.commands.map(({ command }) => command)).toEqual([
       { ...power, action: 'kill', signal: 'HUP' },
       { ...power, action: 'stop' },

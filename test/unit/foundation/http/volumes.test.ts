@@ -4,9 +4,9 @@ import { openApi } from '../../../framework/api-fixture.ts';
 import { hostA } from '../../../framework/model-world.ts';
 import { GUEST_TOKEN } from '../../../framework/platform-fake.ts';
 
-const PATH = '/v1/groups/shop/volumes';
+const PATH = '/v1/stacks/shop/volumes';
 const unused: Volume = {
-  group: 'blog',
+  stack: 'blog',
   name: 'files',
   sharing: 'shared',
   status: 'unplaced',
@@ -15,13 +15,13 @@ const unused: Volume = {
   oldCopies: [],
 };
 const users = [{ app: 'db', target: '/data', readOnly: false }];
-const used: Volume = { ...unused, group: 'shop', name: 'data@1', hostId: hostA, hostName: 'h1', users };
+const used: Volume = { ...unused, stack: 'shop', name: 'data@1', hostId: hostA, hostName: 'h1', users };
 
-test('volumes are found by name, group, app and host', async () => {
+test('volumes are found by name, stack, app and host', async () => {
   const { ask, platform } = await openApi();
   platform.allVolumes.push(used, unused);
   expect((await ask({ url: '/v1/volumes' })).json().items).toEqual([unused, used]);
-  for (const query of ['group=shop', 'app=db', 'host=h1', `host=${hostA}`])
+  for (const query of ['stack=shop', 'app=db', 'host=h1', `host=${hostA}`])
     expect((await ask({ url: `/v1/volumes?${query}` })).json().items).toEqual([used]);
   expect((await ask({ url: `${PATH}/data%401` })).json()).toEqual(used);
   expect((await ask({ url: `${PATH}/files` })).statusCode).toBe(404);

@@ -14,7 +14,7 @@ import { loadMesh, storeRecords } from '../../../../agent/foundation/mesh/mesh-d
 import { type MeshListener, MeshService } from '../../../../agent/foundation/mesh/mesh-service.ts';
 import { FakeStore } from '../../../../agent/foundation/mesh/store-fake.ts';
 import { FakeNetwork } from '../../../../agent/foundation/mesh/transport-fake.ts';
-import { groupRecords } from '../../../../agent/workloads/apps/records.ts';
+import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import { type HostId, newId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
@@ -102,10 +102,10 @@ function recordsOf(key: string, value: object): readonly CatalogRecord[] {
   return drafted.ok ? drafted.records : [];
 }
 
-/** Creates a group record written by this node. */
-function groupOf(node: Node, clock: FakeClock): readonly CatalogRecord[] {
+/** Creates a stack record written by this node. */
+function stackOf(node: Node, clock: FakeClock): readonly CatalogRecord[] {
   const value = JSON.stringify({ name: 'team', createdAt: 'now' });
-  const writes = [{ key: groupRecords.key('team'), value }];
+  const writes = [{ key: stackRecords.key('team'), value }];
   const drafted = draft(node.mesh?.state.catalog ?? newCatalog(), writes, node.identity.hostId, clock.nowMs());
   return drafted.ok ? drafted.records : [];
 }
@@ -134,10 +134,10 @@ describe('a starting member', () => {
     const world = new World(2);
     await world.node(1).start();
     await world.clock.advance(6_000);
-    await world.node(1).mesh?.commit(groupOf(world.node(1), world.clock));
+    await world.node(1).mesh?.commit(stackOf(world.node(1), world.clock));
     const mesh = await world.node(0).start();
     while (!mesh.isCaughtUp()) await world.clock.advance(10);
-    expect(mesh.state.catalog.records.has(groupRecords.key('team'))).toBe(true);
+    expect(mesh.state.catalog.records.has(stackRecords.key('team'))).toBe(true);
     expect(world.clock.monotonicMs()).toBeLessThan(10_000);
   });
 
@@ -332,10 +332,10 @@ describe('the catalog', () => {
   it('is on disk when a commit resolves, and survives a restart', async () => {
     const world = new World(1);
     const mesh = await world.node(0).start();
-    await mesh.commit(groupOf(world.node(0), world.clock));
+    await mesh.commit(stackOf(world.node(0), world.clock));
     await mesh.stop();
     const again = await world.node(0).start();
-    expect(again.state.catalog.records.has(groupRecords.key('team'))).toBe(true);
+    expect(again.state.catalog.records.has(stackRecords.key('team'))).toBe(true);
   });
 
   it('fails commits while the disk rejects writes', async () => {
@@ -344,14 +344,14 @@ describe('the catalog', () => {
     const mesh = await node.start();
     const write = node.store.write.bind(node.store);
     node.store.write = () => Promise.reject(new Error('no space left'));
-    const records = groupOf(node, world.clock);
+    const records = stackOf(node, world.clock);
     await expect(mesh.commit(records)).rejects.toThrow('no space');
     await expect(mesh.commit(records)).rejects.toThrow('no space');
     node.store.write = write;
     await mesh.commit(records);
     expect(
       (await loadMesh(node.store, world.clock, silentLog, retentionRules)).catalog.records.has(
-        groupRecords.key('team'),
+        stackRecords.key('team'),
       ),
     ).toBe(true);
   });
@@ -361,9 +361,9 @@ describe('the catalog', () => {
     await world.node(0).start();
     await world.node(1).start();
     await world.clock.advance(2_000);
-    await world.node(0).mesh?.commit(groupOf(world.node(0), world.clock));
+    await world.node(0).mesh?.commit(stackOf(world.node(0), world.clock));
     await world.clock.advance(500);
-    expect(world.node(1).keys).toContain(groupRecords.key('team'));
+    expect(world.node(1).keys).toContain(stackRecords.key('team'));
   });
 });
 
@@ -381,16 +381,16 @@ describe('loadMesh', () => {
   it('leaves unreadable records on disk and loads the rest', async () => {
     const store = new FakeStore();
     const clock = new FakeClock();
-    await store.write([{ type: 'put', key: 'catalog/groups/odd', value: new Uint8Array([1, 2, 3]) }]);
+    await store.write([{ type: 'put', key: 'catalog/stacks/odd', value: new Uint8Array([1, 2, 3]) }]);
     const disk = await loadMesh(store, clock, silentLog, retentionRules);
     expect(disk.catalog.records.size).toBe(0);
-    expect(disk.catalog.quarantine.list()).toMatchObject([{ what: 'groups/odd' }]);
-    expect(await store.get('catalog/groups/odd')).toBeDefined();
+    expect(disk.catalog.quarantine.list()).toMatchObject([{ what: 'stacks/odd' }]);
+    expect(await store.get('catalog/stacks/odd')).toBeDefined();
   });
 
   it('logs that records are unreadable', async () => {
     const store = new FakeStore();
-    await store.write([{ type: 'put', key: 'catalog/groups/odd', value: new Uint8Array([1, 2, 3]) }]);
+    await store.write([{ type: 'put', key: 'catalog/stacks/odd', value: new Uint8Array([1, 2, 3]) }]);
     const warn = vi.fn();
     await loadMesh(store, new FakeClock(), { ...silentLog, warn }, retentionRules);
     expect(warn).toHaveBeenCalledExactlyOnceWith({ count: 1 }, 'stored records cannot be read');
@@ -399,13 +399,13 @@ describe('loadMesh', () => {
   it('deletes expired records from the disk', async () => {
     const store = new FakeStore();
     const clock = new FakeClock();
-    const [event, group] = [eventRecords.key(newId('event', 0, Math.random)), groupRecords.key('team')];
-    await storeRecords(store, [...recordsOf(event, {}), ...recordsOf(group, {})]);
+    const [event, stack] = [eventRecords.key(newId('event', 0, Math.random)), stackRecords.key('team')];
+    await storeRecords(store, [...recordsOf(event, {}), ...recordsOf(stack, {})]);
     const laterMs = Date.parse(at) + 2 * limits.eventRetentionMs;
     clock.nowMs = () => laterMs;
     await loadMesh(store, clock, silentLog, retentionRules);
     const left = await Array.fromAsync(store.entries('catalog/'), ([key]) => key);
-    expect(left).toEqual([`catalog/${group}`]);
+    expect(left).toEqual([`catalog/${stack}`]);
   });
 });
 

@@ -143,7 +143,7 @@ describe('responses', () => {
 });
 
 describe('hostile peers', () => {
-  const groupKey = (i: number) => `groups/g${i}`;
+  const stackKey = (i: number) => `stacks/g${i}`;
   const hostile: { name: string; message: SyncMessage }[] = [
     {
       name: 'buckets that do not exist',
@@ -163,14 +163,14 @@ describe('hostile peers', () => {
         buckets: [],
         keys: [
           { key: '../../etc', hlc: stamp(START_MS) },
-          { key: 'groups/a', hlc: 'ffff' as Hlc },
+          { key: 'stacks/a', hlc: 'ffff' as Hlc },
         ],
         isReply: false,
       },
     },
     {
       name: 'a request for keys that do not exist',
-      message: { type: 'catalog-want', keys: ['', '__proto__', 'groups/none'] },
+      message: { type: 'catalog-want', keys: ['', '__proto__', 'stacks/none'] },
     },
   ];
   it.each(hostile)('does not respond to $name', ({ message }) => {
@@ -180,7 +180,7 @@ describe('hostile peers', () => {
 
   it('requests at most one message of keys when a peer lists a million', () => {
     const { receive } = newMember();
-    const keys = Array.from({ length: 1_000_000 }, (_, i) => ({ key: groupKey(i), hlc: stamp(START_MS) }));
+    const keys = Array.from({ length: 1_000_000 }, (_, i) => ({ key: stackKey(i), hlc: stamp(START_MS) }));
     const effects = sent(receive({ type: 'catalog-keys', buckets: [], keys, isReply: false }));
     expect(effects.length).toBe(1);
     const wanted = effects[0]?.message.type === 'catalog-want' ? effects[0].message.keys.length : 0;
@@ -190,8 +190,8 @@ describe('hostile peers', () => {
 
   it('lists each leaf once when a peer repeats its buckets', () => {
     const { member, receive } = newMember();
-    for (let i = 0; i < 50; i++) member.write(groupKey(i), {}, START_MS);
-    const bucket = leafOf(groupKey(7));
+    for (let i = 0; i < 50; i++) member.write(stackKey(i), {}, START_MS);
+    const bucket = leafOf(stackKey(7));
     const hashes = Array.from({ length: 100_000 }, () => ({ bucket, hash: 'x' }));
     const [response] = sent(receive({ type: 'catalog-buckets', hashes }));
     expect(response?.message).toMatchObject({ type: 'catalog-keys', buckets: [bucket] });
@@ -209,8 +209,8 @@ describe('hostile peers', () => {
 
   it('limits the responses to a greedy peer with a budget that refills', () => {
     const { member, receive } = newMember();
-    for (let i = 0; i < 100; i++) member.write(groupKey(i), { text: 'x'.repeat(100_000) }, START_MS);
-    const request: SyncMessage = { type: 'catalog-want', keys: Array.from({ length: 100 }, (_, i) => groupKey(i)) };
+    for (let i = 0; i < 100; i++) member.write(stackKey(i), { text: 'x'.repeat(100_000) }, START_MS);
+    const request: SyncMessage = { type: 'catalog-want', keys: Array.from({ length: 100 }, (_, i) => stackKey(i)) };
     const bytes = (nowMs: number) => JSON.stringify(sent(receive(request, nowMs))).length;
     let first = 0;
     for (let i = 0; i < 100; i++) first += bytes(START_MS);
@@ -228,7 +228,7 @@ describe('hostile peers', () => {
 });
 
 it('numbers the leaves after the upper buckets', () => {
-  for (const key of ['groups/a', 'apps/a/b', 'events/ev_1']) {
+  for (const key of ['stacks/a', 'apps/a/b', 'events/ev_1']) {
     expect(leafOf(key)).toBeGreaterThanOrEqual(UPPER_BUCKETS);
     expect(leafOf(key)).toBeLessThan(UPPER_BUCKETS + LEAF_BUCKETS);
   }

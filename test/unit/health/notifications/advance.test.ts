@@ -8,11 +8,11 @@ import { limits } from '../../../../protocol/limits.ts';
 import type { Silence } from '../../../../protocol/schemas/health/silence.ts';
 
 const lost: Incident = { id: 'H2', kind: 'host.lost', message: 'Host h2 is not responding', hostId: 'H2' };
-const ofApp = (kind: string, group: string, app: string): Incident => {
-  return { id: `${kind}/${group}/${app}`, kind, group, app, message: `${kind} ${group}/${app}` };
+const ofApp = (kind: string, stack: string, app: string): Incident => {
+  return { id: `${kind}/${stack}/${app}`, kind, stack, app, message: `${kind} ${stack}/${app}` };
 };
-const failure = (id: string, group: string, kind = 'job.failed', message = id): Incident => {
-  return { id, kind, group, message, at: '2026-01-01T00:00:00.000Z' };
+const failure = (id: string, stack: string, kind = 'job.failed', message = id): Incident => {
+  return { id, kind, stack, message, at: '2026-01-01T00:00:00.000Z' };
 };
 const silence = (scope: object): Silence => ({
   id: '',
@@ -23,11 +23,11 @@ const silence = (scope: object): Silence => ({
   ...scope,
 });
 const volume = (role: VolumeFacts['role']): VolumeFacts => {
-  return { group: 'shop', name: 'data', role, apps: ['shop/db'], clientGroups: ['shop', 'blog'] };
+  return { stack: 'shop', name: 'data', role, apps: ['shop/db'], clientStacks: ['shop', 'blog'] };
 };
 const dbDown = ofApp('app.down', 'shop', 'db');
 
-/** One channel whose receiver is down, so that its queue shows every message. Each group belongs to the team with its name. */
+/** One channel whose receiver is down, so that its queue shows every message. Each stack belongs to the team with its name. */
 class Channel {
   state = emptyState;
   #nowMs = 0;
@@ -51,7 +51,7 @@ class Channel {
         alreadySent: new Set(),
         minoritySender: undefined,
         ageMs: (atMs) => nowMs - atMs,
-        teamOf: (group) => group,
+        teamOf: (stack) => stack,
         hostOf: () => ({ name: 'h2', isUp: true, apps: ['shop/db'], volumes: [volume('current')] }),
         appOf: () => undefined,
         ...this.situation,
@@ -87,7 +87,7 @@ it('reports a condition that ended while no sender was looking, unless a success
 
 it('folds the later effects of a loss into the message about its end', () => {
   const errors = ofApp('route.errors', 'blog', 'web');
-  const stale = { id: 'standby/shop/data', kind: 'standby.stale', group: 'shop', hostId: 'H2', message: '' };
+  const stale = { id: 'standby/shop/data', kind: 'standby.stale', stack: 'shop', hostId: 'H2', message: '' };
   const channel = new Channel().pass(60, lost).pass(120, lost, errors).pass(3_600, lost, stale).pass(140);
   expect(channel.titles).toEqual(['Host h2 was lost', 'Resolved: host h2 is back']);
   expect(channel.state.queue[1]?.notification.incidents).toMatchObject([lost, errors, stale]);
@@ -118,7 +118,7 @@ it('sends six messages about a condition that flaps for four hours', () => {
   expect(channel.pass(1_800).titles.slice(5)).toEqual([`Resolved: ${dbDown.message}`]);
 });
 
-it.each([{}, { group: 'shop' }, { group: 'shop', app: 'db' }, { alertKind: 'app.down' }, { team: 'shop' }])(
+it.each([{}, { stack: 'shop' }, { stack: 'shop', app: 'db' }, { alertKind: 'app.down' }, { team: 'shop' }])(
   'sends an alert that still fires when the silence %j ends, and nothing about one that has ended',
   (scope) => {
     const silenced = () => new Channel().with({ silences: [silence(scope)] }).pass(600, dbDown);

@@ -17,14 +17,14 @@ const keysOf = (world: World) =>
 const run = (number: number, of = repository) =>
   ({
     kind: 'version.create',
-    group: 'web',
+    stack: 'web',
     app: 'shop',
     spec: { image: `${of}:1` },
     resolvedImage: `${of}@${digestOf(number)}`,
   }) as const;
 function withApp(): World {
   const world = newWorld();
-  world.do({ kind: 'app.put', group: 'web', app: 'shop' });
+  world.do({ kind: 'app.put', stack: 'web', app: 'shop' });
   return world;
 }
 

@@ -82,9 +82,9 @@ it('deletes an upstream tag that was not resolved for a month, even if its image
   }
   world.do({ kind: 'image.push', repository: 'team/app', manifest: factsOf(4), tag: 'old' });
   world.change<TagRecord>('tags/team/app/old', daysAgo(365));
-  world.do({ kind: 'app.put', group: 'web', app: 'shop' });
+  world.do({ kind: 'app.put', stack: 'web', app: 'shop' });
   const resolvedImage = `${HUB}@${factsOf(2).digest}`;
-  world.do({ kind: 'version.create', group: 'web', app: 'shop', spec: { image: 'nginx:used' }, resolvedImage });
+  world.do({ kind: 'version.create', stack: 'web', app: 'shop', spec: { image: 'nginx:used' }, resolvedImage });
   await sweep();
   await clock.advance(7 * DAY_MS);
   expect(await sweep()).toEqual([

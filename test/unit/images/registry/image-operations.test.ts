@@ -77,7 +77,7 @@ describe('an image operation', () => {
     const world = withImage();
     const operationId = world.do(verify).operation?.id as OperationId;
     const cancel = { kind: 'image-operation.cancel', operationId } as const;
-    expect(world.ask({ kind: 'operation.cancel', group: 'web', app: 'shop', operationId })).toMatchObject({
+    expect(world.ask({ kind: 'operation.cancel', stack: 'web', app: 'shop', operationId })).toMatchObject({
       ok: false,
       code: 'not-found',
     });
@@ -87,7 +87,7 @@ describe('an image operation', () => {
     expect(world.ask(cancel)).toMatchObject({ ok: false, code: 'conflict' });
     const deployed = world.do({
       kind: 'app.deploy',
-      group: 'web',
+      stack: 'web',
       app: 'shop',
       cluster: 'default',
       replicas: 1,
@@ -117,7 +117,7 @@ describe('the steward', () => {
     [verify, 'settings/images'],
     [{ kind: 'image.gc', hosts: [hostA] }, 'settings/images'],
     [{ kind: 'image-operation.cancel', operationId }, 'settings/images'],
-    [{ kind: 'operation.cancel', group: 'g', app: 'a', operationId }, 'apps/g/a'],
+    [{ kind: 'operation.cancel', stack: 'g', app: 'a', operationId }, 'apps/g/a'],
     [{ kind: 'token.create', expiresInMs: 1_000, maxUses: 1 }, 'tokens/new'],
     [{ kind: 'credential.create', credential: 'ci', role: 'guest' }, 'credentials/all'],
     [{ kind: 'credential.revoke', credential: 'ci' }, 'credentials/all'],

@@ -19,7 +19,7 @@ const attempt: Attempt = {
 };
 const running: Run = {
   id: 'rn_1',
-  group: 'shop',
+  stack: 'shop',
   app: 'job',
   appUid: 'ap_1',
   cluster: 'default',
@@ -98,7 +98,7 @@ describe("a run's variables and secrets replace borrowed ones by target", () => 
 });
 
 describe('a command is refused', () => {
-  const [job, web] = ['job', 'web'].map((app) => ({ group: 'jobs', app, cluster: 'default' }));
+  const [job, web] = ['job', 'web'].map((app) => ({ stack: 'jobs', app, cluster: 'default' }));
   const image = 'test:1';
   it.each([
     [{ kind: 'app.deploy', ...job, replicas: 2 }, '/replicas'],
@@ -108,7 +108,7 @@ describe('a command is refused', () => {
     [{ kind: 'app.scale', ...job, replicas: 2 }, undefined],
   ])('if it mixes jobs and replicas: %j', (command, pointer) => {
     const world = newWorld();
-    world.do({ kind: 'group.put', group: 'jobs' });
+    world.do({ kind: 'stack.put', stack: 'jobs' });
     world.do({ kind: 'app.deploy', ...job, spec: { image, restart: 'never' } } as Command);
     world.do({ kind: 'app.deploy', ...web, spec: { image } } as Command);
     expect(world.ask(command as Command)).toMatchObject({ ok: false, fieldErrors: pointer ? [{ pointer }] : [] });

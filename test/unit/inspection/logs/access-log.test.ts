@@ -33,7 +33,7 @@ describe('a stored line', () => {
   });
 
   it('is marked as an access log line for syslog', () => {
-    expect(syslogMessage(forwardedAccessLine(accessLine(), { group: 'shop', app: 'web' }))).toMatch(
+    expect(syslogMessage(forwardedAccessLine(accessLine(), { stack: 'shop', app: 'web' }))).toMatch(
       /^<14>1 \S+ h001 shop\/web shop-web-0-7k2q - \[.* stream="access"\] 203\.0\.113\.9 GET shop\.test\/ 200 /,
     );
   });
@@ -41,7 +41,7 @@ describe('a stored line', () => {
 
 describe.each([false, true])("a host's log of several files (compressed: %s)", (isCompressed) => {
   const key = logKeyOf('uid');
-  const base = { group: 'shop', appUid: 'uid', follow: false, isGuest: false };
+  const base = { stack: 'shop', appUid: 'uid', follow: false, isGuest: false };
 
   /** Stores 3,000 lines with the times 0 to 2,999, in three files. */
   async function setUp() {

@@ -14,7 +14,7 @@ import { Forwarder } from '../../../../agent/inspection/logs/forwarding/forwarde
 const line = (text: string, change: Partial<ContainerLine> = {}): ContainerLine => ({
   at: '2026-01-31T12:00:00.123456789Z',
   host: 'h1',
-  group: 'team',
+  stack: 'team',
   app: 'web',
   replica: 2,
   version: 3,
@@ -28,7 +28,7 @@ const line = (text: string, change: Partial<ContainerLine> = {}): ContainerLine 
 describe('a syslog message', () => {
   it('follows RFC 5424, with a timestamp in microseconds', () => {
     expect(syslogMessage(line('hello'))).toBe(
-      '<14>1 2026-01-31T12:00:00.123456Z h1 team/web team-web-2-abcd - [shoal@32473 group="team" app="web" replica="2" ' +
+      '<14>1 2026-01-31T12:00:00.123456Z h1 team/web team-web-2-abcd - [shoal@32473 stack="team" app="web" replica="2" ' +
         'version="3" container="team-web-2-abcd" containerId="ct_1" stream="stdout"] hello',
     );
   });
@@ -91,7 +91,7 @@ describe('a forwarder', () => {
         store,
         clock,
         maxBytes,
-        teamOf: (group) => group,
+        teamOf: (stack) => stack,
         teamCount: () => teamCount,
         open: () => collectors.open({ url: URL, verify: true }),
       });
@@ -140,9 +140,9 @@ describe('a forwarder', () => {
     const { start, clock, collectors, texts } = host();
     collectors.dead.add(URL);
     const forwarder = start(2 * SEGMENT_BYTES, 2);
-    await forwarder.add('ct_2', [line('before', { group: 'quiet' })]);
+    await forwarder.add('ct_2', [line('before', { stack: 'quiet' })]);
     for (let at = 0; at < 400; at++) await forwarder.add('ct_1', [line('é'.repeat(5_000))]);
-    await forwarder.add('ct_2', [line('during', { group: 'quiet' })]);
+    await forwarder.add('ct_2', [line('during', { stack: 'quiet' })]);
     collectors.dead.clear();
     await clock.advance(60_000);
     await forwarder.add('ct_1', [line('after')]);

@@ -47,7 +47,7 @@ function machine(mount = '/ / rw - ext4') {
   ) {
     const root = await ProcRoot.open(proc);
     if (root === undefined) throw new Error('no root');
-    const container = { id: id as ContainerId, name: id, group: 'g', app: 'a', appUid: 'u', replica: 0, version: 1 };
+    const container = { id: id as ContainerId, name: id, stack: 'g', app: 'a', appUid: 'u', replica: 0, version: 1 };
     const notify = (message: Parameters<typeof formatMessage>[0]) => void notices.push(formatMessage(message));
     const follower = new FileFollower({ container, createdAtMs, paths, sink, volumePositions: shared, notify });
     onTestFinished(() => follower.close().then(() => root[Symbol.asyncDispose]()));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LogForwardRecord } from '../../../../protocol/schemas/inspection/log-forward.ts';
-import type { Group } from '../../../../protocol/schemas/workloads/group.ts';
+import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { World } from '../../../framework/model-world.ts';
 
 const put = { kind: 'log-forward.put', forward: 'main' } as const;
@@ -9,7 +9,7 @@ const url = 'https://logs.example/in';
 describe('a log forward', () => {
   it.each([
     { name: 'without a URL', command: put, pointer: '/url' },
-    { name: 'an app without its group', command: { ...put, url, scope: { app: 'web' } }, pointer: '/scope/group' },
+    { name: 'an app without its stack', command: { ...put, url, scope: { app: 'web' } }, pointer: '/scope/stack' },
     { name: 'a header without a value', command: { ...put, url, headerName: 'x-key' }, pointer: '/headerValue' },
     { name: 'a value without a header', command: { ...put, url, sealedHeader: 'abc' }, pointer: '/headerName' },
     {
@@ -27,12 +27,12 @@ describe('a log forward', () => {
     const made = world.do({ ...put, url, headerName: 'x-key', sealedHeader: 'abc' });
     expect(made.body).toMatchObject({ url, scope: {}, verify: true, headerName: 'x-key' });
     expect(made.body).not.toHaveProperty('sealedHeader');
-    world.do({ ...put, verify: false, scope: { group: 'team' } });
+    world.do({ ...put, verify: false, scope: { stack: 'team' } });
     expect(world.get<LogForwardRecord>('forwards/main')).toMatchObject({
       url,
       sealedHeader: 'abc',
       verify: false,
-      scope: { group: 'team' },
+      scope: { stack: 'team' },
     });
     world.do({ ...put, headerName: null, sealedHeader: null });
     expect(world.get<LogForwardRecord>('forwards/main')).not.toHaveProperty('headerName');
@@ -43,14 +43,14 @@ describe('a log forward', () => {
 });
 
 describe('the shell recording setting', () => {
-  it("can be set for the mesh and for a group, and null removes the group's setting", () => {
+  it("can be set for the mesh and for a stack, and null removes the stack's setting", () => {
     const world = new World();
     expect(world.do({ kind: 'shells.set', recordShells: 'on' }).body).toMatchObject({ recordShells: 'on' });
-    world.do({ kind: 'group.put', group: 'team', recordShells: 'off' });
-    expect(world.get<Group>('groups/team')).toMatchObject({ recordShells: 'off' });
-    world.do({ kind: 'group.put', group: 'team', description: 'x' });
-    expect(world.get<Group>('groups/team')).toMatchObject({ recordShells: 'off' });
-    world.do({ kind: 'group.put', group: 'team', recordShells: null });
-    expect(world.get<Group>('groups/team')).not.toHaveProperty('recordShells');
+    world.do({ kind: 'stack.put', stack: 'team', recordShells: 'off' });
+    expect(world.get<StackRecord>('stacks/team')).toMatchObject({ recordShells: 'off' });
+    world.do({ kind: 'stack.put', stack: 'team', description: 'x' });
+    expect(world.get<StackRecord>('stacks/team')).toMatchObject({ recordShells: 'off' });
+    world.do({ kind: 'stack.put', stack: 'team', recordShells: null });
+    expect(world.get<StackRecord>('stacks/team')).not.toHaveProperty('recordShells');
   });
 });

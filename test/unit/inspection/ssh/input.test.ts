@@ -12,7 +12,7 @@ const containers = [
   { name: 'pulling', replica: 3, phase: 'pulling' },
   { name: 'dotted', replica: 0, app: 'web.2' },
 ].map(
-  (each) => ({ group: 'shop', app: 'web', version: 1, phase: 'running', hostStatus: 'alive', ...each }) as Container,
+  (each) => ({ stack: 'shop', app: 'web', version: 1, phase: 'running', hostStatus: 'alive', ...each }) as Container,
 );
 
 it.each([

@@ -12,14 +12,14 @@ import type { ContainerState } from '../../../../protocol/schemas/foundation/hos
 
 const hostId = '12D3KooWBhV9dp6FDvi3vSQ7Y2JH7nVd9yLuVdNtGv4CkKXy3h7m' as HostId;
 const ULID = '01ARZ3NDEKTSV4RRFFQ69G5F';
-const container = { id: `ct_${ULID}00`, name: 'team-web-0-abcd', group: 'team', app: 'web' } as ContainerState;
+const container = { id: `ct_${ULID}00`, name: 'team-web-0-abcd', stack: 'team', app: 'web' } as ContainerState;
 
 function host(folder = new FakeFolder()) {
   const clock = new FakeClock();
   const eventKinds: string[] = [];
   const start = () =>
     new Recordings({
-      teamOf: (group) => group,
+      teamOf: (stack) => stack,
       folder,
       clock,
       log: silentLog,
@@ -45,18 +45,18 @@ const read = async (recordings: Recordings, id: string): Promise<string> => {
 };
 
 describe('whether shells are recorded', () => {
-  const group = { name: 'team', createdAt: '' };
+  const stack = { name: 'team', createdAt: '' };
   it.each([
-    { name: 'off by default', group, settings: undefined, expected: false },
-    { name: 'on for the mesh', group, settings: { recordShells: 'on' as const }, expected: true },
+    { name: 'off by default', stack, settings: undefined, expected: false },
+    { name: 'on for the mesh', stack, settings: { recordShells: 'on' as const }, expected: true },
     {
-      name: 'on for the mesh, but off for the group',
-      group: { ...group, recordShells: 'off' as const },
+      name: 'on for the mesh, but off for the stack',
+      stack: { ...stack, recordShells: 'off' as const },
       settings: { recordShells: 'on' as const },
       expected: false,
     },
-    { name: 'on for the group', group: { ...group, recordShells: 'on' as const }, settings: undefined, expected: true },
-  ])('$name', ({ group: of, settings, expected }) => {
+    { name: 'on for the stack', stack: { ...stack, recordShells: 'on' as const }, settings: undefined, expected: true },
+  ])('$name', ({ stack: of, settings, expected }) => {
     expect(isRecorded(of, settings)).toBe(expected);
   });
 });

@@ -7,7 +7,7 @@ import type { AutoscalePolicy } from '../../../../protocol/schemas/stacks/autosc
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { newWorld, type World } from '../../../framework/model-world.ts';
 
-const shop = { group: 'web', app: 'shop', cluster: 'default' };
+const shop = { stack: 'web', app: 'shop', cluster: 'default' };
 const workdays = { cron: '0 8 * * 1,2,3,4,5', durationMs: 12 * 3_600_000, min: 5, timeZone: 'Europe/Berlin' };
 const deploy = (more: Partial<CommandOf<'app.deploy'>>): CommandOf<'app.deploy'> => ({
   kind: 'app.deploy',
@@ -44,10 +44,10 @@ describe('a policy', () => {
 
   it('needs a memory limit or reservation for a percentage', () => {
     const world = newWorld();
-    world.do({ kind: 'group.put', group: 'bare' });
+    world.do({ kind: 'stack.put', stack: 'bare' });
     const ask = (memory: object) =>
       world.ask(
-        deploy({ group: 'bare', spec: { image: 'shop:1', ...memory }, autoscale: { max: 3, memoryPercent: 80 } }),
+        deploy({ stack: 'bare', spec: { image: 'shop:1', ...memory }, autoscale: { max: 3, memoryPercent: 80 } }),
       ).ok;
     expect([{}, { memoryBytes: 2 ** 26 }, { memoryReservationBytes: 2 ** 26 }].map(ask)).toEqual([false, true, true]);
   });

@@ -42,7 +42,7 @@ function setUp() {
 describe('the limits of a build', () => {
   it.each([
     ['its own step', '127.0.0.2\tred', '100 100000 4096'],
-    ['a step of a cancelled build of the group', '127.0.0.4\tred', '100 100000 4096'],
+    ['a step of a cancelled build of the stack', '127.0.0.4\tred', '100 100000 4096'],
     ['a step that hides its marker', undefined, '100 100000 4096'],
     ["another build's step", '127.0.0.3\tred', ''],
     ['a build that Shoal did not start', '127.0.0.1\tlocalhost', ''],

@@ -7,12 +7,12 @@ it('deletes the logs of deleted builds, and then the oldest of the team that has
   const names = ['blue-1', 'red-2', 'red-3', 'red-4', 'red-5'];
   const remove = vi.fn();
   const list = async () => [...names, 'deleted'].map((name) => ({ name, sizeBytes: 64 * 2 ** 20 }));
-  const builds = names.map((claimId) => ({ value: { group: claimId.split('-')[0], attempts: [{ claimId }] } }));
+  const builds = names.map((claimId) => ({ value: { stack: claimId.split('-')[0], attempts: [{ claimId }] } }));
   const deps = {
     openFolder: () => ({ list, remove }),
     calls: callsOver(),
     records: { list: () => builds },
-    teamOf: (group: string) => group,
+    teamOf: (stack: string) => stack,
   };
   await new BuildLogs(deps as unknown as BuildsDeps).prune();
   expect(remove.mock.calls.flat()).toEqual(['deleted', 'red-2']);

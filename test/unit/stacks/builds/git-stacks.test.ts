@@ -7,7 +7,7 @@ import type { PushState } from '../../../../agent/stacks/deploys/git-records.ts'
 import { formatMessage, msg, verbatim } from '../../../../protocol/messages/message.ts';
 
 const context = { nowMs: 0, rng: () => 0 };
-const empty: PushState = { group: 'shop', uid: '1', pushes: [], deliveries: [] };
+const empty: PushState = { stack: 'shop', uid: '1', pushes: [], deliveries: [] };
 const head = (digit: string) => ({ ref: 'refs/heads/main', commit: digit.repeat(40) });
 
 it.each([

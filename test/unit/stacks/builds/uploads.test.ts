@@ -16,10 +16,10 @@ async function upload(bytes: Buffer) {
   onTestFinished(() => mesh.stop());
   const { buildContexts, builds } = mesh.host(1).platform;
   const ticket = await mesh.settle(buildContexts.add('shop', Readable.from([bytes]), new AbortController().signal));
-  return { mesh, builds, redeem: (group = 'shop') => buildContexts.redeem(group, ticket) };
+  return { mesh, builds, redeem: (stack = 'shop') => buildContexts.redeem(stack, ticket) };
 }
 
-it('the ticket of an upload works only in its group, and expires', async () => {
+it('the ticket of an upload works only in its stack, and expires', async () => {
   const { mesh, redeem } = await upload(file);
   expect(redeem().digest, 'an image layer may have the same content').not.toContain(hash('sha256', file));
   expect(() => redeem('other')).toThrow('Upload it again');
@@ -36,7 +36,7 @@ it.each([
   const { mesh, builds, redeem } = await upload(bytes);
   await mesh.run(1, {
     kind: 'build.upload',
-    group: 'shop',
+    stack: 'shop',
     repository: 'shop/web',
     recipe: { type: 'dockerfile' },
     ...redeem(),

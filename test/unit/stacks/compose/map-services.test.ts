@@ -122,7 +122,7 @@ describe('a service', () => {
     );
   });
 
-  it("stays off the group's network if the default network is internal", () => {
+  it("stays off the stack's network if the default network is internal", () => {
     const { services } = mapCompose({ db: '' }, { top: 'networks: { default: { internal: true } }' });
     expect(services.db?.spec.networks).toMatchObject([{ name: 'shop--default' }]);
   });

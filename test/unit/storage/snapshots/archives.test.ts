@@ -35,7 +35,7 @@ it('an admin imports and exports a file, and a guest can only list it', async ()
       headers: { authorization: `Bearer ${token}`, 'content-type': 'application/gzip' },
       ...(payload && { method: 'POST', payload }),
     });
-  const volume = '/v1/groups/shop/volumes/data';
+  const volume = '/v1/stacks/shop/volumes/data';
 
   expect((await ask('guest', `${volume}/import`, file)).statusCode).toBe(403);
   expect((await ask('admin', `${volume}/restore`, file)).statusCode).toBe(415);
@@ -45,7 +45,7 @@ it('an admin imports and exports a file, and a guest can only list it', async ()
   expect(imported).not.toHaveProperty('encryptedKey');
   expect((await ask('guest', '/v1/snapshots')).json()).toEqual({ items: [imported] });
 
-  const archive = `/v1/groups/shop/snapshots/${imported.id}/archive`;
+  const archive = `/v1/stacks/shop/volume-snapshots/${imported.id}/archive`;
   expect((await ask('guest', archive)).statusCode).toBe(403);
   expect(gunzipSync((await ask('admin', archive)).rawPayload).equals(tar)).toBe(true);
 });

@@ -9,7 +9,7 @@ import { limits } from '../../../../protocol/limits.ts';
 
 const HOUR_MS = 3_600_000;
 const NOW_MS = 1_000 * HOUR_MS;
-/** Each group belongs to the team of the same name. */
+/** Each stack belongs to the team of the same name. */
 const view = { get: (key: string) => ({ team: key.split('/').at(-1) }), list: () => [] } as CatalogView;
 
 function record(key: string, hours: number, fields: HistoryRecord['fields']): HistoryRecord {
@@ -25,7 +25,7 @@ function record(key: string, hours: number, fields: HistoryRecord['fields']): Hi
   };
 }
 const operation = (id: string, hours: number, fields = {}) =>
-  record(`operations/${id}`, hours, { id, state: 'succeeded', group: 'red', ...fields });
+  record(`operations/${id}`, hours, { id, state: 'succeeded', stack: 'red', ...fields });
 
 it('keeps the last hour, and whatever a running operation or a host still reads', () => {
   const createdAt = new Date(NOW_MS - 5 * HOUR_MS).toISOString();
@@ -36,8 +36,8 @@ it('keeps the last hour, and whatever a running operation or a host still reads'
     operation('move', 8, { drainId: 'drain' }),
     record('idempotency/drain', 9, { result: { operationId: 'drain' } }),
     record('idempotency/old', 2, { result: { operationId: 'old' } }),
-    operation('stack', 5, { state: 'running', group: 'blue', services: [], createdAt }),
-    operation('service', 4, { group: 'blue' }),
+    operation('stack', 5, { state: 'running', stack: 'blue', services: [], createdAt }),
+    operation('service', 4, { stack: 'blue' }),
     operation('preheat', 20, { kind: 'preheat' }),
     operation('restore', 20, { volumes: ['data'], problem: {} }),
   ]);
@@ -49,6 +49,6 @@ it("deletes the oldest of a flood, and not another team's older operation", () =
   const flood = Array.from({ length: limits.requestHistoryRecords }, (_, index) =>
     operation(`${index}`, 20 - index / 1e3),
   );
-  const { old } = classifyHistory([operation('other', 100, { group: 'blue' }), ...flood]);
+  const { old } = classifyHistory([operation('other', 100, { stack: 'blue' }), ...flood]);
   expect(overCount(view, old, old.length)).toEqual(flood.slice(0, 1_001).map(({ key }) => key));
 });

@@ -6,7 +6,7 @@ import { PoolLedger } from '../../../../agent/tenancy/quotas/shares/core/pool-le
 
 const HOUR_MS = 3_600_000;
 const records = {
-  'owners/group/shop': { team: 'red' },
+  'owners/stack/shop': { team: 'red' },
   'owners/namespace/shop': { team: 'red' },
   'users/ann': { id: 'a', role: 'member' },
   'memberships/ann/red': { team: 'red' },
@@ -22,13 +22,13 @@ const view = overlay(
 
 it.each([
   ['deleted/files/shop/web/abc/0001', {}, 'team/red'],
-  ['history/groups/shop/0001', {}, 'team/red'],
+  ['history/stacks/shop/0001', {}, 'team/red'],
   ['tags/shop/web/1', {}, 'team/red'],
   ['tags/shop/1', {}, undefined],
   ['manifests/blue.team.shoal/docker.io/library/nginx/sha256:1', {}, 'team/blue'],
   ['tags/anonymous.shoal/docker.io/library/nginx/1', {}, 'user/anonymous'],
   ['operations/1', { image: { repository: 'shop/web' }, actor: 'ann' }, 'team/red'],
-  ['operations/2', { group: 7, image: null }, undefined],
+  ['operations/2', { stack: 7, image: null }, undefined],
   ['idempotency/1', { keys: ['operations/1', 'apps/shop/web', 'senders/ann'] }, 'team/red'],
   ['idempotency/2', { keys: [null, 'senders/robot:blue/ci'] }, 'team/blue'],
   ['accesstokens/1', { user: 'ann', team: 'red' }, 'user/ann'],
@@ -42,15 +42,15 @@ it.each([
 it('counts a deletion until the catalog could drop its tombstone', () => {
   const ledger = new PoolLedger();
   ledger.apply({ key: 'apps/shop/web', deletedAtMs: 0 }, 2 * HOUR_MS - 1);
-  expect([...ledger.useOf('deletions').byAccount]).toEqual([['group/shop', 1]]);
+  expect([...ledger.useOf('deletions').byAccount]).toEqual([['stack/shop', 1]]);
   ledger.expire(2 * HOUR_MS);
   expect(ledger.useOf('deletions').total).toBe(0);
 });
 
-it("needs room in the new team's shares for a transferred group", () => {
+it("needs room in the new team's shares for a transferred stack", () => {
   const [ledger, key] = [new PoolLedger(), 'routes/shop/web/1'];
   ledger.apply({ key, after: { key, sizeBytes: 500, isOnDisk: false, value: '{}' } }, 0);
-  const transfer = { key: 'owners/group/shop', value: { kind: 'group', name: 'shop', team: 'blue' } };
+  const transfer = { key: 'owners/stack/shop', value: { kind: 'stack', name: 'shop', team: 'blue' } };
   expect(demandsOf({ view, ledger, teamCount: 2 }, [transfer], [])).toMatchObject([
     { pool: 'catalog-memory', holder: 'team/blue', amount: 500 },
     { pool: 'catalog-records', amount: 1 },

@@ -20,12 +20,12 @@ import type { VersionSpec } from '../../../../protocol/schemas/workloads/version
 import type { AcquirableKind, Privilege } from '../../../../protocol/team-values.ts';
 import { hostB, newWorld, type World } from '../../../framework/model-world.ts';
 
-const web = { group: 'red', app: 'web' };
+const web = { stack: 'red', app: 'web' };
 const deploy = (spec: Partial<VersionSpec> = {}, cluster = 'default') =>
   ({ kind: 'app.deploy', ...web, cluster, spec: { image: 'nginx', ...spec } }) as const;
-const route = (request: Partial<RouteRequest>, group = 'red'): Command => ({
+const route = (request: Partial<RouteRequest>, stack = 'red'): Command => ({
   kind: 'route.put',
-  group,
+  stack,
   app: 'web',
   targetPort: 80,
   ...request,
@@ -53,9 +53,9 @@ function twoTeams(): World {
     { kind: 'team.put', team: 'red', owner: 'ann' },
     { kind: 'team.put', team: 'blue' },
     { kind: 'membership.put', team: 'red', user: 'bob', role: 'developer' },
-    ...['red', 'blue'].flatMap((group): Command[] => [
-      { kind: 'group.put', group },
-      { ...deploy(), group },
+    ...['red', 'blue'].flatMap((stack): Command[] => [
+      { kind: 'stack.put', stack },
+      { ...deploy(), stack },
     ]),
     give('network', 'blue', 'blue'),
     give('cluster', 'blue', 'blue'),
@@ -64,7 +64,7 @@ function twoTeams(): World {
     { kind: 'network.create', network: 'blue' },
     { kind: 'network.create', network: 'admins' },
     { kind: 'network.create', network: 'lan', macvlan },
-    { kind: 'volume.create', group: 'red', volume: 'share', nfs },
+    { kind: 'volume.create', stack: 'red', volume: 'share', nfs },
     { kind: 'cluster.put', cluster: 'blue', selector: [] },
     { kind: 'cluster.put', cluster: 'edge', selector: [] },
     { kind: 'cluster.add-host', cluster: 'blue', hostId: hostB },
@@ -97,13 +97,13 @@ describe("a developer's command", () => {
     [route({ host: 'old.example.com', path: '/login' }), 'conflict'],
     [route({ default: true }), 'conflict'],
     [route({ protocol: 'tcp', port: 5432 }), 'conflict'],
-    [{ kind: 'volume.create', group: 'red', volume: 'data', hostId: hostB }, 'conflict'],
-    [{ kind: 'volume.create', group: 'red', volume: 'data', nfs }, 'forbidden'],
-    [{ kind: 'snapshot.restore', group: 'red', volume: 'data', toHostId: hostB }, 'conflict'],
+    [{ kind: 'volume.create', stack: 'red', volume: 'data', hostId: hostB }, 'conflict'],
+    [{ kind: 'volume.create', stack: 'red', volume: 'data', nfs }, 'forbidden'],
+    [{ kind: 'snapshot.restore', stack: 'red', volume: 'data', toHostId: hostB }, 'conflict'],
     [{ kind: 'network.create', network: 'new', macvlan }, 'forbidden'],
-    [{ kind: 'group.put', group: 'red', recordShells: 'off' }, 'forbidden'],
-    [claim('group', 'new'), 'ok'],
-    [claim('group', 'web'), 'conflict'],
+    [{ kind: 'stack.put', stack: 'red', recordShells: 'off' }, 'forbidden'],
+    [claim('stack', 'new'), 'ok'],
+    [claim('stack', 'web'), 'conflict'],
     [claim('namespace', 'library'), 'conflict'],
     [claim('namespace', 'docker.io'), 'conflict'],
     [claim('cluster', 'new'), 'forbidden'],
@@ -136,7 +136,7 @@ describe("a developer's command", () => {
     const uses = () => grantUses(world, { team: 'red', cluster: 'default', privileges: [privilege] }, () => []);
     expect(uses()).toEqual([]);
     world.do(grant('default'));
-    expect(uses()).toMatchObject([{ group: 'red', name: 'web' }]);
+    expect(uses()).toMatchObject([{ stack: 'red', name: 'web' }]);
     for (const { stop } of uses()) world.do(stop);
   });
 
@@ -163,23 +163,23 @@ describe("a developer's command", () => {
     expect(confinementOf(world, { ...deploy(), spec: { image: 'nginx' }, appUid: uid })).toEqual(confinedTo);
   });
 
-  it("gets no GPUs on a host that has not received the group's owner", () => {
+  it("gets no GPUs on a host that has not received the stack's owner", () => {
     const replica = { ...deploy(), spec: { image: 'nginx' }, appUid: 'app_1' };
     expect(confinementOf(newWorld(), replica, 'red')).toEqual([]);
     expect(confinementOf(newWorld(), replica)).toBeUndefined();
   });
 
-  it.each(['red', 'blue'])('cannot take a name with a route id that collides with one of team %s', (group) => {
+  it.each(['red', 'blue'])('cannot take a name with a route id that collides with one of team %s', (stack) => {
     const world = twoTeams();
     world.do(route({}));
     const stolen = { host: 'blue.example.com', path: '/login', targetPort: 80 };
     const id = routeIdOf(web, stolen);
     world.apply(
-      (world as CatalogView).list(routeRecords.prefix(group)).flatMap(({ key, value }) =>
+      (world as CatalogView).list(routeRecords.prefix(stack)).flatMap(({ key, value }) =>
         value.protocol === 'http'
           ? [
               { key, value: undefined },
-              { key: routeRecords.key(group, 'web', id), value: { ...value, id } },
+              { key: routeRecords.key(stack, 'web', id), value: { ...value, id } },
             ]
           : [],
       ),
@@ -209,7 +209,7 @@ describe.each<[Privilege, Partial<VersionSpec>, string]>([
   ['kernel-tuning', { cpuShares: 4_096 }, 'ok'],
   ['adopt-volumes', { volumes: [{ name: 'data', target: '/data' }] }, 'ok'],
 ])('an app from 0.2.0 that was stopped for %s (%j)', (privilege, spec, outcomeBefore) => {
-  const old = { group: 'red', app: 'old', cluster: 'default' };
+  const old = { stack: 'red', app: 'old', cluster: 'default' };
   const redeploy = { ...deploy(spec), ...old };
 
   function stopped(command: Command): World {
@@ -229,7 +229,7 @@ describe.each<[Privilege, Partial<VersionSpec>, string]>([
   it('needs the grant to resume or run as a cron job', () => {
     const world = stopped({ ...redeploy, mode: 'cron', schedule: '@daily', startsRun: true });
     const commands: Command[] = [
-      { kind: 'app.put', group: 'red', app: 'old', suspended: false },
+      { kind: 'app.put', stack: 'red', app: 'old', suspended: false },
       { ...redeploy, suspended: false },
       { kind: 'app.deploy', ...old, startsRun: true },
     ];
@@ -248,7 +248,7 @@ describe.each<[Privilege, Partial<VersionSpec>, string]>([
       [{ kind: 'app.scale', ...old, replicas: 1 }, 'forbidden'],
       [{ kind: 'app.restart', ...old }, 'forbidden'],
       [{ kind: 'app.rollback', ...old, to: 1 }, 'forbidden'],
-      [{ kind: 'operation.cancel', group: 'red', app: 'old', operationId }, 'forbidden'],
+      [{ kind: 'operation.cancel', stack: 'red', app: 'old', operationId }, 'forbidden'],
       [{ kind: 'app.scale', ...old, replicas: 0 }, 'conflict'],
       [{ ...deploy(), ...old }, 'conflict'],
     ];
@@ -278,11 +278,11 @@ describe('a team', () => {
     expect(listTeams(world, (name) => name === 'red')).toMatchObject([{ owner: 'ann', members: [{ user: 'ann' }] }]);
   });
 
-  it('does not get an existing group of its name, and is deleted only when it has nothing', () => {
+  it('does not get an existing stack of its name, and is deleted only when it has nothing', () => {
     const world = twoTeams();
     const before = [...world.records.keys()];
     world.do({ kind: 'team.put', team: 'web', owner: 'ann' });
-    expect([ownerOf(world, 'group', 'web'), ownerOf(world, 'namespace', 'web')]).toEqual([undefined, 'web']);
+    expect([ownerOf(world, 'stack', 'web'), ownerOf(world, 'namespace', 'web')]).toEqual([undefined, 'web']);
     world.do({ kind: 'team.delete', team: 'web' });
     expect([...world.records.keys()]).toEqual(before);
     expect(world.ask({ kind: 'team.delete', team: 'red' })).toMatchObject({ code: 'conflict' });
@@ -297,16 +297,16 @@ describe('a team', () => {
     expect(ownerOf(world, 'cluster', 'c3')).toBeUndefined();
   });
 
-  it("transfers a group with its own networks, but not out of the team's private cluster", () => {
+  it("transfers a stack with its own networks, but not out of the team's private cluster", () => {
     const world = twoTeams();
-    world.do({ ...deploy({ networks: [{ name: 'blue' }] }), group: 'blue', app: 'db' });
-    expect(outcome(world, 'ann', give('group', 'red', 'blue', 'red'))).toBe('not-found');
-    expect(outcome(world, 'ann', give('group', 'blue', 'red', 'blue'))).toBe('not-found');
-    world.do(give('group', 'blue', 'red', 'blue'));
+    world.do({ ...deploy({ networks: [{ name: 'blue' }] }), stack: 'blue', app: 'db' });
+    expect(outcome(world, 'ann', give('stack', 'red', 'blue', 'red'))).toBe('not-found');
+    expect(outcome(world, 'ann', give('stack', 'blue', 'red', 'blue'))).toBe('not-found');
+    world.do(give('stack', 'blue', 'red', 'blue'));
     expect(ownerOf(world, 'network', 'blue')).toBe('red');
-    world.do(give('group', 'blue', 'blue', 'red'));
-    world.do({ ...deploy({}, 'blue'), group: 'blue' });
-    expect(world.ask(give('group', 'blue', 'red', 'blue'))).toMatchObject({ code: 'conflict' });
+    world.do(give('stack', 'blue', 'blue', 'red'));
+    world.do({ ...deploy({}, 'blue'), stack: 'blue' });
+    expect(world.ask(give('stack', 'blue', 'red', 'blue'))).toMatchObject({ code: 'conflict' });
   });
 });
 
@@ -359,7 +359,7 @@ describe('the ceilings', () => {
     const world = twoTeams();
     const old = { ...deploy({ cpuShares: 4_096 }), app: 'old' };
     world.do(old);
-    const version = { kind: 'version.create', group: 'red', app: 'old' } as const;
+    const version = { kind: 'version.create', stack: 'red', app: 'old' } as const;
     expect(outcome(world, 'bob', { ...version, spec: { ...old.spec, image: 'nginx:2' } })).toBe('ok');
     expect(outcome(world, 'bob', old)).toBe('ok');
     expect(outcome(world, 'bob', { ...old, spec: { ...old.spec, cpuShares: 5_000 } })).toBe('forbidden');

@@ -11,7 +11,7 @@ import { add, worldWithApps } from './fixtures.ts';
 const tls = { certificates: [{ names: ['a.test'], certPem: 'cert', keyPem: 'key' }], acmeThumbprint: 'print' };
 const endpoint = { address: '10.208.0.2', weight: 3, isCanary: true };
 const blog: NetworkService = {
-  group: 'web',
+  stack: 'web',
   app: 'blog',
   networks: [],
   canaryMatch: { header: { name: 'x-canary' } },

@@ -17,7 +17,7 @@ const address = '192.168.1.240';
 const port = { protocol: 'tcp', port: 80, targetPort: 8080 } as const;
 const take = (app: string, more = {}): Command => ({
   kind: 'floating-app.put',
-  group: 'web',
+  stack: 'web',
   app,
   ports: [port],
   ...more,
@@ -71,7 +71,7 @@ describe('a pool', () => {
       [{ kind: 'floating-ingress.put' }, 'pool-full'],
       [pool('192.168.1.241'), 'pool-in-use'],
       [{ kind: 'floating-pool.delete' }, 'pool-in-use'],
-      [{ kind: 'floating-app.delete', group: 'web', app: 'shop' }, 'ok'],
+      [{ kind: 'floating-app.delete', stack: 'web', app: 'shop' }, 'ok'],
       [put('blog', 'blog.test:8080', { options: { policies: [{ allow: ['10.0.0.0/8'] }] } }), 'ok'],
       [take('blog'), 'port-protected'],
       [{ kind: 'floating-pool.delete' }, 'ok'],

@@ -96,12 +96,12 @@ describe('a policy', () => {
     [{ redirect: { to: '/app/new' } }, 'policies.redirect-loop', 'redirect/to'],
     [{ redirect: { to: 'https://a.test/app' } }, 'policies.redirect-https', 'redirect/to'],
     [{ forwardAuth: { app: 'gone', port: 80 } }, 'policies.auth-app-not-found', 'forwardAuth'],
-    [{ forwardAuth: { group: 'other', app: 'login', port: 80 } }, 'policies.auth-app-not-found', 'forwardAuth'],
+    [{ forwardAuth: { stack: 'other', app: 'login', port: 80 } }, 'policies.auth-app-not-found', 'forwardAuth'],
   ])('%j is refused with %s', (policy, code, field) => {
     const world = worldWithApps();
-    world.do({ kind: 'group.put', group: 'other' });
-    world.do({ kind: 'app.put', group: 'other', app: 'login' });
-    world.apply([{ key: ownerRecords.key('group', 'other'), value: { kind: 'group', name: 'other', team: 'other' } }]);
+    world.do({ kind: 'stack.put', stack: 'other' });
+    world.do({ kind: 'app.put', stack: 'other', app: 'login' });
+    world.apply([{ key: ownerRecords.key('stack', 'other'), value: { kind: 'stack', name: 'other', team: 'other' } }]);
     expect(
       world.ask(put('shop', 'a.test/app:80', withPolicies({ path: '/app/z', compress: true }, policy))),
     ).toMatchObject({
@@ -123,7 +123,7 @@ describe('a policy', () => {
     expect(add(world, 'shop', 'a.test:80', { options: { sticky: true } }).options?.policies).toEqual(options?.policies);
   });
 
-  it('gets the same hash for the same password, and another in another group', async () => {
+  it('gets the same hash for the same password, and another in another stack', async () => {
     const hash = createPasswordHasher({ firstKey: new Uint8Array(32) });
     const request = [withPolicies({ basicAuth: [{ name: 'ann', password: 'secret' }] })];
     const hashed = await hash('web', request);
@@ -163,7 +163,7 @@ describe('a way around a policy for /admin', () => {
   it("is found through a published port and another route's fallback", () => {
     const world = worldWithApps();
     const spec = { image: 'test:1', memoryBytes: 2 ** 26, ports: [{ container: 80, host: 8_080 }] };
-    world.do({ kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default', replicas: 1, spec });
+    world.do({ kind: 'app.deploy', stack: 'web', app: 'shop', cluster: 'default', replicas: 1, spec });
     add(world, 'shop', 'a.test:80', withPolicies(OFFICE));
     add(world, 'blog', 'b.test:80', { options: { fallback: { app: 'shop', port: 80 } } });
     expect(findBypasses(readRouteTable(world).served, world).map(({ message }) => formatMessage(message))).toEqual([

@@ -62,7 +62,7 @@ describe('adding a route', () => {
 
   it('is refused for an app without a network', () => {
     const world = worldWithApps();
-    world.do({ kind: 'version.create', group: 'web', app: 'shop', spec: { image: 'a', networkMode: 'none' } });
+    world.do({ kind: 'version.create', stack: 'web', app: 'shop', spec: { image: 'a', networkMode: 'none' } });
     expect(world.ask(put('shop', '80'))).toMatchObject(refusal('app-without-network', '/app'));
   });
 
@@ -88,7 +88,7 @@ describe('a route without a name', () => {
   it('gets a unique subdomain, and no port, once there is a domain', () => {
     const world = worldWithApps();
     const long = 'x'.repeat(63);
-    world.do({ kind: 'app.put', group: 'web', app: long });
+    world.do({ kind: 'app.put', stack: 'web', app: long });
     world.do({ kind: 'ingress.set', domain: 'Apps.test' });
     const routes = [add(world, 'shop', '80'), add(world, 'shop', '81'), add(world, long, '80')];
     expect(routes.map(({ subdomain }) => subdomain)).toEqual([
@@ -129,7 +129,7 @@ describe('a plan for an app that does not exist yet', () => {
   const plan = (request: RoutePlanRequest) => {
     const world = worldWithApps();
     add(world, 'blog', 'blog.test:80');
-    return planRoutes({ group: 'new', app: 'app', usedPorts: {}, ...request }, world, world.context());
+    return planRoutes({ stack: 'new', app: 'app', usedPorts: {}, ...request }, world, world.context());
   };
   const named = { host: 'a.test', targetPort: 80 };
 

@@ -5,20 +5,20 @@ import type {
 } from '../../../../agent/traffic/network/core/network-state.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 
-/** Creates a ready container of `GROUP/APP` on its group's default network. */
+/** Creates a ready container of `STACK/APP` on its stack's default network. */
 export function containerAt(
   address: string,
   service: string,
   fields: Partial<NetworkContainer> = {},
 ): NetworkContainer {
-  const [group = '', app = ''] = service.split('/');
+  const [stack = '', app = ''] = service.split('/');
   return {
     id: address as ContainerId,
     hostId: 'h1' as HostId,
     address,
-    group,
+    stack,
     app,
-    networks: [`${group}/default`],
+    networks: [`${stack}/default`],
     cluster: 'default',
     replica: 0,
     version: 1,
@@ -29,18 +29,18 @@ export function containerAt(
   };
 }
 
-/** Creates the service `GROUP/APP` on its group's default network, with endpoints at these addresses. */
+/** Creates the service `STACK/APP` on its stack's default network, with endpoints at these addresses. */
 export function serviceOf(
   service: string,
   endpoints: readonly string[],
   fields: Partial<NetworkService> = {},
 ): NetworkService {
-  const [group = '', app = ''] = service.split('/');
+  const [stack = '', app = ''] = service.split('/');
   const endpoint = { hostId: 'h1' as HostId, replica: 0, version: 1, weight: 1, isCanary: false };
   return {
-    group,
+    stack,
     app,
-    networks: [{ name: `${group}/default` }],
+    networks: [{ name: `${stack}/default` }],
     endpoints: endpoints.map((address) => ({ ...endpoint, containerId: address as ContainerId, address })),
     ...fields,
   };

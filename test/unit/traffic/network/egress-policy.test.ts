@@ -4,15 +4,15 @@ import { legacyAccessChecks, policyOf } from '../../../../agent/traffic/network/
 import { deleteNetwork } from '../../../../agent/traffic/network/core/networks.ts';
 import { newWorld } from '../../../framework/model-world.ts';
 
-const names = { group: 'web', app: 'shop' };
+const names = { stack: 'web', app: 'shop' };
 const legacy = { ...names, appUid: 'ap_01' };
-const transfer = { kind: 'owner.set', type: 'group', name: 'web', team: 'red', from: null } as const;
+const transfer = { kind: 'owner.set', type: 'stack', name: 'web', team: 'red', from: null } as const;
 
 function setUp() {
   const world = newWorld();
   world.do({ kind: 'team.put', team: 'red' });
   world.do({ kind: 'network.create', network: 'backend' });
-  for (const app of ['shop', 'new']) world.do({ kind: 'app.put', group: 'web', app });
+  for (const app of ['shop', 'new']) world.do({ kind: 'app.put', stack: 'web', app });
   world.change('apps/web/shop', { uid: legacy.appUid });
   return { world, egress: () => policyOf(world, legacy, ['default', 'backend']).egress };
 }

@@ -28,7 +28,7 @@ const containerAt = (address: string, id = address): NetworkContainer => ({
   networks: ['a'],
   isInternal: false,
   isHostMode: false,
-  group: 'shop',
+  stack: 'shop',
   app: 'web',
   cluster: 'main',
   replica: 0,
@@ -37,7 +37,7 @@ const containerAt = (address: string, id = address): NetworkContainer => ({
 });
 const [local, remote] = [containerAt('10.208.1.2'), containerAt('10.208.2.2')];
 const web = (weights: Record<string, number>): NetworkService => ({
-  group: 'shop',
+  stack: 'shop',
   app: 'web',
   address: '10.216.0.1',
   networks: [{ name: 'a' }],

@@ -8,7 +8,7 @@ import { newWorld } from '../../../framework/model-world.ts';
 const lan: Macvlan = { parent: 'eth0', subnet: '192.168.1.0/24', gateway: '192.168.1.1', range: '192.168.1.192/27' };
 const deployOn = (...names: string[]): CommandOf<'app.deploy'> => ({
   kind: 'app.deploy',
-  group: 'web',
+  stack: 'web',
   app: 'shop',
   cluster: 'default',
   spec: { image: 'nginx:1', networks: names.map((name) => ({ name })) },
@@ -54,7 +54,7 @@ describe('deleting a network', () => {
     expect(world.ask({ kind: 'network.delete', network: 'backend' })).toMatchObject(refusal);
     expect(listNetworks(world)).toMatchObject([
       { name: 'backend', apps: ['web/shop'] },
-      { name: 'default', group: 'web', apps: ['web/shop'] },
+      { name: 'default', stack: 'web', apps: ['web/shop'] },
     ]);
   });
 });
@@ -70,9 +70,9 @@ describe('the API', () => {
     expect((await create()).json()).toMatchObject({ code: 'already-exists' });
     expect((await ask({ url: '/v1/networks' })).json().items).toMatchObject([
       { name: 'lan' },
-      { name: 'default', group: 'web' },
+      { name: 'default', stack: 'web' },
     ]);
-    expect(await statusOf('GET', 'default?group=web')).toBe(200);
+    expect(await statusOf('GET', 'default?stack=web')).toBe(200);
     expect(await statusOf('GET', 'default')).toBe(404);
     expect(await statusOf('DELETE', 'default')).toBe(409);
     expect(await statusOf('DELETE', 'lan')).toBe(204);
@@ -83,16 +83,16 @@ describe('the API', () => {
     const { ask, platform } = await openApi();
     platform.world.do(deployOn('default'));
     const service = {
-      group: 'web',
+      stack: 'web',
       app: 'shop',
       networks: [{ name: 'default' }],
       endpoints: [],
       canReachMetadata: false,
       canUseAnyAddress: false,
     };
-    expect((await ask({ url: '/v1/groups/web/apps/shop/service' })).json()).toEqual(service);
-    expect((await ask({ url: '/v1/services?group=web' })).json().items).toEqual([service]);
-    expect((await ask({ url: '/v1/services?group=other' })).json().items).toEqual([]);
-    expect((await ask({ url: '/v1/groups/web/apps/other/service' })).statusCode).toBe(404);
+    expect((await ask({ url: '/v1/stacks/web/apps/shop/service' })).json()).toEqual(service);
+    expect((await ask({ url: '/v1/services?stack=web' })).json().items).toEqual([service]);
+    expect((await ask({ url: '/v1/services?stack=other' })).json().items).toEqual([]);
+    expect((await ask({ url: '/v1/stacks/web/apps/other/service' })).statusCode).toBe(404);
   });
 });

@@ -23,7 +23,7 @@ const container: NetworkContainer = {
   networks: [],
   isInternal: false,
   isHostMode: false,
-  group: 'shop',
+  stack: 'shop',
   app: 'web',
   cluster: 'default',
   replica: 0,

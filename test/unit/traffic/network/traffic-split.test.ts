@@ -29,7 +29,7 @@ const ready = (cluster: string, versions: string): NetworkContainer[] =>
     hostId: 'h' as HostId,
     address: '10.0.0.2',
     networks: [],
-    group: 'shop',
+    stack: 'shop',
     app: 'web',
     cluster,
     replica,

@@ -29,7 +29,7 @@ describe('container options', () => {
     [{ workdir: 'srv' }, '/spec/workdir'],
     [{ dns: ['192.0.2.53', '192.0.2.256'] }, '/spec/dns/1'],
     [{ dnsSearch: ['a\nnameserver 192.0.2.1'] }, '/spec/dnsSearch/0'],
-    [{ binds: ['other-group.data:/data'] }, '/spec/binds/0'],
+    [{ binds: ['other-stack.data:/data'] }, '/spec/binds/0'],
     [{ binds: ['/etc:/'] }, '/spec/binds/0'],
     [{ tmpfs: ['/tmp:bind'] }, '/spec/tmpfs/0'],
     [{ tmpfs: ['/data/'], volumes: [{ name: 'data', target: '/data' }] }, '/spec/tmpfs/0'],
@@ -42,7 +42,7 @@ describe('container options', () => {
 describe('access to the host', () => {
   const refusal = (options: Options, role: 'admin' | 'guest') =>
     commandTable.refusalOf(
-      { kind: 'version.create', group: 'shop', app: 'web', spec: specWith(options) },
+      { kind: 'version.create', stack: 'shop', app: 'web', spec: specWith(options) },
       new World(),
       { id: 'someone', role },
     );

@@ -8,14 +8,14 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { hostA, hostB, hostC, World } from '../../../framework/model-world.ts';
 
-const names = { group: 'web', app: 'backup' };
+const names = { stack: 'web', app: 'backup' };
 const deploy = { kind: 'app.deploy', ...names, cluster: 'default', spec: { image: 'x:1' } } as const;
 
 /** Deploys a cron job at 00:00:30. */
 function cronJob(change: Partial<CommandOf<'app.deploy'>> = {}) {
   let nowMs = Date.parse('2030-01-01T00:00:30Z');
   const world = new World(() => nowMs);
-  world.do({ kind: 'group.put', group: 'web' });
+  world.do({ kind: 'stack.put', stack: 'web' });
   const verdict = world.try({ ...deploy, ...change });
   const app = (): App => world.get<App>('apps/web/backup') ?? expect.unreachable();
   /** Applies the plan at a time of day, and returns the runs that it adds. */
@@ -48,7 +48,7 @@ describe('a schedule', () => {
   ] as const)('%j is refused at %s', (change, pointer) => {
     const { world, verdict } = cronJob(change);
     expect(verdict).toMatchObject({ ok: false, code: 'invalid-request', fieldErrors: [{ pointer }] });
-    expect([...world.records.keys()]).toEqual(['groups/web']);
+    expect([...world.records.keys()]).toEqual(['stacks/web']);
   });
 });
 

@@ -4,7 +4,7 @@ import type { App, Deployment } from '../../../../protocol/schemas/workloads/app
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { newWorld, type World } from '../../../framework/model-world.ts';
 
-const names = { group: 'web', app: 'shop' } as const;
+const names = { stack: 'web', app: 'shop' } as const;
 const inDefault = { ...names, cluster: 'default' } as const;
 const spec = (tag = '1'): VersionSpec => ({ image: `nginx:${tag}` });
 const deploy = (replicas: number, tag = '1') =>

@@ -13,9 +13,9 @@ import { CatalogMember, hostIdOf } from '../../../framework/catalog-member.ts';
 
 const content = Buffer.from('port = 80\n');
 const sha256 = createHash('sha256').update(content).digest('hex');
-const name = { group: 'team', app: 'web', sha256 };
+const name = { stack: 'team', app: 'web', sha256 };
 const key = fileRecords.key('team', 'web', sha256);
-const record = { group: 'team', app: 'web', sizeBytes: content.length, contentBase64: content.toString('base64') };
+const record = { stack: 'team', app: 'web', sizeBytes: content.length, contentBase64: content.toString('base64') };
 const others = ['a', 'b', 'c', 'd', 'e', 'f'].map(hostIdOf);
 
 type Reply = Uint8Array | undefined;

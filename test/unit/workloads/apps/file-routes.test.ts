@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { type Ask, deploy, openApi } from '../../../framework/api-fixture.ts';
 
-const app = '/v1/groups/web/apps/shop';
+const app = '/v1/stacks/web/apps/shop';
 const sha256 = (content: string | Uint8Array) => createHash('sha256').update(content).digest('hex');
 const html = '<script>alert(1)</script>';
 
@@ -44,7 +44,7 @@ describe('files of a version', () => {
     const { ask, app: server } = await openApi();
     await deploy(ask);
     await create(ask, { files: [{ path: '/a', content: html }] });
-    expect((await ask({ url: `/v1/groups/web/apps/other/files/${sha256(html)}` })).statusCode).toBe(404);
+    expect((await ask({ url: `/v1/stacks/web/apps/other/files/${sha256(html)}` })).statusCode).toBe(404);
     expect((await ask({ url: `${app}/files/${sha256('x')}` })).json()).toMatchObject({ code: 'not-found' });
     expect((await ask({ url: `${app}/files/..%2F..` })).statusCode).toBe(400);
     expect((await server.inject({ url: `${app}/files/${sha256(html)}` })).statusCode).toBe(401);
@@ -81,7 +81,7 @@ describe('the difference between versions', () => {
     await create(ask, { env: { A: '1' }, files: [{ path: '/a', content: 'x' }] });
     const diff = await ask({ url: `${app}/versions/1/diff/2` });
     expect(diff.json()).toEqual({
-      group: 'web',
+      stack: 'web',
       app: 'shop',
       from: 1,
       to: 2,
@@ -96,6 +96,6 @@ describe('the difference between versions', () => {
       detail: expect.stringContaining('version 9'),
     });
     expect((await ask({ url: `${app}/versions/x/diff/1` })).statusCode).toBe(400);
-    expect((await ask({ url: '/v1/groups/web/apps/none/versions/1/diff/2' })).statusCode).toBe(404);
+    expect((await ask({ url: '/v1/stacks/web/apps/none/versions/1/diff/2' })).statusCode).toBe(404);
   });
 });

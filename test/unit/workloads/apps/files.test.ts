@@ -6,7 +6,7 @@ import type { Version, VersionSpec } from '../../../../protocol/schemas/workload
 import { newWorld, type World } from '../../../framework/model-world.ts';
 
 const sha256 = (content: string | Uint8Array) => createHash('sha256').update(content).digest('hex');
-const app = { group: 'web', app: 'shop' };
+const app = { stack: 'web', app: 'shop' };
 
 let world: World;
 beforeEach(() => {

@@ -9,7 +9,7 @@ const record = (change: Partial<AppOperationRecord> = {}): AppOperationRecord =>
   id: `op_${'0'.repeat(26)}` as OperationId,
   kind: 'deploy',
   state: 'running',
-  group: 'web',
+  stack: 'web',
   app: 'shop',
   appUid: 'ap_1',
   cluster: 'default',
@@ -27,7 +27,7 @@ let serial = 0;
 const container = (change: Partial<LocatedContainer> = {}): LocatedContainer => ({
   id: `ct_${String(++serial).padStart(26, '0')}` as ContainerId,
   name: 'web-shop-0-aaaa',
-  group: 'web',
+  stack: 'web',
   app: 'shop',
   appUid: 'ap_1',
   cluster: 'default',

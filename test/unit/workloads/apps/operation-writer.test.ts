@@ -19,7 +19,7 @@ const ctId = (index: number) => `ct_${String(index).padStart(26, '0')}` as Conta
 const at = '2030-01-01T00:00:00Z';
 
 const app: App = {
-  group: 'team',
+  stack: 'team',
   name: 'web',
   uid: 'ap_1',
   state: 'active',
@@ -29,7 +29,7 @@ const app: App = {
   updatedAt: at,
 };
 const version = (number: number): Version => ({
-  group: 'team',
+  stack: 'team',
   app: 'web',
   appUid: 'ap_1',
   number,
@@ -43,7 +43,7 @@ const operation: AppOperationRecord = {
   id: opId(2),
   kind: 'deploy',
   state: 'running',
-  group: 'team',
+  stack: 'team',
   app: 'web',
   appUid: 'ap_1',
   cluster: 'default',
@@ -66,7 +66,7 @@ function fileOf(content: string) {
   return {
     key: fileRecords.key('team', 'web', sha256),
     file: { path: `/${content}`, sha256, sizeBytes, mode: '0444' },
-    record: { group: 'team', app: 'web', sizeBytes, contentBase64 },
+    record: { stack: 'team', app: 'web', sizeBytes, contentBase64 },
   };
 }
 

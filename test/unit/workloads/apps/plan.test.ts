@@ -13,7 +13,7 @@ import type { App, Deployment } from '../../../../protocol/schemas/workloads/app
 
 const deployment: Deployment = { cluster: 'default', version: 2, replicas: 3, operationId: 'op_1' };
 const app: App = {
-  group: 'team',
+  stack: 'team',
   name: 'web',
   uid: 'ap_1',
   state: 'active',
@@ -52,7 +52,7 @@ function container(place: string, change: Partial<PlacedContainer> = {}): Placed
   return {
     id: `ct_${place}${change.version ?? 2}` as ContainerId,
     name: place,
-    group: 'team',
+    stack: 'team',
     app: 'web',
     appUid: 'ap_1',
     cluster: 'default',

@@ -6,7 +6,7 @@ const MiB = 1024 ** 2;
 const digest = (digit: string) => digit.repeat(64);
 
 const version = (number: number, change: Partial<Version> & { spec: Version['spec'] }): Version => ({
-  group: 'shop',
+  stack: 'shop',
   app: 'web',
   appUid: 'ap_1',
   number,
@@ -47,7 +47,7 @@ describe('the difference between two versions', () => {
       },
     });
     expect(diffVersions(from, to)).toEqual({
-      group: 'shop',
+      stack: 'shop',
       app: 'web',
       from: 2,
       to: 3,

@@ -8,7 +8,7 @@ import { makeRng } from '../../../sim/framework/rng.ts';
 export const MiB = 1024 * 1024;
 
 export const requirement = (rest: Partial<Requirement> = {}): Requirement => ({
-  group: 'shop',
+  stack: 'shop',
   app: 'web',
   appUid: 'ap_web',
   cluster: 'default',

@@ -6,11 +6,11 @@ import { awardOf, container, facts, offered, requirement } from './fixtures.ts';
 
 function host(teamCount = 2) {
   const ledger = createLedger({ allocatableBytes: 2 ** 50, cpuMilli: 0 });
-  const teams = { teamCount, addressCount: 100, teamOf: (group: string) => (group === 'system' ? undefined : group) };
+  const teams = { teamCount, addressCount: 100, teamOf: (stack: string) => (stack === 'system' ? undefined : stack) };
   const shares = new TeamShares(ledger, () => teams);
   let count = 0;
-  const run = (group: string, replicas: number, rest: Partial<Requirement> = {}): number => {
-    const needs = requirement({ group, appUid: group, ...rest });
+  const run = (stack: string, replicas: number, rest: Partial<Requirement> = {}): number => {
+    const needs = requirement({ stack, appUid: stack, ...rest });
     const { slots, reservationId } = offered(ledger, {
       needs,
       replicas,

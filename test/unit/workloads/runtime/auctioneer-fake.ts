@@ -17,7 +17,7 @@ export abstract class FakeAuctioneer {
 
   ask(spec: ResolvedSpec, replicas = 1, revision = '1/abc'): Promise<Bid> {
     const { image, ports = [], constraints = [] } = spec;
-    const app = { group: 'shop', app: 'web', appUid: 'ap_1', cluster: 'default' };
+    const app = { stack: 'shop', app: 'web', appUid: 'ap_1', cluster: 'default' };
     const requirement = { ...app, revision, image, ...replicaReservationOf(spec), ports, constraints };
     return this.agent.ask({ auctionId: this.#id('operation'), requirement, replicas });
   }
@@ -26,7 +26,7 @@ export abstract class FakeAuctioneer {
     return {
       reservationId: bid.offer.reservationId,
       operationId: this.#id<OperationId>('operation'),
-      group: 'shop',
+      stack: 'shop',
       app: 'web',
       appUid: 'ap_1',
       cluster: 'default',

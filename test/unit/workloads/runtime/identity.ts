@@ -6,7 +6,7 @@ import type { ResolvedSpec } from '../../../../protocol/schemas/workloads/versio
 export const identityWith = (spec: Partial<ResolvedSpec> = {}): ContainerIdentity => ({
   containerId: 'ct_01J00000000000000000000000' as ContainerId,
   name: 'shop-web-0-0000',
-  group: 'shop',
+  stack: 'shop',
   app: 'web',
   appUid: 'ap_1',
   cluster: 'default',

@@ -8,7 +8,7 @@ const host = { hostId: 'id1', hostName: 'h1', labels: { zone: 'a', arch: 'amd64'
 const identity: ContainerIdentity = {
   containerId: 'ct_ABC' as ContainerId,
   name: 'shop-db-2-abcd',
-  group: 'shop',
+  stack: 'shop',
   app: 'db',
   appUid: 'uid',
   cluster: 'default',
@@ -43,7 +43,7 @@ describe('the host name of a replica', () => {
 describe('the environment of a replica', () => {
   it('identifies it in all its containers, unless the user sets the same variable', () => {
     const { env, sidecars } = specOf({ env: { SHOAL_APP: 'mine' }, sidecars: [{ name: 'log', image: 'log' }] });
-    const variables = { SHOAL_GROUP: 'shop', SHOAL_APP: 'db', SHOAL_REPLICA: '2', SHOAL_HOST: 'h1', SHOAL_ZONE: 'a' };
+    const variables = { SHOAL_STACK: 'shop', SHOAL_APP: 'db', SHOAL_REPLICA: '2', SHOAL_HOST: 'h1', SHOAL_ZONE: 'a' };
     expect(env).toEqual({ ...variables, SHOAL_APP: 'mine' });
     expect(sidecars?.[0]?.env).toEqual(variables);
   });

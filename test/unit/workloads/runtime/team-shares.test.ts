@@ -12,13 +12,13 @@ import { type ContainerState, HostRecord } from '../../../../protocol/schemas/fo
 import { HostWorld } from './host-world.ts';
 import { identityWith } from './identity.ts';
 
-const teamOf = (group: string) => group;
+const teamOf = (stack: string) => stack;
 const at = new Date(0).toISOString();
 const empty = (await new HostWorld().started()).agent.record();
 
-function crashing(group: string, character: string, identity = identityWith()): ContainerState {
+function crashing(stack: string, character: string, identity = identityWith()): ContainerState {
   return {
-    ...report(newContainer({ ...identity, group })),
+    ...report(newContainer({ ...identity, stack })),
     engineId: 'e'.repeat(64),
     specHash: 'f'.repeat(64),
     hostname: 'h'.repeat(63),
@@ -68,7 +68,7 @@ it.each([
     onStep: ({ lifecycle }) => lifecycle.phase !== 'removing' && Object.assign(lifecycle, { phase, engineId: 'e' }),
   });
   for (let index = 0; index < 150; index++)
-    supervisor.add({ ...identityWith(), containerId: `ct_${index}` as ContainerId, group: index ? 'red' : 'blue' });
+    supervisor.add({ ...identityWith(), containerId: `ct_${index}` as ContainerId, stack: index ? 'red' : 'blue' });
   const ended = supervisor.containers.filter(({ lifecycle }) => lifecycle.phase === phase);
-  expect(ended.map(({ identity }) => identity.group)).toEqual(['blue', ...Array(kept - 1).fill('red')]);
+  expect(ended.map(({ identity }) => identity.stack)).toEqual(['blue', ...Array(kept - 1).fill('red')]);
 });

@@ -33,7 +33,7 @@ function member(
   for (const value of received)
     world.do({
       kind: 'secret.set',
-      group: 'web',
+      stack: 'web',
       secret: 'db',
       encrypted: values.encrypt('web', 'db', Buffer.from(value)),
     });
@@ -56,7 +56,7 @@ it('uses the local version if the steward is unreachable', async () => {
   expect(await member('host', ['old'], { call }).read()).toEqual(['old']);
 });
 
-it('cannot decrypt a value that was copied to another group', () => {
+it('cannot decrypt a value that was copied to another stack', () => {
   const { world, values } = member('steward', ['one']);
-  expect(() => versionsOf(world, 'web', 'db').map((one) => values.decrypt({ ...one, group: 'other' }))).toThrow();
+  expect(() => versionsOf(world, 'web', 'db').map((one) => values.decrypt({ ...one, stack: 'other' }))).toThrow();
 });

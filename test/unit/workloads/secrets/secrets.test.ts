@@ -7,15 +7,15 @@ import type { VersionSpec } from '../../../../protocol/schemas/workloads/version
 import { parseSecretRef, writeSecretRef } from '../../../../protocol/secret-refs.ts';
 import { newWorld } from '../../../framework/model-world.ts';
 
-const db = { group: 'web', secret: 'db' } as const;
+const db = { stack: 'web', secret: 'db' } as const;
 const set = (encrypted: string) => ({ kind: 'secret.set', ...db, encrypted }) as const;
 const remove = { kind: 'secret.delete', ...db } as const;
 
 describe('setting a secret', () => {
-  it('creates its group', () => {
+  it('creates its stack', () => {
     const world = newWorld();
-    world.do({ ...set('a'), group: 'new' });
-    expect(world.get('groups/new')).toMatchObject({ name: 'new' });
+    world.do({ ...set('a'), stack: 'new' });
+    expect(world.get('stacks/new')).toMatchObject({ name: 'new' });
   });
 
   it('keeps the last versions, and can reuse one of them', () => {
@@ -47,7 +47,7 @@ describe('setting a secret', () => {
 });
 
 describe('deleting a secret', () => {
-  const deploy = { kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default' } as const;
+  const deploy = { kind: 'app.deploy', stack: 'web', app: 'shop', cluster: 'default' } as const;
   const spec = { image: 'nginx', secrets: [{ name: 'db' }] };
 
   it('hides it at once, and purges it later', () => {

@@ -14,7 +14,7 @@ import {
 } from '../../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../../foundation/lib/core/hash.ts';
 import { compareText } from '../../../../foundation/lib/core/order.ts';
-import { stackRecords } from '../../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../../stacks/deploys/records.ts';
 import { fullNameOf } from '../../../../stacks/deploys/snapshots/core/stack-data.ts';
 import { backupOwnerOf } from '../../offsite/core/owners.ts';
 import type { SavedStack } from '../../stacks/core/saved-stack.ts';
@@ -26,52 +26,52 @@ const DRILLS_AT_ONCE = 2;
 const INTERVAL_MIN_MS = 3_600_000;
 const TICKS_CHECKED = 4;
 
-export const drillWrite = (value: Drill): Write => ({ key: drillRecords.key(value.group, value.number), value });
+export const drillWrite = (value: Drill): Write => ({ key: drillRecords.key(value.stack, value.number), value });
 
 /** All drills of a stack use one name, because a team keeps each name that it has used. Another team cannot guess it. */
 function copyNameOf(view: CatalogView, stack: string): string {
-  const seed = [stack, view.get(stackRecords.key(stack))?.createdAt, backupOwnerOf(view, stack)?.createdAt];
+  const seed = [stack, view.get(deployStateRecords.key(stack))?.createdAt, backupOwnerOf(view, stack)?.createdAt];
   return `${stack.slice(0, 24).replace(/-+$/, '')}-drill-${hashHex(seed.join(' ')).slice(0, 8)}`;
 }
 
-/** Checks whether a group, which may be gone, has the name of a drill's copy. */
+/** Checks whether a stack, which may be gone, has the name of a drill's copy. */
 export const isCopyName = (name: string): boolean => /-drill-[0-9a-f]{8}$/.test(name);
 
 /** Returns the writes that queue a drill and drop the oldest. The last result stays, so that cancelled drills hide no failure. */
 export function queueWrites(
   view: CatalogView,
-  group: string,
+  stack: string,
   request: DrillRequest,
   nowMs: number,
 ): [Write, ...Write[]] {
-  const { schedule: _, updatedAt: __, ...saved } = view.get(drillScheduleRecords.key(group)) ?? {};
-  const [earlier, owner] = [drillsOf(view, group), backupOwnerOf(view, group)];
+  const { schedule: _, updatedAt: __, ...saved } = view.get(drillScheduleRecords.key(stack)) ?? {};
+  const [earlier, owner] = [drillsOf(view, stack), backupOwnerOf(view, stack)];
   const last = earlier.findLast(({ result }) => result !== 'cancelled');
   const added = drillWrite({
     ...saved,
     ...request,
-    group,
+    stack,
     number: (earlier.at(-1)?.number ?? 0) + 1,
     ...(owner && { owner }),
-    copy: copyNameOf(view, group),
+    copy: copyNameOf(view, stack),
     phase: 'waiting',
     createdAt: timestamp({ nowMs }),
     notices: [],
   });
   const dropped = earlier.slice(0, 1 - drillLimits.history).filter((drill) => drill !== last);
-  return [added, ...dropped.map(({ number }) => ({ key: drillRecords.key(group, number), value: undefined }))];
+  return [added, ...dropped.map(({ number }) => ({ key: drillRecords.key(stack, number), value: undefined }))];
 }
 
 const refuseUnknown = (stack: string) => refuse('not-found', msg('stacks.not-found', { stack }));
 
 export function startDrill(
-  { kind: _, group, ...request }: CommandOf<'drill.start'>,
+  { kind: _, stack, ...request }: CommandOf<'drill.start'>,
   view: CatalogView,
   { nowMs }: DecideContext,
 ): Verdict {
-  if (!hasStack(view, group)) return refuseUnknown(group);
-  if (activeDrillOf(view, group)) return refuse('in-progress', msg('drills.running', { stack: group }));
-  const writes = queueWrites(view, group, request, nowMs);
+  if (!hasStack(view, stack)) return refuseUnknown(stack);
+  if (activeDrillOf(view, stack)) return refuse('in-progress', msg('drills.running', { stack }));
+  const writes = queueWrites(view, stack, request, nowMs);
   return accept({}, ...writes);
 }
 
@@ -90,12 +90,12 @@ export const withResult = (
 });
 
 export function cancelDrill(
-  { group }: CommandOf<'drill.cancel'>,
+  { stack }: CommandOf<'drill.cancel'>,
   view: CatalogView,
   { nowMs }: DecideContext,
 ): Verdict {
-  const drill = activeDrillOf(view, group);
-  if (drill === undefined || drill.result) return refuse('conflict', msg('drills.not-running', { stack: group }));
+  const drill = activeDrillOf(view, stack);
+  if (drill === undefined || drill.result) return refuse('conflict', msg('drills.not-running', { stack }));
   return accept({}, drillWrite(withResult(drill, 'cancelled', nowMs)));
 }
 
@@ -104,8 +104,8 @@ export function setSchedule(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const { group, schedule } = fields;
-  if (!hasStack(view, group)) return refuseUnknown(group);
+  const { stack, schedule } = fields;
+  if (!hasStack(view, stack)) return refuseUnknown(stack);
   const problem = checkSchedule(schedule, context.nowMs);
   if (problem !== undefined) return refuseField('invalid-request', `/schedule/${problem.field}`, problem.message);
   for (let count = 0, tickMs = nextTick(schedule, context.nowMs); tickMs && count < TICKS_CHECKED; count++) {
@@ -114,23 +114,23 @@ export function setSchedule(
       return refuseField('invalid-request', '/schedule/expression', msg('drills.too-often'));
     tickMs = nextMs;
   }
-  return accept({}, { key: drillScheduleRecords.key(group), value: { ...fields, updatedAt: timestamp(context) } });
+  return accept({}, { key: drillScheduleRecords.key(stack), value: { ...fields, updatedAt: timestamp(context) } });
 }
 
 /** Removes the schedule, and ends the incident of a failed drill. */
-export function turnOff({ group }: CommandOf<'drill.unschedule'>, view: CatalogView): Verdict {
-  const failed = drillsOf(view, group).findLast(({ result }) => result === 'failed');
+export function turnOff({ stack }: CommandOf<'drill.unschedule'>, view: CatalogView): Verdict {
+  const failed = drillsOf(view, stack).findLast(({ result }) => result === 'failed');
   const dismissed = failed ? [drillWrite({ ...failed, isDismissed: true })] : [];
-  return accept({}, { key: drillScheduleRecords.key(group), value: undefined }, ...dismissed);
+  return accept({}, { key: drillScheduleRecords.key(stack), value: undefined }, ...dismissed);
 }
 
 /** Checks whether it is the turn of a waiting drill. The oldest goes first among the teams that have none running. */
-export function isNext(view: CatalogView, { group }: Drill): boolean {
+export function isNext(view: CatalogView, { stack }: Drill): boolean {
   const { waiting = [], restoring = [], removing = [] } = Object.groupBy(drillsOf(view), ({ phase }) => phase);
   const [first] = waiting
     .filter(({ owner }) => [...restoring, ...removing].every((other) => other.owner?.team !== owner?.team))
     .sort((a, b) => compareText(a.createdAt, b.createdAt));
-  return restoring.length < DRILLS_AT_ONCE && first?.group === group;
+  return restoring.length < DRILLS_AT_ONCE && first?.stack === stack;
 }
 
 /** Returns why healthy services would not prove a backup. Most of them start happily on an empty volume. */

@@ -3,7 +3,7 @@ import { nextTick } from '../../../../../protocol/schedule.ts';
 import type { Drill } from '../../../../../protocol/schemas/data/drill.ts';
 import { type CatalogView, timestamp } from '../../../../foundation/catalog/core/verdict.ts';
 import { outsidePauseOf, resumedAtMs } from '../../../../foundation/hosts/core/outside-pause.ts';
-import { stackRecords } from '../../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../../stacks/deploys/records.ts';
 import { hasSameOwner } from '../../offsite/core/owners.ts';
 import { drillRecords, drillScheduleRecords } from '../records.ts';
 
@@ -26,12 +26,12 @@ export const isProven = (view: CatalogView, stack: string, id: string): boolean 
   drillsOf(view, stack).some(({ backup, result }) => backup === id && result === 'passed');
 
 export const hasStack = (view: CatalogView, stack: string): boolean =>
-  view.get(stackRecords.key(stack)) !== undefined && view.get(stackRecords.key(stack))?.isRemoved !== true;
+  view.get(deployStateRecords.key(stack)) !== undefined && view.get(deployStateRecords.key(stack))?.isRemoved !== true;
 
 /** Lists the stacks that have a schedule or a drill. */
 export const drilledStacks = (view: CatalogView): string[] => [
   ...new Set(
-    [...view.list(drillScheduleRecords.prefix()), ...view.list(drillRecords.prefix())].map(({ value }) => value.group),
+    [...view.list(drillScheduleRecords.prefix()), ...view.list(drillRecords.prefix())].map(({ value }) => value.stack),
   ),
 ];
 

@@ -90,21 +90,21 @@ export function withPages(view: CatalogView, record: BackupRecord): IndexedBacku
 /**
  * Describes a backup for the API.
  *
- * @param mayRead is absent for a mesh admin. Others see the groups that they may read, if the owner is still the same
+ * @param mayRead is absent for a mesh admin. Others see the stacks that they may read, if the owner is still the same
  * @returns undefined if it has nothing that they may see
  */
 export function describeBackup(
   view: CatalogView,
   record: BackupRecord,
   meshId: string,
-  mayRead?: (group: string) => boolean,
+  mayRead?: (stack: string) => boolean,
 ): Backup | undefined {
   const all = withPages(view, record);
-  const isShown = (entry: Pick<IndexedBackup['failed'][number], 'group' | 'owner'>) =>
+  const isShown = (entry: Pick<IndexedBackup['failed'][number], 'stack' | 'owner'>) =>
     mayRead === undefined ||
-    (entry.group !== undefined && mayRead(entry.group) && hasSameOwner(view, { ...entry, group: entry.group }));
+    (entry.stack !== undefined && mayRead(entry.stack) && hasSameOwner(view, { ...entry, stack: entry.stack }));
   const [volumes, failed] = [all.volumes.filter(isShown), all.failed.filter(isShown)];
-  const stacks = all.stacks.filter(isShown).map(({ group }) => group);
+  const stacks = all.stacks.filter(isShown).map(({ stack }) => stack);
   if (mayRead !== undefined && stacks.length + volumes.length + failed.length === 0) return undefined;
   const { id, target, startedAt, finishedAt, imageBytes, catalogBytes } = record;
   const hostPaths = mayRead ? [] : all.hostPaths;
@@ -128,9 +128,9 @@ export function describeBackup(
     leftOut: mayRead ? [] : all.leftOut,
     // restic's errors name the target's address and the hosts.
     failed: mayRead
-      ? failed.map(({ kind, group, name }) => ({
+      ? failed.map(({ kind, stack, name }) => ({
           kind,
-          ...(group && { group }),
+          ...(stack && { stack }),
           name,
           ...toDetail(msg('offsite.ask-admin')),
         }))

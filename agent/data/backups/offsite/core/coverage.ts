@@ -8,11 +8,11 @@ import { isSystemPath } from '../../../../../protocol/system-paths.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { manifestRecords } from '../../../../images/registry/records.ts';
 import { runningOperationOf } from '../../../../stacks/deploys/core/stacks.ts';
-import { stackRecords } from '../../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../../stacks/deploys/records.ts';
 import { currentCopy, readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { baseName, normalPath, workloadsOf } from '../../../../storage/volumes/core/mounts.ts';
 import { volumeRecords } from '../../../../storage/volumes/records.ts';
-import { forkOf } from '../../../../workloads/apps/core/groups.ts';
+import { forkOf } from '../../../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import { backupScheduleRecord } from '../records.ts';
@@ -28,19 +28,19 @@ export function volumeCoverage(view: CatalogView): { covered: CoveredVolume[]; l
   const covered: CoveredVolume[] = [];
   const leftOut: LeftOut[] = [];
   const all = view.list(volumeRecords.prefix()).map(({ value }) => value);
-  for (const [group, volumes] of Map.groupBy(all, (volume) => volume.group)) {
-    if (forkOf(view, group)?.drill !== undefined) continue;
-    const mounts = workloadsOf(view, group).flatMap((workload) => workload.mounts);
+  for (const [stack, volumes] of Map.groupBy(all, (volume) => volume.stack)) {
+    if (forkOf(view, stack)?.drill !== undefined) continue;
+    const mounts = workloadsOf(view, stack).flatMap((workload) => workload.mounts);
     for (const volume of volumes) {
       const { name, nfs, plugin, image } = volume;
       const base = baseName(name);
       const isWanted =
         volume.backup ??
-        readVolume(view, group, base)?.backup ??
+        readVolume(view, stack, base)?.backup ??
         !mounts.some((mount) => mount.name === base && mount.noBackup);
-      const copy = currentCopy(view, group, name);
-      if (nfs ?? plugin) leftOut.push({ reason: nfs ? 'nfs' : 'plugin', group, name });
-      else if (!isWanted) leftOut.push({ reason: 'opted-out', group, name });
+      const copy = currentCopy(view, stack, name);
+      if (nfs ?? plugin) leftOut.push({ reason: nfs ? 'nfs' : 'plugin', stack, name });
+      else if (!isWanted) leftOut.push({ reason: 'opted-out', stack, name });
       else if (copy !== undefined && !(copy.isDisposable && image)) covered.push({ volume, copy });
     }
   }
@@ -49,11 +49,11 @@ export function volumeCoverage(view: CatalogView): { covered: CoveredVolume[]; l
 
 /** Lists the stacks that can be restored from the catalog as it is now. */
 export const restorableStacks = (view: CatalogView): BackedUpStack[] =>
-  view.list(stackRecords.prefix()).flatMap(({ value: stack }) => {
-    const [group, owner] = [stack.name, backupOwnerOf(view, stack.name)];
+  view.list(deployStateRecords.prefix()).flatMap(({ value: deployState }) => {
+    const [stack, owner] = [deployState.name, backupOwnerOf(view, deployState.name)];
     const isLeaving =
-      runningOperationOf(view, stack)?.kind === 'stack-remove' || forkOf(view, group)?.drill !== undefined;
-    return isLeaving || stack.revisions.length === 0 ? [] : { group, ...(owner && { owner }) };
+      runningOperationOf(view, deployState)?.kind === 'stack-remove' || forkOf(view, stack)?.drill !== undefined;
+    return isLeaving || deployState.revisions.length === 0 ? [] : { stack, ...(owner && { owner }) };
   });
 
 export const deployedVersions = (view: CatalogView): Version[] =>
@@ -70,21 +70,21 @@ export const deployedVersions = (view: CatalogView): Version[] =>
  *
  * @param hostsOf returns the names of the hosts on which an app has containers. The path must be opted in on each
  */
-export function leftOutOf(view: CatalogView, hostsOf: (group: string, app: string) => readonly string[]): LeftOut[] {
+export function leftOutOf(view: CatalogView, hostsOf: (stack: string, app: string) => readonly string[]): LeftOut[] {
   const optedIn = view.get(backupScheduleRecord.key())?.hostPaths ?? [];
   const paths = new Map<string, LeftOut>();
-  for (const { group, app, spec } of deployedVersions(view)) {
+  for (const { stack, app, spec } of deployedVersions(view)) {
     for (const bind of fromAllContainers(spec, ({ binds }) => binds)) {
       const [source = '', , options = ''] = bind.split(':');
       const path = normalPath(source);
       if (options.split(',').includes('ro') || isSystemPath(path)) continue;
       const coveredOn = optedIn.filter((each) => `${path}/`.startsWith(`${each.path}/`)).map(({ host }) => host);
-      const hosts = hostsOf(group, app);
+      const hosts = hostsOf(stack, app);
       const names =
         hosts.length + coveredOn.length === 0
           ? [path]
           : hosts.filter((host) => !coveredOn.includes(host)).map((host) => `${host}:${path}`);
-      for (const name of names) paths.set(`${group} ${name}`, { reason: 'host-path', group, name });
+      for (const name of names) paths.set(`${stack} ${name}`, { reason: 'host-path', stack, name });
     }
   }
   return [...volumeCoverage(view).leftOut, ...paths.values()];

@@ -5,7 +5,7 @@ export const paths = {
   images: '/images.blobs',
   /** A small file that shows whether a target can be written to. */
   probe: '/probe',
-  volume: (group: string, name: string) => `/volumes/${group}/${name}`,
+  volume: (stack: string, name: string) => `/volumes/${stack}/${name}`,
   hostPath: (hostName: string, path: string) => `/hosts/${hostName}${path}`,
 } as const;
 

@@ -26,7 +26,7 @@ const keptByPolicy = (backups: readonly IndexedBackup[], keep: BackupRetention):
  * last good backup stays, and so does the last one from before the volume was reset or emptied. So does the last of each host path.
  *
  * @param backups those of this mesh, newest first
- * @param existing the volumes as `GROUP/NAME`, and the opted-in host paths as `HOST:PATH`
+ * @param existing the volumes as `STACK/NAME`, and the opted-in host paths as `HOST:PATH`
  */
 export function expiredBackups(
   backups: readonly IndexedBackup[],
@@ -38,9 +38,9 @@ export function expiredBackups(
   const entries = backups.flatMap((backup) => [
     ...backup.volumes.map((volume) => ({
       ...volume,
-      key: `${volume.group}/${volume.name}`,
+      key: `${volume.stack}/${volume.name}`,
       backup,
-      isGood: !backup.failed.some(({ group, name }) => group === volume.group && name === volume.name),
+      isGood: !backup.failed.some(({ stack, name }) => stack === volume.stack && name === volume.name),
     })),
     ...backup.hostPaths.map((each) => ({
       ...each,

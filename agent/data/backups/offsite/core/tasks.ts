@@ -5,7 +5,7 @@ import { type BackupTask, backupLimits } from '../../../../../protocol/schemas/d
 import type { BackupOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
 import { type CatalogView, timestamp, type Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../../foundation/lib/core/hash.ts';
-import { stackRecords } from '../../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../../stacks/deploys/records.ts';
 import { stackDataOf } from '../../../../stacks/deploys/snapshots/core/stack-data.ts';
 import { scheduleOf } from '../../../../storage/snapshots/core/schedules.ts';
 import { linkedVolumes } from '../../../../storage/volumes/core/mounts.ts';
@@ -20,7 +20,7 @@ const FAILURE_DETAIL_MAX = 640;
 const START_MS = 10 * 60_000;
 const BACKUP_MAX_MS = 24 * 3_600_000;
 
-export const keyOfVolume = ({ group, name }: VolumeRef): string => `${group}/${name}`;
+export const keyOfVolume = ({ stack, name }: VolumeRef): string => `${stack}/${name}`;
 const taskKey = ({ operationId, hostId, setId }: BackupTask) => taskRecords.key(operationId, hostId, setId);
 export const taskWrite = (task: BackupTask): Write => ({ key: taskKey(task), value: task });
 export const tasksOf = (view: CatalogView, operationId: string): BackupTask[] =>
@@ -32,15 +32,15 @@ export const failureOf = (kind: BackupFailure['kind'], name: string, reason: Mes
   ...toDetail(reason, FAILURE_DETAIL_MAX),
 });
 
-export function volumeFailure(view: CatalogView, { group, name }: VolumeRef, reason: Message): BackupFailure {
-  const owner = backupOwnerOf(view, group);
-  return { ...failureOf('volume', name, reason), group, ...(owner && { owner }) };
+export function volumeFailure(view: CatalogView, { stack, name }: VolumeRef, reason: Message): BackupFailure {
+  const owner = backupOwnerOf(view, stack);
+  return { ...failureOf('volume', name, reason), stack, ...(owner && { owner }) };
 }
 
 /** Lists the volumes of a task that have no result yet. */
 export const openVolumesOf = ({ wanted, volumes, failed }: BackupTask): VolumeRef[] =>
   wanted.filter(
-    ({ group, name }) => ![...volumes, ...failed].some((each) => each.group === group && each.name === name),
+    ({ stack, name }) => ![...volumes, ...failed].some((each) => each.stack === stack && each.name === name),
   );
 
 /** Ends a task. What it has not backed up has failed. */
@@ -51,8 +51,8 @@ export function abandon(view: CatalogView, task: BackupTask, hostName: string, r
   return { ...task, failed, isDone: true };
 }
 
-export const isStopped = (view: CatalogView, { group, name }: VolumeRef): boolean =>
-  scheduleOf(view, group, name)?.stop === true;
+export const isStopped = (view: CatalogView, { stack, name }: VolumeRef): boolean =>
+  scheduleOf(view, stack, name)?.stop === true;
 
 /** Splits volumes into sets. Two volumes are in one set if a chain of `links` joins them. */
 function joined<T extends VolumeRef>(volumes: readonly T[], links: readonly (readonly VolumeRef[])[]): T[][] {
@@ -68,7 +68,7 @@ function joined<T extends VolumeRef>(volumes: readonly T[], links: readonly (rea
 export const replicaSets = <T extends VolumeRef>(view: CatalogView, volumes: readonly T[]): T[][] =>
   joined(
     volumes,
-    volumes.map(({ group, name }) => linkedVolumes(view, group, name).map((each) => ({ group, name: each }))),
+    volumes.map(({ stack, name }) => linkedVolumes(view, stack, name).map((each) => ({ stack, name: each }))),
   );
 
 type Placed = VolumeRef & Pick<CoveredVolume['copy'], 'hostId' | 'hostName' | 'sizeBytes'>;
@@ -80,8 +80,8 @@ type Placed = VolumeRef & Pick<CoveredVolume['copy'], 'hostId' | 'hostName' | 's
 export function volumeSets(view: CatalogView, { createdAt }: BackupOperationRecord): Placed[][] {
   const volumes = volumeCoverage(view)
     .covered.filter(({ volume }) => volume.createdAt <= createdAt)
-    .map(({ volume: { group, name }, copy: { hostId, hostName, sizeBytes = 0 } }) => ({
-      group,
+    .map(({ volume: { stack, name }, copy: { hostId, hostName, sizeBytes = 0 } }) => ({
+      stack,
       name,
       hostId,
       hostName,
@@ -91,7 +91,7 @@ export function volumeSets(view: CatalogView, { createdAt }: BackupOperationReco
     set.some((each) => isStopped(view, each)) ? 'stopped' : 'paused',
   );
   const stacks = view
-    .list(stackRecords.prefix())
+    .list(deployStateRecords.prefix())
     .map(({ value }) => stackDataOf(view, value.name).volumes.map(({ volume }) => volume));
   const sizeOf = (set: readonly Placed[]) => sumOf(set, ({ sizeBytes = 0 }) => sizeBytes);
   return [...joined(paused.flat(), [...paused, ...stacks]), ...stopped].sort((a, b) => sizeOf(a) - sizeOf(b));
@@ -133,9 +133,9 @@ export function nextStep(
     .map((task) => abandon(view, task, hosts.nameOf(task.hostId), reasonFor(hosts.nameOf(task.hostId))));
   const busy = new Set(running.map(({ hostId }) => hostId));
   const isFree = (hostId: HostId) => hosts.stateOf(hostId) === 'up' && !busy.has(hostId);
-  const stoppedGroups = (volumes: readonly VolumeRef[]) =>
-    volumes.filter((each) => isStopped(view, each)).map(({ group }) => group);
-  const stopping = new Set(stoppedGroups(running.flatMap(({ wanted }) => wanted)));
+  const stoppedStacks = (volumes: readonly VolumeRef[]) =>
+    volumes.filter((each) => isStopped(view, each)).map(({ stack }) => stack);
+  const stopping = new Set(stoppedStacks(running.flatMap(({ wanted }) => wanted)));
   const begin = (hostId: HostId, subject: string, fields: Partial<BackupTask>) => {
     busy.add(hostId);
     const results = { volumes: [], hostPaths: [], failed: [] };
@@ -161,12 +161,12 @@ export function nextStep(
     unreached.push(...lost.map((volume) => volumeFailure(view, volume, reasonFor(volume.hostName))));
     isWaiting ||= reachable.length > 0;
     const batch = reachable.slice(0, backupLimits.page);
-    if (!batch.every(({ hostId }) => isFree(hostId)) || stoppedGroups(batch).some((group) => stopping.has(group)))
+    if (!batch.every(({ hostId }) => isFree(hostId)) || stoppedStacks(batch).some((stack) => stopping.has(stack)))
       continue;
-    for (const group of stoppedGroups(batch)) stopping.add(group);
+    for (const stack of stoppedStacks(batch)) stopping.add(stack);
     const byHost = Map.groupBy(batch, ({ hostId }) => hostId);
     for (const [hostId, volumes] of byHost) {
-      const wanted = volumes.map(({ group, name }) => ({ group, name }));
+      const wanted = volumes.map(({ stack, name }) => ({ stack, name }));
       begin(hostId, batch.map(keyOfVolume).join(), {
         wanted,
         hostIds: [...byHost.keys()],

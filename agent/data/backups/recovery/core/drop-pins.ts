@@ -21,16 +21,16 @@ const bindsOf = (spec: VersionSpec) =>
 export const dataPathsOf = (spec: VersionSpec): string[] => [...new Set(bindsOf(spec).map(({ path }) => path))];
 
 /** Names the label with which a user marks the host that has an app's host paths again. */
-export const pathsLabelOf = (group: string, app: string): string =>
-  `restored.${group}.${app}`.slice(0, LABEL_LENGTH_MAX).replace(/[^a-zA-Z0-9]+$/, '');
+export const pathsLabelOf = (stack: string, app: string): string =>
+  `restored.${stack}.${app}`.slice(0, LABEL_LENGTH_MAX).replace(/[^a-zA-Z0-9]+$/, '');
 
 /**
  * Returns the constraints of a version in a restored mesh. Docker creates a missing host path as an empty directory, so an app with
  * data there waits for a label. Its pin would not be enough, because the new host may have the name of the old one.
  */
-export function restoredConstraints(group: string, app: string, spec: VersionSpec, isGlobal: boolean): Constraint[] {
+export function restoredConstraints(stack: string, app: string, spec: VersionSpec, isGlobal: boolean): Constraint[] {
   const { constraints = [] } = spec;
-  const label = pathsLabelOf(group, app);
+  const label = pathsLabelOf(stack, app);
   const isTied = constraints.some((constraint) => isPin(constraint) || constraint.label === label);
   const hasData = bindsOf(spec).some(({ isReadOnly }) => isTied || (!isReadOnly && !isGlobal));
   const others = withoutPins(constraints).filter((constraint) => constraint.label !== label);

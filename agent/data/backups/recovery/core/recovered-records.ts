@@ -20,7 +20,7 @@ import { newCatalog } from '../../../../foundation/mesh/core/records/catalog.ts'
 import { draft } from '../../../../foundation/mesh/core/records/draft.ts';
 import { parseHistoryKey } from '../../../../foundation/mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../../../foundation/mesh/core/records/record.ts';
-import { stackRecords } from '../../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../../stacks/deploys/records.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../../../storage/snapshots/records.ts';
 import { copyKey } from '../../../../storage/volumes/core/copies.ts';
 import { copyRecords, deletionRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
@@ -107,7 +107,7 @@ interface Unpinning extends Pick<Recovery, 'hash' | 'member'> {
 function changesOf(key: string, json: string, { hash, member, globals, unpinned }: Unpinning): object | undefined {
   if (volumeRecords.owns(key)) return { plannedHostId: undefined, operationId: undefined };
   if (backupScheduleRecord.owns(key)) return { hostPaths: [] };
-  if (stackRecords.owns(key)) return { inventory: { ...JSON.parse(json).inventory, pins: {} } };
+  if (deployStateRecords.owns(key)) return { inventory: { ...JSON.parse(json).inventory, pins: {} } };
   if (dnsZoneRecords.owns(key)) {
     const { provider }: DnsZoneRecord = JSON.parse(json);
     if (provider.type !== 'mesh') return undefined;
@@ -130,23 +130,23 @@ function changesOf(key: string, json: string, { hash, member, globals, unpinned 
   }
   if (!versionRecords.owns(key)) return undefined;
   const version: Version = JSON.parse(json);
-  const [, group = '', app = ''] = key.split('/');
+  const [, stack = '', app = ''] = key.split('/');
   const { constraints: before = [], ...rest } = version.spec;
-  const constraints = restoredConstraints(group, app, version.spec, globals.has(version.appUid));
+  const constraints = restoredConstraints(stack, app, version.spec, globals.has(version.appUid));
   if (JSON.stringify(constraints) === JSON.stringify(before)) return undefined;
-  if (withoutPins(before).length < before.length) unpinned.add(`${group}/${app}`);
+  if (withoutPins(before).length < before.length) unpinned.add(`${stack}/${app}`);
   const spec = { ...rest, ...(constraints.length > 0 && { constraints }) };
   return { spec, specHash: specHashOf({ ...version, spec }, hash) };
 }
 
 /** Returns a placeholder for each volume that had data, whether or not a backup has that data. */
 function placeholdersOf({ records, manifests, target, member }: Recovery): VolumeCopy[] {
-  const nameOf = ({ group, name }: { readonly group?: string; readonly name: string }) => `${group}/${name}`;
+  const nameOf = ({ stack, name }: { readonly stack?: string; readonly name: string }) => `${stack}/${name}`;
   const filled = valuesOf(records, copyRecords).filter(
     ({ generation, isDisposable }) => generation > 0 && !isDisposable,
   );
   const copies = new Map(
-    filled.toSorted((a, b) => a.generation - b.generation).map((copy) => [`${copy.group}/${copy.volume}`, copy]),
+    filled.toSorted((a, b) => a.generation - b.generation).map((copy) => [`${copy.stack}/${copy.volume}`, copy]),
   );
   const failed = new Set(manifests[0].failed.filter(({ kind }) => kind === 'volume').map(nameOf));
   const stored = manifests.map(({ id, volumes }) => ({
@@ -169,7 +169,7 @@ function placeholdersOf({ records, manifests, target, member }: Recovery): Volum
     // The old mesh may itself have been waiting for this data.
     const source = found ?? copy?.awaited?.source;
     return {
-      group: volume.group,
+      stack: volume.stack,
       volume: volume.name,
       id: ulid(Date.parse(member.joinedAt) - index, () => 0),
       hostId: place.hostId,

@@ -39,12 +39,12 @@ function lossNotes(records: Recovery['records'], [{ meshId, volumes }]: Recovery
 /** Lists the global apps that have host paths, and do not wait for them. */
 function globalsWithPaths(records: Recovery['records']): string[] {
   const versions = Map.groupBy(valuesOf(records, versionRecords), ({ appUid }) => appUid);
-  return valuesOf(records, appRecords).flatMap(({ group, name, uid, mode, deployments }) => {
+  return valuesOf(records, appRecords).flatMap(({ stack, name, uid, mode, deployments }) => {
     const deployed = versions.get(uid)?.filter(({ number }) => deployments.some(({ version }) => version === number));
     const waits = (spec: VersionSpec, isGlobal: boolean) =>
-      restoredConstraints(group, name, spec, isGlobal).some(({ label }) => label === pathsLabelOf(group, name));
+      restoredConstraints(stack, name, spec, isGlobal).some(({ label }) => label === pathsLabelOf(stack, name));
     const lacksPaths = mode === 'global' && deployed?.some(({ spec }) => waits(spec, false) && !waits(spec, true));
-    return lacksPaths ? `${group}/${name}` : [];
+    return lacksPaths ? `${stack}/${name}` : [];
   });
 }
 
@@ -77,7 +77,7 @@ export function notesOf(
       msg('recovery.note-older', {
         backup,
         at: sources[0]?.takenAt ?? '',
-        ...listed(sources.map(({ group, volume }) => `${group}/${volume}`)),
+        ...listed(sources.map(({ stack, volume }) => `${stack}/${volume}`)),
       }),
     ),
     ...lossNotes(records, manifests),

@@ -14,7 +14,7 @@ import {
 import { currentCopy, readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { startOperation } from '../../../../storage/volumes/core/start-operation.ts';
 import { volumeRecords } from '../../../../storage/volumes/records.ts';
-import { noSuchGroup, readGroup } from '../../../../workloads/apps/core/groups.ts';
+import { noSuchStack, readStack } from '../../../../workloads/apps/core/stacks.ts';
 
 type Restore = CommandOf<'volume.restore-backup'>;
 
@@ -22,24 +22,24 @@ type Restore = CommandOf<'volume.restore-backup'>;
 export function sourceOf(
   target: string,
   backupId: VolumeBackup['backupId'],
-  { group, name, snapshotId, takenAt, sizeBytes, settings: { createdAt: _createdAt, ...settings } }: BackedUpVolume,
+  { stack, name, snapshotId, takenAt, sizeBytes, settings: { createdAt: _createdAt, ...settings } }: BackedUpVolume,
 ): Required<Pick<Restore, 'source' | 'settings'>> {
-  return { source: { target, backupId, group, volume: name, snapshotId, takenAt, sizeBytes }, settings };
+  return { source: { target, backupId, stack, volume: name, snapshotId, takenAt, sizeBytes }, settings };
 }
 
 /** Starts the operation that fills a volume from an off-site backup. Creates the volume if needed. */
 export function restoreVolume(command: Restore, view: CatalogView, context: DecideContext): Verdict {
-  const { group, volume: name, toHostId: hostId, source, settings } = command;
-  if (readGroup(view, group) === undefined) return noSuchGroup(group);
-  if (command.replaces !== undefined && currentCopy(view, group, name)?.id !== command.replaces)
-    return refuse('conflict', msg('recovery.already-replaced', { volume: `${group}/${name}` }));
-  const existing = readVolume(view, group, name);
-  if (existing === undefined && view.list(volumeRecords.prefix(group)).length >= limits.volumesPerGroup)
-    return refuse('conflict', msg('snapshots.too-many-volumes', { max: limits.volumesPerGroup }));
+  const { stack, volume: name, toHostId: hostId, source, settings } = command;
+  if (readStack(view, stack) === undefined) return noSuchStack(stack);
+  if (command.replaces !== undefined && currentCopy(view, stack, name)?.id !== command.replaces)
+    return refuse('conflict', msg('recovery.already-replaced', { volume: `${stack}/${name}` }));
+  const existing = readVolume(view, stack, name);
+  if (existing === undefined && view.list(volumeRecords.prefix(stack)).length >= limits.volumesPerStack)
+    return refuse('conflict', msg('snapshots.too-many-volumes', { max: limits.volumesPerStack }));
   const volume: VolumeRecord = existing ?? {
     sharing: name.includes('@') ? 'per-replica' : 'shared',
     ...(source.volume === name && settings),
-    group,
+    stack,
     name,
     createdAt: timestamp(context),
   };

@@ -40,7 +40,7 @@ export function* backupsOf(
   for (const record of backupRecordsOf(view)) {
     if (record.id !== (id ?? record.id) || !meshIds.includes(record.meshId)) continue;
     const backup = withPages(view, record);
-    if (backup.stacks.some((each) => each.group === stack && (isAnyOwner || hasSameOwner(view, each)))) yield backup;
+    if (backup.stacks.some((each) => each.stack === stack && (isAnyOwner || hasSameOwner(view, each)))) yield backup;
   }
 }
 
@@ -51,14 +51,14 @@ export const about = (names: readonly string[], describe: (names: string[]) => M
 /** Sorts the data of a stack by whether a backup has it. */
 export function contentsOf(old: CatalogView, stack: string, backup: IndexedBackup) {
   const data = stackDataOf(old, stack);
-  const entry = backup.stacks.find(({ group }) => group === stack);
+  const entry = backup.stacks.find(({ stack: owner }) => owner === stack);
   const volumes: (StackVolume & { readonly stored: BackedUpVolume })[] = [];
   const optedOut: StackVolume[] = [];
   /** The data that the backup should have. A database that another team owns now is no longer the stack's. */
   const missing = storedLinksOf(old, stack).flatMap((link) => (brokenRuleOf(old, link) ? databaseKeyOf(link) : []));
   for (const each of data.volumes) {
-    const isIt = ({ group, name }: { readonly group: string; readonly name: string }) =>
-      group === each.volume.group && name === each.volume.name;
+    const isIt = ({ stack, name }: { readonly stack: string; readonly name: string }) =>
+      stack === each.volume.stack && name === each.volume.name;
     const stored = backup.volumes.find(
       (volume) =>
         isIt(volume) &&

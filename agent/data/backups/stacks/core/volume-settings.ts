@@ -19,25 +19,25 @@ import { about, type SavedStack } from './saved-stack.ts';
 export function planVolumeSettings(
   view: CatalogView,
   { records: old, volumes, optedOut }: SavedStack,
-  filled: readonly { readonly group: string; readonly volume: string }[],
+  filled: readonly { readonly stack: string; readonly volume: string }[],
 ) {
   const [before, after, manual]: [Command[], Command[], string[]] = [[], [], []];
   const saved = new Map<string, VolumeRecord>();
   for (const { volume, database } of [...volumes, ...optedOut]) {
-    const { group } = volume;
-    const base = readVolume(old, group, baseName(volume.name));
-    const name = database ? readDatabase(view, group, database.name)?.volume : volume.name;
+    const { stack } = volume;
+    const base = readVolume(old, stack, baseName(volume.name));
+    const name = database ? readDatabase(view, stack, database.name)?.volume : volume.name;
     // `data@1` inherits from `data`, which therefore comes first.
-    if (base && !database) saved.set(`${group}/${base.name}`, base);
-    if (name !== undefined) saved.set(`${group}/${name}`, { ...volume, name });
+    if (base && !database) saved.set(`${stack}/${base.name}`, base);
+    if (name !== undefined) saved.set(`${stack}/${name}`, { ...volume, name });
   }
-  for (const [fullName, { group, name: volume, image, backup, standbyIntervalMs, autoFailover }] of saved) {
+  for (const [fullName, { stack, name: volume, image, backup, standbyIntervalMs, autoFailover }] of saved) {
     const isManual = autoFailover === true && !canFailOverAutomatically(view);
     const settings = withoutUndefined({ backup, standbyIntervalMs, autoFailover: isManual ? false : autoFailover });
-    const isFilled = filled.some((each) => each.group === group && each.volume === volume);
-    if (Object.keys(settings).length === 0 || (!isFilled && (image ?? readVolume(view, group, volume)))) continue;
-    if (isFilled) after.push({ kind: 'volume.update', group, volume, ...settings });
-    else before.push({ kind: 'volume.create', group, volume, ...settings });
+    const isFilled = filled.some((each) => each.stack === stack && each.volume === volume);
+    if (Object.keys(settings).length === 0 || (!isFilled && (image ?? readVolume(view, stack, volume)))) continue;
+    if (isFilled) after.push({ kind: 'volume.update', stack, volume, ...settings });
+    else before.push({ kind: 'volume.create', stack, volume, ...settings });
     if (isManual) manual.push(fullName);
   }
   return { before, after, notices: about(manual, (names) => msg('stack-backups.manual-failover', { names })) };

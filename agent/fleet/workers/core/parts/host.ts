@@ -56,10 +56,10 @@ const overcommitOf = (catalog: CatalogView, labels: Readonly<Record<string, stri
     );
 
 function isOwnEvent({ catalog, hostId }: WorkerScope, event: Event): boolean {
-  const { source, host = hostId, group, app, kind, actor } = event;
+  const { source, host = hostId, stack, app, kind, actor } = event;
   if (source !== hostId || host !== hostId || !OWN_EVENT_KINDS.test(kind) || event.build !== undefined) return false;
-  if (group === undefined) return [app, actor, event.container, event.operation].every((field) => field === undefined);
+  if (stack === undefined) return [app, actor, event.container, event.operation].every((field) => field === undefined);
   // Only the host of a shell knows when it ends. The audit log has the request that opened it.
   if (actor !== undefined && !/^(shell|recording)\./.test(kind)) return false;
-  return appsRunBy(catalog, hostId, { group, app }).length > 0;
+  return appsRunBy(catalog, hostId, { stack, app }).length > 0;
 }

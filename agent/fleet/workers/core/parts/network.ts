@@ -50,7 +50,7 @@ export const networkPart: ViewPart = {
       ...apps.flatMap((app) => serviceRecords(scope, app)),
       ...links.flatMap((link) => [
         { key: linkRecords.key(link), value: { ...link, createdBy: HIDDEN } },
-        ...recordsAt(catalog, [ownerRecords.key('group', link.group), ownerRecords.key('group', link.database.group)]),
+        ...recordsAt(catalog, [ownerRecords.key('stack', link.stack), ownerRecords.key('stack', link.database.stack)]),
       ]),
     ];
   },
@@ -92,30 +92,30 @@ function policyRecords(scope: WorkerScope): ViewRecord[] {
   const named = [...neighboursOf(scope).networks].flatMap((name) =>
     name.includes('/') ? [] : (catalog.get(networkRecords.key(name)) ?? []),
   );
-  const teams = assignments.flatMap(({ group }) => ownerOf(catalog, 'group', group) ?? []);
+  const teams = assignments.flatMap(({ stack }) => ownerOf(catalog, 'stack', stack) ?? []);
   return [
     ...named.map(({ description: _, ...network }) => ({ key: networkRecords.key(network.name), value: network })),
     ...recordsAt(catalog, [
       ...named.map(({ name }) => allowListRecords.key('network', name)),
       ...teams.map((team) => allowListRecords.key('team', team)),
-      ...assignments.map(({ group, app }) => exceptionRecords.key(group, app)),
+      ...assignments.map(({ stack, app }) => exceptionRecords.key(stack, app)),
     ]),
   ];
 }
 
 /** Returns what tells the worker the ports that a deploy waits for. The names and policies of routes are left out. */
 const deployRecords = ({ catalog, assignments }: WorkerScope): ViewRecord[] =>
-  assignments.flatMap(({ group, app, appUid, cluster }) => {
-    const stored = catalog.get(appRecords.key(group, app));
+  assignments.flatMap(({ stack, app, appUid, cluster }) => {
+    const stored = catalog.get(appRecords.key(stack, app));
     const deployment = stored?.uid === appUid && stored.deployments.find((each) => each.cluster === cluster);
     const operation = deployment && runningOperation(catalog, deployment);
     if (!operation) return [];
-    const routes = routesOfApp(catalog, group, app).filter((route) => isAwaitedRoute(route));
+    const routes = routesOfApp(catalog, stack, app).filter((route) => isAwaitedRoute(route));
     return [
       ...recordsAt(catalog, [operationRecords.key(operation.id)]),
       ...routes.map(({ id, protocol, targetPort, createdAt }) => ({
-        key: routeRecords.key(group, app, id),
-        value: { id, group, app, appUid, protocol, targetPort, createdAt },
+        key: routeRecords.key(stack, app, id),
+        value: { id, stack, app, appUid, protocol, targetPort, createdAt },
       })),
     ];
   });
@@ -123,20 +123,20 @@ const deployRecords = ({ catalog, assignments }: WorkerScope): ViewRecord[] =>
 /** The apps part has already given the worker its own apps and the versions that it runs in full. */
 function serviceRecords(scope: WorkerScope, app: App): ViewRecord[] {
   const { catalog } = scope;
-  const { group, name, uid, state, createdAt } = app;
+  const { stack, name, uid, state, createdAt } = app;
   const deployments = app.deployments.map(redactedDeployment);
   const versions = deployments
     .flatMap(({ version, rollout }) => [version, rollout?.from.version ?? version])
     .flatMap((number) => readVersion(catalog, app, number) ?? []);
-  const value: App = { group, name, uid, state, latestVersion: 0, deployments, createdAt, updatedAt: createdAt };
+  const value: App = { stack, name, uid, state, latestVersion: 0, deployments, createdAt, updatedAt: createdAt };
   return [
-    { key: appRecords.key(group, name), value },
+    { key: appRecords.key(stack, name), value },
     ...versions.map((version) => ({
-      key: versionRecords.key(group, name, version.number),
+      key: versionRecords.key(stack, name, version.number),
       value: redactedVersion(scope, version),
     })),
-    ...recordsAt(catalog, [serviceAddressRecords.key(group, name)]),
-    ...catalog.list(serviceAddressRecords.prefix(group, name)),
+    ...recordsAt(catalog, [serviceAddressRecords.key(stack, name)]),
+    ...catalog.list(serviceAddressRecords.prefix(stack, name)),
   ];
 }
 
@@ -157,18 +157,18 @@ const attachedTo = (networks: NetworkAttachment[]) =>
   networks.length > 0 ? { networks } : { networkMode: 'none' as const };
 
 function redactedVersion(scope: WorkerScope, version: Version): Version {
-  const { group, app, appUid, number, createdAt } = version;
+  const { stack, app, appUid, number, createdAt } = version;
   const { endpointMode, compose, zoneRouting, roles } = version.spec;
   const spec = {
     image: HIDDEN,
-    ...attachedTo(neighboursOf(scope).sharedBy(group, version.spec)),
+    ...attachedTo(neighboursOf(scope).sharedBy(stack, version.spec)),
     ...(endpointMode && { endpointMode }),
     ...(compose && { compose }),
     ...(zoneRouting === false && { zoneRouting }),
     ...(roles && { roles: roles.map(({ name, shared }) => ({ name, ...(shared && { shared }) })) }),
   };
   const hidden = { memoryBytes: 0, specHash: HIDDEN, createdBy: HIDDEN };
-  return { group, app, appUid, number, id: versionIdOf(version), spec, createdAt, ...hidden };
+  return { stack, app, appUid, number, id: versionIdOf(version), spec, createdAt, ...hidden };
 }
 
 function redactedHost(scope: WorkerScope, record: HostRecord): HostRecord {
@@ -199,12 +199,12 @@ function redactedHost(scope: WorkerScope, record: HostRecord): HostRecord {
 }
 
 function redactedContainer(scope: WorkerScope, container: ContainerState): ContainerState {
-  const { id, name, group, app, appUid, cluster, version, replica, phase, wanted, ready, createdAt } = container;
+  const { id, name, stack, app, appUid, cluster, version, replica, phase, wanted, ready, createdAt } = container;
   const { address, hostname, roles, networkMode } = container;
   return {
     id,
     name,
-    group,
+    stack,
     app,
     appUid,
     cluster,
@@ -222,7 +222,7 @@ function redactedContainer(scope: WorkerScope, container: ContainerState): Conta
     restarts: 0,
     health: 'none',
     ready,
-    ...(networkMode ? { networkMode } : attachedTo(neighboursOf(scope).sharedBy(group, container))),
+    ...(networkMode ? { networkMode } : attachedTo(neighboursOf(scope).sharedBy(stack, container))),
     ...(address && { address }),
     ...(hostname && { hostname }),
     ...(roles && { roles }),

@@ -27,23 +27,23 @@ export const volumesPart: ViewPart = {
     const mounted = assignments.flatMap((assignment) =>
       assignedMounts(catalog, assignment).flatMap(({ name, volume }) => [
         // The volume without a replica's suffix has the settings.
-        ...settingsOf(catalog, readVolume(catalog, assignment.group, name)),
-        ...settingsOf(catalog, readVolume(catalog, assignment.group, volume)),
-        ...stateOf(catalog, assignment.group, volume),
+        ...settingsOf(catalog, readVolume(catalog, assignment.stack, name)),
+        ...settingsOf(catalog, readVolume(catalog, assignment.stack, volume)),
+        ...stateOf(catalog, assignment.stack, volume),
       ]),
     );
     const copies = catalog
       .list(copyRecords.prefix())
       .filter(({ value }) => value.hostId === hostId || mayReclaim(catalog, hostId, value));
-    const standbys = [...new Set(copies.map(({ value }) => value.group))]
-      .flatMap((group) => [...new Set(standbySetsOf(catalog, group).values())])
+    const standbys = [...new Set(copies.map(({ value }) => value.stack))]
+      .flatMap((stack) => [...new Set(standbySetsOf(catalog, stack).values())])
       .flatMap((set) => (set.hostId === hostId ? leaseRecordsOf(catalog, set) : []));
     const held = copies.flatMap(({ key, value: copy }): ViewRecord[] => {
-      const volume = readVolume(catalog, copy.group, copy.volume);
+      const volume = readVolume(catalog, copy.stack, copy.volume);
       // The name of a deleted volume may belong to a new one by now.
       const isDeleted = copy.generation === 0 && copy.expiresAt !== undefined;
       if (isDeleted || volume === undefined || (volume.nfs ?? volume.plugin)) return [{ key, value: copy }];
-      return [...settingsOf(catalog, volume), ...stateOf(catalog, copy.group, copy.volume)];
+      return [...settingsOf(catalog, volume), ...stateOf(catalog, copy.stack, copy.volume)];
     });
     const backedUpWith = catalog
       .list(taskRecords.prefix())
@@ -60,15 +60,15 @@ export const volumesPart: ViewPart = {
 
 function settingsOf(catalog: CatalogView, volume: VolumeRecord | undefined): ViewRecord[] {
   if (volume === undefined) return [];
-  const { group, name, nfs, plugin } = volume;
-  const record: ViewRecord = { key: volumeRecords.key(group, name), value: volume };
-  const team = nfs && ownerOf(catalog, 'group', group);
+  const { stack, name, nfs, plugin } = volume;
+  const record: ViewRecord = { key: volumeRecords.key(stack, name), value: volume };
+  const team = nfs && ownerOf(catalog, 'stack', stack);
   if (team !== undefined) return [record, ...recordsAt(catalog, [allowListRecords.key('team', team)])];
   const options = plugin?.encryptedOptions;
   if (options === undefined) return [record];
   const seal: ViewRecord['seal'] = (reencrypt) => ({
     ...volume,
-    plugin: { ...plugin, encryptedOptions: reencrypt(options, optionsPurposeOf(group, name)) },
+    plugin: { ...plugin, encryptedOptions: reencrypt(options, optionsPurposeOf(stack, name)) },
   });
   return [{ ...record, seal }];
 }
@@ -76,7 +76,7 @@ function settingsOf(catalog: CatalogView, volume: VolumeRecord | undefined): Vie
 /** Each volume gets the settings of its whole set, because the worker may not see the apps that join them. */
 function leaseRecordsOf(catalog: CatalogView, set: StandbySet): ViewRecord[] {
   const policy = { standbyIntervalMs: set.intervalMs, autoFailover: set.wantsAutoFailover };
-  const volumes = set.names.flatMap((name) => readVolume(catalog, set.group, name) ?? []);
+  const volumes = set.names.flatMap((name) => readVolume(catalog, set.stack, name) ?? []);
   return [
     ...volumes.flatMap((volume) => settingsOf(catalog, { ...volume, ...policy })),
     ...hostsOf(
@@ -93,11 +93,11 @@ const hostsOf = (catalog: CatalogView, hostIds: readonly HostId[]): ViewRecord[]
     hostIds.flatMap((hostId) => [memberRecords.key(hostId), evictionRecords.key(hostId)]),
   );
 
-function stateOf(catalog: CatalogView, group: string, name: string): ViewRecord[] {
-  const operation = runningOperationOf(catalog, readVolume(catalog, group, name));
+function stateOf(catalog: CatalogView, stack: string, name: string): ViewRecord[] {
+  const operation = runningOperationOf(catalog, readVolume(catalog, stack, name));
   const parent = operation?.parentId && catalog.get(operationRecords.key(operation.parentId));
   const parts = parent && isStackDataOperation(parent) ? parent.parts : [];
-  const copies = copiesOf(catalog, group, name);
+  const copies = copiesOf(catalog, stack, name);
   return [
     ...hostsOf(
       catalog,

@@ -45,14 +45,14 @@ export const isForgotten = ({ timesMs }: Crashes, nowMs: number): boolean =>
   nowMs - (timesMs.at(-1) ?? 0) > CRASH_WINDOW_MS;
 
 function readingOf(kind: Reading['alert']['kind'], level: Level, container: ContainerState, message: Message): Reading {
-  const { group, app: name, appUid: uid, version } = container;
-  const alert = { kind, subject: '', app: { group, name, uid, version } };
+  const { stack, app: name, appUid: uid, version } = container;
+  const alert = { kind, subject: '', app: { stack, name, uid, version } };
   return { level, alert: { ...alert, ...toDetail(message, alertLimits.detailLength) } };
 }
 
 /** Judges a replica that has just crashed. */
 export function crashReading({ container, timesMs, reason }: Crashes, app: App | undefined, host: string): Reading {
-  const params = { app: `${container.group}/${container.app}`, host, count: timesMs.length, reason };
+  const params = { app: `${container.stack}/${container.app}`, host, count: timesMs.length, reason };
   if (reason.code === 'runtime.exit-oom' && app?.alerts?.memoryPercent !== 'off')
     return readingOf('app.out-of-memory', 'high', container, msg('alerts.out-of-memory', params));
   const level = timesMs.length >= thresholdOf(app, 'crashes') ? 'high' : 'elevated';
@@ -68,11 +68,11 @@ export function memoryReadings(
   app: App | undefined,
   host: string,
 ): Reading[] {
-  const { memoryLimitBytes, group } = container;
+  const { memoryLimitBytes, stack } = container;
   if (!memoryLimitBytes) return [];
   const percent = Math.floor((100 * usedBytes) / memoryLimitBytes);
   const level = memoryLevelOf(percent, thresholdOf(app, 'memoryPercent'));
   if (level === undefined) return [];
-  const params = { app: `${group}/${container.app}`, host, percent, limit: formatBytes(memoryLimitBytes) };
+  const params = { app: `${stack}/${container.app}`, host, percent, limit: formatBytes(memoryLimitBytes) };
   return [readingOf('app.memory', level, container, msg('alerts.app-memory', params))];
 }

@@ -160,7 +160,7 @@ function reportOutage(
 
 /** Alerts of one stack or host that are due together share a message. */
 function reportPlain(step: Step, state: 'firing' | 'resolved', alerts: TrackedAlert[], notes: readonly string[]): void {
-  const subjectOf = ({ team, incident }: TrackedAlert) => `${team}/${incident.group ?? incident.hostId}`;
+  const subjectOf = ({ team, incident }: TrackedAlert) => `${team}/${incident.stack ?? incident.hostId}`;
   for (const batch of Map.groupBy(alerts, subjectOf).values())
     for (let start = 0; start < batch.length; start += notificationLimits.perRequest) {
       const [first, ...rest] = batch.slice(start, start + notificationLimits.perRequest);

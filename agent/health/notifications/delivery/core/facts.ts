@@ -20,16 +20,16 @@ import type { AppFacts, VolumeFacts } from './situation.ts';
 /** Lists the copies on a host that matter when it is down. Without a majority, nothing fails over automatically. */
 export function volumesOn(view: CatalogView, hostId: string, hasMajority: boolean): VolumeFacts[] {
   const copies = view.list(copyRecords.prefix()).flatMap(({ value }) => (value.hostId === hostId ? value : []));
-  return [...Map.groupBy(copies, ({ group }) => group)].flatMap(([group, own]) => {
-    const sets = standbySetsOf(view, group);
-    const links = view.list(linkRecords.prefix()).filter(({ value }) => value.database.group === group);
-    const clientGroups = [group, ...links.map(({ value }) => value.group)];
+  return [...Map.groupBy(copies, ({ stack }) => stack)].flatMap(([stack, own]) => {
+    const sets = standbySetsOf(view, stack);
+    const links = view.list(linkRecords.prefix()).filter(({ value }) => value.database.stack === stack);
+    const clientStacks = [stack, ...links.map(({ value }) => value.stack)];
     return own.flatMap((copy): VolumeFacts[] => {
       const { volume: name, failedOverAt } = copy;
-      const newest = finishedStandbys(view, group, name).find((each) => each.hostId !== hostId);
+      const newest = finishedStandbys(view, stack, name).find((each) => each.hostId !== hostId);
       const standby = newest && { hostName: newest.hostName, takenAt: newest.standby.finished.takenAt };
-      const apps = usesOfAll(view, group, [name]).map(({ app }) => `${group}/${app.name}`);
-      const facts = { group, name, failedOverAt, standby, apps, clientGroups };
+      const apps = usesOfAll(view, stack, [name]).map(({ app }) => `${stack}/${app.name}`);
+      const facts = { stack, name, failedOverAt, standby, apps, clientStacks };
       if (isFinishedStandby(copy)) return [{ ...facts, role: 'standby' }];
       if (!isCurrent(view, copy)) return failedOverAt === undefined ? [] : [{ ...facts, role: 'replaced' }];
       if (copy.isDisposable) return [];

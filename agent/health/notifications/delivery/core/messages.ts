@@ -90,8 +90,8 @@ function describeApps(losses: readonly Loss[], { appOf }: Situation) {
 
 /** Says what became of each volume. The incident of a failover has the age of the standby that took over. */
 function describeVolumes({ name: host, alert, volumes }: Loss): string[] {
-  return volumes.flatMap(({ group, name, role, standby }) => {
-    const volume = `${group}/${name}`;
+  return volumes.flatMap(({ stack, name, role, standby }) => {
+    const volume = `${stack}/${name}`;
     if (role === 'replaced' || hasEnded(alert)) return [];
     if (role === 'standby') return `The standby of volume ${volume} is on ${host}. The volume itself lost no data.`;
     if (standby === undefined) return `Volume ${volume} has no standby. Its data is unavailable until ${host} returns.`;

@@ -40,21 +40,21 @@ export function remember(
   return kept.sort((a, b) => Number(live.has(a.id)) - Number(live.has(b.id)) || a.atMs - b.atMs).slice(-PAST_LISTED);
 }
 
-function newAlert({ id, kind, message, at, group, app, hostId }: Incident, situation: Situation): TrackedAlert {
+function newAlert({ id, kind, message, at, stack, app, hostId }: Incident, situation: Situation): TrackedAlert {
   const incident = {
     id,
     kind,
     message: clip(message, at === undefined ? SUMMARY_LENGTH : 2 * SUMMARY_LENGTH),
     ...(at && { at }),
-    ...(group && { group }),
+    ...(stack && { stack }),
     ...(app && { app }),
     ...(hostId && { hostId }),
   };
-  const team = group && situation.teamOf(group, at);
+  const team = stack && situation.teamOf(stack, at);
   const alert = { incident, ...(team && { team }), state: at ? 'due' : 'pending', sinceMs: situation.nowMs } as const;
   if (hostId === undefined || !isHostDown(incident)) return alert;
   const { name = hostId, apps } = situation.hostOf(hostId);
-  const visible = apps.filter((each) => isVisible(situation, partsOfApp(each).group));
+  const visible = apps.filter((each) => isVisible(situation, partsOfApp(each).stack));
   return { ...alert, host: { name, apps: visible.slice(0, APPS_LISTED) } };
 }
 

@@ -29,14 +29,14 @@ export function lossOf(alert: TrackedAlert, situation: Situation): Loss | undefi
   const { team, silences } = situation;
   const facts = situation.hostOf(hostId);
   const volumes = facts.volumes.filter(
-    ({ group, role, failedOverAt = '' }) =>
-      isVisible(situation, group) && (role !== 'replaced' || Date.parse(failedOverAt) >= sinceMs - DETECTION_MS),
+    ({ stack, role, failedOverAt = '' }) =>
+      isVisible(situation, stack) && (role !== 'replaced' || Date.parse(failedOverAt) >= sinceMs - DETECTION_MS),
   );
   const apps = [
     ...new Set([...host.apps, ...facts.apps, ...volumes.flatMap(({ role, apps }) => (role === 'standby' ? [] : apps))]),
-  ].filter((app) => isVisible(situation, partsOfApp(app).group));
+  ].filter((app) => isVisible(situation, partsOfApp(app).stack));
   // A team's channel is told about a host for the sake of its apps and volumes, so their silences count.
-  const ofVolumes = volumes.flatMap(({ group, apps }) => (apps.length === 0 ? [{ group }] : apps.map(partsOfApp)));
+  const ofVolumes = volumes.flatMap(({ stack, apps }) => (apps.length === 0 ? [{ stack }] : apps.map(partsOfApp)));
   const subjects = team === undefined ? [{}] : [...apps.map(partsOfApp), ...ofVolumes];
   const isMuted = subjects.every((subject) =>
     silences.some((each) => covers(each, { ...subject, kind, hostId }, team)),
@@ -49,37 +49,37 @@ export function lossOf(alert: TrackedAlert, situation: Situation): Loss | undefi
  * Afterwards it would withhold the alert, so the rules are stricter.
  */
 export function explains(loss: Loss, alert: TrackedAlert, { ageMs }: Situation): boolean {
-  const { kind, id, group = '', app, hostId } = alert.incident;
+  const { kind, id, stack = '', app, hostId } = alert.incident;
   const isReported = loss.alert.state === 'sent';
-  const hadApp = loss.apps.includes(`${group}/${app}`);
+  const hadApp = loss.apps.includes(`${stack}/${app}`);
   const data = loss.volumes.filter(({ role }) => role !== 'standby');
   if (kind === 'volume.fenced') return true;
   // A failover that happens later loses data, which must not wait for the host to return.
   if (isFailure(alert))
-    return !isReported && (kind === 'job.failed' ? hadApp : /^volume\.fail/.test(kind) && data.some(isIn(group)));
+    return !isReported && (kind === 'job.failed' ? hadApp : /^volume\.fail/.test(kind) && data.some(isIn(stack)));
   if (kind === 'host.unhealthy') return hostId === loss.hostId;
   const isEarly =
     Math.abs(alert.sinceMs - loss.alert.sinceMs) < EFFECT_BEGINS_MS &&
     (!isReported || ageMs(loss.alert.sinceMs) < EFFECT_ENDS_MS);
   if (volumeEffects.test(kind))
     return (
-      hostId === loss.hostId || (isEarly && loss.volumes.some((each) => id.endsWith(`/${each.group}/${each.name}`)))
+      hostId === loss.hostId || (isEarly && loss.volumes.some((each) => id.endsWith(`/${each.stack}/${each.name}`)))
     );
   if (!isEarly || !appEffects.test(kind)) return false;
   // An app that goes down only after Shoal's reaction has settled has another problem.
   if (isReported && kind === 'app.down') return false;
-  return hadApp || data.some(({ clientGroups }) => clientGroups.includes(group));
+  return hadApp || data.some(({ clientStacks }) => clientStacks.includes(stack));
 }
 
-const isIn = (group: string) => (volume: VolumeFacts) => volume.group === group;
+const isIn = (stack: string) => (volume: VolumeFacts) => volume.stack === stack;
 
 /** Checks whether Shoal is still failing over volumes or starting replicas. */
 export function isReacting(losses: readonly Loss[], effects: readonly TrackedAlert[], situation: Situation): boolean {
-  const isBlocked = (group: string) =>
-    effects.some(({ incident }) => incident.kind === 'volume.failover-blocked' && incident.group === group);
+  const isBlocked = (stack: string) =>
+    effects.some(({ incident }) => incident.kind === 'volume.failover-blocked' && incident.stack === stack);
   return losses.some(({ alert, apps, volumes }) => {
     const mayFailOver = alert.incident.kind === 'host.lost' && !hasEnded(alert);
-    if (mayFailOver && volumes.some(({ role, group }) => role === 'failing-over' && !isBlocked(group))) return true;
+    if (mayFailOver && volumes.some(({ role, stack }) => role === 'failing-over' && !isBlocked(stack))) return true;
     return apps.some((app) => {
       const facts = situation.appOf(app);
       if (facts === undefined || facts.ready.length >= facts.desired) return false;

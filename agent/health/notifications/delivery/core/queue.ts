@@ -57,7 +57,7 @@ export function summaryOf({ id, state, incidents }: Notification): Notification 
     notes: ['For the details, run: shoal notify alerts, or: shoal event ls'],
     incidents: incidents.map((each) => ({
       ...each,
-      message: [each.group, each.app].filter(Boolean).join('/') || (each.hostId ?? 'mesh'),
+      message: [each.stack, each.app].filter(Boolean).join('/') || (each.hostId ?? 'mesh'),
     })),
   };
 }

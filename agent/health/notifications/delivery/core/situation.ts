@@ -4,24 +4,24 @@ import type { Incident } from '../../core/incidents.ts';
 
 /** A copy of a volume on a host that is or was down. */
 export interface VolumeFacts {
-  readonly group: string;
+  readonly stack: string;
   readonly name: string;
   /** `failing-over` is the current copy while an automatic failover can be expected. */
   readonly role: 'current' | 'failing-over' | 'replaced' | 'standby';
   readonly failedOverAt?: string | undefined;
   /** The newest standby on another host. */
   readonly standby?: { readonly hostName: string; readonly takenAt: string } | undefined;
-  /** `GROUP/APP` of the apps that mount it. */
+  /** `STACK/APP` of the apps that mount it. */
   readonly apps: readonly string[];
-  /** Its own group, and those that are linked to a database in it. */
-  readonly clientGroups: readonly string[];
+  /** Its own stack, and those that are linked to a database in it. */
+  readonly clientStacks: readonly string[];
 }
 
 interface HostFacts {
   /** Undefined if it has been removed. */
   readonly name: string | undefined;
   readonly isUp: boolean;
-  /** `GROUP/APP` of the apps in its last record. */
+  /** `STACK/APP` of the apps in its last record. */
   readonly apps: readonly string[];
   readonly volumes: readonly VolumeFacts[];
 }
@@ -48,10 +48,10 @@ export interface Situation {
   readonly minoritySender: string | undefined;
   /** Returns the time since a stored time, which may be from another host's clock. */
   ageMs(atMs: number): number;
-  /** Returns the team that owns a group, unless it has only acquired the name after `at`. */
-  teamOf(group: string, at?: string): string | undefined;
+  /** Returns the team that owns a stack, unless it has only acquired the name after `at`. */
+  teamOf(stack: string, at?: string): string | undefined;
   hostOf(hostId: string): HostFacts;
-  /** Takes `GROUP/APP`. Returns undefined for an app whose replicas are not replaced: a job, a global app or a deleted one. */
+  /** Takes `STACK/APP`. Returns undefined for an app whose replicas are not replaced: a job, a global app or a deleted one. */
   appOf(app: string): AppFacts | undefined;
 }
 
@@ -59,12 +59,12 @@ export const isHostDown = ({ kind }: Incident): boolean => kind === 'host.lost' 
 export const isFailure = ({ incident }: TrackedAlert): boolean => incident.at !== undefined;
 export const hasEnded = ({ endedMs }: TrackedAlert): boolean => endedMs !== undefined;
 
-/** Checks whether the channel may learn about a group. */
-export const isVisible = ({ team, teamOf }: Situation, group: string): boolean =>
-  team === undefined || teamOf(group) === team;
+/** Checks whether the channel may learn about a stack. */
+export const isVisible = ({ team, teamOf }: Situation, stack: string): boolean =>
+  team === undefined || teamOf(stack) === team;
 
-/** Splits `GROUP/APP`. */
-export function partsOfApp(key: string): { readonly group: string; readonly app: string } {
-  const [group = '', app = ''] = key.split('/');
-  return { group, app };
+/** Splits `STACK/APP`. */
+export function partsOfApp(key: string): { readonly stack: string; readonly app: string } {
+  const [stack = '', app = ''] = key.split('/');
+  return { stack, app };
 }

@@ -14,7 +14,7 @@ import {
   timestamp,
   type Verdict,
 } from '../../../../foundation/catalog/core/verdict.ts';
-import { appRecords, groupRecords } from '../../../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../../../workloads/apps/records.ts';
 import type { Incident } from '../../core/incidents.ts';
 import { silenceRecords } from '../records.ts';
 
@@ -34,12 +34,12 @@ export const activeSilences = (view: CatalogView, nowMs: number): Silence[] =>
  */
 export const covers = (
   silence: Silence,
-  { kind, group, app, hostId }: Pick<Incident, 'kind' | 'group' | 'app' | 'hostId'>,
+  { kind, stack, app, hostId }: Pick<Incident, 'kind' | 'stack' | 'app' | 'hostId'>,
   team: string | undefined,
 ): boolean =>
   [
     [silence.team, team],
-    [silence.group, group],
+    [silence.stack, stack],
     [silence.app, app],
     [silence.host?.id, hostId],
     [silence.alertKind, kind],
@@ -51,7 +51,7 @@ export function createSilence(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const { team, group, app, alertKind } = scope;
+  const { team, stack, app, alertKind } = scope;
   const { nowMs, rng, actor } = context;
   const missing = (kind: string, name: string) =>
     refuseField('not-found', `/${kind}`, msg('access.not-found', { kind, name }));
@@ -60,12 +60,12 @@ export function createSilence(
     const detail = msg('silences.unknown-kind', { kind: alertKind, kinds: ALERT_KINDS.join(', ') });
     return refuseField('invalid-request', '/alertKind', detail);
   }
-  if (group === undefined) {
-    if (app !== undefined) return refuseField('invalid-request', '/group', msg('silences.group-required'));
+  if (stack === undefined) {
+    if (app !== undefined) return refuseField('invalid-request', '/stack', msg('silences.stack-required'));
   } else {
-    const isForeign = team !== undefined && ownerOf(view, 'group', group) !== team;
-    if (isForeign || view.get(groupRecords.key(group)) === undefined) return missing('group', group);
-    if (app !== undefined && view.get(appRecords.key(group, app)) === undefined) return missing('app', app);
+    const isForeign = team !== undefined && ownerOf(view, 'stack', stack) !== team;
+    if (isForeign || view.get(stackRecords.key(stack)) === undefined) return missing('stack', stack);
+    if (app !== undefined && view.get(appRecords.key(stack, app)) === undefined) return missing('app', app);
   }
   const own = view.list(silenceRecords.prefix()).filter(({ value }) => value.team === team);
   const ended = own.filter(({ value }) => !isActive(view, value, nowMs));

@@ -12,7 +12,7 @@ import {
   timestamp,
   type Verdict,
 } from '../../../../foundation/catalog/core/verdict.ts';
-import { noSuchGroup, readGroup } from '../../../../workloads/apps/core/groups.ts';
+import { noSuchStack, readStack } from '../../../../workloads/apps/core/stacks.ts';
 import { runningOperationOf } from '../../../deploys/core/stacks.ts';
 import {
   type GitStackRecord,
@@ -21,7 +21,7 @@ import {
   pushStateWrite,
   readPushState,
 } from '../../../deploys/git-records.ts';
-import { stackRecords } from '../../../deploys/records.ts';
+import { deployStateRecords } from '../../../deploys/records.ts';
 import { parseGitUrl } from '../../core/git-url.ts';
 import { ownedNow, refuseSecrets } from '../../core/rights.ts';
 import { decideDelivery } from '../../triggers/core/deliveries.ts';
@@ -30,9 +30,9 @@ import { addPush, isSameHead } from './pushes.ts';
 type SettingChanges = Pick<GitStackRequest, keyof GitSettings>;
 
 /** Applies a request to a stack's settings. @throws ShoalError invalid-request without a valid URL */
-export function mergeSettings(group: string, before: GitSettings | undefined, changes: SettingChanges): GitSettings {
+export function mergeSettings(stack: string, before: GitSettings | undefined, changes: SettingChanges): GitSettings {
   const url = changes.url ?? before?.url;
-  if (url === undefined) throw new ShoalError('invalid-request', msg('pushes.not-connected', { stack: group }));
+  if (url === undefined) throw new ShoalError('invalid-request', msg('pushes.not-connected', { stack }));
   // A token must not go to another server, and a deploy key does not work over HTTP.
   const [old, next] = [parseGitUrl(before?.url ?? url), parseGitUrl(url)];
   const isMoved = old.host !== next.host || old.scheme !== next.scheme;
@@ -46,19 +46,19 @@ export const followedRef = ({ branch }: GitSettings): string =>
 
 /** Saves a stack's repository, and queues a push for `head` or for a new pinned commit. */
 export function connect(
-  { group, settings, pin, head, options = {} }: CommandOf<'git-stack.put'>,
+  { stack, settings, pin, head, options = {} }: CommandOf<'git-stack.put'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  if (readGroup(view, group) === undefined) return noSuchGroup(group);
-  const running = runningOperationOf(view, view.get(stackRecords.key(group)));
+  if (readStack(view, stack) === undefined) return noSuchStack(stack);
+  const running = runningOperationOf(view, view.get(deployStateRecords.key(stack)));
   if (running?.kind === 'stack-remove')
-    return refuse('in-progress', msg('stacks.in-progress', { stack: group, id: running.id }));
-  const missing = refuseSecrets(view, pin?.parent ?? group, [settings.auth?.secret ?? []].flat(), '/auth/secret');
+    return refuse('in-progress', msg('stacks.in-progress', { stack, id: running.id }));
+  const missing = refuseSecrets(view, pin?.parent ?? stack, [settings.auth?.secret ?? []].flat(), '/auth/secret');
   if (missing !== undefined) return missing;
-  const key = gitStackRecords.key(group);
+  const key = gitStackRecords.key(stack);
   const before = view.get(key);
-  const owned = ownedNow(view, group);
+  const owned = ownedNow(view, stack);
   const value: GitStackRecord = {
     ...owned,
     uid: before?.uid ?? ulid(context.nowMs, context.rng),
@@ -79,14 +79,17 @@ export function connect(
 }
 
 /** The controller then cancels the stack's builds and deletes its pushes. */
-export const disconnect = ({ group }: GitStackRecord): Verdict =>
-  accept({}, { key: gitStackRecords.key(group), value: undefined });
+export const disconnect = ({ stack }: GitStackRecord): Verdict =>
+  accept({}, { key: gitStackRecords.key(stack), value: undefined });
 
 export const setWebhook = (
-  { webhookSecret: _replaced, ...stack }: GitStackRecord,
-  { group, encrypted }: CommandOf<'git-stack.set-webhook'>,
+  { webhookSecret: _replaced, ...gitStack }: GitStackRecord,
+  { stack, encrypted }: CommandOf<'git-stack.set-webhook'>,
 ): Verdict =>
-  accept({}, { key: gitStackRecords.key(group), value: { ...stack, ...(encrypted && { webhookSecret: encrypted }) } });
+  accept(
+    {},
+    { key: gitStackRecords.key(stack), value: { ...gitStack, ...(encrypted && { webhookSecret: encrypted }) } },
+  );
 
 /** Any branch may have become the default branch. */
 export const mayFollow = ({ settings, pin }: GitStackRecord, ref: string): boolean =>
@@ -98,6 +101,6 @@ export function deliver(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const log = { key: pushRecords.key(stack.group), value: readPushState(view, stack) };
+  const log = { key: pushRecords.key(stack.stack), value: readPushState(view, stack) };
   return decideDelivery(log, command, (ref) => mayFollow(stack, ref), context);
 }

@@ -31,7 +31,7 @@ export interface ImageChoice extends WantedImage {
 }
 
 interface Known {
-  readonly group: string;
+  readonly stack: string;
   /** Those of the stack's source, and then those of its parent's. */
   readonly deployed: readonly BuiltImage[];
   /** The builds that the stack's pushes have started. */
@@ -40,11 +40,11 @@ interface Known {
   readonly isSamePush: boolean;
 }
 
-const readBuild = (view: CatalogView, group: string, { buildId: id }: PushBuild): Build | undefined =>
-  view.get(buildRecords.key({ group, id }));
+const readBuild = (view: CatalogView, stack: string, { buildId: id }: PushBuild): Build | undefined =>
+  view.get(buildRecords.key({ stack, id }));
 
-export function isUnderWay(view: CatalogView, group: string, started: PushBuild): boolean {
-  const build = readBuild(view, group, started);
+export function isUnderWay(view: CatalogView, stack: string, started: PushBuild): boolean {
+  const build = readBuild(view, stack, started);
   return build !== undefined && isActive(build);
 }
 
@@ -64,7 +64,7 @@ export function isStored(view: CatalogView, { image }: Image): boolean {
 export function chooseImage(
   view: CatalogView,
   wanted: WantedImage,
-  { group, deployed, started, isSamePush }: Known,
+  { stack, deployed, started, isSamePush }: Known,
 ): ImageChoice {
   const { key, services, hashes } = wanted;
   const forServices = (pick: (service: string) => Image) =>
@@ -73,19 +73,19 @@ export function chooseImage(
       return { service, image, ...(commit && { commit }), ...(inputsHash && { inputsHash }) };
     });
   const own = isSamePush ? started.find((each) => each.key === key) : undefined;
-  const built = own && (own.image ?? imageOf(readBuild(view, group, own)));
+  const built = own && (own.image ?? imageOf(readBuild(view, stack, own)));
   if (own && built) return { ...wanted, images: forServices(() => built), build: { ...own, image: built } };
   const isCurrent = (image: Image) => hashes.includes(image.inputsHash ?? '') && isStored(view, image);
   const kept = deployed.filter(isCurrent);
   const earlier =
     kept[0] ??
-    buildsOf(view, { group })
+    buildsOf(view, { stack })
       .flatMap((build) => imageOf(build) ?? [])
       .findLast(isCurrent);
   if (earlier)
     return { ...wanted, images: forServices((name) => kept.find(({ service }) => service === name) ?? earlier) };
   const running = started.find(
-    (each) => (each === own || hashes.includes(each.hash ?? '')) && isUnderWay(view, group, each),
+    (each) => (each === own || hashes.includes(each.hash ?? '')) && isUnderWay(view, stack, each),
   );
   return { ...wanted, images: [], ...(running && { build: { ...running, key } }) };
 }

@@ -4,7 +4,7 @@ import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts
 import { readOperation } from '../../../../foundation/operations/core/lifecycle.ts';
 import { runningOperationOf } from '../../../deploys/core/stacks.ts';
 import type { PushState } from '../../../deploys/git-records.ts';
-import { stackRecords } from '../../../deploys/records.ts';
+import { deployStateRecords } from '../../../deploys/records.ts';
 import { buildRecords } from '../../records.ts';
 import { isUnderWay } from './images.ts';
 
@@ -19,8 +19,8 @@ type Step = { readonly push: Push } & (
 
 /** Decides what a stack's pushes need next, from records alone. Returns undefined while they wait for a build, a deploy or a member. */
 export function nextStep(view: CatalogView, state: PushState): Step | undefined {
-  const { group, pushes, work } = state;
-  const stack = view.get(stackRecords.key(group));
+  const { stack, pushes, work } = state;
+  const deployState = view.get(deployStateRecords.key(stack));
   for (const push of pushes) {
     const { operationId: id } = push;
     if (push.state !== 'deploying' || id === undefined) continue;
@@ -29,25 +29,25 @@ export function nextStep(view: CatalogView, state: PushState): Step | undefined 
     if (operation?.problem)
       return { type: 'end', push, outcome: 'deploy-failed', reason: fromDetail(operation.problem) };
     // The record of an operation expires, and may be missing after a restore.
-    if (operation || stack?.revisions.some(({ operationId }) => operationId === id))
+    if (operation || deployState?.revisions.some(({ operationId }) => operationId === id))
       return { type: 'end', push, outcome: 'succeeded' };
-    return { type: 'end', push, outcome: 'failed', reason: msg('pushes.operation-gone', { id, stack: group }) };
+    return { type: 'end', push, outcome: 'failed', reason: msg('pushes.operation-gone', { id, stack }) };
   }
   const [push] = pushes;
   if (push?.state !== 'queued' && push?.state !== 'building') return undefined;
   if (work?.pushId !== push.id) return { type: 'plan', push };
-  const reason = buildFailureOf(view, group, push);
+  const reason = buildFailureOf(view, stack, push);
   if (reason !== undefined) return { type: 'end', push, outcome: 'build-failed', reason };
-  if (work.builds.some((build) => isUnderWay(view, group, build))) return undefined;
-  const running = runningOperationOf(view, stack);
+  if (work.builds.some((build) => isUnderWay(view, stack, build))) return undefined;
+  const running = runningOperationOf(view, deployState);
   return running
     ? { type: 'pause', push, reason: msg('pushes.after-operation', { id: running.id }) }
     : { type: 'plan', push };
 }
 
-function buildFailureOf(view: CatalogView, group: string, { builds, commit }: Push): Message | undefined {
+function buildFailureOf(view: CatalogView, stack: string, { builds, commit }: Push): Message | undefined {
   for (const { services, buildId: id } of builds) {
-    const { state, source, detail = '', codedDetail } = view.get(buildRecords.key({ group, id })) ?? {};
+    const { state, source, detail = '', codedDetail } = view.get(buildRecords.key({ stack, id })) ?? {};
     // A build that was taken over from an earlier push is repeated, because a force push may have removed its commit.
     if (state === 'cancelled' || (state === 'failed' && source?.type === 'git' && source.commit === commit))
       return msg('pushes.build-failed', { services, id, reason: fromDetail({ detail, codedDetail }) });

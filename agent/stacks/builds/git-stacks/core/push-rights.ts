@@ -7,8 +7,8 @@ import type { GitStackRecord } from '../../../deploys/git-records.ts';
 import { buildActor } from '../../core/rights.ts';
 
 /** Returns the actor of a stack's pushes, regardless of who connected it. Without a team, `needsOfStack` limits what it may do. */
-export function pushActor(view: CatalogView, stack: Pick<GitStackRecord, 'group' | 'team'>): Actor {
-  const owner = ownerOf(view, 'group', stack.group);
+export function pushActor(view: CatalogView, stack: Pick<GitStackRecord, 'stack' | 'team'>): Actor {
+  const owner = ownerOf(view, 'stack', stack.stack);
   return buildActor(view, stack, owner === undefined ? TEAMLESS_PUSH : teamPushActor(owner).id);
 }
 

@@ -101,17 +101,17 @@ export function queuePush(
 
 /** Lets a waiting push go on. It is planned again, and waits again if that plan differs from the confirmed one. */
 export function confirmPush(
-  stack: GitStackRecord,
-  { group, id, planDigest }: CommandOf<'git-stack.confirm'>,
+  gitStack: GitStackRecord,
+  { stack, id, planDigest }: CommandOf<'git-stack.confirm'>,
   view: CatalogView,
   { actor }: DecideContext,
 ): Verdict {
-  const state = readPushState(view, stack);
+  const state = readPushState(view, gitStack);
   const push = state.pushes.find((each) => each.id === id);
-  if (push?.state !== 'waiting') return refuse('conflict', msg('pushes.not-waiting', { stack: group }));
+  if (push?.state !== 'waiting') return refuse('conflict', msg('pushes.not-waiting', { stack }));
   const confirmed = withPush(state, id, { state: 'queued', planDigest, confirmedBy: actor.id });
   const write = pushStateWrite(confirmed);
   if (!push.needs?.length) return accept({}, write);
-  const allowed = [...new Set([...stack.allowed, ...push.needs])];
-  return accept({}, write, { key: gitStackRecords.key(group), value: { ...stack, allowed } });
+  const allowed = [...new Set([...gitStack.allowed, ...push.needs])];
+  return accept({}, write, { key: gitStackRecords.key(stack), value: { ...gitStack, allowed } });
 }

@@ -16,8 +16,8 @@ export type GitBuild = Build & { readonly source: { readonly type: 'git' } };
 export const isGitBuild = (build: Build): build is GitBuild => build.source.type === 'git';
 
 /** Returns a definition's builds, oldest first. */
-export const historyOf = (view: CatalogView, { group, name }: BuildDefinition): GitBuild[] =>
-  buildsOf(view, { group, definition: name }).filter(isGitBuild);
+export const historyOf = (view: CatalogView, { stack, name }: BuildDefinition): GitBuild[] =>
+  buildsOf(view, { stack, definition: name }).filter(isGitBuild);
 
 /** Reruns and rebuilds repeat a commit, so they do not show where a branch is now. */
 const isOfHead = ({ trigger }: Build) => trigger !== 'rerun' && trigger !== 'base-change';
@@ -55,7 +55,7 @@ const headAfterRerun = (builds: readonly GitBuild[], build: GitBuild): GitBuild 
  * Returns the build that keeps this one from being deployed to an app. The order of pushes decides, not the history or the dates of
  * their commits, so a force push is deployed like any other.
  *
- * @param builds those of all the group's definitions
+ * @param builds those of all the stack's definitions
  */
 export function overtakingBuild(builds: readonly GitBuild[], build: GitBuild, app: string): GitBuild | undefined {
   const repeats = builds.filter(

@@ -32,7 +32,7 @@ export function acceptDelivery(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const log = { key: triggerRecords.key(definition.group, definition.name), value: readState(view, definition) };
+  const log = { key: triggerRecords.key(definition.stack, definition.name), value: readState(view, definition) };
   return decideDelivery(log, command, (ref) => matchesRef(definition.spec.git, ref), context);
 }
 

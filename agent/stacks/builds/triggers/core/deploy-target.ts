@@ -21,8 +21,8 @@ export const commitOf = ({ source, result, createdAt }: GitBuild): BuiltCommit =
 });
 
 /** Returns the cluster that a definition deploys to and the image that is deployed there, if there is one such deployment. */
-export function deployTarget(view: CatalogView, { group, spec: { deploy } }: BuildDefinition, name: string) {
-  const app = readApp(view, group, name);
+export function deployTarget(view: CatalogView, { stack, spec: { deploy } }: BuildDefinition, name: string) {
+  const app = readApp(view, stack, name);
   const [deployment, another] =
     app?.deployments.filter(({ cluster }) => cluster === (deploy?.cluster ?? cluster)) ?? [];
   if (app === undefined || deployment === undefined || another !== undefined) return undefined;
@@ -33,11 +33,11 @@ export function deployTarget(view: CatalogView, { group, spec: { deploy } }: Bui
   };
 }
 
-/** Lists the git builds of a definition's group, except those that are deployed to another cluster. */
-export function competingBuilds(view: CatalogView, { group, spec }: BuildDefinition): GitBuild[] {
+/** Lists the git builds of a definition's stack, except those that are deployed to another cluster. */
+export function competingBuilds(view: CatalogView, { stack, spec }: BuildDefinition): GitBuild[] {
   const cluster = spec.deploy?.cluster;
   return view
-    .list(buildRecords.prefix(group))
+    .list(buildRecords.prefix(stack))
     .map(({ value }) => value)
     .filter(isGitBuild)
     .filter(
@@ -55,14 +55,14 @@ export const hasDeployedTo = (view: CatalogView, definition: BuildDefinition, na
         app === name && (state === 'succeeded' || codedDetail?.code === 'triggers.app-deleted'),
     );
 
-/** Returns the commit that an image was built from by any definition of the group, or else the one that this definition last deployed. */
+/** Returns the commit that an image was built from by any definition of the stack, or else the one that this definition last deployed. */
 export function deployedCommit(
   view: CatalogView,
   definition: BuildDefinition,
   image: string | undefined,
 ): BuiltCommit | undefined {
   const builds = view
-    .list(buildRecords.prefix(definition.group))
+    .list(buildRecords.prefix(definition.stack))
     .map(({ value }) => value)
     .filter(isGitBuild)
     .filter(({ repository, result }) => result && resolvedImage(repository, result.digest) === image);
@@ -84,7 +84,7 @@ export function rolloutResult(view: CatalogView, deploy: BuildDeploy): DeploySte
 }
 
 /** Checks whether a definition deploys images of this one's repository to an app. */
-export const isDeployedByBuild = (view: CatalogView, group: string, app: string, image: string): boolean =>
+export const isDeployedByBuild = (view: CatalogView, stack: string, app: string, image: string): boolean =>
   view
-    .list(definitionRecords.prefix(group))
+    .list(definitionRecords.prefix(stack))
     .some(({ value: { spec } }) => deployedApps(spec.deploy).includes(app) && image.startsWith(`${spec.repository}@`));

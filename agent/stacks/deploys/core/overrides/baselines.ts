@@ -2,7 +2,7 @@ import type { StackDocument, StackService } from '../../../../../protocol/schema
 import type { StoredSpec } from '../../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView, DecideContext } from '../../../../foundation/catalog/core/verdict.ts';
 import { storeSpec } from '../../../../workloads/apps/core/extra-containers.ts';
-import { readGroup } from '../../../../workloads/apps/core/groups.ts';
+import { readStack } from '../../../../workloads/apps/core/stacks.ts';
 import { quotaOfOwner, withQuotaLimits } from '../../../../workloads/apps/core/team-quota.ts';
 import type { Baseline, ChangeSet, Put } from '../change-set.ts';
 import { choicesOf, readRoute, wantedRoutes } from '../plan-routes.ts';
@@ -15,16 +15,16 @@ import { specFields } from './spec-fields.ts';
 export const STACK = '';
 
 export interface Scope {
-  readonly group: string;
+  readonly stack: string;
   readonly context: DecideContext;
 }
 
-export const storedSpecOf = (view: CatalogView, { group, context }: Scope, { name, spec }: StackService): StoredSpec =>
-  storeSpec(view, { group, name }, spec, context).stored;
+export const storedSpecOf = (view: CatalogView, { stack, context }: Scope, { name, spec }: StackService): StoredSpec =>
+  storeSpec(view, { stack, name }, spec, context).stored;
 
 /** Lists the limits that the team's quota adds to a spec. */
-export function quotaChanges(view: CatalogView, group: string, spec: StoredSpec): Change[] {
-  const limited = withQuotaLimits(spec, readGroup(view, group), quotaOfOwner(view, 'group', group));
+export function quotaChanges(view: CatalogView, stack: string, spec: StoredSpec): Change[] {
+  const limited = withQuotaLimits(spec, readStack(view, stack), quotaOfOwner(view, 'stack', stack));
   return limited === spec ? [] : changesBetween(specFields(spec), specFields(limited as StoredSpec));
 }
 
@@ -40,7 +40,7 @@ export function baselineOf(
   isChosen: (put: Put) => boolean,
 ): Baseline {
   const spec = storedSpecOf(view, scope, service);
-  const routes = wantedRoutes(scope.group, service).flatMap((wanted) => {
+  const routes = wantedRoutes(scope.stack, service).flatMap((wanted) => {
     const choices = choicesOf(wanted);
     // A port shares its first choice with a route of `x-shoal`, and names share their free ports.
     const chosen = wanted.first?.host ? choices.find(isChosen) : choices.findLast(isChosen);
@@ -52,7 +52,7 @@ export function baselineOf(
       ...declaredFields(service, spec),
       ...Object.fromEntries(routes.map((put) => [routeKeyOf(put), routeFields(put)])),
     },
-    implied: quotaChanges(view, scope.group, spec),
+    implied: quotaChanges(view, scope.stack, spec),
   };
 }
 

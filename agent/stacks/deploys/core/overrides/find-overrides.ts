@@ -76,19 +76,19 @@ const isRolledBack = ({ app, version }: LiveService, baseline: Baseline): boolea
 export function liveSecretFields(view: CatalogView, input: Omit<OverridesInput, 'history'>, declared: Fields): Fields {
   const values = Object.keys(declared).flatMap((key) => {
     const [, name = ''] = splitKey(key);
-    const encrypted = currentSecret(view, input.group, name);
+    const encrypted = currentSecret(view, input.stack, name);
     return encrypted === undefined ? [] : { name, valueBase64: input.secrets.decrypt(name, encrypted) };
   });
   return secretFields(input, values);
 }
 
 function driftOf(view: CatalogView, input: OverridesInput, name: string): Drift | undefined {
-  const { group, history, reset } = input;
+  const { stack, history, reset } = input;
   const [deployed, attempted] = [history.baselines, history.attempted].map((all) =>
     all.find((each) => each.name === name),
   );
   const baseline = deployed ?? (history.isUndone || name === STACK ? undefined : attempted);
-  const live = name === STACK ? undefined : readService(view, group, name, baseline);
+  const live = name === STACK ? undefined : readService(view, stack, name, baseline);
   if (baseline === undefined || (name !== STACK && live === undefined)) return undefined;
   // The failed deploy did not get as far as this app, which existed before.
   if (deployed === undefined && (live?.app.latestVersion ?? 0) < baseline.version) return undefined;
@@ -97,8 +97,8 @@ function driftOf(view: CatalogView, input: OverridesInput, name: string): Drift 
   const changes = changesBetween(declared, fields);
   const attempts = history.isUndone && live?.app.mode !== 'job' ? [] : (attempted?.applied ?? []);
   const leftovers = changes.filter((change) => isExplained(change, attempts));
-  const implied = [...baseline.implied, ...leftovers, ...quotaChanges(view, group, specOf(declared))];
-  const pinnedHosts = Object.values(inventoryOf(view, group).pins);
+  const implied = [...baseline.implied, ...leftovers, ...quotaChanges(view, stack, specOf(declared))];
+  const pinnedHosts = Object.values(inventoryOf(view, stack).pins);
   const overrides = changes.filter((change) => {
     const [key] = change.path;
     const wasKept = baseline.kept.includes(fieldNameOf(change));
@@ -118,7 +118,7 @@ function driftOf(view: CatalogView, input: OverridesInput, name: string): Drift 
 /** Compares each service of a stack, and its secrets, with the source that was deployed last. */
 export const findOverrides = (view: CatalogView, input: OverridesInput): Drifts =>
   new Map(
-    [...inventoryOf(view, input.group).services, STACK].flatMap((name) => {
+    [...inventoryOf(view, input.stack).services, STACK].flatMap((name) => {
       const drift = driftOf(view, input, name);
       return drift === undefined ? [] : [[name, drift] as const];
     }),

@@ -96,7 +96,7 @@ export function mergeService(
   const rebuilt = specOf(merged);
   // The same settings in another order would be a new version, and restart the service.
   const essenceOf = ({ description: _text, ...spec }: StoredSpec) => [
-    mergeFields(specFields(spec), specFields(spec), quotaChanges(view, input.group, spec)),
+    mergeFields(specFields(spec), specFields(spec), quotaChanges(view, input.stack, spec)),
     spec.initContainers?.map(({ name }) => name),
   ];
   const spec = isSame(essenceOf(rebuilt), essenceOf(version.spec)) ? version.spec : rebuilt;
@@ -118,7 +118,7 @@ export function secretsToSet(scope: Scope, { secrets = [] }: Pick<StackDocument,
 export function draftAppSettings(draft: Draft, { service, change }: DraftedService, drift: Drift | undefined) {
   if (drift?.live === undefined || change === 'recreate') return [];
   const { app } = drift.live;
-  const target = { group: app.group, app: app.name };
+  const target = { stack: app.stack, app: app.name };
   const put = (settings: object): Command => ({ kind: 'app.put', ...target, ...settings });
   const isReset = (key: string) => drift.overrides.some((each) => each.path[0] === key && !drift.wanted.includes(each));
   const merged = fieldsOf(service.rollout ?? {}, 'rollout.');

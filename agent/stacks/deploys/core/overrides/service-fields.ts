@@ -54,11 +54,11 @@ export const hasAutoRedirect = (route: RouteRecord, baseline: Baseline | undefin
 
 export function readService(
   view: CatalogView,
-  group: string,
+  stack: string,
   name: string,
   baseline?: Baseline,
 ): LiveService | undefined {
-  const app = readApp(view, group, name);
+  const app = readApp(view, stack, name);
   if (app?.state !== 'active') return undefined;
   const { declared = {} } = baseline ?? {};
   const deployments = app.deployments.filter((each) => runningOperation(view, each)?.kind !== 'undeploy');
@@ -67,7 +67,7 @@ export function readService(
   const version = number === undefined ? latestVersion(view, app) : readVersion(view, app, number);
   if (version === undefined) return undefined;
   const routes = view
-    .list(routeRecords.prefix(group, name))
+    .list(routeRecords.prefix(stack, name))
     .flatMap(({ value }) => (value.appUid === app.uid ? value : []));
   const { schedule, timeZone, overlap, suspended } = app.cron ?? {};
   const others = deployments.filter((each) => each !== main);

@@ -13,7 +13,7 @@ import type { ReviewInput } from './review-plan.ts';
 const baselineIn = ({ history }: ReviewInput, name: string) => history.baselines.find((each) => each.name === name);
 
 /** Removes what differs only because of the stack's name: keyed digests, and the prefix of its networks and aliases. */
-function comparable(fields: Fields, group: string): Fields {
+function comparable(fields: Fields, stack: string): Fields {
   const entries = Object.entries(
     filterFields(fields, (key) => !/^labels\.stack\.shoal\.(secrets|dependencies)$/.test(key)),
   );
@@ -21,8 +21,8 @@ function comparable(fields: Fields, group: string): Fields {
     entries.map(([key, value]) =>
       key.startsWith('networks.')
         ? [
-            key.replace(`.${group}--`, '.'),
-            String(value).replace(`"name":"${group}--`, '"name":"').replaceAll(`"${group}_`, '"STACK_'),
+            key.replace(`.${stack}--`, '.'),
+            String(value).replace(`"name":"${stack}--`, '"name":"').replaceAll(`"${stack}_`, '"STACK_'),
           ]
         : [key, value],
     ),
@@ -33,14 +33,14 @@ function serviceIn(view: CatalogView, stack: ReviewInput, name: string) {
   const baseline = baselineIn(stack, name);
   // It makes no difference whether a source writes out the defaults of a route.
   const plain = baseline && { ...baseline, declared: filterFields(baseline.declared, (key) => !isRouteKey(key)) };
-  const live = inventoryOf(view, stack.group).services.includes(name) && readService(view, stack.group, name, plain);
-  return live ? { ...live, fields: comparable(live.fields, stack.group) } : undefined;
+  const live = inventoryOf(view, stack.stack).services.includes(name) && readService(view, stack.stack, name, plain);
+  return live ? { ...live, fields: comparable(live.fields, stack.stack) } : undefined;
 }
 
 /** Lists the differences between what two stacks run. */
 export function compareStacks(view: CatalogView, from: ReviewInput, to: ReviewInput): FieldChange[] {
   const mask = joinMasks(from.mask, to.mask);
-  const names = union(...[from, to].map(({ group }) => inventoryOf(view, group).services)).sort();
+  const names = union(...[from, to].map(({ stack }) => inventoryOf(view, stack).services)).sort();
   const ofServices = names.flatMap((service): FieldChange[] => {
     const [a, b] = [serviceIn(view, from, service), serviceIn(view, to, service)];
     if (a && b) {

@@ -15,7 +15,7 @@ import { mountRisks } from './mount-risks.ts';
 import type { Risk, Sides } from './risk.ts';
 
 export interface RisksInput {
-  readonly group: string;
+  readonly stack: string;
   readonly pruned: readonly string[];
   /** Whether the user has asked for the removal of services. That covers their routes and mounts. */
   readonly isPruneConfirmed: boolean;
@@ -60,22 +60,22 @@ function* removals({ before, after }: Sides, { pruned, drifts }: RisksInput): Ge
 
 /** Lists what a finished draft takes away. It compares the two states, so the cause of a loss does not matter. */
 export function findRisks(draft: Draft, input: RisksInput): Risk[] {
-  const { group, pruned, drifts, baselines } = input;
+  const { stack, pruned, drifts, baselines } = input;
   const servicesOf = (view: CatalogView, read: (name: string) => LiveService | undefined) =>
     new Map(
       view
-        .list(appRecords.prefix(group))
+        .list(appRecords.prefix(stack))
         .flatMap(({ value }) => read(value.name) ?? [])
         .map((service) => [service.app.name, service]),
     );
   const sides = {
-    before: servicesOf(draft.before, (name) => drifts.get(name)?.live ?? readService(draft.before, group, name)),
+    before: servicesOf(draft.before, (name) => drifts.get(name)?.live ?? readService(draft.before, stack, name)),
     after: servicesOf(draft.view, (name) =>
       pruned.includes(name)
         ? undefined
         : readService(
             draft.view,
-            group,
+            stack,
             name,
             baselines.find((each) => each.name === name),
           ),
@@ -83,7 +83,7 @@ export function findRisks(draft: Draft, input: RisksInput): Risk[] {
   };
   return [
     ...removals(sides, input),
-    ...mountRisks(draft, group, sides, input.pins),
+    ...mountRisks(draft, stack, sides, input.pins),
     ...accessRisks(draft, sides, drifts),
   ].map((risk) =>
     input.isPruneConfirmed && pruned.includes(risk.service ?? '') ? { ...risk, needsConfirmation: false } : risk,

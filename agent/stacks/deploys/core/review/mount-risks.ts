@@ -57,13 +57,13 @@ const hasSameData = (old: Storage, next: Storage): boolean =>
  *
  * @param pins the hosts of the data paths after the deploy
  */
-export function* mountRisks({ before, view }: Draft, group: string, sides: Sides, pins: Pins): Generator<Risk> {
+export function* mountRisks({ before, view }: Draft, stack: string, sides: Sides, pins: Pins): Generator<Risk> {
   // A volume that a user has named counts even if it was empty when its host last looked.
-  const withData = before.list(volumeRecords.prefix(group)).flatMap(({ value: { name, nfs, plugin, image } }) => {
-    const copy = currentCopy(before, group, name);
+  const withData = before.list(volumeRecords.prefix(stack)).flatMap(({ value: { name, nfs, plugin, image } }) => {
+    const copy = currentCopy(before, stack, name);
     return nfs || plugin || (copy && !(image && copy.isDisposable)) ? baseName(name) : [];
   });
-  const oldPins = { ...pins, ...inventoryOf(before, group).pins };
+  const oldPins = { ...pins, ...inventoryOf(before, stack).pins };
   for (const [name, service] of sides.before) {
     const successor = sides.after.get(name);
     const [olds, news] = [storageOf(before, service, oldPins), successor ? storageOf(view, successor, pins) : []];

@@ -32,18 +32,18 @@ interface Reviewed {
 }
 
 function reviewService(draft: Draft, input: ReviewInput, service: PinnedService, drift: Drift | undefined): Reviewed[] {
-  const { group } = input;
+  const { stack } = input;
   const { name, at } = service;
   const isChosen = (put: Put) => readRoute(draft.view, put) !== undefined || staysRemoved(put, drift);
   const fresh = baselineOf(draft.before, input, service, isChosen);
-  const before = drift?.live ?? readService(draft.before, group, name);
+  const before = drift?.live ?? readService(draft.before, stack, name);
   const known = Object.fromEntries(
     before?.routes.map((route) => [routeKeyOf(route), hasAutoRedirect(route, drift?.baseline)]) ?? [],
   );
   const oldRoutes = Object.entries(drift?.baseline.declared ?? {}).filter(([key]) => isRouteKey(key));
   const others = Object.entries(fresh.declared).filter(([key]) => !isRouteKey(key));
   const declared = Object.fromEntries([...others, ...oldRoutes]);
-  const after = readService(draft.view, group, name, { ...fresh, declared, autoRedirects: known });
+  const after = readService(draft.view, stack, name, { ...fresh, declared, autoRedirects: known });
   if (after === undefined) return [];
   const isUpgraded = isFeatureUsable(draft.before, ROUTE_POLICIES);
   const autoRedirects = Object.fromEntries(after.routes.map(routeKeyOf).map((key) => [key, known[key] ?? isUpgraded]));
@@ -54,7 +54,7 @@ function reviewService(draft: Draft, input: ReviewInput, service: PinnedService,
     if (version !== after.version.number && `clusters.${cluster}` in after.fields)
       draft.report(
         'warning',
-        msg('overrides.other-cluster', { app: `${group}/${name}`, cluster, version: after.version.number }),
+        msg('overrides.other-cluster', { app: `${stack}/${name}`, cluster, version: after.version.number }),
         at,
       );
   const baseline = { ...fresh, autoRedirects, version: after.version.number, applied: [...changes, ...missing] };
@@ -87,13 +87,13 @@ function outcomesOf({ baseline, after }: Reviewed, drift: Drift | undefined) {
 
 function reportOutcomes(
   draft: Draft,
-  { group, reset }: ReviewInput,
+  { stack, reset }: ReviewInput,
   overrides: Required<StackReview>['overrides'],
 ): void {
   if ((reset?.service ?? reset?.field) && overrides.every(({ outcome }) => outcome !== 'reset'))
-    draft.report('error', msg('overrides.none-match', { stack: group }));
+    draft.report('error', msg('overrides.none-match', { stack }));
   const replaced = overrides.filter(({ outcome }) => outcome === 'replaced');
-  for (const [name, each] of Map.groupBy(replaced, ({ service = group }) => service))
+  for (const [name, each] of Map.groupBy(replaced, ({ service = stack }) => service))
     draft.report('warning', msg('overrides.replaced', { name, fields: each.map(({ field }) => field) }));
 }
 
@@ -157,7 +157,7 @@ export function reviewPlan(draft: Draft, input: ReviewInput, { document, drifts,
   reportOutcomes(draft, input, review.overrides);
   const next = [...baselines.values()];
   const found = findRisks(draft, {
-    group: input.group,
+    stack: input.stack,
     drifts,
     pruned,
     pins,

@@ -91,11 +91,11 @@ function failureOf(
   const lost = parts.find((part) => part.state === 'running' && !hasStopped(part) && isLost(part.hostId));
   if (lost && mayGiveUp) return ['host-unreachable', msg('volumes.host-unavailable', { host: nameOf(lost.hostId) })];
   if (parent.phase === 'stopping') return undefined;
-  const foreign = parts.find(({ group }) => !isSameTeam(view, parent.group, group));
-  if (foreign) return ['conflict', msg('stack-snapshots.transferred', { group: foreign.group })];
+  const foreign = parts.find(({ stack }) => !isSameTeam(view, parent.stack, stack));
+  if (foreign) return ['conflict', msg('stack-snapshots.transferred', { stack: foreign.stack })];
   for (const target of parent.targets ?? []) {
     // No part would stop the containers on that host.
-    const { hostId = target.hostId } = currentCopy(view, target.group, target.volume) ?? {};
+    const { hostId = target.hostId } = currentCopy(view, target.stack, target.volume) ?? {};
     if (hostId !== target.hostId && stateOf(hostId) === 'up')
       return ['conflict', msg('stack-snapshots.host-returned', { volume: fullNameOf(target), host: nameOf(hostId) })];
   }
@@ -109,7 +109,7 @@ function switchWrites(view: CatalogView, parent: Parent, parts: readonly Part[],
   const writes = copies
     .filter(({ generation }) => generation === 0)
     .flatMap((copy) => {
-      const replaced = currentCopy(view, copy.group, copy.volume);
+      const replaced = currentCopy(view, copy.stack, copy.volume);
       const { source } = parent.targets?.find((target) => fullNameOf(target) === fullNameOf(copy)) ?? {};
       const dataSince = source?.type === 'snapshot' && dataSinceAfterRestore(view, { ...copy, id: source.id });
       return [
@@ -127,7 +127,7 @@ function recordWrites(view: CatalogView, parent: Parent, nowMs: number): Write[]
   if (draft === undefined || snapshots.length < draft.members.length) return [];
   const [createdAt = draft.createdAt] = snapshots.map((snapshot) => snapshot.createdAt).sort();
   return [
-    { key: stackSnapshotRecords.key(draft.group, draft.id), value: { ...draft, createdAt } },
+    { key: stackSnapshotRecords.key(draft.stack, draft.id), value: { ...draft, createdAt } },
     ...expiredByRelease(view, draft, parent.keep).flatMap((set) => dropStackSnapshot(view, set)),
     operationWrite(endOperation(rest, undefined, nowMs)),
   ];
@@ -135,8 +135,8 @@ function recordWrites(view: CatalogView, parent: Parent, nowMs: number): Write[]
 
 /** Returns a volume that no longer refers to its part, because two stewards have started operations on it at once. */
 export const takenVolumeOf = (view: CatalogView, parts: readonly Part[]): string | undefined =>
-  parts.flatMap(({ id, group, volumes }) =>
+  parts.flatMap(({ id, stack, volumes }) =>
     volumes.flatMap((volume) =>
-      readVolume(view, group, volume)?.operationId === id ? [] : fullNameOf({ group, volume }),
+      readVolume(view, stack, volume)?.operationId === id ? [] : fullNameOf({ stack, volume }),
     ),
   )[0];

@@ -14,7 +14,7 @@ import { linkRecords } from '../../../../traffic/network/records.ts';
 import { inventoryOf } from '../../core/inventory.ts';
 import { releaseJobOf } from '../../core/release-jobs.ts';
 import { runningOperationOf } from '../../core/stacks.ts';
-import { stackRecords } from '../../records.ts';
+import { deployStateRecords } from '../../records.ts';
 import { fullNameOf, linkedDatabasesOf, stackDataOf } from './stack-data.ts';
 import { snapshotOfMember } from './stack-snapshots.ts';
 
@@ -26,38 +26,38 @@ export function targetOfMember(
   view: CatalogView,
   set: StackSnapshotRecord,
   member: StackSnapshotMember,
-  { group, volume }: Pick<RestoreTarget, 'group' | 'volume'> = member,
+  { stack, volume }: Pick<RestoreTarget, 'stack' | 'volume'> = member,
 ): RestoreTarget | undefined {
   const snapshot = snapshotOfMember(view, set, member);
   if (snapshot === undefined) return undefined;
   const { id, sizeBytes, settings } = snapshot;
-  const source = { type: 'snapshot', group: member.group, id } as const;
-  return { group, volume, hostId: member.hostId, source, sizeBytes, ...(settings && { settings }) };
+  const source = { type: 'snapshot', stack: member.stack, id } as const;
+  return { stack, volume, hostId: member.hostId, source, sizeBytes, ...(settings && { settings }) };
 }
 
-/** Lists the stacks and apps outside a stack that may use a database. Apps in the database's own group need no link. */
-function otherClientsOf(view: CatalogView, stack: string, { group, name }: DatabaseRecord): string[] {
+/** Lists the stacks and apps outside a stack that may use a database. Apps in the database's own stack need no link. */
+function otherClientsOf(view: CatalogView, stack: string, { stack: owner, name }: DatabaseRecord): string[] {
   const { services } = inventoryOf(view, stack);
   const linked = view
     .list(linkRecords.prefix())
     .map(({ value }) => value)
-    .filter((link) => databaseKeyOf(link) === `${group}/${name}` && brokenRuleOf(view, link) === undefined)
-    .filter((link) => link.group !== stack || (link.app !== undefined && !services.includes(link.app)));
-  const hasNeighbor = group !== stack && inventoryOf(view, group).services.length > 0;
-  return [...new Set([...linked.map(targetOf), ...(hasNeighbor ? [group] : [])])];
+    .filter((link) => databaseKeyOf(link) === `${owner}/${name}` && brokenRuleOf(view, link) === undefined)
+    .filter((link) => link.stack !== stack || (link.app !== undefined && !services.includes(link.app)));
+  const hasNeighbor = owner !== stack && inventoryOf(view, owner).services.length > 0;
+  return [...new Set([...linked.map(targetOf), ...(hasNeighbor ? [owner] : [])])];
 }
 
 /** Decides what a restore does with the volume of a database. It goes to the current volume, which an import has replaced. */
 function planDatabase(
   view: CatalogView,
   stack: string,
-  group: string,
+  owner: string,
   saved: NonNullable<StackSnapshotMember['database']>,
   { includeDatabases = [] }: StackRestoreRequest,
 ): { readonly volume?: string; readonly error?: Message; readonly notice?: Message } {
-  const database = `${group}/${saved.name}`;
+  const database = `${owner}/${saved.name}`;
   const params = { database, stack };
-  const current = readDatabase(view, group, saved.name);
+  const current = readDatabase(view, owner, saved.name);
   if (current?.createdAt !== saved.createdAt) return { error: msg('stack-snapshots.database-deleted', params) };
   if (current.engine !== saved.engine || current.version !== saved.version)
     return { error: msg('stack-snapshots.database-upgraded', { ...params, from: saved.version, to: current.version }) };
@@ -69,16 +69,16 @@ function planDatabase(
       ...(names.length > 0 && { notice: msg('stack-snapshots.database-included', { database, names }) }),
     };
   if (names.length > 0) return { error: msg('stack-snapshots.database-shared', { ...params, names }) };
-  const isLinked = linkedDatabasesOf(view, stack).some((each) => each.group === group && each.name === saved.name);
+  const isLinked = linkedDatabasesOf(view, stack).some((each) => each.stack === owner && each.name === saved.name);
   return isLinked ? { volume } : { error: msg('stack-snapshots.database-unlinked', params) };
 }
 
 /** Says how to get the code that belongs to the data, if the stack runs another revision. */
 function revisionNotices(
   view: CatalogView,
-  { group: stack, revision }: Pick<StackSnapshotRecord, 'group' | 'revision'>,
+  { stack, revision }: Pick<StackSnapshotRecord, 'stack' | 'revision'>,
 ): Message[] {
-  const { revisions = [], isIncomplete } = view.get(stackRecords.key(stack)) ?? {};
+  const { revisions = [], isIncomplete } = view.get(deployStateRecords.key(stack)) ?? {};
   const index = revisions.findIndex(({ operationId }) => operationId === revision?.operationId);
   if (revision === undefined) return revisions.length === 0 ? [] : [msg('stack-snapshots.before-first-revision')];
   if (index < 0) return [msg('stack-snapshots.revision-gone', { revision: revision.number })];
@@ -87,39 +87,39 @@ function revisionNotices(
 }
 
 /** Plans the restore of a stack from its own snapshot or backup. It can go ahead if there are no errors. */
-export function planRestore<Member extends Pick<StackSnapshotMember, 'group' | 'volume' | 'database'>>(
+export function planRestore<Member extends Pick<StackSnapshotMember, 'stack' | 'volume' | 'database'>>(
   view: CatalogView,
-  set: Pick<StackSnapshotRecord, 'group' | 'revision' | 'notices'> & { readonly members: readonly Member[] },
+  set: Pick<StackSnapshotRecord, 'stack' | 'revision' | 'notices'> & { readonly members: readonly Member[] },
   request: StackRestoreRequest,
   targetFor: (member: Member) => RestoreTarget | undefined,
 ) {
-  const { group: stack } = set;
+  const { stack } = set;
   const { includeDatabases = [], skipDatabases = [] } = request;
   const targets: RestoreTarget[] = [];
   const errors: Message[] = [];
   const notices = set.notices.map(fromDetail);
-  const known = set.members.flatMap(({ group, database }) => (database ? `${group}/${database.name}` : []));
+  const known = set.members.flatMap(({ stack, database }) => (database ? `${stack}/${database.name}` : []));
   for (const database of new Set([...includeDatabases, ...skipDatabases])) {
     if (!known.includes(database)) errors.push(msg('stack-snapshots.database-unknown', { database }));
     else if (includeDatabases.includes(database) && skipDatabases.includes(database))
       errors.push(msg('stack-snapshots.database-twice', { database }));
   }
   for (const member of set.members) {
-    const { group, database } = member;
-    if (database && skipDatabases.includes(`${group}/${database.name}`)) continue;
+    const { stack: owner, database } = member;
+    if (database && skipDatabases.includes(`${owner}/${database.name}`)) continue;
     const target = targetFor(member);
     if (target === undefined) {
       errors.push(msg('stack-snapshots.member-missing', { volume: fullNameOf(member) }));
       continue;
     }
     const { volume, error, notice } = database
-      ? planDatabase(view, stack, group, database, request)
+      ? planDatabase(view, stack, owner, database, request)
       : { volume: member.volume };
     if (error) errors.push(error);
     if (notice) notices.push(notice);
     if (volume !== undefined) targets.push({ ...target, volume });
   }
-  const deploy = runningOperationOf(view, view.get(stackRecords.key(stack)));
+  const deploy = runningOperationOf(view, view.get(deployStateRecords.key(stack)));
   if (deploy) errors.push(msg('stacks.in-progress', { stack, id: deploy.id }));
   if (errors.length === 0 && targets.length === 0) errors.push(msg('stack-snapshots.nothing-left'));
   if (errors.length === 0) notices.push(...sideEffectsOf(view, stack, targets));
@@ -137,7 +137,7 @@ function sideEffectsOf(view: CatalogView, stack: string, targets: readonly Resto
   const users = usesOfAll(
     view,
     stack,
-    targets.flatMap(({ group, volume }) => (group === stack ? volume : [])),
+    targets.flatMap(({ stack: owner, volume }) => (owner === stack ? volume : [])),
   )
     .map(({ app }) => app.name)
     .filter((name) => !own.includes(name) && readDatabase(view, stack, name) === undefined);

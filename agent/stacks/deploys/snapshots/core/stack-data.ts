@@ -16,25 +16,25 @@ import { inventoryOf, volumesOf } from '../../core/inventory.ts';
 export interface StackVolume {
   readonly volume: VolumeRecord;
   readonly copy: VolumeCopy;
-  /** Present if it is the volume of a linked database, which may be in another group. */
+  /** Present if it is the volume of a linked database, which may be in another stack. */
   readonly database?: DatabaseRecord;
 }
 
-/** Data that Shoal cannot copy. `name` is `GROUP/VOLUME`, or the path. */
+/** Data that Shoal cannot copy. `name` is `STACK/VOLUME`, or the path. */
 export interface LeftOut {
   readonly type: 'nfs' | 'plugin' | 'host-path';
   readonly name: string;
 }
 
-export const fullNameOf = ({ group, volume }: { readonly group: string; readonly volume: string }): string =>
-  `${group}/${volume}`;
+export const fullNameOf = ({ stack, volume }: { readonly stack: string; readonly volume: string }): string =>
+  `${stack}/${volume}`;
 
 /** Lists the databases that are linked to a stack or to one of its services. */
 export function linkedDatabasesOf(view: CatalogView, stack: string): DatabaseRecord[] {
   const { services } = inventoryOf(view, stack);
   const links = linksOf(view, stack).filter(({ app }) => app === undefined || services.includes(app));
   return [...new Map(links.map((link) => [databaseKeyOf(link), link.database])).values()].flatMap(
-    ({ group, name }) => readDatabase(view, group, name) ?? [],
+    ({ stack, name }) => readDatabase(view, stack, name) ?? [],
   );
 }
 
@@ -55,14 +55,14 @@ export function stackDataOf(view: CatalogView, stack: string): { volumes: StackV
   ];
   const all = new Map<string, Omit<StackVolume, 'copy'>>(own.map((volume) => [`${stack}/${volume.name}`, { volume }]));
   for (const database of linkedDatabasesOf(view, stack)) {
-    const volume = readVolume(view, database.group, database.volume);
+    const volume = readVolume(view, database.stack, database.volume);
     if (volume !== undefined) all.set(fullNameOf(database), { volume, database });
   }
   const volumes: StackVolume[] = [];
   const leftOut: LeftOut[] = [];
   for (const [name, each] of all) {
-    const { group, nfs, plugin, image } = each.volume;
-    const copy = currentCopy(view, group, each.volume.name);
+    const { stack, nfs, plugin, image } = each.volume;
+    const copy = currentCopy(view, stack, each.volume.name);
     if (nfs ?? plugin) leftOut.push({ type: nfs ? 'nfs' : 'plugin', name });
     // A copy for an image's empty `VOLUME` does not tie its replica to a host, but a restored one would.
     else if (copy !== undefined && !(copy.isDisposable && image)) volumes.push({ ...each, copy });
@@ -71,8 +71,8 @@ export function stackDataOf(view: CatalogView, stack: string): { volumes: StackV
   return { volumes, leftOut: [...leftOut, ...[...paths].map((name) => ({ type: 'host-path' as const, name }))] };
 }
 
-function writablePathsOf(view: CatalogView, group: string, name: string): string[] {
-  const app = readApp(view, group, name);
+function writablePathsOf(view: CatalogView, stack: string, name: string): string[] {
+  const app = readApp(view, stack, name);
   const specs = app?.deployments.flatMap(({ version }) => readVersion(view, app, version)?.spec ?? []) ?? [];
   return specs
     .flatMap((spec) => fromAllContainers(spec, ({ binds }) => binds))

@@ -15,21 +15,21 @@ import { snapshotRecords, stackSnapshotRecords } from '../../../../storage/snaps
 import { fullNameOf } from './stack-data.ts';
 
 /** Lists stack snapshots by stack, oldest first. */
-export const stackSnapshotsOf = (view: CatalogView, group?: string): StackSnapshotRecord[] =>
+export const stackSnapshotsOf = (view: CatalogView, stack?: string): StackSnapshotRecord[] =>
   view
-    .list(group === undefined ? stackSnapshotRecords.prefix() : stackSnapshotRecords.prefix(group))
+    .list(stack === undefined ? stackSnapshotRecords.prefix() : stackSnapshotRecords.prefix(stack))
     .map(({ value }) => value);
 
-export const isSameTeam = (view: CatalogView, group: string, other: string): boolean =>
-  ownerOf(view, 'group', group) === ownerOf(view, 'group', other);
+export const isSameTeam = (view: CatalogView, stack: string, other: string): boolean =>
+  ownerOf(view, 'stack', stack) === ownerOf(view, 'stack', other);
 
-/** Returns the snapshot of a member, unless it is gone or its group has been transferred to another team. */
+/** Returns the snapshot of a member, unless it is gone or its stack has been transferred to another team. */
 export const snapshotOfMember = (
   view: CatalogView,
-  { group: stack }: Pick<StackSnapshotRecord, 'group'>,
-  { group, snapshot }: StackSnapshotMember,
+  { stack }: Pick<StackSnapshotRecord, 'stack'>,
+  { stack: owner, snapshot }: StackSnapshotMember,
 ): SnapshotRecord | undefined =>
-  isSameTeam(view, stack, group) ? view.get(snapshotRecords.key(group, snapshot)) : undefined;
+  isSameTeam(view, stack, owner) ? view.get(snapshotRecords.key(owner, snapshot)) : undefined;
 
 export const snapshotsIn = (view: CatalogView, set: StackSnapshotRecord): SnapshotRecord[] =>
   set.members.flatMap((member) => snapshotOfMember(view, set, member) ?? []);
@@ -37,15 +37,15 @@ export const snapshotsIn = (view: CatalogView, set: StackSnapshotRecord): Snapsh
 /** Selects the stack snapshots, given oldest first, that are the last to have the data of one of their volumes. */
 function lastSetsWithData(view: CatalogView, sets: readonly StackSnapshotRecord[]): Map<StackSnapshotRecord, DataLoss> {
   const points = sets.flatMap((set) => snapshotsIn(view, set).map((snapshot) => ({ ...snapshot, set })));
-  const byVolume = Map.groupBy(points, (point) => `${point.set.group} ${fullNameOf(point)}`);
+  const byVolume = Map.groupBy(points, (point) => `${point.set.stack} ${fullNameOf(point)}`);
   return new Map(
     [...byVolume.values()].flatMap((each) => [...lastWithData(each)].map(([{ set }, loss]) => [set, loss] as const)),
   );
 }
 
 /** Lists stack snapshots as the API returns them. */
-export function listStackSnapshots(view: CatalogView, group?: string): StackSnapshot[] {
-  const sets = stackSnapshotsOf(view, group);
+export function listStackSnapshots(view: CatalogView, stack?: string): StackSnapshot[] {
+  const sets = stackSnapshotsOf(view, stack);
   const losses = lastSetsWithData(view, sets);
   return sets.map((set) => describe(view, set, losses.get(set)));
 }
@@ -67,17 +67,17 @@ const isInUse = (view: CatalogView, set: StackSnapshotRecord): boolean =>
   snapshotsIn(view, set).some((snapshot) => isBeingRestored(view, snapshot));
 
 export const dropStackSnapshot = (view: CatalogView, set: StackSnapshotRecord): Write[] => [
-  { key: stackSnapshotRecords.key(set.group, set.id), value: undefined },
+  { key: stackSnapshotRecords.key(set.stack, set.id), value: undefined },
   ...snapshotsIn(view, set).flatMap(dropSnapshot),
 ];
 
 export function deleteStackSnapshot(
-  { group, snapshot: id }: CommandOf<'stack-snapshot.delete'>,
+  { stack, snapshot: id }: CommandOf<'stack-snapshot.delete'>,
   view: CatalogView,
 ): Verdict {
-  const key = stackSnapshotRecords.key(group, id);
+  const key = stackSnapshotRecords.key(stack, id);
   const set = view.get(key);
-  if (set === undefined) return refuse('not-found', msg('stack-snapshots.not-found', { stack: group, id }));
+  if (set === undefined) return refuse('not-found', msg('stack-snapshots.not-found', { stack, id }));
   if (isInUse(view, set)) return refuse('in-progress', msg('snapshots.being-restored', { id }));
   return { ok: true, writes: dropStackSnapshot(view, set), body: {}, primaryKey: key };
 }
@@ -92,7 +92,7 @@ export function expiredByRelease(
   keep: number = limits.releaseSnapshots,
 ): StackSnapshotRecord[] {
   if (added.releaseOf === undefined) return [];
-  const earlier = stackSnapshotsOf(view, added.group).filter(
+  const earlier = stackSnapshotsOf(view, added.stack).filter(
     ({ id, releaseOf }) => releaseOf === added.releaseOf && id !== added.id,
   );
   const first = earlier.find(({ revision }) => revision?.operationId === added.revision?.operationId);

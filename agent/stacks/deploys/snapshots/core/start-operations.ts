@@ -32,8 +32,8 @@ import { readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { databaseOperationOf } from '../../../../storage/volumes/core/database-owners.ts';
 import { startOperation } from '../../../../storage/volumes/core/start-operation.ts';
 import { databaseRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
-import { noSuchGroup, readGroup } from '../../../../workloads/apps/core/groups.ts';
-import { stackRecords } from '../../records.ts';
+import { noSuchStack, readStack } from '../../../../workloads/apps/core/stacks.ts';
+import { deployStateRecords } from '../../records.ts';
 import { describeLeftOut, fullNameOf, stackDataOf } from './stack-data.ts';
 import { isSameTeam, stackSnapshotsOf } from './stack-snapshots.ts';
 
@@ -49,7 +49,7 @@ export function readStackDataOperation(
   return operation && isStackDataOperation(operation) ? operation : undefined;
 }
 
-/** Starts an operation with one part for each host and group. The parts are volume operations, so they lock their volumes. */
+/** Starts an operation with one part for each host and stack. The parts are volume operations, so they lock their volumes. */
 function startWithParts(
   fields: Omit<StackDataOperationRecord, 'parts' | 'phase'>,
   volumes: readonly Placed[],
@@ -57,7 +57,7 @@ function startWithParts(
   context: DecideContext,
 ): Verdict {
   const kind = fields.kind === 'snapshot-stack' ? 'volume-snapshot' : 'volume-restore';
-  const byPart = [...Map.groupBy(volumes, ({ hostId, volume }) => `${hostId} ${volume.group}`).values()];
+  const byPart = [...Map.groupBy(volumes, ({ hostId, volume }) => `${hostId} ${volume.stack}`).values()];
   if (volumes.length > limits.stackSnapshotVolumes || byPart.some(({ length }) => length > limits.volumesPerMove)) {
     const params = { max: limits.stackSnapshotVolumes, perHost: limits.volumesPerMove };
     return refuse('conflict', msg('stack-snapshots.too-many-volumes', params));
@@ -85,41 +85,39 @@ function refuseBusyDatabase(
   view: CatalogView,
   volumes: readonly [VolumeRecord, ...VolumeRecord[]],
 ): Refused | undefined {
-  for (const { value: database } of view.list(databaseRecords.prefix(volumes[0].group))) {
+  for (const { value: database } of view.list(databaseRecords.prefix(volumes[0].stack))) {
     const id = volumes.some(({ name }) => name === database.volume) && databaseOperationOf(view, database)?.id;
-    if (id) return refuse('in-progress', msg('databases.busy', { database: `${database.group}/${database.name}`, id }));
+    if (id) return refuse('in-progress', msg('databases.busy', { database: `${database.stack}/${database.name}`, id }));
   }
   return undefined;
 }
 
 /** Starts the operation that takes a snapshot of a stack. Its `draft` becomes the record once every volume is stored. */
 export function startSnapshot(
-  { group, stop, release }: CommandOf<'stack-snapshot.create'>,
+  { stack, stop, release }: CommandOf<'stack-snapshot.create'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const stack = view.get(stackRecords.key(group));
-  if (stack === undefined || stack.isRemoved) return refuse('not-found', msg('stacks.not-found', { stack: group }));
-  const { volumes, leftOut } = stackDataOf(view, group);
+  const deployState = view.get(deployStateRecords.key(stack));
+  if (deployState === undefined || deployState.isRemoved)
+    return refuse('not-found', msg('stacks.not-found', { stack }));
+  const { volumes, leftOut } = stackDataOf(view, stack);
   const notices = describeLeftOut(leftOut);
   if (volumes.length === 0)
-    return refuse(
-      'conflict',
-      msg('common.lines', { lines: [msg('stack-snapshots.no-data', { stack: group }), ...notices] }),
-    );
-  if (stackSnapshotsOf(view, group).length >= limits.snapshotsPerStack)
+    return refuse('conflict', msg('common.lines', { lines: [msg('stack-snapshots.no-data', { stack }), ...notices] }));
+  if (stackSnapshotsOf(view, stack).length >= limits.snapshotsPerStack)
     return refuse('conflict', msg('stack-snapshots.too-many', { max: limits.snapshotsPerStack }));
   const begun = beginOperation(context);
-  const revision = stack.revisions.at(-1);
+  const revision = deployState.revisions.at(-1);
   const draft: StackSnapshotRecord = {
     id: stackSnapshotIdOf(begun.id),
-    group,
+    stack,
     createdAt: begun.createdAt,
     createdBy: begun.actor,
     ...(release && { releaseOf: release.service }),
     ...(revision && { revision: { number: revision.number, operationId: revision.operationId } }),
     members: volumes.map(({ copy, database: of }) => ({
-      group: copy.group,
+      stack: copy.stack,
       volume: copy.volume,
       snapshot: newId('snapshot', context.nowMs, context.rng),
       hostId: copy.hostId,
@@ -129,49 +127,49 @@ export function startSnapshot(
   };
   const options = { ...(stop && { stop }), ...(release && { keep: release.keep }) };
   return startWithParts(
-    { ...begun, kind: 'snapshot-stack', group, snapshot: draft.id, notices: draft.notices, draft, ...options },
+    { ...begun, kind: 'snapshot-stack', stack, snapshot: draft.id, notices: draft.notices, draft, ...options },
     volumes.map(({ volume, copy }) => ({ volume, hostId: copy.hostId })),
     view,
     context,
   );
 }
 
-/** A restore reads and writes only groups of one team. Another team's snapshot looks like one that does not exist. */
+/** A restore reads and writes only stacks of one team. Another team's snapshot looks like one that does not exist. */
 function refuseTarget(view: CatalogView, stack: string, target: RestoreTarget): Refused | undefined {
-  const { group, hostId, source } = target;
-  if (readGroup(view, group) === undefined || !isSameTeam(view, stack, group)) return noSuchGroup(group);
-  if (!mayUseHost(view, ownerOf(view, 'group', group), hostId)) return refuse('conflict', msg('teams.host-reserved'));
+  const { stack: owner, hostId, source } = target;
+  if (readStack(view, owner) === undefined || !isSameTeam(view, stack, owner)) return noSuchStack(owner);
+  if (!mayUseHost(view, ownerOf(view, 'stack', owner), hostId)) return refuse('conflict', msg('teams.host-reserved'));
   if (source.type !== 'snapshot') return undefined;
-  return isSameTeam(view, stack, source.group) && view.get(snapshotRecords.key(source.group, source.id))
+  return isSameTeam(view, stack, source.stack) && view.get(snapshotRecords.key(source.stack, source.id))
     ? undefined
-    : refuse('not-found', msg('snapshots.not-found', { group: source.group, id: source.id }));
+    : refuse('not-found', msg('snapshots.not-found', { stack: source.stack, id: source.id }));
 }
 
 /** Starts the operation that replaces the data of all targets, or of none. Creates the volumes that do not exist. */
 export function startRestore(
-  { group, snapshot, targets, notices = [] }: CommandOf<'stack-snapshot.restore'>,
+  { stack, snapshot, targets, notices = [] }: CommandOf<'stack-snapshot.restore'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const [refused] = targets.flatMap((target) => refuseTarget(view, group, target) ?? []);
+  const [refused] = targets.flatMap((target) => refuseTarget(view, stack, target) ?? []);
   if (refused !== undefined) return refused;
   const names = targets.map(fullNameOf);
   const repeated = names.find((name, index) => names.indexOf(name) < index);
   if (repeated !== undefined) return refuse('conflict', msg('stack-snapshots.repeated', { volume: repeated }));
-  for (const [each, all] of Map.groupBy(targets, (target) => target.group)) {
+  for (const [each, all] of Map.groupBy(targets, (target) => target.stack)) {
     const added = all.filter(({ volume }) => readVolume(view, each, volume) === undefined).length;
-    if (added > 0 && view.list(volumeRecords.prefix(each)).length + added > limits.volumesPerGroup)
-      return refuse('conflict', msg('snapshots.too-many-volumes', { max: limits.volumesPerGroup }));
+    if (added > 0 && view.list(volumeRecords.prefix(each)).length + added > limits.volumesPerStack)
+      return refuse('conflict', msg('snapshots.too-many-volumes', { max: limits.volumesPerStack }));
   }
-  const volumes = targets.map(({ group, volume: name, hostId, settings }): Placed => {
+  const volumes = targets.map(({ stack, volume: name, hostId, settings }): Placed => {
     const sharing = name.includes('@') ? 'per-replica' : 'shared';
     return {
       hostId,
-      volume: readVolume(view, group, name) ?? { sharing, ...settings, group, name, createdAt: timestamp(context) },
+      volume: readVolume(view, stack, name) ?? { sharing, ...settings, stack, name, createdAt: timestamp(context) },
     };
   });
   return startWithParts(
-    { ...beginOperation(context), kind: 'restore-stack', group, ...(snapshot && { snapshot }), notices, targets },
+    { ...beginOperation(context), kind: 'restore-stack', stack, ...(snapshot && { snapshot }), notices, targets },
     volumes,
     view,
     context,
@@ -179,11 +177,11 @@ export function startRestore(
 }
 
 export function cancelOperation(
-  { group, operationId: id }: CommandOf<'stack-snapshot.cancel'>,
+  { stack, operationId: id }: CommandOf<'stack-snapshot.cancel'>,
   view: CatalogView,
 ): Verdict {
   const before = readStackDataOperation(view, id);
-  if (before?.group !== group) return refuse('not-found', msg('operations.not-found', { id }));
+  if (before?.stack !== stack) return refuse('not-found', msg('operations.not-found', { id }));
   if (before.state === 'running' && before.phase === 'starting')
     return refuse('conflict', msg('stack-snapshots.already-switched', { id }));
   return requestCancel(before);

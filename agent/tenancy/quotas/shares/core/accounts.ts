@@ -25,12 +25,12 @@ const ofRepository = (name: unknown) =>
   typeof name === 'string' ? account('namespace', namespaceOf(name)) : undefined;
 const each = (kinds: string, rule: Rule) => kinds.split(' ').map((kind) => [kind, rule] as const);
 
-const byGroup: Rule = ([group]) => account('group', group);
+const byStack: Rule = ([stack]) => account('stack', stack);
 const byAdmins: Rule = () => undefined;
 
 const bySubject: Rule = (_, fields) => {
-  const { group, image, actor } = fields();
-  return account('group', group) ?? ofRepository((image as Fields | undefined)?.repository) ?? account('actor', actor);
+  const { stack, image, actor } = fields();
+  return account('stack', stack) ?? ofRepository((image as Fields | undefined)?.repository) ?? account('actor', actor);
 };
 
 /** A stored response belongs to what its command wrote, or else to its sender. */
@@ -46,12 +46,12 @@ export const keysIn = ({ keys }: Fields): string[] =>
 
 /** The account of every record kind, by the first segment of its keys. Kinds that stay on disk must not read their fields. */
 export const accountRules: ReadonlyMap<string, Rule> = new Map([
-  ...each('groups apps versions files runs ticks routes vips secrets secretversions stacks stackchunks', byGroup),
-  ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes stacksettings', byGroup),
-  ...each('volumes volumecopies volumedeletions snapshots snapshotschedules snapshotticks databases', byGroup),
-  ...each('drills drillschedules stacksnapshots', byGroup),
-  ...each('previews pullrequests forges forgestatuses dblinks', byGroup),
-  ...each('floating', ([group, app]) => account('group', app && group)),
+  ...each('stacks apps versions files runs ticks routes vips secrets secretversions stacks stackchunks', byStack),
+  ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes stacksettings', byStack),
+  ...each('volumes volumecopies volumedeletions snapshots snapshotschedules snapshotticks databases', byStack),
+  ...each('drills drillschedules stacksnapshots', byStack),
+  ...each('previews pullrequests forges forgestatuses dblinks', byStack),
+  ...each('floating', ([stack, app]) => account('stack', app && stack)),
   ...each('namespaces', ([name]) => account('namespace', name)),
   ...each('repositories replications', (path) => ofRepository(path.join('/'))),
   ...each('tags manifests replicatedtags', (path) => ofRepository(path.slice(0, -1).join('/'))),

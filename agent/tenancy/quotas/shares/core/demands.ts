@@ -48,7 +48,7 @@ export function isAlwaysAccepted(view: CatalogView, command: AnyCommand, writes:
   // A password reset adds no user.
   if (command.kind === 'invitation.accept') return writes.every(({ key }) => kindOf(key) !== 'users');
   if (command.kind !== 'app.scale') return ALWAYS_ACCEPTED.test(command.kind);
-  const { deployments = [] } = view.get(appRecords.key(command.group, command.app)) ?? {};
+  const { deployments = [] } = view.get(appRecords.key(command.stack, command.app)) ?? {};
   return deployments.some(({ cluster, replicas }) => cluster === command.cluster && command.replicas < replicas);
 }
 

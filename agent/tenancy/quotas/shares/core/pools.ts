@@ -57,7 +57,7 @@ export const pools: Readonly<Record<PoolName, Pool>> = {
   deletions: { capacity: limits.tombstones, canOverfill: true, kinds: [] },
   'deleted-values': { capacity: limits.deletedValueBytes, canOverfill: true, unit: 'bytes', kinds: ['deleted'] },
   events: { capacity: limits.events, kinds: ['events'] },
-  groups: { capacity: limits.groups, kinds: ['groups'] },
+  stacks: { capacity: limits.stacks, kinds: ['stacks'] },
   clusters: { capacity: limits.clusters, kinds: ['clusters'] },
   networks: { capacity: networkLimits.networks, kinds: ['networks'] },
   routes: { capacity: routeLimits.routes, kinds: ['routes'] },

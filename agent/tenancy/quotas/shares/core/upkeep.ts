@@ -22,7 +22,7 @@ export function isUpkeep(view: CatalogView, command: AnyCommand, writes: readonl
   return writes.every(({ key, value }) => {
     if (value === undefined || UPKEEP_KINDS.has(kindOf(key)) || view.get(key as RecordKey<object>)) return true;
     const added = versionRecords.owns(key) ? after.get(key) : undefined;
-    const stored = added ? view.list(versionRecords.prefix(added.group, added.app)) : [];
+    const stored = added ? view.list(versionRecords.prefix(added.stack, added.app)) : [];
     return stored.some((version) => version.value.specHash === added?.specHash);
   });
 }

@@ -15,7 +15,7 @@ import type { Context } from '../../../../foundation/lib/core/context.ts';
 import { hash64 } from '../../../../foundation/lib/core/hash.ts';
 import { compareText } from '../../../../foundation/lib/core/order.ts';
 import { activeApp } from '../../../../workloads/apps/core/apps.ts';
-import { forkOf, previewParentOf } from '../../../../workloads/apps/core/groups.ts';
+import { forkOf, previewParentOf } from '../../../../workloads/apps/core/stacks.ts';
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import { networkRecords } from '../../../network/records.ts';
 import { isProtectedPort } from '../../core/bypasses.ts';
@@ -38,7 +38,7 @@ export function readAllocation(view: CatalogView): Allocation {
   const records = view
     .list(floatingRecords.prefix())
     .map(({ value }) => value)
-    .filter(({ group, app = '', appUid }) => !group || view.get(appRecords.key(group, app))?.uid === appUid)
+    .filter(({ stack, app = '', appUid }) => !stack || view.get(appRecords.key(stack, app))?.uid === appUid)
     .sort((a, b) => compareText(a.createdAt, b.createdAt));
   const { served = [], lost = [] } = Object.groupBy(records, ({ address }) =>
     free.delete(address) ? 'served' : 'lost',
@@ -48,10 +48,10 @@ export function readAllocation(view: CatalogView): Allocation {
 
 /** Returns the ports that are not served, because they would bypass the access policy of a route. */
 export const protectedPortsOf = (
-  { group = '', app = '', ports }: FloatingRecord,
+  { stack = '', app = '', ports }: FloatingRecord,
   routes: readonly RouteRecord[],
 ): FloatingPort[] =>
-  ports.filter(({ protocol, targetPort }) => protocol === 'tcp' && isProtectedPort(routes, { group, app, targetPort }));
+  ports.filter(({ protocol, targetPort }) => protocol === 'tcp' && isProtectedPort(routes, { stack, app, targetPort }));
 
 const write = (key: string, value?: object): Verdict => ({
   ok: true,
@@ -112,15 +112,15 @@ export function takeAddress(
 }
 
 export function takeForApp(command: CommandOf<'floating-app.put'>, view: CatalogView, context: Context): Verdict {
-  const { group, app, ports, address } = command;
-  const found = activeApp(view, group, app);
+  const { stack, app, ports, address } = command;
+  const found = activeApp(view, stack, app);
   if (!found.ok) return found;
-  if (forkOf(view, group) || previewParentOf(view, group)) return refuse('forbidden', msg('floating.confined'));
+  if (forkOf(view, stack) || previewParentOf(view, stack)) return refuse('forbidden', msg('floating.confined'));
   if (!hasNetwork(view, found.app))
-    return refuse('conflict', msg('ingress.app-without-network', { app: `${group}/${app}` }));
+    return refuse('conflict', msg('ingress.app-without-network', { app: `${stack}/${app}` }));
   const port = ports.map((each) => `${each.protocol}/${each.port}`).find((each, at, all) => all.indexOf(each) < at);
   if (port !== undefined) return refuseField('invalid-request', '/ports', msg('floating.port-repeated', { port }));
-  return takeAddress({ group, app, appUid: found.app.uid, ports }, address, view, context);
+  return takeAddress({ stack, app, appUid: found.app.uid, ports }, address, view, context);
 }
 
 export function releaseAddress(owner: Owner, view: CatalogView): Verdict {

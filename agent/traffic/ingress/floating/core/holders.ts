@@ -33,7 +33,7 @@ export function describeAddresses(
     const unheld = missing.some(({ isDown }) => !isDown || standbys.length > 0) ? 'unknown' : 'unheld';
     const state = holders.length > 1 ? 'duplicate' : holders.length === 1 ? 'held' : unheld;
     const whyUnheld =
-      record.group === undefined && candidates.length === 0
+      record.stack === undefined && candidates.length === 0
         ? msg('floating.no-ingress-host', { address })
         : msg('floating.unheld', { address });
     const problems = [

@@ -14,7 +14,7 @@ export function withCronChange(
   change: CronChange & Pick<App, 'history'>,
   context: Context,
 ): { ok: true; app: App } | Refused {
-  const names = { group: before.group, app: before.name };
+  const names = { stack: before.stack, app: before.name };
   const { history } = change;
   if (history !== undefined && !isJob(before)) {
     const fieldErrors = [{ pointer: '/history', detail: msg('apps.field-only-for-jobs') }];

@@ -9,8 +9,8 @@ import type { CatalogView, Write } from '../../../../foundation/catalog/core/ver
 import { outsidePauseOf, resumedAtMs } from '../../../../foundation/hosts/core/outside-pause.ts';
 import type { Context } from '../../../../foundation/lib/core/context.ts';
 import { lastTickRecords } from '../../records.ts';
-import { hasForkLimit } from '../groups.ts';
 import { cancelRun, endRun, newRun, runsOf, runWrite } from '../runs.ts';
+import { hasForkLimit } from '../stacks.ts';
 
 /** A tick that is later than this starts no run. */
 const LATE_MAX_MS = 5 * 60_000;
@@ -31,8 +31,8 @@ export interface TickPlan {
 }
 
 /** Returns the time of a cron job's last tick that was run, skipped or missed, or 0. */
-export const lastTickMs = (view: Pick<CatalogView, 'get'>, group: string, app: string): number =>
-  view.get(lastTickRecords.key(group, app))?.tickMs ?? 0;
+export const lastTickMs = (view: Pick<CatalogView, 'get'>, stack: string, app: string): number =>
+  view.get(lastTickRecords.key(stack, app))?.tickMs ?? 0;
 
 /**
  * Decides what the due ticks of a cron job do. Only the newest one can start a run, so an outage causes no burst of runs.
@@ -46,14 +46,14 @@ export function planTicks(view: CatalogView, app: App, context: Context, refusal
   if (app.state !== 'active' || cron === undefined || cron.suspended || deployment === undefined)
     return { runs: [], writes: [] };
   if (outsidePauseOf(view) !== undefined) return { runs: [], writes: [] };
-  const afterMs = Math.max(Date.parse(cron.since), lastTickMs(view, app.group, app.name), resumedAtMs(view));
+  const afterMs = Math.max(Date.parse(cron.since), lastTickMs(view, app.stack, app.name), resumedAtMs(view));
   const nextMs = nextTick(scheduleOf(cron), afterMs);
   if (nextMs === undefined) return { runs: [], writes: [] };
   if (nextMs > nowMs) return { runs: [], writes: [], waitMs: nextMs - nowMs };
 
   const active = runsOf(view, app).filter(isActive);
   const due = dueTicks(cron, afterMs, nowMs);
-  const obstacle = hasForkLimit(view, app.group, 'cron') ? msg('forks.cron-suspended', { stack: app.group }) : refusal;
+  const obstacle = hasForkLimit(view, app.stack, 'cron') ? msg('forks.cron-suspended', { stack: app.stack }) : refusal;
   const runs: Run[] = [];
   let stopped: Run[] = [];
   for (const tickMs of due) {
@@ -71,7 +71,7 @@ export function planTicks(view: CatalogView, app: App, context: Context, refusal
   const writes = [...stopped.map(cancelRun), ...runs].map(runWrite);
   const tickMs = due[runs.length - 1];
   if (tickMs !== undefined) {
-    writes.push({ key: lastTickRecords.key(app.group, app.name), value: { group: app.group, app: app.name, tickMs } });
+    writes.push({ key: lastTickRecords.key(app.stack, app.name), value: { stack: app.stack, app: app.name, tickMs } });
   }
   const starts = tickMs !== undefined && runs.some(isActive) ? { startsTickMs: tickMs } : {};
   return { runs, writes, ...starts, ...(runs.length < due.length ? { waitMs: REPLACE_POLL_MS } : {}) };

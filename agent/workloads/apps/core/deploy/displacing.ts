@@ -1,7 +1,7 @@
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import type { PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
-import { previewParentOf } from '../groups.ts';
+import { previewParentOf } from '../stacks.ts';
 import type { PlaceAction } from './plan.ts';
 
 /**
@@ -10,10 +10,10 @@ import type { PlaceAction } from './plan.ts';
  */
 export function displacingReplicas(
   view: Pick<CatalogView, 'get'>,
-  { group }: Pick<App, 'group'>,
+  { stack }: Pick<App, 'stack'>,
   { replicas, isReplacement = false }: Pick<PlaceAction, 'replicas'> & { readonly isReplacement?: boolean },
   draining: readonly Pick<PlacedContainer, 'replica'>[] = [],
 ): readonly number[] {
-  if (previewParentOf(view, group) !== undefined) return [];
+  if (previewParentOf(view, stack) !== undefined) return [];
   return replicas.filter((replica) => !isReplacement || draining.some((each) => each.replica === replica));
 }

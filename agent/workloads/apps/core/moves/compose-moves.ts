@@ -74,8 +74,8 @@ function finishedStep(move: Move, record: MoveOperationRecord, { nameOf, contain
   const replacement = step === 'moved' ? containers.find(isReplacementOf(move, record)) : undefined;
   return {
     containerId: move.containerId,
-    name: `${move.group}-${move.app}-${move.replica}-${move.containerId.slice(-4).toLowerCase()}`,
-    group: move.group,
+    name: `${move.stack}-${move.app}-${move.replica}-${move.containerId.slice(-4).toLowerCase()}`,
+    stack: move.stack,
     app: move.app,
     hostId: move.hostId,
     hostName: nameOf(move.hostId),
@@ -89,7 +89,7 @@ function finishedStep(move: Move, record: MoveOperationRecord, { nameOf, contain
 const isReplacementOf =
   (move: Move, { createdAt, finishedAt = '9' }: MoveOperationRecord) =>
   (c: ObservedContainer): boolean =>
-    c.group === move.group &&
+    c.stack === move.stack &&
     c.app === move.app &&
     c.cluster === move.cluster &&
     c.replica === move.replica &&
@@ -100,12 +100,12 @@ const isReplacementOf =
 function leavingStep(container: ObservedContainer, observed: ObservedMoves): MoveStep {
   const replacement = replacementOf(container, observed);
   const stuck = observed.stuck.get(container.id);
-  const { id: containerId, name, group, app, hostId, hostName } = container;
+  const { id: containerId, name, stack, app, hostId, hostName } = container;
   const step = container.phase === 'removing' ? 'removing' : replacement ? 'replacing' : stuck ? 'blocked' : 'waiting';
   return {
     containerId,
     name,
-    group,
+    stack,
     app,
     hostId,
     hostName,

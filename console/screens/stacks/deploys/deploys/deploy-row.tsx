@@ -96,7 +96,7 @@ export function DeployRow({ stack, deploy, isLatest }: Props) {
           {revision.number > 1 && revision.number === stack.revisions[0]?.number ? (
             <p>{text('oldestRevision')}</p>
           ) : (
-            <Changes group={name} revision={revision.number} />
+            <Changes stack={name} revision={revision.number} />
           )}
         </div>
       )}
@@ -112,7 +112,7 @@ function Result({ deploy: { push, operation } }: Pick<Props, 'deploy'>) {
   return <Status tone={tone}>{operation.state === 'running' ? sourceText('push.deploying') : t(label)}</Status>;
 }
 
-const Changes = (params: { readonly group: string; readonly revision: number }) => (
+const Changes = (params: { readonly stack: string; readonly revision: number }) => (
   <ResourceView of={useOnce('diffRevision', { params })}>
     {({ changes, files }) => (
       <>

@@ -16,7 +16,7 @@ type Props = { readonly stack: Stack };
 const OPERATIONS_MAX = 10;
 
 function useHistory(stack: Stack, pushes: readonly Push[]) {
-  const query = { group: stack.name, limit: OPERATIONS_MAX };
+  const query = { stack: stack.name, limit: OPERATIONS_MAX };
   const deploys = useOperations({ ...query, kind: 'stack-deploy' });
   const rollbacks = useOperations({ ...query, kind: 'stack-rollback' });
   const operations = deploys.value && rollbacks.value && [...deploys.value, ...rollbacks.value];

@@ -29,7 +29,7 @@ interface Draft {
 
 const EMPTY: Draft = { name: '', secrets: '', ttl: '', emptyVolumes: false, limits: FORK_LIMITS };
 
-async function reviewFork(group: string, { name, secrets, ttl, emptyVolumes, limits }: Draft): Promise<Review> {
+async function reviewFork(stack: string, { name, secrets, ttl, emptyVolumes, limits }: Draft): Promise<Review> {
   const body: ForkRequest = {
     name,
     emptyVolumes,
@@ -38,8 +38,8 @@ async function reviewFork(group: string, { name, secrets, ttl, emptyVolumes, lim
     ttlMs: parseDuration(ttl) ?? 0,
   };
   return {
-    plan: await call('planStackFork', { params: { group }, body }),
-    deploy: async () => linkTo(['operations', (await call('forkStack', { params: { group }, body })).id]),
+    plan: await call('planStackFork', { params: { stack }, body }),
+    deploy: async () => linkTo(['operations', (await call('forkStack', { params: { stack }, body })).id]),
   };
 }
 
@@ -89,7 +89,7 @@ export function ForkDialog({ source, initial = EMPTY }: { readonly source: strin
         />
       </div>
       <SecretNames
-        group={source}
+        stack={source}
         label={forkText('secrets')}
         hint={forkText('secretsHint')}
         value={secrets}

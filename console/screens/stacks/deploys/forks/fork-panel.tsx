@@ -68,7 +68,7 @@ function LimitsDialog({ name, fork }: Props) {
       title={forkText('changeLimits')}
       action={t('action.save')}
       canSubmit={body.lift.length + body.apply.length > 0}
-      onSubmit={() => call('setForkLimits', { params: { group: name }, body })}
+      onSubmit={() => call('setForkLimits', { params: { stack: name }, body })}
     >
       <LimitFields limits={limits} onChange={setLimits} />
     </ActionDialog>

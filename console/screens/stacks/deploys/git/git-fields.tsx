@@ -32,7 +32,7 @@ export function LoginFields(props: DraftProps) {
     <>
       <div class="form-grid">
         <GitLoginFields
-          group={name}
+          stack={name}
           login={git}
           tokenSecret={tokenSecretName(stored.settings)}
           onChange={(change) => changeGit(props, change)}

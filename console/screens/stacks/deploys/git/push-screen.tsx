@@ -64,7 +64,7 @@ function PushView({ git, push }: { readonly git: GitStack; readonly push: Push }
           </>
         }
       />
-      <ProgressView group={name} push={push} operation={operation}>
+      <ProgressView stack={name} push={push} operation={operation}>
         <p class="muted">
           <Commit of={push} /> · {sourceText(`trigger.${push.trigger}`)} {push.createdBy && `(${push.createdBy})`} ·{' '}
           <Age at={push.createdAt} /> {confirmedBy && `· ${sourceText('confirmedBy', { user: confirmedBy })}`}

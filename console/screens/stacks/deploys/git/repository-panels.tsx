@@ -16,7 +16,7 @@ import { DialogButton } from '../../builds/dialog-button.tsx';
 import { WebhookPanel } from '../../builds/webhook-panel.tsx';
 import { ForgePanel } from '../previews/forge-panel.tsx';
 
-export const useGitStack = (group: string) => useItem('getGitStack', { params: { group }, topics: ['apps'] });
+export const useGitStack = (stack: string) => useItem('getGitStack', { params: { stack }, topics: ['apps'] });
 
 export const pollingText = ({ pollIntervalMs = STACK_POLL_MS }: GitSettings): string =>
   pollIntervalMs === 0 ? sourceText('noPolling') : sourceText('polling', { interval: writeDuration(pollIntervalMs) });
@@ -29,8 +29,8 @@ export function RepositoryPanels({ name }: { readonly name: string }) {
         <div class="grid">
           <SettingsPanel git={git} />
           <div class="stack">
-            <StackWebhook group={name} />
-            <ForgePanel group={name} />
+            <StackWebhook stack={name} />
+            <ForgePanel stack={name} />
           </div>
         </div>
       )}
@@ -55,7 +55,7 @@ function SettingsPanel({ git: { name, settings, head, allowed } }: { readonly gi
         title={sourceText('disconnectTitle', { name })}
         action={sourceText('disconnect')}
         description={sourceText('disconnectHint')}
-        onSubmit={() => call('disconnectStack', { params: { group: name } })}
+        onSubmit={() => call('disconnectStack', { params: { stack: name } })}
       />
     </DialogButton>
   );
@@ -81,7 +81,7 @@ function SettingsPanel({ git: { name, settings, head, allowed } }: { readonly gi
   );
 }
 
-const StackWebhook = (params: { readonly group: string }) => (
+const StackWebhook = (params: { readonly stack: string }) => (
   <WebhookPanel
     result={useItem('getStackWebhook', { params, topics: ['apps', 'builds'] })}
     permission="git-stack.set-webhook"

@@ -13,7 +13,7 @@ import { ChoiceField, TextField } from '../../../../ui/text-field.tsx';
 import { DialogButton } from '../../builds/dialog-button.tsx';
 import { usePublicOrigin } from '../../builds/webhook-panel.tsx';
 
-type Params = { readonly group: string };
+type Params = { readonly stack: string };
 
 const FORGES: Readonly<Record<ForgeType, string>> = { github: 'GitHub', gitlab: 'GitLab', gitea: 'Gitea, Forgejo' };
 const TOKEN_SECRET = 'forge-token';

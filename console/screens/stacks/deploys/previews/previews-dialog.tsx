@@ -14,7 +14,7 @@ import { VariablesTable } from '../../changes/variables-table.tsx';
 import { changesOf, NO_EDITS } from '../source/variable-edits.ts';
 
 /** Turns previews on, or changes their limits and variables. */
-export function PreviewsDialog({ group, previews }: { readonly group: string; readonly previews: Previews }) {
+export function PreviewsDialog({ stack, previews }: { readonly stack: string; readonly previews: Previews }) {
   const [max, setMax] = useState(String(previews.maxPreviews));
   const [ttl, setTtl] = useState(writeDuration(previews.ttlMs));
   const [copiesData, setCopiesData] = useState(previews.copiesData === true);
@@ -34,7 +34,7 @@ export function PreviewsDialog({ group, previews }: { readonly group: string; re
       title={previewText('settings')}
       action={previews.isEnabled ? t('action.save') : previewText('enable')}
       canSubmit={!Object.values(body).includes(undefined)}
-      onSubmit={() => call('setPreviews', { params: { group }, body })}
+      onSubmit={() => call('setPreviews', { params: { stack }, body })}
     >
       <div class="form-grid">
         <TextField label={previewText('max')} error={errorOf(body.maxPreviews)} value={max} onText={setMax} />

@@ -23,7 +23,7 @@ import { ForgePanel } from './forge-panel.tsx';
 import { PreviewsDialog } from './previews-dialog.tsx';
 
 interface Props {
-  readonly group: string;
+  readonly stack: string;
   readonly previews: Previews;
 }
 
@@ -37,16 +37,16 @@ const tones = {
 } as const;
 
 /** Shows the pull requests of a git stack with their previews, and the settings of previews. */
-export function PreviewsTab({ group }: { readonly group: string }) {
+export function PreviewsTab({ stack }: { readonly stack: string }) {
   return (
-    <ResourceView of={useItem('getPreviews', { params: { group }, topics: ['apps', 'operations'] })}>
+    <ResourceView of={useItem('getPreviews', { params: { stack }, topics: ['apps', 'operations'] })}>
       {(previews) => (
         <>
           {previews.problem && <p class="note wrap">{detailText(previews.problem)}</p>}
-          <PullRequestsPanel group={group} previews={previews} />
+          <PullRequestsPanel stack={stack} previews={previews} />
           <div class="grid">
-            {previews.isEnabled && <SettingsPanel group={group} previews={previews} />}
-            <ForgePanel group={group} />
+            {previews.isEnabled && <SettingsPanel stack={stack} previews={previews} />}
+            <ForgePanel stack={stack} />
           </div>
         </>
       )}
@@ -54,21 +54,21 @@ export function PreviewsTab({ group }: { readonly group: string }) {
   );
 }
 
-function PullRequestsPanel({ group, previews }: Props) {
+function PullRequestsPanel({ stack, previews }: Props) {
   const { isEnabled, items } = previews;
   const action = isEnabled ? (
     <DialogButton permission="stack.deploy" label={previewText('refresh')}>
       <ActionDialog
         title={previewText('pullRequests')}
         action={previewText('refresh')}
-        onSubmit={() => call('refreshPreviews', { params: { group }, body: {} })}
+        onSubmit={() => call('refreshPreviews', { params: { stack }, body: {} })}
       >
         <p>{previewText('refreshHint')}</p>
       </ActionDialog>
     </DialogButton>
   ) : (
     <DialogButton permission="stack.deploy" label={previewText('enable')} isPrimary>
-      <PreviewsDialog group={group} previews={previews} />
+      <PreviewsDialog stack={stack} previews={previews} />
     </DialogButton>
   );
   return (
@@ -78,7 +78,7 @@ function PullRequestsPanel({ group, previews }: Props) {
       ) : (
         <Table
           caption={previewText('pullRequests')}
-          columns={columns(group)}
+          columns={columns(stack)}
           items={items}
           keyOf={({ number }) => String(number)}
         />
@@ -87,7 +87,7 @@ function PullRequestsPanel({ group, previews }: Props) {
   );
 }
 
-const columns = (group: string): readonly Column<Preview>[] => [
+const columns = (stack: string): readonly Column<Preview>[] => [
   {
     label: previewText('pullRequest'),
     cell: (preview) => (
@@ -119,7 +119,7 @@ const columns = (group: string): readonly Column<Preview>[] => [
   {
     label: t('column.actions'),
     isActions: true,
-    cell: (preview) => preview.state === 'needs-approval' && <ApproveButton group={group} preview={preview} />,
+    cell: (preview) => preview.state === 'needs-approval' && <ApproveButton stack={stack} preview={preview} />,
   },
 ];
 
@@ -131,7 +131,7 @@ const PullRequestLink = ({ number, title, pullRequestUrl = '' }: Preview) =>
   );
 
 /** The dialog keeps the commit that it was opened with, so a later push is not approved unseen. */
-function ApproveButton({ group, preview }: { readonly group: string; readonly preview: Preview }) {
+function ApproveButton({ stack, preview }: { readonly stack: string; readonly preview: Preview }) {
   const { number, commit, author } = preview;
   return (
     <DialogButton permission="stack.deploy" label={previewText('approve')}>
@@ -139,7 +139,7 @@ function ApproveButton({ group, preview }: { readonly group: string; readonly pr
         title={previewText('approveTitle', { number })}
         action={previewText('approve')}
         description={previewText('approveHint', { author })}
-        onSubmit={() => call('approvePreview', { params: { group, number }, body: { commit } })}
+        onSubmit={() => call('approvePreview', { params: { stack, number }, body: { commit } })}
       >
         <Facts
           facts={[
@@ -152,19 +152,19 @@ function ApproveButton({ group, preview }: { readonly group: string; readonly pr
   );
 }
 
-function SettingsPanel({ group, previews }: Props) {
+function SettingsPanel({ stack, previews }: Props) {
   const { maxPreviews, ttlMs, variables } = previews;
   const actions = (
     <>
       <DialogButton permission="stack.deploy" label={t('action.edit')}>
-        <PreviewsDialog group={group} previews={previews} />
+        <PreviewsDialog stack={stack} previews={previews} />
       </DialogButton>
       <DialogButton permission="stack.deploy" label={previewText('disable')}>
         <ConfirmDialog
           title={previewText('disable')}
           action={previewText('disable')}
           description={previewText('disableHint')}
-          onSubmit={() => call('setPreviews', { params: { group }, body: { isEnabled: false } })}
+          onSubmit={() => call('setPreviews', { params: { stack }, body: { isEnabled: false } })}
         />
       </DialogButton>
     </>

@@ -10,7 +10,7 @@ export function ExportDialog({ name }: { readonly name: string }) {
   const [hasValues, setValues] = useState(false);
   const download = async (): Promise<void> => {
     const { zipSource } = await import('./zip-source.ts');
-    const source = await call(hasValues ? 'getStackValues' : 'getStackSource', { params: { group: name } });
+    const source = await call(hasValues ? 'getStackValues' : 'getStackSource', { params: { stack: name } });
     saveFile(zipSource(name, source), `${name}.zip`);
   };
   return (

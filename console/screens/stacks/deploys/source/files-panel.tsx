@@ -129,14 +129,14 @@ function Files({ stack: { name, git, preview }, source }: { readonly stack: Stac
 }
 
 /** Asks the agent for the errors and warnings of edited files. Those of the previous text stay until it answers. */
-function useNotices(group: string, compose: ComposeSource | undefined): { notices: StackNotice[]; problem?: Problem } {
+function useNotices(stack: string, compose: ComposeSource | undefined): { notices: StackNotice[]; problem?: Problem } {
   const [result, setResult] = useState<{ notices: StackNotice[]; problem?: Problem }>({ notices: [] });
   useEffect(() => {
     if (compose === undefined) return setResult({ notices: [] });
     const abort = new AbortController();
     const { signal } = abort;
     const timer = setTimeout(() => {
-      call('planStack', { params: { group }, body: { compose }, signal })
+      call('planStack', { params: { stack }, body: { compose }, signal })
         .then(({ notices }) => signal.aborted || setResult({ notices }))
         .catch((error: unknown) => signal.aborted || setResult({ notices: [], problem: problemOf(error) }));
     }, PAUSE_MS);
@@ -144,6 +144,6 @@ function useNotices(group: string, compose: ComposeSource | undefined): { notice
       clearTimeout(timer);
       abort.abort();
     };
-  }, [group, JSON.stringify(compose)]);
+  }, [stack, JSON.stringify(compose)]);
   return result;
 }

@@ -34,7 +34,7 @@ function conflictOf({ revisions }: Stack, edits: StackEdits, source: StackExport
 
 /** Plans the edits against the source as it is now. The deploy fails if another one comes in between. */
 async function reviewEdits(stack: Stack, edits: StackEdits): Promise<Review> {
-  const source = await call('getStackSource', { params: { group: stack.name } });
+  const source = await call('getStackSource', { params: { stack: stack.name } });
   const compose = requestOf(edits, source);
   if (compose === undefined) throw editConflict();
   const review = await planEdits(stack, compose, source);
@@ -73,7 +73,7 @@ function EditsBar({ stack, edits }: { readonly stack: Stack; readonly edits: Sta
   const [failure, setFailure] = useState<{ edits: StackEdits; problem: Problem }>();
   const compose = requestOf(edits, useSource(name).value ?? edits.base);
   const save = async (body: ComposeSource): Promise<void> => {
-    await call('saveStackSettings', { params: { group: name }, body });
+    await call('saveStackSettings', { params: { stack: name }, body });
     if (stackChanges.find(pageOf(name))?.edits === edits) stackChanges.set(pageOf(name), undefined);
     refresh('getStackSource');
   };

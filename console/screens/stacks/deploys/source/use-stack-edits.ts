@@ -7,7 +7,7 @@ export const stackChanges = new PendingChanges<StackEdits>();
 
 export const pageOf = (stack: string): string => `stacks/${stack}`;
 
-export const useSource = (group: string) => useItem('getStackSource', { params: { group }, topics: ['apps'] });
+export const useSource = (stack: string) => useItem('getStackSource', { params: { stack }, topics: ['apps'] });
 
 /** Returns the pending edits of a stack, which all of its tabs share. */
 export function useStackEdits(stack: string, source: StackExport) {

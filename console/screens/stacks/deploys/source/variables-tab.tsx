@@ -37,8 +37,8 @@ function describeIn(template: InstalledTemplate | undefined, variable: StackVari
 }
 
 function Variables({ stack, source }: { readonly stack: Stack; readonly source: StackExport }) {
-  const { name: group, git, hasSource } = stack;
-  const { edits, setEdits } = useStackEdits(group, source);
+  const { name: stackName, git, hasSource } = stack;
+  const { edits, setEdits } = useStackEdits(stackName, source);
   const canEdit = can('stack.deploy');
   const missing =
     git?.push?.missingVariables?.filter((name) => source.variables.every((each) => each.name !== name)) ?? [];
@@ -55,7 +55,12 @@ function Variables({ stack, source }: { readonly stack: Stack; readonly source: 
   }));
   // The values stay out of the resource cache: each read is audited, and they must not outlive this tab.
   const loadValues = async () =>
-    new Map((await call('getStackValues', { params: { group } })).variables.map(({ name, value }) => [name, value]));
+    new Map(
+      (await call('getStackValues', { params: { stack: stackName } })).variables.map(({ name, value }) => [
+        name,
+        value,
+      ]),
+    );
   const hasSaved = variables.some(({ isPending }) => isPending);
   return (
     <Panel title={stackText('variables')}>

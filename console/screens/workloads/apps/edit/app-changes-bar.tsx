@@ -65,12 +65,12 @@ function conflictOf({ edits, version: { number, createdBy }, base }: AppEditor):
 function withStoredText({ app, base }: AppEditor, change: Change): Change | Promise<Change> {
   const sha256 =
     change.to === undefined ? undefined : base.spec?.files?.find(({ path }) => path === change.name)?.sha256;
-  return sha256 ? fileText({ group: app.group, app: app.name }, sha256).then((from) => ({ ...change, from })) : change;
+  return sha256 ? fileText({ stack: app.stack, app: app.name }, sha256).then((from) => ({ ...change, from })) : change;
 }
 
 function ReviewAppDialog({ editor }: { readonly editor: AppEditor }) {
   const { app, version, edits, request, before, form, base } = editor;
-  const params = { group: app.group, app: app.name };
+  const params = { stack: app.stack, app: app.name };
   const hasOwnReplicas = edits.changed.replicas !== undefined;
   const { routes: entries, ...body } = bodyOf(request, before, version.number, hasOwnReplicas);
   const routeBody = { routes: routeRequestsOf(entries), spec: request.spec };
@@ -92,7 +92,7 @@ function ReviewAppDialog({ editor }: { readonly editor: AppEditor }) {
   };
   return (
     <ActionDialog
-      title={editText('reviewTitle', { name: `${app.group}/${app.name}` })}
+      title={editText('reviewTitle', { name: `${app.stack}/${app.name}` })}
       action={t('deploy.action')}
       isWide
       canSubmit={!planned.isStale && planned.problem === undefined && conflict.isAccepted}

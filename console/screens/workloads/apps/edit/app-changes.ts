@@ -5,4 +5,4 @@ import type { AppEdits } from './app-edits.ts';
 /** This file is apart from the editors, so that the app page loads them only when they are needed. */
 export const appChanges = new PendingChanges<AppEdits>();
 
-export const pageOf = ({ group, name }: App): string => `apps/${group}/${name}`;
+export const pageOf = ({ stack, name }: App): string => `apps/${stack}/${name}`;

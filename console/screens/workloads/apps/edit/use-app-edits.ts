@@ -29,7 +29,7 @@ function editorOf(app: App, cluster: string, version: Version, saved: Partial<Ap
   };
   const edits: AppEdits = { cluster, version: version.number, from: formOf(base), changed: {}, ...saved };
   const applied = applyEdits(base, edits.changed);
-  const errors = validate(app.group, app.name, applied.request, describeSchemaError, detailText);
+  const errors = validate(app.stack, app.name, applied.request, describeSchemaError, detailText);
   const onChange = (change: Partial<Form>): void => {
     const changed = withChange(base, appChanges.find(pageOf(app))?.edits.changed ?? {}, change);
     appChanges.set(pageOf(app), { edits: { ...edits, changed }, count: applyEdits(base, changed).count });
@@ -42,7 +42,7 @@ export type AppEditor = ReturnType<typeof editorOf>;
 
 /** Returns the pending edits of an app, which all of its tabs share. The value is null if the app has no version. */
 export function useAppEdits(app: App): ResourceState<AppEditor | null> {
-  const { value: versions, problem } = useVersions({ group: app.group, app: app.name });
+  const { value: versions, problem } = useVersions({ stack: app.stack, app: app.name });
   const pending = appChanges.find(pageOf(app));
   const cluster = pending?.count ? pending.edits.cluster : clusterOf(app);
   const version =

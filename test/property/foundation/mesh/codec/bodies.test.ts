@@ -15,7 +15,7 @@ import * as any from './arbitraries.ts';
 
 const port = fc.integer({ min: 1, max: 65_535 });
 const protocol = fc.constantFrom('tcp' as const, 'udp' as const);
-const app = { group: any.name, app: any.name, appUid: any.text, cluster: any.name };
+const app = { stack: any.name, app: any.name, appUid: any.text, cluster: any.name };
 const cpuMilli = fc.nat({ max: 4_096_000 });
 const portSpec = fc.record({ container: port, host: port, protocol }, { requiredKeys: ['container'] });
 const constraint = fc.record({
@@ -51,7 +51,7 @@ const requirement = fc.record(
   },
   {
     requiredKeys: [
-      'group',
+      'stack',
       'app',
       'appUid',
       'cluster',

@@ -92,7 +92,7 @@ describe('merge', () => {
   it('never throws and accepts no invalid record, whatever a peer sends', () => {
     const text = fc.oneof(
       fc.string(),
-      fc.constantFrom('groups/a', 'history/groups/a/x', '{}', '[]', 'null', '12D3KooWanna'),
+      fc.constantFrom('stacks/a', 'history/stacks/a/x', '{}', '[]', 'null', '12D3KooWanna'),
     );
     const stamp = fc.oneof(fc.string(), fc.constant('0197fd6f0c00-0000-12D3KooWanna')) as fc.Arbitrary<Hlc>;
     const hostile: fc.Arbitrary<CatalogRecord> = fc.record({
@@ -108,7 +108,7 @@ describe('merge', () => {
         const state = newCatalog(retentionRules);
         const { quarantined } = merge(state, records, NOW_MS);
         expect(state.records.size + quarantined.length).toBeLessThanOrEqual(records.length);
-        for (const record of heldRecords(state)) expect(record.key).toBe('groups/a');
+        for (const record of heldRecords(state)) expect(record.key).toBe('stacks/a');
       }),
     );
   });

@@ -8,7 +8,7 @@ import type { HostId } from '../../../../../protocol/ids.ts';
 import { limits } from '../../../../../protocol/limits.ts';
 import { record, stamp } from '../../../../unit/foundation/mesh/records/records.ts';
 
-const KEYS = ['groups/a', 'groups/b', 'tags/a/b/1', 'manifests/a/sha256:0'];
+const KEYS = ['stacks/a', 'stacks/b', 'tags/a/b/1', 'manifests/a/sha256:0'];
 const anyKey = fc.constantFrom(...KEYS);
 const anyAuthor = fc.stringMatching(/^[A-Za-z0-9_-]{1,60}$/).map((author) => author as HostId);
 const anyMs = fc.nat(2 ** 31 - 1);
@@ -58,7 +58,7 @@ it('behaves like a map of records after any sequence of puts and deletes', () =>
 it('restores tombstones even when the author table is full', () => {
   const table = new RecordTable();
   const tombstones = Array.from({ length: 5 * limits.members }, (_, index) =>
-    record({ key: `groups/g${index}`, author: `${index}` as HostId, deleted: true, value: '' }),
+    record({ key: `stacks/g${index}`, author: `${index}` as HostId, deleted: true, value: '' }),
   );
   for (const tombstone of tombstones) table.set(tombstone);
   expect(tombstones.map(({ key }) => table.get(key))).toEqual(tombstones);

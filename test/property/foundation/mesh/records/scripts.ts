@@ -44,7 +44,7 @@ export function recordsOf(happenings: readonly Happening[]): readonly CatalogRec
       continue;
     }
     const value = happening.what === 'delete' ? undefined : JSON.stringify({ step: i });
-    const drafted = draft(catalog, [{ key: `groups/g${happening.key}`, value }], author, NOW_MS + i);
+    const drafted = draft(catalog, [{ key: `stacks/g${happening.key}`, value }], author, NOW_MS + i);
     if (!drafted.ok) throw new Error(drafted.reason);
     merge(catalog, drafted.records, NOW_MS);
     written.push(...drafted.records);

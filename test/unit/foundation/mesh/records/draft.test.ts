@@ -7,7 +7,7 @@ import { limits } from '../../../../../protocol/limits.ts';
 import { anna, bert, catalogOf, NOW_MS, record, stamp, write } from './records.ts';
 
 const shop = record();
-const gone = record({ key: 'groups/gone', deleted: true, value: '' });
+const gone = record({ key: 'stacks/gone', deleted: true, value: '' });
 
 describe('preconditions of a write', () => {
   const cases: { name: string; write: CatalogWrite; ok: boolean }[] = [
@@ -15,11 +15,11 @@ describe('preconditions of a write', () => {
     { name: 'expects the current timestamp', write: { key: shop.key, value: '{}', expected: shop.hlc }, ok: true },
     { name: 'expects another timestamp', write: { key: shop.key, value: '{}', expected: stamp(1) }, ok: false },
     { name: 'expects no record, but one exists', write: { key: shop.key, value: '{}', expected: null }, ok: false },
-    { name: 'expects no record, and none exists', write: { key: 'groups/new', value: '{}', expected: null }, ok: true },
+    { name: 'expects no record, and none exists', write: { key: 'stacks/new', value: '{}', expected: null }, ok: true },
     { name: 'expects no record, and it was deleted', write: { key: gone.key, value: '{}', expected: null }, ok: true },
     {
       name: 'expects a timestamp, but no record exists',
-      write: { key: 'groups/new', value: '{}', expected: stamp(1) },
+      write: { key: 'stacks/new', value: '{}', expected: stamp(1) },
       ok: false,
     },
     {
@@ -42,7 +42,7 @@ describe('preconditions of a write', () => {
   it('accepts all writes or rejects them all', () => {
     const state = catalogOf(shop);
     const writes = [
-      { key: 'groups/new', value: '{}' },
+      { key: 'stacks/new', value: '{}' },
       { key: shop.key, value: '{}', expected: null },
     ];
     expect(draft(state, writes, bert, NOW_MS)).toEqual({
@@ -51,7 +51,7 @@ describe('preconditions of a write', () => {
       key: shop.key,
       actual: shop.hlc,
     });
-    expect(getRecord(state, 'groups/new')).toBeUndefined();
+    expect(getRecord(state, 'stacks/new')).toBeUndefined();
   });
 });
 
@@ -87,8 +87,8 @@ describe('a catalog that is full by bytes', () => {
   it.each([
     [0.79, 'versions/a/b/1', '{}', true],
     [0.81, 'versions/a/b/1', '{}', false],
-    [0.81, 'groups/new', '{}', true],
-    [0.91, 'groups/new', '{}', false],
+    [0.81, 'stacks/new', '{}', true],
+    [0.91, 'stacks/new', '{}', false],
     [0.91, shop.key, large, false],
     [1, shop.key, '{"state":"deleting"}', true],
     [1, shop.key, undefined, true],
@@ -117,7 +117,7 @@ describe('drafts', () => {
   it('change nothing until they are merged, and never share a timestamp', () => {
     const state = catalogOf(shop);
     const root = state.tree.root();
-    const [one, two] = [1, 2].map(() => draft(state, [{ key: 'groups/a', value: '{}' }], anna, NOW_MS));
+    const [one, two] = [1, 2].map(() => draft(state, [{ key: 'stacks/a', value: '{}' }], anna, NOW_MS));
     expect(state.tree.root()).toBe(root);
     if (!one?.ok || !two?.ok) throw new Error('refused');
     expect((two.records[0]?.hlc ?? '') > (one.records[0]?.hlc ?? '')).toBe(true);
@@ -133,7 +133,7 @@ describe('drafts', () => {
   it('list at most eight ancestors, newest first', () => {
     const state = newCatalog(retentionRules);
     const versions = Array.from({ length: 12 }, (_, i) =>
-      write(state, anna, NOW_MS + i, { key: 'groups/a', value: `{"i":${i}}` }),
+      write(state, anna, NOW_MS + i, { key: 'stacks/a', value: `{"i":${i}}` }),
     ).flat();
     expect(versions.at(-1)?.ancestors).toEqual(
       versions
@@ -149,8 +149,8 @@ describe('drafts', () => {
       state,
       anna,
       NOW_MS,
-      { key: 'groups/a', value: '{"n":1}' },
-      { key: 'groups/a', value: '{"n":2}' },
+      { key: 'stacks/a', value: '{"n":1}' },
+      { key: 'stacks/a', value: '{"n":2}' },
     );
     expect(records.map(({ value }) => value)).toEqual(['{"n":2}']);
     expect(merge(newCatalog(retentionRules), records, NOW_MS).changed.length).toBe(1);
@@ -158,9 +158,9 @@ describe('drafts', () => {
 
   const refused = [
     { reason: 'bad-key', write: { key: 'no key', value: '{}' } },
-    { reason: 'bad-key', write: { key: `history/groups/a/${stamp(1)}`, value: '{}' } },
-    { reason: 'bad-value', write: { key: 'groups/a', value: '"text"' } },
-    { reason: 'too-large', write: { key: 'groups/a', value: JSON.stringify({ a: 'x'.repeat(limits.recordBytes) }) } },
+    { reason: 'bad-key', write: { key: `history/stacks/a/${stamp(1)}`, value: '{}' } },
+    { reason: 'bad-value', write: { key: 'stacks/a', value: '"text"' } },
+    { reason: 'too-large', write: { key: 'stacks/a', value: JSON.stringify({ a: 'x'.repeat(limits.recordBytes) }) } },
     { reason: 'eviction-deleted', write: { key: `evictions/${bert}`, value: undefined } },
   ];
   it.each(refused)('are rejected: $reason', ({ reason, write: one }) => {

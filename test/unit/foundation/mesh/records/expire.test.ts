@@ -10,8 +10,8 @@ import { limits } from '../../../../../protocol/limits.ts';
 import { bert, catalogOf, NOW_MS, record, stamp } from './records.ts';
 
 const cases: { name: string; fields: Partial<CatalogRecord>; keptMs: number | undefined }[] = [
-  { name: 'a live group', fields: { key: 'groups/a' }, keptMs: undefined },
-  { name: 'a tombstone', fields: { key: 'groups/a', deleted: true, value: '' }, keptMs: limits.tombstoneMs },
+  { name: 'a live stack', fields: { key: 'stacks/a' }, keptMs: undefined },
+  { name: 'a tombstone', fields: { key: 'stacks/a', deleted: true, value: '' }, keptMs: limits.tombstoneMs },
   { name: 'an event', fields: { key: 'events/ev_1' }, keptMs: limits.eventRetentionMs },
   { name: 'an idempotency key', fields: { key: 'idempotency/abc' }, keptMs: limits.idempotencyMs },
   {
@@ -24,7 +24,7 @@ const cases: { name: string; fields: Partial<CatalogRecord>; keptMs: number | un
     fields: { key: 'operations/op_1', value: '{"state":"running"}' },
     keptMs: undefined,
   },
-  { name: "a conflict's loser", fields: { key: `history/groups/a/${stamp(NOW_MS)}` }, keptMs: limits.tombstoneMs },
+  { name: "a conflict's loser", fields: { key: `history/stacks/a/${stamp(NOW_MS)}` }, keptMs: limits.tombstoneMs },
   { name: 'an eviction', fields: { key: `evictions/${bert}` }, keptMs: undefined },
 ];
 

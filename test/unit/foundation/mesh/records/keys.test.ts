@@ -22,7 +22,7 @@ import {
   tagRecords,
   upstreamRecords,
 } from '../../../../../agent/images/registry/records.ts';
-import { appRecords, groupRecords, versionRecords } from '../../../../../agent/workloads/apps/records.ts';
+import { appRecords, stackRecords, versionRecords } from '../../../../../agent/workloads/apps/records.ts';
 import type { Digest } from '../../../../../protocol/digest.ts';
 import type { HostId, OperationId } from '../../../../../protocol/ids.ts';
 import { isRepository, REPOSITORY_LENGTH_MAX } from '../../../../../protocol/image-reference.ts';
@@ -30,7 +30,7 @@ import { anna, NOW_MS, stamp } from './records.ts';
 
 const loser = stamp(NOW_MS);
 const cases = [
-  [groupRecords.key('shop'), 'groups/shop'],
+  [stackRecords.key('shop'), 'stacks/shop'],
   [appRecords.key('shop', 'web'), 'apps/shop/web'],
   [versionRecords.key('shop', 'web', 12), 'versions/shop/web/000012'],
   [clusterRecords.key('edge'), 'clusters/edge'],

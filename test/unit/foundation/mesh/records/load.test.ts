@@ -36,19 +36,19 @@ it('keeps its own records and issues later timestamps, even if the clock was set
 });
 
 it('quarantines each unreadable entry individually', () => {
-  const good = record({ key: 'groups/good' });
+  const good = record({ key: 'stacks/good' });
   const entries = [
-    ['catalog/groups/torn', encodeRecord(good).slice(0, 20)],
-    ['catalog/groups/good', encodeRecord(good)],
-    ['catalog/groups/newer-form', new TextEncoder().encode('[2,"groups/newer-form"]')],
-    ['catalog/groups/wrong', encodeRecord(record({ key: 'groups/wrong', value: 'no json' }))],
+    ['catalog/stacks/torn', encodeRecord(good).slice(0, 20)],
+    ['catalog/stacks/good', encodeRecord(good)],
+    ['catalog/stacks/newer-form', new TextEncoder().encode('[2,"stacks/newer-form"]')],
+    ['catalog/stacks/wrong', encodeRecord(record({ key: 'stacks/wrong', value: 'no json' }))],
   ] as const;
   const state = newCatalog(retentionRules);
   loadCatalog(state, entries, NOW_MS);
-  expect(heldKeys(state)).toEqual(['groups/good']);
+  expect(heldKeys(state)).toEqual(['stacks/good']);
   expect(state.quarantine.list().map(({ what, reason }) => [what.split(' ')[0], reason])).toEqual([
-    ['catalog/groups/torn', 'undecodable'],
-    ['catalog/groups/newer-form', 'undecodable'],
-    ['groups/wrong', 'bad-value'],
+    ['catalog/stacks/torn', 'undecodable'],
+    ['catalog/stacks/newer-form', 'undecodable'],
+    ['stacks/wrong', 'bad-value'],
   ]);
 });

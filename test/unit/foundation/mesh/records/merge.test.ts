@@ -19,14 +19,14 @@ const listRecords = (state: CatalogState, prefix: string) =>
 describe('a rejected record', () => {
   const tooMany = Array.from({ length: 9 }, (_, i) => stamp(NOW_MS - 1 - i));
   const cases = [
-    { reason: 'bad-key', fields: { key: 'groups' } },
-    { reason: 'bad-key', fields: { key: '/groups/a' } },
-    { reason: 'bad-key', fields: { key: 'groups/a b' } },
-    { reason: 'bad-key', fields: { key: 'groups//a' } },
-    { reason: 'bad-key', fields: { key: `groups/${'a'.repeat(200)}/${'a'.repeat(200)}` } },
+    { reason: 'bad-key', fields: { key: 'stacks' } },
+    { reason: 'bad-key', fields: { key: '/stacks/a' } },
+    { reason: 'bad-key', fields: { key: 'stacks/a b' } },
+    { reason: 'bad-key', fields: { key: 'stacks//a' } },
+    { reason: 'bad-key', fields: { key: `stacks/${'a'.repeat(200)}/${'a'.repeat(200)}` } },
     { reason: 'bad-key', fields: { key: 'history/x' } },
-    { reason: 'bad-key', fields: { key: `history/groups/a/${stamp(NOW_MS - 1)}` } },
-    { reason: 'bad-key', fields: { key: `history/history/groups/a/${stamp(NOW_MS)}/${stamp(NOW_MS)}` } },
+    { reason: 'bad-key', fields: { key: `history/stacks/a/${stamp(NOW_MS - 1)}` } },
+    { reason: 'bad-key', fields: { key: `history/history/stacks/a/${stamp(NOW_MS)}/${stamp(NOW_MS)}` } },
     { reason: 'bad-stamp', fields: { hlc: 'zzz' as Hlc } },
     { reason: 'wrong-author', fields: { hlc: stamp(NOW_MS, bert), author: anna } },
     { reason: 'bad-ancestors', fields: { ancestors: tooMany } },
@@ -45,11 +45,11 @@ describe('a rejected record', () => {
   ];
   it.each(cases)('is quarantined individually: $reason', ({ reason, fields }) => {
     const state = newCatalog(retentionRules);
-    const good = record({ key: 'groups/good' });
+    const good = record({ key: 'stacks/good' });
     const outcome = merge(state, [record(fields), good], NOW_MS);
     expect(outcome.quarantined.map((entry) => entry.reason)).toEqual([reason]);
     expect(outcome.changed).toEqual([good]);
-    expect(heldKeys(state)).toEqual(['groups/good']);
+    expect(heldKeys(state)).toEqual(['stacks/good']);
     expect(state.quarantine.list().length).toBe(1);
   });
 
@@ -79,7 +79,7 @@ it('is accepted if it is ahead of the wall clock but not ahead of the logical cl
   const state = newCatalog(retentionRules);
   merge(state, [record({ hlc: stamp(NOW_MS) })], NOW_MS);
   const setBackMs = NOW_MS - 86_400_000;
-  const [older, newer] = [stamp(NOW_MS - 1), stamp(NOW_MS + 1)].map((hlc) => record({ key: 'groups/other', hlc }));
+  const [older, newer] = [stamp(NOW_MS - 1), stamp(NOW_MS + 1)].map((hlc) => record({ key: 'stacks/other', hlc }));
   if (older === undefined || newer === undefined) throw new Error('unreachable');
   expect(merge(state, [older], setBackMs).changed).toEqual([older]);
   expect(merge(state, [newer], setBackMs).quarantined.length).toBe(1);
@@ -89,11 +89,11 @@ describe('conflicts', () => {
   it('do not occur when each version is based on the previous one', () => {
     const state = newCatalog(retentionRules);
     const versions = [1, 2, 3].flatMap((n) =>
-      write(state, anna, NOW_MS + n, { key: 'groups/shop', value: `{"n":${n}}` }),
+      write(state, anna, NOW_MS + n, { key: 'stacks/shop', value: `{"n":${n}}` }),
     );
     const other = newCatalog(retentionRules);
     expect(merge(other, versions.toReversed(), NOW_MS).conflicts).toEqual([]);
-    expect(heldKeys(other)).toEqual(['groups/shop']);
+    expect(heldKeys(other)).toEqual(['stacks/shop']);
   });
 
   it('keep the later timestamp, and the losing version in the history', () => {
@@ -106,9 +106,9 @@ describe('conflicts', () => {
       const state = newCatalog(retentionRules);
       const outcome = merge(state, order, NOW_MS);
       expect(outcome.conflicts).toEqual([{ winner: later, loser: earlier }]);
-      expect(getRecord(state, 'groups/shop')).toEqual(later);
-      expect(listRecords(state, 'history/groups/shop/')).toEqual([
-        { ...earlier, key: `history/groups/shop/${earlier.hlc}` },
+      expect(getRecord(state, 'stacks/shop')).toEqual(later);
+      expect(listRecords(state, 'history/stacks/shop/')).toEqual([
+        { ...earlier, key: `history/stacks/shop/${earlier.hlc}` },
       ]);
     }
   });
@@ -128,7 +128,7 @@ describe('conflicts', () => {
     if (first === undefined || second === undefined) throw new Error('unreachable');
     const state = catalogOf(first, rival);
     const outcome = merge(state, [second], NOW_MS);
-    expect(outcome.removed).toEqual([`history/groups/shop/${first.hlc}`]);
+    expect(outcome.removed).toEqual([`history/stacks/shop/${first.hlc}`]);
     expect(listRecords(state, 'history/').map(({ hlc }) => hlc)).toEqual([second.hlc]);
   });
 
@@ -153,12 +153,12 @@ describe('conflicts', () => {
 describe('the versions that a member requests', () => {
   const held = record({ hlc: stamp(NOW_MS) });
   const cases = [
-    { name: 'an unknown key', key: 'groups/new', hlc: stamp(NOW_MS), wanted: true },
+    { name: 'an unknown key', key: 'stacks/new', hlc: stamp(NOW_MS), wanted: true },
     { name: 'a later version', key: held.key, hlc: stamp(NOW_MS + 1), wanted: true },
     { name: 'the version it has', key: held.key, hlc: held.hlc, wanted: false },
     { name: 'an earlier version', key: held.key, hlc: stamp(NOW_MS - 1), wanted: false },
-    { name: 'an invalid key', key: 'GROUPS', hlc: stamp(NOW_MS), wanted: false },
-    { name: 'an invalid timestamp', key: 'groups/new', hlc: '' as Hlc, wanted: false },
+    { name: 'an invalid key', key: 'STACKS', hlc: stamp(NOW_MS), wanted: false },
+    { name: 'an invalid timestamp', key: 'stacks/new', hlc: '' as Hlc, wanted: false },
     { name: 'an expired event', key: 'events/ev_1', hlc: stamp(NOW_MS - 8 * 86_400_000), wanted: false },
   ];
   it.each(cases)('$name: $wanted', ({ key, hlc, wanted }) => {
@@ -167,7 +167,7 @@ describe('the versions that a member requests', () => {
 });
 
 it('lists live records by prefix in key order, as records are added and removed', () => {
-  const keys = ['apps/b/x', 'apps/a/z', 'apps/a/a', 'groups/a', 'apps/ab/a'];
+  const keys = ['apps/b/x', 'apps/a/z', 'apps/a/a', 'stacks/a', 'apps/ab/a'];
   const state = catalogOf(...keys.map((key) => record({ key })));
   const list = (prefix: string) => listRecords(state, prefix).map(({ key }) => key);
   expect(list('apps/')).toEqual(['apps/a/a', 'apps/a/z', 'apps/ab/a', 'apps/b/x']);
@@ -178,7 +178,7 @@ it('lists live records by prefix in key order, as records are added and removed'
 });
 
 it('has the same summary only for the same versions', () => {
-  const [one, two] = [record({ key: 'groups/one' }), record({ key: 'groups/two' })];
+  const [one, two] = [record({ key: 'stacks/one' }), record({ key: 'stacks/two' })];
   expect(catalogSummary(catalogOf(one, two))).toBe(catalogSummary(catalogOf(two, one)));
   expect(catalogSummary(catalogOf(one))).not.toBe(catalogSummary(catalogOf(two)));
   expect(catalogSummary(catalogOf(one))).not.toBe(catalogSummary(catalogOf({ ...one, hlc: stamp(NOW_MS + 1) })));

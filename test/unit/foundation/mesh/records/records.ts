@@ -17,7 +17,7 @@ export const stamp = (ms: number, author: HostId = anna): Hlc => formatHlc({ ms,
 export function record(fields: Partial<CatalogRecord> = {}): CatalogRecord {
   const author = fields.author ?? anna;
   return {
-    key: 'groups/shop',
+    key: 'stacks/shop',
     hlc: stamp(NOW_MS, author),
     author,
     deleted: false,

@@ -102,7 +102,7 @@ describe('the resolved image', () => {
     const resolvedImage = `docker.io/library/nginx@${digestOf(1)}`;
     await deploy(ask);
     expect(platform.commands.at(-1)?.command).toMatchObject({ kind: 'app.deploy', resolvedImage });
-    const url = '/v1/groups/web/apps/shop/versions';
+    const url = '/v1/stacks/web/apps/shop/versions';
     const made = await ask({ method: 'POST', url, payload: { spec: { image: 'nginx:1' } } });
     expect(made.json()).toMatchObject({ resolvedImage });
   });
@@ -111,7 +111,7 @@ describe('the resolved image', () => {
     const { ask, platform } = await openApi();
     await deploy(ask);
     platform.images.resolve = () => Promise.reject(new Error('the image must not be resolved'));
-    const url = '/v1/groups/web/apps/shop/deployments';
+    const url = '/v1/stacks/web/apps/shop/deployments';
     expect((await ask({ method: 'POST', url, payload: { replicas: 3, version: 1 } })).statusCode).toBe(202);
   });
 

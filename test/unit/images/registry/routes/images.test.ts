@@ -57,10 +57,10 @@ describe('repositories', () => {
 
   it('are deleted with their images, which needs force if an image is in use', async () => {
     const { ask, platform } = await openWithImages();
-    platform.world.do({ kind: 'app.put', group: 'web', app: 'shop' });
+    platform.world.do({ kind: 'app.put', stack: 'web', app: 'shop' });
     const spec = { image: 'team/app:v1' };
     const resolvedImage = `team/app@${digestOf(1)}`;
-    platform.world.do({ kind: 'version.create', group: 'web', app: 'shop', spec, resolvedImage });
+    platform.world.do({ kind: 'version.create', stack: 'web', app: 'shop', spec, resolvedImage });
     const refused = await ask({ method: 'DELETE', url: one });
     expect(refused.statusCode).toBe(409);
     expect(refused.json().detail).toContain('web/shop');

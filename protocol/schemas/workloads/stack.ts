@@ -13,8 +13,8 @@ export const PreviewOrigin = Type.Object(
   requiresFeature(STACK_SOURCES),
 );
 
-/** A group contains the apps of one team. */
-export const Group = Type.Object(
+/** A stack contains the apps of one team. */
+export const StackRecord = Type.Object(
   {
     name: Name,
     description: Type.Optional(Description),
@@ -22,20 +22,20 @@ export const Group = Type.Object(
     defaultMemoryBytes: Type.Optional(memoryLimit()),
     /** The memory reservation for versions that set neither a reservation nor a limit. */
     defaultMemoryReservationBytes: Type.Optional(reservation),
-    /** Whether shells in the group's containers are recorded. If absent, the mesh-wide setting applies. */
+    /** Whether shells in the stack's containers are recorded. If absent, the mesh-wide setting applies. */
     recordShells: Type.Optional(OnOff),
-    /** Present if the group holds a preview. It then has no grants, and can name nothing outside itself. */
+    /** Present if the stack holds a preview. It then has no grants, and can name nothing outside itself. */
     preview: Type.Optional(PreviewOrigin),
-    /** Present if the group holds a fork. Removing its stack then deletes everything in it. */
+    /** Present if the stack holds a fork. Removing its stack then deletes everything in it. */
     fork: Type.Optional(ForkOrigin),
     createdAt: Timestamp,
   },
-  { $id: 'Group' },
+  { $id: 'StackRecord' },
 );
-export type Group = Type.Static<typeof Group>;
+export type StackRecord = Type.Static<typeof StackRecord>;
 
-export const GroupChange = requestBody(
-  'GroupChange',
+export const StackChange = requestBody(
+  'StackChange',
   {
     description: Type.Optional(Description),
     defaultMemoryBytes: Type.Optional(
@@ -57,12 +57,12 @@ export const GroupChange = requestBody(
   PARTIAL_UPDATE,
 );
 
-/** The mesh-wide defaults, which apply to groups that set none. */
-export const GroupDefaults = Type.Object({ memoryReservationBytes: reservation }, { $id: 'GroupDefaults' });
-export type GroupDefaults = Type.Static<typeof GroupDefaults>;
+/** The mesh-wide defaults, which apply to stacks that set none. */
+export const StackDefaults = Type.Object({ memoryReservationBytes: reservation }, { $id: 'StackDefaults' });
+export type StackDefaults = Type.Static<typeof StackDefaults>;
 
-export const GroupDefaultsChange = requestBody(
-  'GroupDefaultsChange',
+export const StackDefaultsChange = requestBody(
+  'StackDefaultsChange',
   {
     memoryReservationBytes: Type.Optional(
       Type.Union([reservation, Type.Null()], {
@@ -73,8 +73,8 @@ export const GroupDefaultsChange = requestBody(
   PARTIAL_UPDATE,
 );
 
-export const groupCommands = [
-  command('group-defaults.set', GroupDefaultsChange.properties),
-  command('group.put', { group: Name, ...GroupChange.properties }),
-  command('group.delete', { group: Name }),
+export const stackRecordCommands = [
+  command('stack-defaults.set', StackDefaultsChange.properties),
+  command('stack.put', { stack: Name, ...StackChange.properties }),
+  command('stack.discard', { stack: Name }),
 ] as const;

@@ -5,14 +5,14 @@ import type { CommandRunner } from '../../foundation/catalog/command-runner.ts';
 import { decideLocally, type LocalDecisionDeps } from './local-decisions.ts';
 
 /**
- * Submits a command, and creates its group if that is all that the command lacks. A refused command creates no group.
+ * Submits a command, and creates its stack if that is all that the command lacks. A refused command creates no stack.
  *
- * The group is created by its own steward. If the app's steward wrote it, it could overwrite the settings of a group that was
+ * The stack is created by its own steward. If the app's steward wrote it, it could overwrite the settings of a stack that was
  * just created through another member.
  */
-export async function submitWithGroup(
+export async function submitWithStack(
   deps: LocalDecisionDeps & { readonly runner: Pick<CommandRunner, 'run' | 'submit'> },
-  command: Command & { readonly group: string },
+  command: Command & { readonly stack: string },
   context: CommandContext,
 ): Promise<CommandResult> {
   const { runner } = deps;
@@ -20,14 +20,14 @@ export async function submitWithGroup(
   try {
     return await runner.submit(command, context);
   } catch (error) {
-    if (!isGroupMissing(error) || context.ifMatch !== undefined) throw error;
+    if (!isStackMissing(error) || context.ifMatch !== undefined) throw error;
   }
   decideLocally(deps, command, actor);
-  await runner.run({ kind: 'group.put', group: command.group }, { actor, signal });
+  await runner.run({ kind: 'stack.put', stack: command.stack }, { actor, signal });
   return runner.submit(command, context);
 }
 
-const isGroupMissing = (error: unknown): boolean =>
+const isStackMissing = (error: unknown): boolean =>
   error instanceof ShoalError &&
   error.code === 'not-found' &&
-  error.fieldErrors.some(({ pointer }) => pointer === '/group');
+  error.fieldErrors.some(({ pointer }) => pointer === '/stack');

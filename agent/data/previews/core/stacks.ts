@@ -1,6 +1,6 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { Group } from '../../../../protocol/schemas/workloads/group.ts';
+import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
 import {
@@ -14,27 +14,27 @@ import {
 } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { isPreviewHost, isPreviewNetwork, previewNameOf } from '../../../stacks/deploys/core/preview-names.ts';
-import { stackRecords } from '../../../stacks/deploys/records.ts';
+import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { acquireName } from '../../../tenancy/teams/core/acquire-name.ts';
 import { isFree, isInUse, releaseWrites, usedNameWrite } from '../../../tenancy/teams/core/names.ts';
 import { usedNameRecords } from '../../../tenancy/teams/records.ts';
 import { nameOf, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
 import {
-  deleteGroup,
+  deleteStackRecord,
   inheritedSettingsOf,
-  noSuchGroup,
+  noSuchStack,
   previewParentOf,
-  putGroup,
-  readGroup,
-} from '../../../workloads/apps/core/groups.ts';
-import { groupRecords } from '../../../workloads/apps/records.ts';
+  putStack,
+  readStack,
+} from '../../../workloads/apps/core/stacks.ts';
+import { stackRecords } from '../../../workloads/apps/records.ts';
 
-/** A preview has a group, and a namespace of the same name for its images. */
-const KINDS = ['group', 'namespace'] as const;
+/** A preview has a stack, and a namespace of the same name for its images. */
+const KINDS = ['stack', 'namespace'] as const;
 
 /** Checks that a preview would take nothing over, and that the names it needs are free. */
-function isAvailable(view: CatalogView, group: string, team: string | undefined): boolean {
-  const isUnused = (kind: 'group' | 'namespace' | 'network', name: string) =>
+function isAvailable(view: CatalogView, stack: string, team: string | undefined): boolean {
+  const isUnused = (kind: 'stack' | 'namespace' | 'network', name: string) =>
     team === undefined
       ? !isInUse(view, kind, name) && !ownerOf(view, kind, name) && !view.get(usedNameRecords.key(kind, name))?.team
       : isFree(view, kind, name, team);
@@ -45,27 +45,27 @@ function isAvailable(view: CatalogView, group: string, team: string | undefined)
     );
   const hosts = [...all.map((route) => nameOf(route, settings.domain)), ...namesOf('domain')];
   return (
-    view.get(stackRecords.key(group)) === undefined &&
-    KINDS.every((kind) => isUnused(kind, group)) &&
-    namesOf('network').every((name) => !isPreviewNetwork(group, name) || isUnused('network', name)) &&
-    !hosts.some((host) => isPreviewHost(group, settings.domain, host))
+    view.get(deployStateRecords.key(stack)) === undefined &&
+    KINDS.every((kind) => isUnused(kind, stack)) &&
+    namesOf('network').every((name) => !isPreviewNetwork(stack, name) || isUnused('network', name)) &&
+    !hosts.some((host) => isPreviewHost(stack, settings.domain, host))
   );
 }
 
-/** Creates the group of a preview, with the owner and the defaults of its parent. Others cannot guess the name that it falls back to. */
-export function createGroup(
-  { group: parent, number }: CommandOf<'preview.create'>,
+/** Creates the stack of a preview, with the owner and the defaults of its parent. Others cannot guess the name that it falls back to. */
+export function createStack(
+  { stack: parent, number }: CommandOf<'preview.create'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const model = readGroup(view, parent);
-  if (model === undefined) return noSuchGroup(parent);
-  const team = ownerOf(view, 'group', parent);
+  const model = readStack(view, parent);
+  if (model === undefined) return noSuchStack(parent);
+  const team = ownerOf(view, 'stack', parent);
   const plain = previewNameOf(parent, number);
   const random = previewNameOf(parent, number, hashHex(String(context.rng())).slice(0, 5));
   const name = [plain, random].find((each) => isAvailable(view, each, team));
-  if (name === undefined) return refuse('conflict', msg('teams.name-taken', { kind: 'group', name: plain }));
-  const created = putGroup({ kind: 'group.put', group: name }, view, context);
+  if (name === undefined) return refuse('conflict', msg('teams.name-taken', { kind: 'stack', name: plain }));
+  const created = putStack({ kind: 'stack.put', stack: name }, view, context);
   if (!created.ok) return created;
   // Without an owner, a team could claim the namespace before the first build, and read the images.
   const owners: Write[] = team === undefined ? [usedNameWrite('namespace', name, team, context.nowMs)] : [];
@@ -75,32 +75,32 @@ export function createGroup(
     if (claim?.ok === false) return claim;
     owners.push(...(claim?.writes ?? []));
   }
-  const value: Group = {
+  const value: StackRecord = {
     ...inheritedSettingsOf(model),
     name,
     preview: { parent, number },
     createdAt: timestamp(context),
   };
-  return accept({ name }, { key: groupRecords.key(name), value }, ...owners);
+  return accept({ name }, { key: stackRecords.key(name), value }, ...owners);
 }
 
-/** Deletes the empty group of a preview. Its names no longer count against the team's limit, but no other team can take them. */
-export function releaseGroup(
-  { group }: CommandOf<'preview.release'>,
+/** Deletes the empty stack of a preview. Its names no longer count against the team's limit, but no other team can take them. */
+export function releaseStack(
+  { stack }: CommandOf<'preview.release'>,
   view: CatalogView,
   { nowMs }: DecideContext,
 ): Verdict {
-  if (previewParentOf(view, group) === undefined) return noSuchGroup(group);
-  const deleted = deleteGroup({ kind: 'group.delete', group }, view);
+  if (previewParentOf(view, stack) === undefined) return noSuchStack(stack);
+  const deleted = deleteStackRecord({ kind: 'stack.discard', stack }, view);
   if (!deleted.ok) return deleted;
-  const networks = view.list(ownerRecords.prefix('network')).filter(({ value }) => isPreviewNetwork(group, value.name));
+  const networks = view.list(ownerRecords.prefix('network')).filter(({ value }) => isPreviewNetwork(stack, value.name));
   const released = [
-    ...KINDS.flatMap((kind) => view.get(ownerRecords.key(kind, group)) ?? []),
+    ...KINDS.flatMap((kind) => view.get(ownerRecords.key(kind, stack)) ?? []),
     ...networks.map(({ value }) => value),
   ]
     .filter(
       ({ kind, name, team }) =>
-        team === ownerOf(view, 'group', group) && (kind === 'group' || !isInUse(view, kind, name)),
+        team === ownerOf(view, 'stack', stack) && (kind === 'stack' || !isInUse(view, kind, name)),
     )
     .flatMap((owned) => releaseWrites(view, owned, nowMs, owned.team));
   return { ...deleted, body: {}, writes: [...deleted.writes, ...released] };

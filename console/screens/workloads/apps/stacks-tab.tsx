@@ -2,12 +2,12 @@ import { useState } from 'preact/hooks';
 import { isName } from '../../../../protocol/names.ts';
 import type { OnOff } from '../../../../protocol/schemas/inspection/recording.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
-import type { Group } from '../../../../protocol/schemas/workloads/group.ts';
+import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { formatBytes, parseBytes, writeBytes } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
 import { edit } from '../../../api/edit.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useApps, useGroups, useShellSettings } from '../../../store/lists.ts';
+import { useApps, useShellSettings, useStackRecords } from '../../../store/lists.ts';
 import { refresh } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
@@ -20,41 +20,41 @@ import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
 import { QuantityField } from '../fields/quantity-field.tsx';
-import { GroupDefaultsPanel } from './group-defaults-panel.tsx';
+import { StackDefaultsPanel } from './stack-defaults-panel.tsx';
 
-/** Shows the groups with the defaults that they set for their apps, and the mesh-wide defaults. */
-export const GroupsTab = () => (
+/** Shows the stacks with the defaults that they set for their apps, and the mesh-wide defaults. */
+export const StacksTab = () => (
   <div class="stack">
-    <GroupList />
-    <GroupDefaultsPanel />
+    <StackList />
+    <StackDefaultsPanel />
   </div>
 );
 
-function GroupList() {
-  const result = useGroups();
+function StackList() {
+  const result = useStackRecords();
   const { value: apps = [] } = useApps();
   const { value: settings } = useShellSettings();
   return (
     <ResourceView of={result}>
-      {(groups) => (
+      {(stacks) => (
         <Panel
-          title={t('group.many')}
+          title={t('stack.many')}
           isFlush
           actions={
-            <IfAllowed permission="group.put">
-              <button type="button" onClick={() => openDialog(() => <EditGroup />)}>
-                {t('group.create')}
+            <IfAllowed permission="stack.put">
+              <button type="button" onClick={() => openDialog(() => <EditStack />)}>
+                {t('stack.create')}
               </button>
             </IfAllowed>
           }
         >
-          {groups.length === 0 ? (
-            <Empty title={t('group.none')}>{t('group.noneDescription')}</Empty>
+          {stacks.length === 0 ? (
+            <Empty title={t('stack.none')}>{t('stack.noneDescription')}</Empty>
           ) : (
             <Table
-              caption={t('group.many')}
+              caption={t('stack.many')}
               columns={columns(apps, settings?.recordShells)}
-              items={groups}
+              items={stacks}
               keyOf={({ name }) => name}
             />
           )}
@@ -72,15 +72,15 @@ const sizeCell = (bytes: number | undefined): string => (bytes === undefined ? '
 const sizeText = (bytes: number | undefined): string => (bytes === undefined ? '' : writeBytes(bytes));
 const isSizeOrEmpty = (text: string): boolean => text.trim() === '' || parseBytes(text) !== undefined;
 
-const columns = (apps: readonly App[], meshPolicy: OnOff | undefined): readonly Column<Group>[] => [
-  { label: t('deploy.group'), cell: ({ name }) => <a href={linkTo(['apps'], { q: `${name}/` })}>{name}</a> },
-  { label: t('nav.apps'), isNumber: true, cell: ({ name }) => apps.filter(({ group }) => group === name).length },
+const columns = (apps: readonly App[], meshPolicy: OnOff | undefined): readonly Column<StackRecord>[] => [
+  { label: t('deploy.stack'), cell: ({ name }) => <a href={linkTo(['apps'], { q: `${name}/` })}>{name}</a> },
+  { label: t('nav.apps'), isNumber: true, cell: ({ name }) => apps.filter(({ stack }) => stack === name).length },
   {
-    label: t('group.memory'),
+    label: t('stack.memory'),
     isNumber: true,
     cell: ({ defaultMemoryBytes }) => sizeCell(defaultMemoryBytes),
   },
-  { label: t('group.reservation'), isNumber: true, cell: (group) => sizeCell(group.defaultMemoryReservationBytes) },
+  { label: t('stack.reservation'), isNumber: true, cell: (stack) => sizeCell(stack.defaultMemoryReservationBytes) },
   {
     label: t('recording.policy'),
     cell: ({ recordShells }) =>
@@ -95,40 +95,40 @@ const columns = (apps: readonly App[], meshPolicy: OnOff | undefined): readonly 
   {
     label: t('column.actions'),
     isActions: true,
-    cell: (group) => (
+    cell: (stack) => (
       <EditAndDelete
-        edits="group.put"
-        deletes="group.delete"
-        edit={() => <EditGroup group={group} />}
-        title={t('group.deleteTitle', { name: group.name })}
-        description={t('group.deleteDescription')}
+        edits="stack.put"
+        deletes="stack.discard"
+        edit={() => <EditStack stack={stack} />}
+        title={t('stack.deleteTitle', { name: stack.name })}
+        description={t('stack.deleteDescription')}
         onDelete={async () => {
-          await call('deleteGroup', { params: { group: group.name } });
-          refresh('listGroups');
+          await call('deleteStackRecord', { params: { stack: stack.name } });
+          refresh('listStackRecords');
         }}
       />
     ),
   },
 ];
 
-/** Returns the fields that the dialog edits. Null means that the group sets no value. */
-const shownOf = (group: Group) => ({
-  description: group.description ?? '',
-  defaultMemoryBytes: group.defaultMemoryBytes ?? null,
-  defaultMemoryReservationBytes: group.defaultMemoryReservationBytes ?? null,
-  recordShells: group.recordShells ?? null,
+/** Returns the fields that the dialog edits. Null means that the stack sets no value. */
+const shownOf = (stack: StackRecord) => ({
+  description: stack.description ?? '',
+  defaultMemoryBytes: stack.defaultMemoryBytes ?? null,
+  defaultMemoryReservationBytes: stack.defaultMemoryReservationBytes ?? null,
+  recordShells: stack.recordShells ?? null,
 });
 
-function EditGroup({ group }: { readonly group?: Group }) {
-  const [name, setName] = useState(group?.name ?? '');
-  const [description, setDescription] = useState(group?.description ?? '');
-  const [memory, setMemory] = useState(sizeText(group?.defaultMemoryBytes));
-  const [reservation, setReservation] = useState(sizeText(group?.defaultMemoryReservationBytes));
-  const [policy, setPolicy] = useState<'' | OnOff>(group?.recordShells ?? '');
+function EditStack({ stack }: { readonly stack?: StackRecord }) {
+  const [name, setName] = useState(stack?.name ?? '');
+  const [description, setDescription] = useState(stack?.description ?? '');
+  const [memory, setMemory] = useState(sizeText(stack?.defaultMemoryBytes));
+  const [reservation, setReservation] = useState(sizeText(stack?.defaultMemoryReservationBytes));
+  const [policy, setPolicy] = useState<'' | OnOff>(stack?.recordShells ?? '');
   const { value: settings } = useShellSettings();
   return (
     <ActionDialog
-      title={group === undefined ? t('group.create') : t('group.editTitle', { name })}
+      title={stack === undefined ? t('stack.create') : t('stack.editTitle', { name })}
       action={t('action.save')}
       canSubmit={isName(name) && isSizeOrEmpty(memory) && isSizeOrEmpty(reservation)}
       onSubmit={async () => {
@@ -138,23 +138,23 @@ function EditGroup({ group }: { readonly group?: Group }) {
           defaultMemoryReservationBytes: parseBytes(reservation) ?? null,
           recordShells: policy === '' ? null : policy,
         };
-        if (group === undefined) await call('putGroup', { params: { group: name }, body: typed });
-        else await edit('putGroup', { group: name }, shownOf(group), typed);
-        refresh('listGroups');
+        if (stack === undefined) await call('putStack', { params: { stack: name }, body: typed });
+        else await edit('putStack', { stack: name }, shownOf(stack), typed);
+        refresh('listStackRecords');
       }}
     >
       <TextField
         label={t('form.name')}
         error={name === '' || isName(name) ? undefined : t('deploy.nameError')}
         value={name}
-        isReadOnly={group !== undefined}
+        isReadOnly={stack !== undefined}
         onText={setName}
       />
       <TextField label={t('column.description')} value={description} onText={setDescription} />
       <QuantityField
         unit="size"
-        label={t('group.memory')}
-        hint={t('group.memoryHint')}
+        label={t('stack.memory')}
+        hint={t('stack.memoryHint')}
         error={isSizeOrEmpty(memory) ? undefined : t('form.invalid')}
         placeholder="256m"
         value={memory}
@@ -162,8 +162,8 @@ function EditGroup({ group }: { readonly group?: Group }) {
       />
       <QuantityField
         unit="size"
-        label={t('group.reservation')}
-        hint={t('group.reservationHint')}
+        label={t('stack.reservation')}
+        hint={t('stack.reservationHint')}
         error={isSizeOrEmpty(reservation) ? undefined : t('form.invalid')}
         placeholder="128m"
         value={reservation}
@@ -171,7 +171,7 @@ function EditGroup({ group }: { readonly group?: Group }) {
       />
       <ChoiceField
         label={t('recording.policy')}
-        hint={t('recording.groupHint')}
+        hint={t('recording.stackHint')}
         value={policy}
         choices={[
           { value: '', label: meshDefaultLabel(settings?.recordShells) },

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { DEFAULT_RESERVATION_BYTES } from '../../../../protocol/memory.ts';
 import { formatBytes, parseBytes, writeBytes } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
-import { useGroupDefaults } from '../../../store/lists.ts';
+import { useStackDefaults } from '../../../store/lists.ts';
 import { refresh } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
@@ -11,15 +11,15 @@ import { Facts, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { QuantityField } from '../fields/quantity-field.tsx';
 
-/** Shows the mesh-wide defaults, which apply to groups that set none. */
-export function GroupDefaultsPanel() {
+/** Shows the mesh-wide defaults, which apply to stacks that set none. */
+export function StackDefaultsPanel() {
   return (
-    <ResourceView of={useGroupDefaults()}>
+    <ResourceView of={useStackDefaults()}>
       {({ memoryReservationBytes }) => (
         <Panel
-          title={t('group.defaults')}
+          title={t('stack.defaults')}
           actions={
-            <IfAllowed permission="group-defaults.set">
+            <IfAllowed permission="stack-defaults.set">
               <button
                 type="button"
                 class="quiet"
@@ -30,7 +30,7 @@ export function GroupDefaultsPanel() {
             </IfAllowed>
           }
         >
-          <Facts facts={[[t('group.reservation'), formatBytes(memoryReservationBytes)]]} />
+          <Facts facts={[[t('stack.reservation'), formatBytes(memoryReservationBytes)]]} />
         </Panel>
       )}
     </ResourceView>
@@ -43,18 +43,18 @@ function EditDefaults({ reservationBytes }: { readonly reservationBytes: number 
   const isValid = text.trim() === '' || bytes !== undefined;
   return (
     <ActionDialog
-      title={t('group.defaults')}
+      title={t('stack.defaults')}
       action={t('action.save')}
       canSubmit={isValid}
       onSubmit={async () => {
-        await call('changeGroupDefaults', { body: { memoryReservationBytes: bytes ?? null } });
-        refresh('getGroupDefaults');
+        await call('changeStackDefaults', { body: { memoryReservationBytes: bytes ?? null } });
+        refresh('getStackDefaults');
       }}
     >
       <QuantityField
         unit="size"
-        label={t('group.reservation')}
-        hint={t('group.defaultsHint')}
+        label={t('stack.reservation')}
+        hint={t('stack.defaultsHint')}
         error={isValid ? undefined : t('form.invalid')}
         placeholder={writeBytes(DEFAULT_RESERVATION_BYTES)}
         value={text}

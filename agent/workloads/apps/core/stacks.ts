@@ -1,0 +1,101 @@
+import type { ForkLimit } from '../../../../protocol/fork-limits.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import { DEFAULT_RESERVATION_BYTES } from '../../../../protocol/memory.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { ForkOrigin } from '../../../../protocol/schemas/data/fork-origin.ts';
+import type { StackDefaults, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
+import { writeBytes } from '../../../../protocol/units.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  type Refused,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../../foundation/catalog/core/verdict.ts';
+import { appRecords, stackDefaultsRecord, stackRecords } from '../records.ts';
+
+export const readStack = (view: CatalogView, name: string): StackRecord | undefined => view.get(stackRecords.key(name));
+
+/** Returns the parent stack, if the stack holds a preview. */
+export const previewParentOf = (view: Pick<CatalogView, 'get'>, stack: string): string | undefined =>
+  view.get(stackRecords.key(stack))?.preview?.parent;
+
+/** Returns the origin and the limits of the fork that a stack holds, if any. */
+export const forkOf = (view: Pick<CatalogView, 'get'>, stack: string): ForkOrigin | undefined =>
+  view.get(stackRecords.key(stack))?.fork;
+
+/** Checks whether a stack holds a fork to which a limit applies. */
+export const hasForkLimit = (view: Pick<CatalogView, 'get'>, stack: string, limit: ForkLimit): boolean =>
+  forkOf(view, stack)?.limits.includes(limit) === true;
+
+/** Returns the settings that a preview or a fork takes from the stack of its source. */
+export const inheritedSettingsOf = ({
+  description: _,
+  preview: __,
+  fork: ___,
+  ...settings
+}: StackRecord): StackRecord => settings;
+
+export const readStackDefaults = (view: CatalogView): StackDefaults =>
+  view.get(stackDefaultsRecord.key()) ?? { memoryReservationBytes: DEFAULT_RESERVATION_BYTES };
+
+export const noSuchStack = (name: string): Refused =>
+  refuse('not-found', msg('apps.stack-not-found-create', { stack: name }), [
+    { pointer: '/stack', detail: msg('apps.field-no-stack', { stack: name }) },
+  ]);
+
+/** Creates or updates a stack. Settings that the command omits keep their values. */
+export function putStack(command: CommandOf<'stack.put'>, view: CatalogView, context: DecideContext): Verdict {
+  const key = stackRecords.key(command.stack);
+  const before = readStack(view, command.stack);
+  if (before === undefined && view.list(stackRecords.prefix()).length >= limits.stacks) {
+    return refuse('conflict', msg('apps.too-many-stacks', { max: limits.stacks }));
+  }
+  const stack: StackRecord = {
+    ...(before ?? { name: command.stack, createdAt: timestamp(context) }),
+    ...(command.description === undefined ? {} : { description: command.description }),
+    ...(typeof command.defaultMemoryBytes === 'number' ? { defaultMemoryBytes: command.defaultMemoryBytes } : {}),
+    ...(typeof command.recordShells === 'string' ? { recordShells: command.recordShells } : {}),
+  };
+  if (typeof command.defaultMemoryReservationBytes === 'number') {
+    stack.defaultMemoryReservationBytes = command.defaultMemoryReservationBytes;
+  }
+  if (command.defaultMemoryReservationBytes === null) delete stack.defaultMemoryReservationBytes;
+  if (command.defaultMemoryBytes === null) delete stack.defaultMemoryBytes;
+  if (command.recordShells === null) delete stack.recordShells;
+  const { defaultMemoryBytes: limitBytes, defaultMemoryReservationBytes: reservedBytes = 0 } = stack;
+  if (limitBytes !== undefined && reservedBytes > limitBytes) {
+    const sizes = { limit: writeBytes(limitBytes), reservation: writeBytes(reservedBytes) };
+    return refuse('invalid-request', msg('apps.default-reservation-above-limit', sizes), [
+      {
+        pointer: '/defaultMemoryReservationBytes',
+        detail: msg('apps.field-reservation-above-limit', { limit: sizes.limit }),
+      },
+    ]);
+  }
+  return { ok: true, writes: [{ key, value: stack }], body: stack, primaryKey: key };
+}
+
+/** Updates the mesh-wide defaults. Settings that the command omits keep their values. */
+export function setStackDefaults(command: CommandOf<'stack-defaults.set'>, view: CatalogView): Verdict {
+  const key = stackDefaultsRecord.key();
+  const { memoryReservationBytes = readStackDefaults(view).memoryReservationBytes } = command;
+  const defaults: StackDefaults = { memoryReservationBytes: memoryReservationBytes ?? DEFAULT_RESERVATION_BYTES };
+  return { ok: true, writes: [{ key, value: defaults }], body: defaults, primaryKey: key };
+}
+
+/** Deletes an empty stack. */
+export function deleteStackRecord(command: CommandOf<'stack.discard'>, view: CatalogView): Verdict {
+  const key = stackRecords.key(command.stack);
+  const stack = readStack(view, command.stack);
+  if (stack === undefined) return noSuchStack(command.stack);
+  const apps = view.list(appRecords.prefix(command.stack)).map(({ value }) => value.name);
+  if (apps.length > 0) {
+    const first = apps.slice(0, 5);
+    const named = apps.length > 5 ? msg('apps.and-more', { items: first, count: apps.length - 5 }) : first;
+    return refuse('conflict', msg('apps.stack-not-empty', { stack: command.stack, apps: named }));
+  }
+  return { ok: true, writes: [{ key, value: undefined }], body: stack, primaryKey: key };
+}
