@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { OFFSITE_BACKUPS, requiresFeature } from '../../features.ts';
 import { Bytes, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
 import { ResticId } from './backup-target.ts';
 
@@ -31,12 +30,9 @@ export const VolumeBackup = Type.Object(
 export type VolumeBackup = Type.Static<typeof VolumeBackup>;
 
 /** What a restore reads from an off-site backup. */
-export const BackupSource = Type.Object(
-  {
-    ...fields,
-    /** The free disk space that the host must have, if more volumes follow. Default: `sizeBytes`. */
-    neededBytes: Type.Optional(Bytes),
-  },
-  requiresFeature(OFFSITE_BACKUPS),
-);
+export const BackupSource = Type.Object({
+  ...fields,
+  /** The free disk space that the host must have, if more volumes follow. Default: `sizeBytes`. */
+  neededBytes: Type.Optional(Bytes),
+});
 export type BackupSource = Type.Static<typeof BackupSource>;

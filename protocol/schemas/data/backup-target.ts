@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { OFFSITE_BACKUPS, requiresFeature } from '../../features.ts';
 import { Name, Timestamp } from '../foundation/common.ts';
 
 const HOST = String.raw`(?:[A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])`;
@@ -62,8 +61,5 @@ export const targetFields = {
 export const EncryptedKeys = Type.String({ minLength: 1, maxLength: 65_536 });
 
 /** A restic repository outside the mesh. */
-export const BackupTargetRecord = Type.Object(
-  { ...targetFields, encryptedKeys: EncryptedKeys, createdAt: Timestamp },
-  requiresFeature(OFFSITE_BACKUPS),
-);
+export const BackupTargetRecord = Type.Object({ ...targetFields, encryptedKeys: EncryptedKeys, createdAt: Timestamp });
 export type BackupTargetRecord = Type.Static<typeof BackupTargetRecord>;

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { OFFSITE_BACKUPS, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { AppName, ContainerIdSchema, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
 import { command } from '../foundation/request.ts';
@@ -25,16 +24,13 @@ export const RestoreRecord = Type.Object({
 export type RestoreRecord = Type.Static<typeof RestoreRecord>;
 
 /** Exists in a mesh that was restored from an off-site backup. Until it is resumed, the mesh changes no outside system. */
-export const OutsidePause = Type.Object(
-  {
-    /** The host on which the mesh was restored. */
-    hostId: HostIdSchema,
-    hostName: Name,
-    pausedAt: Timestamp,
-    resumedAt: Type.Optional(Timestamp),
-  },
-  requiresFeature(OFFSITE_BACKUPS),
-);
+export const OutsidePause = Type.Object({
+  /** The host on which the mesh was restored. */
+  hostId: HostIdSchema,
+  hostName: Name,
+  pausedAt: Timestamp,
+  resumedAt: Type.Optional(Timestamp),
+});
 export type OutsidePause = Type.Static<typeof OutsidePause>;
 
 const Mismatch = Type.Union([
@@ -81,7 +77,4 @@ export const RestoreStatus = Type.Object(
 );
 export type RestoreStatus = Type.Static<typeof RestoreStatus>;
 
-export const backupCommands = [
-  command('restore.finish', {}),
-  Object.assign(command('restore.resume', {}), requiresFeature(OFFSITE_BACKUPS)),
-] as const;
+export const backupCommands = [command('restore.finish', {}), command('restore.resume', {})] as const;

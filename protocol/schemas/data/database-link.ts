@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { DATABASES, requiresFeature } from '../../features.ts';
 import { LINK_VARIABLE_PATTERN } from '../../link-variables.ts';
 import { AppName, Name, Timestamp } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
@@ -25,15 +24,12 @@ const link = {
 const created = { createdAt: Timestamp, createdBy: Type.String({ maxLength: 128 }) };
 
 /** A link is stored apart from its app or stack, so that no deploy, rollback or promotion changes it. */
-export const DatabaseLinkRecord = Type.Object(
-  {
-    ...link,
-    /** The job that runs the release command of `app`, if that is or becomes a service of a stack. */
-    releaseJob: Type.Optional(AppName),
-    ...created,
-  },
-  requiresFeature(DATABASES),
-);
+export const DatabaseLinkRecord = Type.Object({
+  ...link,
+  /** The job that runs the release command of `app`, if that is or becomes a service of a stack. */
+  releaseJob: Type.Optional(AppName),
+  ...created,
+});
 export type DatabaseLinkRecord = Type.Static<typeof DatabaseLinkRecord>;
 
 export const DatabaseLink = Type.Object(
@@ -86,6 +82,6 @@ export const LinkResult = Type.Object(
 export type LinkResult = Type.Static<typeof LinkResult>;
 
 export const databaseLinkCommands = [
-  Object.assign(command('database.link', { ...link, replace }), requiresFeature(DATABASES)),
-  Object.assign(command('database.unlink', link), requiresFeature(DATABASES)),
+  command('database.link', { ...link, replace }),
+  command('database.unlink', link),
 ] as const;

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { DATABASES, requiresFeature } from '../../features.ts';
 import { AppName, ContainerIdSchema, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { Platforms, ResolvedImageName } from '../images/image.ts';
@@ -37,23 +36,20 @@ export const DatabaseData = Type.Object({ volume: AppName, version, image });
 export type DatabaseData = Type.Static<typeof DatabaseData>;
 
 /** Marks the app of the same name as a database. The record outlives the app, until the data is deleted too. */
-export const DatabaseRecord = Type.Object(
-  {
-    stack: Name,
-    name: DatabaseName,
-    engine: DatabaseEngine,
-    ...DatabaseData.properties,
-    user: Name,
-    databaseName: Name,
-    passwordSecret: SecretName,
-    /** The volumes that imports and upgrades have replaced, oldest first. */
-    keptVolumes: Type.Array(DatabaseData, { maxItems: KEPT_VOLUMES_MAX }),
-    /** The latest import, upgrade or removal. Only one runs at a time. */
-    operationId: Type.Optional(OperationIdSchema),
-    createdAt: Timestamp,
-  },
-  requiresFeature(DATABASES),
-);
+export const DatabaseRecord = Type.Object({
+  stack: Name,
+  name: DatabaseName,
+  engine: DatabaseEngine,
+  ...DatabaseData.properties,
+  user: Name,
+  databaseName: Name,
+  passwordSecret: SecretName,
+  /** The volumes that imports and upgrades have replaced, oldest first. */
+  keptVolumes: Type.Array(DatabaseData, { maxItems: KEPT_VOLUMES_MAX }),
+  /** The latest import, upgrade or removal. Only one runs at a time. */
+  operationId: Type.Optional(OperationIdSchema),
+  createdAt: Timestamp,
+});
 export type DatabaseRecord = Type.Static<typeof DatabaseRecord>;
 
 export const Database = Type.Object(
@@ -121,10 +117,8 @@ export const databaseImagePin = {
   platforms: Type.Optional(Platforms),
 };
 
-const databaseCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) => {
-  const schema = command(kind, { stack: Name, database: DatabaseName, ...properties });
-  return Type.Object(schema.properties, { additionalProperties: false, ...requiresFeature(DATABASES) });
-};
+const databaseCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
+  command(kind, { stack: Name, database: DatabaseName, ...properties });
 
 export const databaseCommands = [
   // Stores the record and the password. `DatabasesApi.create` sends it, and then deploys the app.

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { OFFSITE_BACKUPS, requiresFeature } from '../../features.ts';
 import { AppName, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
@@ -8,7 +7,6 @@ import { BackupOwner } from './backup-manifest.ts';
 
 export const drillLimits = { history: 10, notices: 8, noticeLength: 512, detailLength: 4_096 } as const;
 
-const feature = requiresFeature(OFFSITE_BACKUPS);
 const Detail = detailOf(drillLimits.detailLength);
 
 const options = {
@@ -31,38 +29,32 @@ export type DrillRequest = Type.Static<typeof DrillRequest>;
 
 export const DrillScheduleRequest = requestBody('DrillScheduleRequest', { schedule: Schedule, ...options });
 
-export const DrillSchedule = Type.Object(
-  { stack: Name, schedule: Schedule, ...options, updatedAt: Timestamp },
-  feature,
-);
+export const DrillSchedule = Type.Object({ stack: Name, schedule: Schedule, ...options, updatedAt: Timestamp });
 export type DrillSchedule = Type.Static<typeof DrillSchedule>;
 
-export const Drill = Type.Object(
-  {
-    stack: Name,
-    number: Type.Integer({ minimum: 1 }),
-    owner: Type.Optional(BackupOwner),
-    copy: Type.String({ ...Name, description: 'The name of the fork that it creates and removes.' }),
-    ...options,
-    phase: Type.Enum(['waiting', 'restoring', 'removing', 'done']),
-    createdAt: Timestamp,
-    startedAt: Type.Optional(Timestamp),
-    backup: Type.Optional(OperationIdSchema),
-    operationId: Type.Optional(Type.String({ ...OperationIdSchema, description: 'The operation of the fork.' })),
-    result: Type.Optional(Type.Enum(['passed', 'failed', 'cancelled'])),
-    finishedAt: Type.Optional(Timestamp),
-    restoreMs: Type.Optional(Type.Integer({ minimum: 0, description: 'The time until all services were healthy.' })),
-    failedService: Type.Optional(AppName),
-    problem: Type.Optional(Detail),
-    /** True if a user has turned drills off since it failed. */
-    isDismissed: Type.Optional(Type.Boolean()),
-    notices: Type.Array(detailOf(drillLimits.noticeLength), {
-      maxItems: drillLimits.notices,
-      description: 'What the drill does not prove.',
-    }),
-  },
-  feature,
-);
+export const Drill = Type.Object({
+  stack: Name,
+  number: Type.Integer({ minimum: 1 }),
+  owner: Type.Optional(BackupOwner),
+  copy: Type.String({ ...Name, description: 'The name of the fork that it creates and removes.' }),
+  ...options,
+  phase: Type.Enum(['waiting', 'restoring', 'removing', 'done']),
+  createdAt: Timestamp,
+  startedAt: Type.Optional(Timestamp),
+  backup: Type.Optional(OperationIdSchema),
+  operationId: Type.Optional(Type.String({ ...OperationIdSchema, description: 'The operation of the fork.' })),
+  result: Type.Optional(Type.Enum(['passed', 'failed', 'cancelled'])),
+  finishedAt: Type.Optional(Timestamp),
+  restoreMs: Type.Optional(Type.Integer({ minimum: 0, description: 'The time until all services were healthy.' })),
+  failedService: Type.Optional(AppName),
+  problem: Type.Optional(Detail),
+  /** True if a user has turned drills off since it failed. */
+  isDismissed: Type.Optional(Type.Boolean()),
+  notices: Type.Array(detailOf(drillLimits.noticeLength), {
+    maxItems: drillLimits.notices,
+    description: 'What the drill does not prove.',
+  }),
+});
 export type Drill = Type.Static<typeof Drill>;
 
 export const StackDrills = Type.Object(
@@ -78,8 +70,8 @@ export const StackDrills = Type.Object(
 export type StackDrills = Type.Static<typeof StackDrills>;
 
 export const drillCommands = [
-  Object.assign(command('drill.start', { stack: Name, ...options }), feature),
-  Object.assign(command('drill.cancel', { stack: Name }), feature),
-  Object.assign(command('drill.schedule', { stack: Name, ...DrillScheduleRequest.properties }), feature),
-  Object.assign(command('drill.unschedule', { stack: Name }), feature),
+  command('drill.start', { stack: Name, ...options }),
+  command('drill.cancel', { stack: Name }),
+  command('drill.schedule', { stack: Name, ...DrillScheduleRequest.properties }),
+  command('drill.unschedule', { stack: Name }),
 ] as const;

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { requiresFeature, STACK_FORKS } from '../../features.ts';
 import { FORK_LIMITS, FORK_NAMES_MAX } from '../../fork-limits.ts';
 import { Name, Timestamp } from '../foundation/common.ts';
 
@@ -10,19 +9,16 @@ export const forkNameList = (description: string) =>
   Type.Array(Type.String({ minLength: 1, maxLength: 256 }), { maxItems: FORK_NAMES_MAX, description });
 
 /** What a fork was copied from, and what it may not do. It is part of the fork's stack. */
-export const ForkOrigin = Type.Object(
-  {
-    source: Name,
-    revision: Type.Integer({ minimum: 1, description: 'The revision of the source that was copied.' }),
-    dataAt: Type.String({ ...Timestamp, description: 'The copy has all that the source wrote before this time.' }),
-    limits: forkLimitList(
-      '`cron`: cron jobs start no runs. `network`: no connection leaves the fork. `url`: only team members can open its URLs.',
-    ),
-    drill: Type.Optional(Type.Integer({ minimum: 1, description: 'The number of the drill that removes this fork.' })),
-    withheldSecrets: forkNameList('The secrets and variables that got a random value.'),
-    databaseSecrets: forkNameList("The secrets and variables that were copied because they open the fork's databases."),
-    emptyVolumes: forkNameList('The volumes and host paths whose data was not copied.'),
-  },
-  requiresFeature(STACK_FORKS),
-);
+export const ForkOrigin = Type.Object({
+  source: Name,
+  revision: Type.Integer({ minimum: 1, description: 'The revision of the source that was copied.' }),
+  dataAt: Type.String({ ...Timestamp, description: 'The copy has all that the source wrote before this time.' }),
+  limits: forkLimitList(
+    '`cron`: cron jobs start no runs. `network`: no connection leaves the fork. `url`: only team members can open its URLs.',
+  ),
+  drill: Type.Optional(Type.Integer({ minimum: 1, description: 'The number of the drill that removes this fork.' })),
+  withheldSecrets: forkNameList('The secrets and variables that got a random value.'),
+  databaseSecrets: forkNameList("The secrets and variables that were copied because they open the fork's databases."),
+  emptyVolumes: forkNameList('The volumes and host paths whose data was not copied.'),
+});
 export type ForkOrigin = Type.Static<typeof ForkOrigin>;

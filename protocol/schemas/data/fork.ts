@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { requiresFeature, STACK_FORKS } from '../../features.ts';
 import { Name } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { stackDeployFields } from '../stacks/stack.ts';
@@ -30,12 +29,7 @@ export const ForkLimitsChange = requestBody(
 );
 export type ForkLimitsChange = Type.Static<typeof ForkLimitsChange>;
 
-const since = requiresFeature(STACK_FORKS);
-
 export const forkCommands = [
-  Object.assign(
-    command('stack.fork', { ...stackDeployFields, stack: ForkName, origin: ForkOrigin, team: Type.Optional(Name) }),
-    since,
-  ),
-  Object.assign(command('fork.set-limits', { stack: Name, ...ForkLimitsChange.properties }), since),
+  command('stack.fork', { ...stackDeployFields, stack: ForkName, origin: ForkOrigin, team: Type.Optional(Name) }),
+  command('fork.set-limits', { stack: Name, ...ForkLimitsChange.properties }),
 ] as const;

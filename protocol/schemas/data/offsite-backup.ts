@@ -1,6 +1,5 @@
 import Type from 'typebox';
 import { KEEP_MAX } from '../../backup-schedule.ts';
-import { OFFSITE_BACKUPS, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
@@ -27,7 +26,6 @@ export const backupLimits = {
   page: 64,
 } as const;
 
-const feature = requiresFeature(OFFSITE_BACKUPS);
 const closed = { additionalProperties: false };
 const Count = Type.Integer({ minimum: 0 });
 const Detail = detailOf(BACKUP_DETAIL_MAX);
@@ -55,7 +53,7 @@ const scheduleFields = {
   }),
 };
 
-export const BackupSchedule = Type.Object({ ...scheduleFields, updatedAt: Timestamp }, feature);
+export const BackupSchedule = Type.Object({ ...scheduleFields, updatedAt: Timestamp });
 export type BackupSchedule = Type.Static<typeof BackupSchedule>;
 export const BackupScheduleRequest = requestBody('BackupScheduleRequest', scheduleFields);
 
@@ -91,43 +89,37 @@ const Outcome = Type.Object({
 });
 
 /** How the last operation of each kind has ended. */
-export const BackupTargetState = Type.Object(
-  {
-    /** When the last scheduled backup was started. */
-    scheduledAt: Type.Optional(Timestamp),
-    'backup-run': Type.Optional(Outcome),
-    'backup-prune': Type.Optional(Outcome),
-    'backup-check': Type.Optional(Outcome),
-    /** Says which part of the data is read next. */
-    passedChecks: Type.Optional(Count),
-  },
-  feature,
-);
+export const BackupTargetState = Type.Object({
+  /** When the last scheduled backup was started. */
+  scheduledAt: Type.Optional(Timestamp),
+  'backup-run': Type.Optional(Outcome),
+  'backup-prune': Type.Optional(Outcome),
+  'backup-check': Type.Optional(Outcome),
+  /** Says which part of the data is read next. */
+  passedChecks: Type.Optional(Count),
+});
 export type BackupTargetState = Type.Static<typeof BackupTargetState>;
 
 const results = { volumes: page(BackedUpVolume), hostPaths: page(BackedUpPath), failed: page(BackupFailure) };
 
 /** One host's share of a running backup: volumes that are copied within one pause, or a host path. */
-export const BackupTask = Type.Object(
-  {
-    operationId: OperationIdSchema,
-    /** The same for the tasks of all `hostIds`, which pause together. */
-    setId: Type.String({ pattern: '^[0-9a-f]+$', maxLength: 64 }),
-    hostId: HostIdSchema,
-    hostIds: Type.Array(HostIdSchema, { maxItems: limits.members }),
-    wanted: page(Type.Object({ stack: Name, name: VolumeName })),
-    hostPath: Type.Optional(HostPath),
-    /** True if volumes that belong with these are copied at another time. */
-    isSeparate: Type.Boolean(),
-    isDone: Type.Boolean(),
-    createdAt: Timestamp,
-    attempts: Count,
-    /** How much of the current volume restic has read. */
-    bytes: Bytes,
-    ...results,
-  },
-  feature,
-);
+export const BackupTask = Type.Object({
+  operationId: OperationIdSchema,
+  /** The same for the tasks of all `hostIds`, which pause together. */
+  setId: Type.String({ pattern: '^[0-9a-f]+$', maxLength: 64 }),
+  hostId: HostIdSchema,
+  hostIds: Type.Array(HostIdSchema, { maxItems: limits.members }),
+  wanted: page(Type.Object({ stack: Name, name: VolumeName })),
+  hostPath: Type.Optional(HostPath),
+  /** True if volumes that belong with these are copied at another time. */
+  isSeparate: Type.Boolean(),
+  isDone: Type.Boolean(),
+  createdAt: Timestamp,
+  attempts: Count,
+  /** How much of the current volume restic has read. */
+  bytes: Bytes,
+  ...results,
+});
 export type BackupTask = Type.Static<typeof BackupTask>;
 
 const summary = {
@@ -139,17 +131,16 @@ const summary = {
 };
 
 /** Lists a backup of a repository in the catalog. Its manifest is the source. */
-export const BackupRecord = Type.Object(
-  { ...summary, snapshotId: ResticId, catalogBytes: Bytes, imageBytes: Bytes },
-  feature,
-);
+export const BackupRecord = Type.Object({ ...summary, snapshotId: ResticId, catalogBytes: Bytes, imageBytes: Bytes });
 export type BackupRecord = Type.Static<typeof BackupRecord>;
 
 /** Part of the lists of a manifest. */
-export const BackupPage = Type.Object(
-  { ...results, stacks: page(BackedUpStack), leftOut: page(LeftOut), bundleIds: page(ResticId) },
-  feature,
-);
+export const BackupPage = Type.Object({
+  ...results,
+  stacks: page(BackedUpStack),
+  leftOut: page(LeftOut),
+  bundleIds: page(ResticId),
+});
 export type BackupPage = Type.Static<typeof BackupPage>;
 
 export const BackupSummary = Type.Object(
@@ -233,17 +224,14 @@ export const BackupOperationRequest = requestBody('BackupOperationRequest', {
 });
 
 export const offsiteBackupCommands = [
-  Object.assign(command('backup-target.put', { ...targetFields, encryptedKeys: EncryptedKeys }), feature),
-  Object.assign(command('backup-target.delete', { name: Name }), feature),
-  Object.assign(command('backup.schedule', scheduleFields), feature),
-  Object.assign(command('backup.unschedule', {}), feature),
-  Object.assign(
-    command('backup.start', {
-      operation: BackupOperationKind,
-      target: Type.Optional(Name),
-      isScheduled: Type.Optional(Type.Boolean()),
-    }),
-    feature,
-  ),
-  Object.assign(command('backup-operation.cancel', { operationId: OperationIdSchema }), feature),
+  command('backup-target.put', { ...targetFields, encryptedKeys: EncryptedKeys }),
+  command('backup-target.delete', { name: Name }),
+  command('backup.schedule', scheduleFields),
+  command('backup.unschedule', {}),
+  command('backup.start', {
+    operation: BackupOperationKind,
+    target: Type.Optional(Name),
+    isScheduled: Type.Optional(Type.Boolean()),
+  }),
+  command('backup-operation.cancel', { operationId: OperationIdSchema }),
 ] as const;

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { requiresFeature, STACK_FORKS, STACK_SOURCES } from '../../features.ts';
 import { SECRET_NAME_PATTERN } from '../../names.ts';
 import { Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { codedDetail, detailOf } from '../foundation/message.ts';
@@ -8,7 +7,6 @@ import { GitCommit } from '../stacks/build.ts';
 import { SecretName } from '../workloads/secret-ref.ts';
 import { PreviewOrigin } from '../workloads/stack.ts';
 
-const since = requiresFeature(STACK_SOURCES);
 const DAY_MS = 86_400_000;
 
 export const previewLimits = {
@@ -63,7 +61,7 @@ export const ForgeWebhookRequest = requestBody('ForgeWebhookRequest', {
 });
 
 /** Only users write it. `server` is the repository's host when it was saved, so that its token never goes to another. */
-export const ForgeRecord = Type.Object({ stack: Name, server: Type.String(), ...ForgeSettings.properties }, since);
+export const ForgeRecord = Type.Object({ stack: Name, server: Type.String(), ...ForgeSettings.properties });
 export type ForgeRecord = Type.Static<typeof ForgeRecord>;
 
 const settingFields = {
@@ -76,7 +74,6 @@ const settingFields = {
   }),
   copiesData: Type.Optional(
     Type.Boolean({
-      ...requiresFeature(STACK_FORKS),
       description:
         "New previews start with a copy of the stack's data, and with the limits of a fork. Only a team admin can turn this on.",
     }),
@@ -147,9 +144,7 @@ const TrackedPullRequest = Type.Object({
   /** What its stack was last told to deploy. `at` is when that commit was first sent. */
   sent: Type.Optional(Type.Object({ commit: GitCommit, inputs: Type.String({ maxLength: 64 }), at: Timestamp })),
   /** The latest attempt to give its stack a copy of the data. */
-  copy: Type.Optional(
-    Type.Object({ stack: Name, commit: GitCommit, operationId: OperationIdSchema }, requiresFeature(STACK_FORKS)),
-  ),
+  copy: Type.Optional(Type.Object({ stack: Name, commit: GitCommit, operationId: OperationIdSchema })),
   /** The commit whose preview expired or was removed by a user. */
   removedCommit: Type.Optional(GitCommit),
   /** Why its stack could not be created or updated. */
@@ -157,43 +152,37 @@ const TrackedPullRequest = Type.Object({
 });
 export type TrackedPullRequest = Type.Static<typeof TrackedPullRequest>;
 
-export const PreviewSettingsRecord = Type.Object(
-  {
-    stack: Name,
-    ...settingFields,
-    /** Each value is encrypted. */
-    variables: variablesOf(Type.String()),
-    /** The names that previews may still have. */
-    removedVariables: Type.Array(Type.String()),
-    /** Counts the changes of variables. Their encrypted text also changes when the mesh key is rotated. */
-    variablesVersion: Type.Integer(),
-    /** Counts the requests to read the pull requests again. */
-    refreshes: Type.Integer(),
-  },
-  since,
-);
+export const PreviewSettingsRecord = Type.Object({
+  stack: Name,
+  ...settingFields,
+  /** Each value is encrypted. */
+  variables: variablesOf(Type.String()),
+  /** The names that previews may still have. */
+  removedVariables: Type.Array(Type.String()),
+  /** Counts the changes of variables. Their encrypted text also changes when the mesh key is rotated. */
+  variablesVersion: Type.Integer(),
+  /** Counts the requests to read the pull requests again. */
+  refreshes: Type.Integer(),
+});
 export type PreviewSettingsRecord = Type.Static<typeof PreviewSettingsRecord>;
 
-export const PullRequestsRecord = Type.Object(
-  {
-    stack: Name,
-    /** The repository that the pull requests belong to. */
-    gitUrl: Type.Optional(Type.String()),
-    repository: Type.Optional(Type.Object({ type: ForgeType, webUrl: Type.String() })),
-    pullRequests: Type.Array(TrackedPullRequest),
-    /** True if some open pull requests are not in the list. */
-    isPartial: Type.Optional(Type.Boolean()),
-    problem,
-  },
-  since,
-);
+export const PullRequestsRecord = Type.Object({
+  stack: Name,
+  /** The repository that the pull requests belong to. */
+  gitUrl: Type.Optional(Type.String()),
+  repository: Type.Optional(Type.Object({ type: ForgeType, webUrl: Type.String() })),
+  pullRequests: Type.Array(TrackedPullRequest),
+  /** True if some open pull requests are not in the list. */
+  isPartial: Type.Optional(Type.Boolean()),
+  problem,
+});
 export type PullRequestsRecord = Type.Static<typeof PullRequestsRecord>;
 
 /** Both records of a stack's previews. */
 export type PreviewsRecord = PreviewSettingsRecord & PullRequestsRecord;
 
 const inStack = <Kind extends string, Fields extends Type.TProperties>(kind: Kind, fields: Fields) =>
-  Object.assign(command(kind, { stack: Name, ...fields }), since);
+  command(kind, { stack: Name, ...fields });
 
 export const previewCommands = [
   inStack('stack-forge.set', StackForgeChange.properties),

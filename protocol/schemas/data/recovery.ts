@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { OFFSITE_BACKUPS, requiresFeature } from '../../features.ts';
 import { Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
@@ -22,14 +21,11 @@ const restored = {
 };
 
 /** Exists in a mesh that was restored from an off-site backup. */
-export const RecoveryRecord = Type.Object(
-  {
-    ...restored,
-    /** The meshes that this one descends from, newest first. */
-    meshIds: Type.Array(Type.String({ maxLength: 64 }), { maxItems: recoveryLimits.meshIds }),
-  },
-  requiresFeature(OFFSITE_BACKUPS),
-);
+export const RecoveryRecord = Type.Object({
+  ...restored,
+  /** The meshes that this one descends from, newest first. */
+  meshIds: Type.Array(Type.String({ maxLength: 64 }), { maxItems: recoveryLimits.meshIds }),
+});
 export type RecoveryRecord = Type.Static<typeof RecoveryRecord>;
 
 const UnfinishedItem = Type.Object({
@@ -84,17 +80,14 @@ export const BackupRestoreRequest = requestBody('BackupRestoreRequest', {
 });
 
 export const recoveryCommands = [
-  Object.assign(
-    command('volume.restore-backup', {
-      stack: Name,
-      volume: VolumeName,
-      toHostId: HostIdSchema,
-      source: BackupSource,
-      /** The id that the current copy must have. A user may have reset the volume in the meantime. */
-      replaces: Type.Optional(Type.String({ maxLength: 26 })),
-      /** Used if the volume does not exist. */
-      settings: Type.Optional(Type.Omit(BackedUpVolume.properties.settings, ['createdAt'])),
-    }),
-    requiresFeature(OFFSITE_BACKUPS),
-  ),
+  command('volume.restore-backup', {
+    stack: Name,
+    volume: VolumeName,
+    toHostId: HostIdSchema,
+    source: BackupSource,
+    /** The id that the current copy must have. A user may have reset the volume in the meantime. */
+    replaces: Type.Optional(Type.String({ maxLength: 26 })),
+    /** Used if the volume does not exist. */
+    settings: Type.Optional(Type.Omit(BackedUpVolume.properties.settings, ['createdAt'])),
+  }),
 ] as const;

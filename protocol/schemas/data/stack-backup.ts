@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { OFFSITE_BACKUPS, requiresFeature } from '../../features.ts';
 import { Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { imagePushFields } from '../images/image-requests.ts';
@@ -7,8 +6,6 @@ import { stackDeployFields } from '../stacks/stack.ts';
 import { StackRestorePlan, StackRestoreRequest } from '../stacks/stack-snapshot.ts';
 import { ResticId } from './backup-target.ts';
 import { ForkRequest } from './fork.ts';
-
-const feature = requiresFeature(OFFSITE_BACKUPS);
 
 export const StackBackup = Type.Object(
   {
@@ -44,7 +41,7 @@ export const StackBackupPlan = Type.Object(
 export type StackBackupPlan = Type.Static<typeof StackBackupPlan>;
 
 export const stackBackupCommands = [
-  Object.assign(command('stack.restore', stackDeployFields), feature),
+  command('stack.restore', stackDeployFields),
   /** `snapshotId` holds the manifest of the backup. */
-  Object.assign(command('image.restore', { ...imagePushFields, target: Name, snapshotId: ResticId }), feature),
+  command('image.restore', { ...imagePushFields, target: Name, snapshotId: ResticId }),
 ] as const;

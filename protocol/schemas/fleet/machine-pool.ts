@@ -1,11 +1,9 @@
 import Type from 'typebox';
-import { MACHINE_POOLS, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { Bytes, CpuMilli, HostIdSchema, Labels, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
 
-const since = requiresFeature(MACHINE_POOLS);
 export const POOL_DETAIL_LENGTH = 1_024;
 const Detail = detailOf(POOL_DETAIL_LENGTH);
 const Size = Type.Integer({ minimum: 0, maximum: limits.machinesPerPool });
@@ -57,7 +55,7 @@ export type MachinePoolRequest = Type.Static<typeof MachinePoolRequest>;
 
 const stored = { name: PoolName, ...settings, encryptedCredentials: Type.String({ maxLength: 128 * 1024 }) };
 const isDeleting = Type.Optional(Type.Boolean({ description: 'The pool is deleted after its last machine.' }));
-export const PoolRecord = Type.Object({ ...stored, isDeleting }, since);
+export const PoolRecord = Type.Object({ ...stored, isDeleting });
 export type PoolRecord = Type.Static<typeof PoolRecord>;
 
 const machine = {
@@ -69,21 +67,20 @@ const machine = {
 };
 
 /** A machine of a pool. It is stored before the provider is asked to create it. */
-export const MachineRecord = Type.Object(
-  { pool: PoolName, ...machine, tokenId: Type.String({ maxLength: 64 }), drainId: Type.Optional(OperationIdSchema) },
-  since,
-);
+export const MachineRecord = Type.Object({
+  pool: PoolName,
+  ...machine,
+  tokenId: Type.String({ maxLength: 64 }),
+  drainId: Type.Optional(OperationIdSchema),
+});
 export type MachineRecord = Type.Static<typeof MachineRecord>;
 
 /** What the steward has found out about a pool. */
-export const PoolState = Type.Object(
-  {
-    problems: Type.Array(Detail, { maxItems: 16 }),
-    /** The last machine that could not be created or did not join, and how many did so in a row. */
-    failure: Type.Optional(Type.Object({ ...Detail.properties, count: Type.Integer({ minimum: 1 }), at: Timestamp })),
-  },
-  since,
-);
+export const PoolState = Type.Object({
+  problems: Type.Array(Detail, { maxItems: 16 }),
+  /** The last machine that could not be created or did not join, and how many did so in a row. */
+  failure: Type.Optional(Type.Object({ ...Detail.properties, count: Type.Integer({ minimum: 1 }), at: Timestamp })),
+});
 export type PoolState = Type.Static<typeof PoolState>;
 
 export const MachinePool = Type.Object(
@@ -98,10 +95,7 @@ export const MachinePool = Type.Object(
 );
 export type MachinePool = Type.Static<typeof MachinePool>;
 
-const poolCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
-  Type.Object(command(kind, properties).properties, { additionalProperties: false, ...since });
-
 export const machinePoolCommands = [
-  poolCommand('machine-pool.put', stored),
-  poolCommand('machine-pool.delete', { name: PoolName }),
+  command('machine-pool.put', stored),
+  command('machine-pool.delete', { name: PoolName }),
 ] as const;

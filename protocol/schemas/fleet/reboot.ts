@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { ROLLING_REBOOTS, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { HostIdSchema, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
@@ -98,20 +97,17 @@ export const rebootOperationFields = {
 };
 
 /** Marks a host as taken out of service by a rolling reboot, until it is healthy again. */
-export const RebootHold = Type.Object(
-  {
-    operationId: OperationIdSchema,
-    /** The cordon state to restore. */
-    wasCordoned: Type.Boolean(),
-    /** The drain that the reboot started. */
-    drainId: Type.Optional(OperationIdSchema),
-    /** No other host accepts containers, so there is no drain. */
-    isAlone: Type.Optional(Type.Boolean()),
-    /** The host is expected to go down, so its volumes must not fail over. */
-    mayGoDown: Type.Optional(Type.Boolean()),
-  },
-  requiresFeature(ROLLING_REBOOTS),
-);
+export const RebootHold = Type.Object({
+  operationId: OperationIdSchema,
+  /** The cordon state to restore. */
+  wasCordoned: Type.Boolean(),
+  /** The drain that the reboot started. */
+  drainId: Type.Optional(OperationIdSchema),
+  /** No other host accepts containers, so there is no drain. */
+  isAlone: Type.Optional(Type.Boolean()),
+  /** The host is expected to go down, so its volumes must not fail over. */
+  mayGoDown: Type.Optional(Type.Boolean()),
+});
 
 export const RebootWindow = requestBody('RebootWindow', {
   day: Type.Enum(weekdays),
@@ -133,10 +129,7 @@ export const RebootWindowStatus = Type.Object(
 export type RebootWindowStatus = Type.Static<typeof RebootWindowStatus>;
 
 const command = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
-  Type.Object(
-    { kind: Type.Literal(kind), ...properties },
-    { additionalProperties: false, ...requiresFeature(ROLLING_REBOOTS) },
-  );
+  Type.Object({ kind: Type.Literal(kind), ...properties }, { additionalProperties: false });
 
 export const rebootCommands = [
   command('reboot.start', run),

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { HARDENING, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { Bytes, HostIdSchema, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { command, orNull, requestBody } from '../foundation/request.ts';
@@ -18,12 +17,11 @@ export const ReleaseManifest = Type.Object({
 });
 export type ReleaseManifest = Type.Static<typeof ReleaseManifest>;
 
-const since = requiresFeature(HARDENING);
 const Sha256 = Type.String({ pattern: '^[0-9a-f]{64}$' });
-const Archives = Type.Array(Sha256, { maxItems: 64, ...since });
+const Archives = Type.Array(Sha256, { maxItems: 64 });
 
 /** The second line of a minisign public key file. */
-export const PublicKey = Type.String({ pattern: '^RW[Q-T][A-Za-z0-9+/]{53}$', ...since });
+export const PublicKey = Type.String({ pattern: '^RW[Q-T][A-Za-z0-9+/]{53}$' });
 
 export const ReleaseKey = requestBody(
   'ReleaseKey',
@@ -93,12 +91,9 @@ export const releaseCommands = [
   }),
   Type.Object(
     { kind: Type.Literal('release.verify'), archives: Archives, signedBy: PublicKey },
-    { additionalProperties: false, ...since },
+    { additionalProperties: false },
   ),
-  Type.Object(
-    { kind: Type.Literal('release-key.set'), ...ReleaseKey.properties },
-    { additionalProperties: false, ...since },
-  ),
+  Type.Object({ kind: Type.Literal('release-key.set'), ...ReleaseKey.properties }, { additionalProperties: false }),
   command('mesh-upgrade.control', {
     operationId: OperationIdSchema,
     action: Type.Union([Type.Literal('pause'), Type.Literal('resume'), Type.Literal('cancel')]),

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { CPU_RESERVATIONS, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { Constraint, Description, Name, Timestamp } from './common.ts';
 import { command, requestBody } from './request.ts';
@@ -7,7 +6,6 @@ import { command, requestBody } from './request.ts';
 const selector = Type.Array(Constraint, { maxItems: limits.constraints });
 const cpuOvercommit = Type.Optional(
   Type.Number({
-    ...requiresFeature(CPU_RESERVATIONS),
     minimum: 1,
     maximum: 16,
     description: "How many cores can be reserved for each core of the cluster's hosts. 1 removes the setting.",

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { MACHINE_POOLS, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { priorities } from '../../priority.ts';
 import { RebootHold } from '../fleet/reboot.ts';
@@ -271,7 +270,6 @@ export const Liveness = Type.Union([
 export type Liveness = Type.Static<typeof Liveness>;
 
 const PricePerHour = Type.Number({
-  ...requiresFeature(MACHINE_POOLS),
   minimum: 0,
   maximum: 1e6,
   description: 'What the host costs. The usage report divides it between its replicas.',
@@ -401,7 +399,7 @@ export const HostChange = requestBody(
   {
     labels: Type.Optional(LabelChanges),
     cordoned: Type.Optional(Type.Boolean()),
-    pricePerHour: Type.Optional(Type.Union([PricePerHour, Type.Null()], requiresFeature(MACHINE_POOLS))),
+    pricePerHour: Type.Optional(Type.Union([PricePerHour, Type.Null()])),
   },
   'Labels are merged with the existing ones. Set a label to null to remove it.',
 );

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { requiresFeature, WORKER_HOSTS } from '../../features.ts';
 import { Description, Labels, Name, Timestamp, TokenIdSchema } from './common.ts';
 import { command, requestBody } from './request.ts';
 
@@ -9,25 +8,17 @@ const hostSettings = {
   zone: Type.Optional(Type.String({ minLength: 1, maxLength: 128 })),
   cluster: Type.Optional(Name),
   worker: Type.Optional(
-    Type.Literal(true, {
-      ...requiresFeature(WORKER_HOSTS),
-      description: 'The hosts become workers, which get neither the catalog nor the mesh key.',
-    }),
+    Type.Literal(true, { description: 'The hosts become workers, which get neither the catalog nor the mesh key.' }),
   ),
   name: Type.Optional(
     Type.String({
       ...Name,
-      ...requiresFeature(WORKER_HOSTS),
       description:
         'The name of the worker. If the token has several uses, each name gets a random suffix. Default: `worker` and a suffix.',
     }),
   ),
   team: Type.Optional(
-    Type.String({
-      ...Name,
-      ...requiresFeature(WORKER_HOSTS),
-      description: 'The team that owns the workers. `cluster` must be its private cluster.',
-    }),
+    Type.String({ ...Name, description: 'The team that owns the workers. `cluster` must be its private cluster.' }),
   ),
 };
 

@@ -1,18 +1,4 @@
 import Type from 'typebox';
-import {
-  DATABASES,
-  MACHINE_POOLS,
-  OFFSITE_BACKUPS,
-  POINT_IN_TIME,
-  REGISTRY_STORAGE,
-  ROLLING_REBOOTS,
-  requiresFeature,
-  STACK_FORKS,
-  STACK_SOURCES,
-  STANDBY_VOLUMES,
-  ZONE_AFFINITY,
-} from '../../features.ts';
-import type { OperationId } from '../../ids.ts';
 import { limits } from '../../limits.ts';
 import { BackupSource } from '../data/backup-source.ts';
 import { DatabaseData, DatabaseName, databaseImagePin, KEPT_VOLUMES_MAX } from '../data/database.ts';
@@ -139,7 +125,6 @@ export const Decision = Type.Object(
     ),
     notes: Type.Optional(
       Type.Array(detailOf(REFUSAL_DETAIL_MAX), {
-        ...requiresFeature(ZONE_AFFINITY),
         maxItems: limits.affinities,
         description:
           'What a preemption displaces, and for each `near` rule, the zones that it prefers or why it was ignored.',
@@ -205,7 +190,7 @@ export const AppOperationRecord = Type.Object({
   toRemove: Type.Optional(Type.Integer({ minimum: 0 })),
   awaitedPorts: Type.Optional(AwaitedPorts),
   /** Present if replicas have had to wait for a machine pool. */
-  awaitedMachines: Type.Optional(Type.Object(detailOf(1_024).properties, requiresFeature(MACHINE_POOLS))),
+  awaitedMachines: Type.Optional(detailOf(1_024)),
   /** The latest auction rounds, newest last. */
   decisions: Type.Array(Decision, { maxItems: 16 }),
   /** The containers that failed, newest last. */
@@ -250,7 +235,7 @@ export const ImageOperationRecord = Type.Object({
   /** `collect` only: content younger than this is kept. If absent, the default grace period applies. */
   graceMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 365 * 86_400_000 })),
   /** `verify` only: the hosts share the objects of the bucket, instead of reading their own blobs. */
-  isBucket: Type.Optional(Type.Boolean(requiresFeature(REGISTRY_STORAGE))),
+  isBucket: Type.Optional(Type.Boolean()),
   hosts: Type.Array(HostIdSchema, { minItems: 1, maxItems: limits.members }),
   /** One result per host. Empty until the operation ends. */
   results: Type.Array(HostResult, { maxItems: limits.members }),
@@ -313,7 +298,7 @@ const VolumeOperationKind = Type.Union([
   Type.Literal('volume-reset'),
   Type.Literal('volume-snapshot'),
   Type.Literal('volume-restore'),
-  Type.Literal('volume-failover', requiresFeature(STANDBY_VOLUMES)),
+  Type.Literal('volume-failover'),
 ]);
 
 /** An operation on the data of volumes. One host performs it, and writes its progress to the record. */
@@ -329,7 +314,7 @@ export const VolumeOperationRecord = Type.Object({
   /** The drain that started this move. */
   drainId: Type.Optional(OperationIdSchema),
   /** The snapshot or restore of a stack that this is a part of. That operation names the snapshots and sources. */
-  parentId: Type.Optional(Type.Unsafe<OperationId>({ ...OperationIdSchema, ...requiresFeature(POINT_IN_TIME) })),
+  parentId: Type.Optional(OperationIdSchema),
   snapshot: Type.Optional(SnapshotTask),
   /** The off-site backup that a restore reads, instead of a snapshot. */
   backup: Type.Optional(BackupSource),
@@ -348,7 +333,7 @@ export const VolumeOperationRecord = Type.Object({
   /** An estimate, or 0 while unknown. */
   totalBytes: Bytes,
   /** How long a snapshot has paused or stopped the app. */
-  pausedMs: Type.Optional(Type.Integer({ minimum: 0, ...requiresFeature(POINT_IN_TIME) })),
+  pausedMs: Type.Optional(Type.Integer({ minimum: 0 })),
 });
 export type VolumeOperationRecord = Type.Static<typeof VolumeOperationRecord>;
 
@@ -356,7 +341,7 @@ const StackOperationKind = Type.Union([
   Type.Literal('stack-deploy'),
   Type.Literal('stack-rollback'),
   Type.Literal('stack-remove'),
-  Type.Literal('stack-fork', requiresFeature(STACK_FORKS)),
+  Type.Literal('stack-fork'),
 ]);
 
 /** `recreate`: the app is deleted first, because its mode or cluster changes. */
@@ -373,9 +358,9 @@ export const ServiceStep = Type.Object({
   name: AppName,
   change: ServiceChange,
   /** Present if the step is the release command of this service. `name` is then the command's job. */
-  releaseOf: Type.Optional(Type.String({ ...AppName, ...requiresFeature(STACK_SOURCES) })),
+  releaseOf: Type.Optional(AppName),
   /** The stack snapshot that is taken before the release command. */
-  snapshot: Type.Optional(Type.String({ ...StackSnapshotId, ...requiresFeature(POINT_IN_TIME) })),
+  snapshot: Type.Optional(StackSnapshotId),
   /** `waiting` for its dependencies or a retry. Once the operation has ended, it means that the service was not touched, or was left starting. */
   state: Type.Union([
     Type.Literal('waiting'),
@@ -406,11 +391,11 @@ export const StackOperationRecord = Type.Object({
     Type.Literal('deploying'),
     Type.Literal('removing'),
     Type.Literal('reverting'),
-    Type.Literal('copying', requiresFeature(STACK_FORKS)),
+    Type.Literal('copying'),
   ]),
   services: Type.Array(ServiceStep),
   /** Forks only: what the operation does before it deploys the services, or after it has removed them. */
-  activity: Type.Optional(Type.Object(detailOf(512).properties, requiresFeature(STACK_FORKS))),
+  activity: Type.Optional(detailOf(512)),
   /** A keyed hash of the request. */
   digest: Type.Optional(Type.String({ maxLength: 64 })),
   /** `stack-remove` only: the volumes that were created since this time are deleted too. */
@@ -425,64 +410,58 @@ const DatabaseOperationKind = Type.Union([
 ]);
 
 /** An operation on a database. Its `problem` is set as soon as it begins to revert. */
-export const DatabaseOperationRecord = Type.Object(
-  {
-    ...common,
-    kind: DatabaseOperationKind,
-    stack: Name,
-    database: DatabaseName,
-    actorRole: Role,
-    /** After `preparing`, an import is `waiting` for its dump, and an upgrade is `stopping` the database. Both then go on to `loading`. */
-    phase: Type.Union([
-      Type.Literal('preparing'),
-      Type.Literal('waiting'),
-      Type.Literal('stopping'),
-      Type.Literal('loading'),
-      Type.Literal('switching'),
-      Type.Literal('reverting'),
-      Type.Literal('removing'),
-    ]),
-    /** How much of the compressed dump has been loaded. */
-    bytes: Bytes,
-    /** The deployment that a failure returns to. */
-    from: Type.Optional(Type.Object({ cluster: Name, appVersion: Type.Integer({ minimum: 1 }) })),
-    to: Type.Optional(Type.Object({ ...DatabaseData.properties, ...databaseImagePin })),
-    /** True if the operation failed after clients could reach the new volume. */
-    hasSwitched: Type.Optional(Type.Boolean()),
-    /** How often the revert has failed. */
-    attempt: Type.Optional(Type.Integer({ minimum: 0 })),
-    /** `database-remove` only: present if these volumes and the password are deleted too. */
-    deletedVolumes: Type.Optional(Type.Array(VolumeName, { maxItems: KEPT_VOLUMES_MAX + 1 })),
-  },
-  requiresFeature(DATABASES),
-);
+export const DatabaseOperationRecord = Type.Object({
+  ...common,
+  kind: DatabaseOperationKind,
+  stack: Name,
+  database: DatabaseName,
+  actorRole: Role,
+  /** After `preparing`, an import is `waiting` for its dump, and an upgrade is `stopping` the database. Both then go on to `loading`. */
+  phase: Type.Union([
+    Type.Literal('preparing'),
+    Type.Literal('waiting'),
+    Type.Literal('stopping'),
+    Type.Literal('loading'),
+    Type.Literal('switching'),
+    Type.Literal('reverting'),
+    Type.Literal('removing'),
+  ]),
+  /** How much of the compressed dump has been loaded. */
+  bytes: Bytes,
+  /** The deployment that a failure returns to. */
+  from: Type.Optional(Type.Object({ cluster: Name, appVersion: Type.Integer({ minimum: 1 }) })),
+  to: Type.Optional(Type.Object({ ...DatabaseData.properties, ...databaseImagePin })),
+  /** True if the operation failed after clients could reach the new volume. */
+  hasSwitched: Type.Optional(Type.Boolean()),
+  /** How often the revert has failed. */
+  attempt: Type.Optional(Type.Integer({ minimum: 0 })),
+  /** `database-remove` only: present if these volumes and the password are deleted too. */
+  deletedVolumes: Type.Optional(Type.Array(VolumeName, { maxItems: KEPT_VOLUMES_MAX + 1 })),
+});
 export type DatabaseOperationRecord = Type.Static<typeof DatabaseOperationRecord>;
 
 const StackDataOperationKind = Type.Union([Type.Literal('snapshot-stack'), Type.Literal('restore-stack')]);
 
 /** An operation on the volumes of a stack as one. Hosts perform its `parts`, and the steward decides when all may go on. */
-export const StackDataOperationRecord = Type.Object(
-  {
-    ...common,
-    kind: StackDataOperationKind,
-    stack: Name,
-    /** The stack snapshot that is taken or restored. */
-    snapshot: Type.Optional(StackSnapshotId),
-    /** A restore is `copying` while the apps run. Once it is `starting`, all volumes are switched and it cannot fail. */
-    phase: Type.Union([Type.Literal('copying'), Type.Literal('stopping'), Type.Literal('starting')]),
-    /** One volume operation for each host and stack. */
-    parts: Type.Array(Type.Object({ id: OperationIdSchema, hostId: HostIdSchema }), {
-      maxItems: limits.stackSnapshotVolumes,
-    }),
-    notices: DataNotices,
-    /** `snapshot-stack` only: the record to write, until it is written. */
-    draft: Type.Optional(StackSnapshotRecord),
-    ...snapshotOptions,
-    /** `restore-stack` only. */
-    targets: Type.Optional(RestoreTargets),
-  },
-  requiresFeature(POINT_IN_TIME),
-);
+export const StackDataOperationRecord = Type.Object({
+  ...common,
+  kind: StackDataOperationKind,
+  stack: Name,
+  /** The stack snapshot that is taken or restored. */
+  snapshot: Type.Optional(StackSnapshotId),
+  /** A restore is `copying` while the apps run. Once it is `starting`, all volumes are switched and it cannot fail. */
+  phase: Type.Union([Type.Literal('copying'), Type.Literal('stopping'), Type.Literal('starting')]),
+  /** One volume operation for each host and stack. */
+  parts: Type.Array(Type.Object({ id: OperationIdSchema, hostId: HostIdSchema }), {
+    maxItems: limits.stackSnapshotVolumes,
+  }),
+  notices: DataNotices,
+  /** `snapshot-stack` only: the record to write, until it is written. */
+  draft: Type.Optional(StackSnapshotRecord),
+  ...snapshotOptions,
+  /** `restore-stack` only. */
+  targets: Type.Optional(RestoreTargets),
+});
 export type StackDataOperationRecord = Type.Static<typeof StackDataOperationRecord>;
 
 /** An operation that upgrades Shoal itself, one host at a time and in the order of `steps`. */
@@ -501,17 +480,11 @@ export const MeshUpgradeRecord = Type.Object({
 export type MeshUpgradeRecord = Type.Static<typeof MeshUpgradeRecord>;
 
 /** A backup to an off-site target, or a prune or check of that target. */
-export const BackupOperationRecord = Type.Object(
-  { ...common, ...backupOperationFields },
-  requiresFeature(OFFSITE_BACKUPS),
-);
+export const BackupOperationRecord = Type.Object({ ...common, ...backupOperationFields });
 export type BackupOperationRecord = Type.Static<typeof BackupOperationRecord>;
 
 /** Reboots hosts one at a time, in the order of `steps`. */
-export const RebootOperationRecord = Type.Object(
-  { ...common, ...rebootOperationFields },
-  requiresFeature(ROLLING_REBOOTS),
-);
+export const RebootOperationRecord = Type.Object({ ...common, ...rebootOperationFields });
 export type RebootOperationRecord = Type.Static<typeof RebootOperationRecord>;
 
 export const OperationRecord = Type.Union([

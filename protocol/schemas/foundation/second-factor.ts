@@ -1,15 +1,12 @@
 import Type from 'typebox';
-import { HARDENING, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { UserName } from '../tenancy/team.ts';
 import { EncryptedSecret, Timestamp } from './common.ts';
-import { NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
+import { command, NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
 import { HexId, OneTimeCode, Password, SecretHash } from './user.ts';
 
 export const RECOVERY_CODE_COUNT = 10;
 
-/** An older agent would accept a password alone, so it must not be a member once these records exist. */
-const feature = requiresFeature(HARDENING);
 const recoveryHashes = Type.Array(SecretHash, { maxItems: RECOVERY_CODE_COUNT });
 /** The number of 30-second periods since 1970 (RFC 6238, section 4.2). */
 const Step = Type.Integer({ minimum: 0 });
@@ -17,7 +14,7 @@ const secret = Type.String({ pattern: '^[A-Z2-7]{32}$', description: 'The TOTP s
 
 /** `session` is the session that set up the factor. */
 const factor = { id: HexId, session: HexId, encryptedSecret: EncryptedSecret, recoveryHashes };
-export const SecondFactorRecord = Type.Object({ ...factor, createdAt: Timestamp }, feature);
+export const SecondFactorRecord = Type.Object({ ...factor, createdAt: Timestamp });
 
 /** The step of the last accepted code, and the wrong codes since then. */
 export const CodeAttempts = Type.Object({
@@ -64,18 +61,16 @@ export const SignInPolicy = Type.Object(
 export type SignInPolicy = Type.Static<typeof SignInPolicy>;
 
 /** `since` is when the limit was turned on. It stands in for a sign-in that an older agent did not record. */
-export const SignInPolicyRecord = Type.Object(
-  { isSecondFactorRequired, sso: Type.Optional(Type.Object({ maxAgeMs: ssoMaxAgeMs, since: Timestamp })) },
-  feature,
-);
+export const SignInPolicyRecord = Type.Object({
+  isSecondFactorRequired,
+  sso: Type.Optional(Type.Object({ maxAgeMs: ssoMaxAgeMs, since: Timestamp })),
+});
 export const SignInPolicyUpdate = requestBody(
   'SignInPolicyUpdate',
   { isSecondFactorRequired: Type.Optional(isSecondFactorRequired), ssoMaxAgeMs: Type.Optional(orNull(ssoMaxAgeMs)) },
   NULLABLE_UPDATE,
 );
 
-const command = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
-  Type.Object({ kind: Type.Literal(kind), ...properties }, { additionalProperties: false, ...feature });
 const owner = { user: UserName, userId: HexId };
 const ofFactor = { ...owner, factorId: HexId };
 

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { HARDENING, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { MailAddress } from '../health/notification-settings.ts';
 import { TeamRole, UserName } from '../tenancy/team.ts';
@@ -19,7 +18,7 @@ export const OneTimeCode = Type.String({
   description: 'A code from the authenticator app, or a recovery code.',
 });
 /** The second factor whose code was accepted at sign-in. */
-const factorId = Type.Optional(Type.String({ ...HexId, ...requiresFeature(HARDENING) }));
+const factorId = Type.Optional(HexId);
 const Url = Type.String({ pattern: '^https?://[^\\s?#@]+$', maxLength: 1_024 });
 const shownOnce = Type.String({ description: 'Returned only in this response.' });
 const lifetime = (maximum: number, description: string) =>

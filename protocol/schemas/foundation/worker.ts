@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { requiresFeature, WORKER_HOSTS } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { ResolvedImageName } from '../images/image.ts';
 import { containerNetworkFields, networkSpecFields } from '../traffic/network.ts';
@@ -11,10 +10,7 @@ export const WorkerRole = Type.Object(
   {
     team: Type.Optional(Type.String({ ...Name, description: 'The team that owns the host. Only its apps run there.' })),
   },
-  {
-    ...requiresFeature(WORKER_HOSTS),
-    description: 'Present for a worker, which has neither the catalog nor the mesh key.',
-  },
+  { description: 'Present for a worker, which has neither the catalog nor the mesh key.' },
 );
 export type WorkerRole = Type.Static<typeof WorkerRole>;
 

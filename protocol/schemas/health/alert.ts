@@ -1,6 +1,5 @@
 import Type from 'typebox';
 import { maxThresholds } from '../../alert-settings.ts';
-import { ALERT_THRESHOLDS, requiresFeature } from '../../features.ts';
 import { AppName, HostIdSchema, Name } from '../foundation/common.ts';
 import { CodedMessage, detailOf } from '../foundation/message.ts';
 
@@ -33,7 +32,6 @@ export const AlertThresholds = Type.Object(
     ),
   },
   {
-    ...requiresFeature(ALERT_THRESHOLDS),
     additionalProperties: false,
     description: 'The alert thresholds that differ from the defaults. They are replaced as a whole.',
   },

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { NOTIFICATION_CHANNELS, requiresFeature } from '../../features.ts';
 import { EncryptedSecret } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
 
@@ -70,10 +69,7 @@ export const NotificationSettings = Type.Object(
 export type NotificationSettings = Type.Static<typeof NotificationSettings>;
 
 const newCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
-  Type.Object(command(kind, properties).properties, {
-    additionalProperties: false,
-    ...requiresFeature(NOTIFICATION_CHANNELS),
-  });
+  Type.Object(command(kind, properties).properties, { additionalProperties: false });
 
 export const notificationSettingsCommands = [
   newCommand('smtp.set', SmtpRecord.properties),

@@ -1,6 +1,5 @@
 import Type from 'typebox';
-import { type ChannelFormat, channelFormatNames } from '../../channel-formats.ts';
-import { NOTIFICATION_CHANNELS, requiresFeature } from '../../features.ts';
+import { channelFormatNames } from '../../channel-formats.ts';
 import { EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { DeliveryStatus } from './delivery.ts';
@@ -9,37 +8,25 @@ import { MailAddress } from './notification-settings.ts';
 export const notificationLimits = { channels: 16, incidents: 300, perRequest: 20, attempts: 8 } as const;
 export const channelLimits = { channelsPerTeam: 4, recipients: 10, teamMailsPerHour: 60 } as const;
 
-const isNew = requiresFeature(NOTIFICATION_CHANNELS);
-const RELEASED_FORMATS = ['json', 'slack'];
-const Format = Type.Unsafe<ChannelFormat>(
-  Type.Union([
-    ...RELEASED_FORMATS.map((name) => Type.Literal(name)),
-    ...channelFormatNames.filter((name) => !RELEASED_FORMATS.includes(name)).map((name) => Type.Literal(name, isNew)),
-  ]),
-);
+const Format = Type.Unsafe<ChannelFormat>(Type.Union(channelFormatNames.map((name) => Type.Literal(name))));
 const team = Type.Optional(
-  Type.String({
-    ...Name,
-    ...isNew,
-    description: 'The team that owns the channel. Absent for a channel of the mesh admins.',
-  }),
+  Type.String({ ...Name, description: 'The team that owns the channel. Absent for a channel of the mesh admins.' }),
 );
 const options = {
   recipients: Type.Optional(
-    Type.Array(MailAddress, { ...isNew, minItems: 1, maxItems: channelLimits.recipients, description: 'For e-mail.' }),
+    Type.Array(MailAddress, { minItems: 1, maxItems: channelLimits.recipients, description: 'For e-mail.' }),
   ),
   chatId: Type.Optional(
     Type.String({
-      ...isNew,
       pattern: '^(-?[0-9]{1,20}|@[A-Za-z0-9_]{1,64})$',
       description: 'For Telegram: the number of the chat, or `@name` of a public channel.',
     }),
   ),
   topicId: Type.Optional(
-    Type.Integer({ ...isNew, minimum: 1, maximum: 2 ** 31 - 1, description: 'For Telegram: a topic of the chat.' }),
+    Type.Integer({ minimum: 1, maximum: 2 ** 31 - 1, description: 'For Telegram: a topic of the chat.' }),
   ),
   priority: Type.Optional(
-    Type.Integer({ ...isNew, minimum: 1, maximum: 5, description: 'For ntfy: the priority of alerts. Default: 4.' }),
+    Type.Integer({ minimum: 1, maximum: 5, description: 'For ntfy: the priority of alerts. Default: 4.' }),
   ),
 };
 const settings = {
@@ -51,7 +38,7 @@ const settings = {
 const secrets = {
   /** An e-mail channel has the empty URL. */
   encryptedUrl: EncryptedSecret,
-  encryptedSecret: Type.Optional(Type.String({ ...EncryptedSecret, ...isNew })),
+  encryptedSecret: Type.Optional(EncryptedSecret),
 };
 const publicFields = { name: Name, ...settings, createdAt: Timestamp };
 
@@ -65,7 +52,7 @@ export const ChannelRecord = Type.Object({
   ...publicFields,
   ...secrets,
   /** Keeps a later team with the same name from inheriting the channel. */
-  teamCreatedAt: Type.Optional(Type.String({ ...Timestamp, ...isNew })),
+  teamCreatedAt: Type.Optional(Timestamp),
 });
 export type ChannelRecord = Type.Static<typeof ChannelRecord>;
 

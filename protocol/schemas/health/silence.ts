@@ -1,11 +1,9 @@
 import Type from 'typebox';
-import { ALERT_DELIVERY, requiresFeature } from '../../features.ts';
 import { AppName, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
 
 export const silenceLimits = { perTeam: 100, durationMs: 30 * 86_400_000 } as const;
 
-const ofSilences = requiresFeature(ALERT_DELIVERY);
 export const SilenceId = Type.String({ pattern: '^sl_[0-9A-Z]{26}$' });
 const team = Type.Optional(
   Type.String({ ...Name, description: 'The team that owns the silence, and to whose alerts it is limited.' }),
@@ -34,7 +32,7 @@ export const Silence = Type.Object(fields, { $id: 'Silence' });
 export type Silence = Type.Static<typeof Silence>;
 
 /** An agent that does not know silences would send what they withhold. */
-export const SilenceRecord = Type.Object(fields, ofSilences);
+export const SilenceRecord = Type.Object(fields);
 
 export const NewSilence = requestBody(
   'NewSilence',
@@ -48,10 +46,7 @@ export const NewSilence = requestBody(
   'An alert must match every field that is present. Without any, all alerts are silenced.',
 );
 
-const silenceCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
-  Type.Object(command(kind, properties).properties, { additionalProperties: false, ...ofSilences });
-
 export const silenceCommands = [
-  silenceCommand('silence.create', { ...scope, host, durationMs }),
-  silenceCommand('silence.delete', { silence: SilenceId, team }),
+  command('silence.create', { ...scope, host, durationMs }),
+  command('silence.delete', { silence: SilenceId, team }),
 ] as const;

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { REGISTRY_STORAGE, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { Bytes, Description, EncryptedSecret, HostIdSchema, Name, OperationIdSchema } from '../foundation/common.ts';
 import { command, force, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
@@ -70,10 +69,7 @@ export const PreheatRequest = requestBody(
 );
 
 const isBucket = Type.Optional(
-  Type.Boolean({
-    description: "Reads all objects of the bucket, instead of the hosts' blobs.",
-    ...requiresFeature(REGISTRY_STORAGE),
-  }),
+  Type.Boolean({ description: "Reads all objects of the bucket, instead of the hosts' blobs." }),
 );
 
 export const VerifyRequest = requestBody(

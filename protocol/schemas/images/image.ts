@@ -1,6 +1,5 @@
 import Type from 'typebox';
 import { DIGEST_LENGTH_MAX, DIGEST_PATTERN, type Digest } from '../../digest.ts';
-import { HARDENING, requiresFeature } from '../../features.ts';
 import {
   REPOSITORY_LENGTH_MAX,
   REPOSITORY_PATTERN,
@@ -141,11 +140,10 @@ export const RepositoryRecord = Type.Object(
         maxItems: 32,
         description:
           'Patterns of the tags that cannot be moved or deleted, such as `v*`. An empty list allows all changes.',
-        ...requiresFeature(HARDENING),
       }),
     ),
     /** When `immutableTags` last changed. Earlier conflicts between pushes stay as they were decided. */
-    immutableSince: Type.Optional(Type.String({ ...Timestamp, ...requiresFeature(HARDENING) })),
+    immutableSince: Type.Optional(Timestamp),
     updatedAt: Timestamp,
   },
   { $id: 'RepositoryRecord' },

@@ -1,13 +1,11 @@
 import Type from 'typebox';
-import { REGISTRY_STORAGE, requiresFeature } from '../../features.ts';
 import { Bytes, EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
-import { requestBody } from '../foundation/request.ts';
+import { command, requestBody } from '../foundation/request.ts';
 import { DigestSchema, RepositoryName, TagName, UpstreamUrl, UpstreamUser } from './image.ts';
 
 export const STORAGE_DETAIL_MAX = 1_024;
 
-const since = requiresFeature(REGISTRY_STORAGE);
 const Count = Type.Integer({ minimum: 0 });
 const Detail = detailOf(STORAGE_DETAIL_MAX);
 const Secret = Type.String({ minLength: 1, maxLength: 4_096 });
@@ -52,26 +50,25 @@ const bucketFields = {
 };
 
 /** A bucket that stores pushed blobs. A retired one is only read, until its blobs are somewhere else. */
-export const BucketRecord = Type.Object(
-  { id: ShortId, ...bucketFields, isRetired: Type.Optional(Type.Boolean()), ...updated },
-  since,
-);
+export const BucketRecord = Type.Object({
+  id: ShortId,
+  ...bucketFields,
+  isRetired: Type.Optional(Type.Boolean()),
+  ...updated,
+});
 export type BucketRecord = Type.Static<typeof BucketRecord>;
 
 const Damage = Type.Union([Type.Literal('corrupt'), Type.Literal('missing')]);
 
 /** Says that a blob was written to a bucket. */
-export const BucketObject = Type.Object(
-  {
-    digest: DigestSchema,
-    sizeBytes: Bytes,
-    bucketId: ShortId,
-    damage: Type.Optional(Damage),
-    /** When garbage collection first found that no image references the blob. */
-    unneededSince: Type.Optional(Timestamp),
-  },
-  since,
-);
+export const BucketObject = Type.Object({
+  digest: DigestSchema,
+  sizeBytes: Bytes,
+  bucketId: ShortId,
+  damage: Type.Optional(Damage),
+  /** When garbage collection first found that no image references the blob. */
+  unneededSince: Type.Optional(Timestamp),
+});
 export type BucketObject = Type.Static<typeof BucketObject>;
 
 const BlobTotal = Type.Object({ count: Count, sizeBytes: Bytes });
@@ -122,35 +119,29 @@ const replicationFields = {
 };
 
 /** The registry to which a repository is replicated. */
-export const ReplicationRecord = Type.Object(
-  {
-    ...replicationFields,
-    /** Changes with every update, so that all tags are compared with the target again. */
-    id: ShortId,
-    /** The owner of the repository when the target was chosen. Replication stops if it gets another one. */
-    team: Type.Optional(Name),
-    /** Whether a mesh admin chose the target, which may then have a private address. */
-    isTrusted: Type.Boolean(),
-    ...updated,
-  },
-  since,
-);
+export const ReplicationRecord = Type.Object({
+  ...replicationFields,
+  /** Changes with every update, so that all tags are compared with the target again. */
+  id: ShortId,
+  /** The owner of the repository when the target was chosen. Replication stops if it gets another one. */
+  team: Type.Optional(Name),
+  /** Whether a mesh admin chose the target, which may then have a private address. */
+  isTrusted: Type.Boolean(),
+  ...updated,
+});
 export type ReplicationRecord = Type.Static<typeof ReplicationRecord>;
 
 /** The result of the last attempt to replicate a tag. */
-export const ReplicatedTag = Type.Object(
-  {
-    repository: RepositoryName,
-    tag: TagName,
-    replicationId: ShortId,
-    digest: DigestSchema,
-    /** The number of manifests that belong to the tag. It grows when a signature is attached. */
-    manifestCount: Count,
-    at: Timestamp,
-    failure: Type.Optional(Detail),
-  },
-  since,
-);
+export const ReplicatedTag = Type.Object({
+  repository: RepositoryName,
+  tag: TagName,
+  replicationId: ShortId,
+  digest: DigestSchema,
+  /** The number of manifests that belong to the tag. It grows when a signature is attached. */
+  manifestCount: Count,
+  at: Timestamp,
+  failure: Type.Optional(Detail),
+});
 export type ReplicatedTag = Type.Static<typeof ReplicatedTag>;
 
 export const Replication = Type.Object(
@@ -169,9 +160,6 @@ export const Replication = Type.Object(
   { $id: 'Replication' },
 );
 export type Replication = Type.Static<typeof Replication>;
-
-const command = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
-  Type.Object({ kind: Type.Literal(kind), ...properties }, { additionalProperties: false, ...since });
 
 export const registryStorageCommands = [
   command('bucket.set', bucketFields),

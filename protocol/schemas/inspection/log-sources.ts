@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { LOG_SOURCES, requiresFeature } from '../../features.ts';
 
 /** Limits for each container. */
 export const logSourceLimits = {
@@ -18,14 +17,12 @@ export const logSourceLimits = {
 export const logSourceFields = {
   logFiles: Type.Optional(
     Type.Array(Type.String({ maxLength: 256 }), {
-      ...requiresFeature(LOG_SOURCES),
       maxItems: logSourceLimits.paths,
       description: 'Absolute paths of files in the main container to add to its log. A file name may contain `*`.',
     }),
   ),
   devLog: Type.Optional(
     Type.Literal(true, {
-      ...requiresFeature(LOG_SOURCES),
       description: 'Gives the main container the syslog socket `/dev/log`, and adds its messages to the log.',
     }),
   ),

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { METRICS_DISCOVERY, requiresFeature } from '../../features.ts';
 
 /** Where an app's containers serve their own Prometheus metrics. */
 export const MetricsEndpoint = Type.Object(
@@ -12,13 +11,12 @@ export const MetricsEndpoint = Type.Object(
 export type MetricsEndpoint = Type.Static<typeof MetricsEndpoint>;
 
 export const storedMetricsEndpoint = Type.Optional(
-  Type.Object(MetricsEndpoint.properties, { additionalProperties: false, ...requiresFeature(METRICS_DISCOVERY) }),
+  Type.Object(MetricsEndpoint.properties, { additionalProperties: false }),
 );
 
 export const metricsEndpointChange = Type.Optional(
   Type.Union([MetricsEndpoint, Type.Null()], {
     description: "Where Prometheus finds the app's own metrics. Null removes it. No container is restarted.",
-    ...requiresFeature(METRICS_DISCOVERY),
   }),
 );
 

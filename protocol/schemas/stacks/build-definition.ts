@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { requiresFeature, STACK_SOURCES, WORKER_HOSTS } from '../../features.ts';
 import { AppName, memoryLimit, Name, Timestamp } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { RepositoryName } from '../images/image.ts';
@@ -85,14 +84,9 @@ export const BuildRecipe = Type.Union(
         ),
         repositoryDockerfile: relativePath(
           'Replaces `dockerfile`. Relative to the repository, so it can be outside the context.',
-          requiresFeature(STACK_SOURCES),
         ),
         dockerfileInline: Type.Optional(
-          Type.String({
-            maxLength: 16_384,
-            description: 'The text of the Dockerfile. It replaces any file.',
-            ...requiresFeature(STACK_SOURCES),
-          }),
+          Type.String({ maxLength: 16_384, description: 'The text of the Dockerfile. It replaces any file.' }),
         ),
         target: Type.Optional(Type.String({ pattern: '^\\w[\\w.-]*$', maxLength: 128, description: 'A stage.' })),
         ...recipeFields,
@@ -123,7 +117,7 @@ export const BuildRecipe = Type.Union(
         ),
         ...recipeFields,
       },
-      { ...strict, ...requiresFeature(STACK_SOURCES) },
+      strict,
     ),
   ],
   { $id: 'BuildRecipe' },
@@ -146,7 +140,6 @@ export const buildSettingFields = {
   cluster: Type.Optional(Type.String({ ...Name, description: 'The cluster to build in. Default: `default`.' })),
   allowWorkers: Type.Optional(
     Type.Literal(true, {
-      ...requiresFeature(WORKER_HOSTS),
       description:
         'It may also run on a worker. Root on such a host can read the context and the secrets, and change the image.',
     }),
@@ -178,7 +171,6 @@ export const BuildDefinitionSpec = requestBody('BuildDefinitionSpec', {
             maxItems: 15,
             description:
               'They get the same image, each in its own rollout. If omitted while `app` stays the same, the stored list is kept.',
-            ...requiresFeature(STACK_SOURCES),
           }),
         ),
         cluster: Type.Optional(Type.String({ ...Name, description: 'Required if the app runs in several clusters.' })),

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { requiresFeature, STACK_SOURCES, WORKER_HOSTS } from '../../features.ts';
 import type { HostId } from '../../ids.ts';
 import {
   AppName,
@@ -50,19 +49,10 @@ const gitSourceFields = {
   ref: GitRef,
   commit: GitCommit,
   parentStack: Type.Optional(
-    Type.String({
-      ...Name,
-      description: 'For a preview, the stack that has the secret of `auth`.',
-      ...requiresFeature(STACK_SOURCES),
-    }),
+    Type.String({ ...Name, description: 'For a preview, the stack that has the secret of `auth`.' }),
   ),
 };
-const noCache = Type.Optional(
-  Type.Boolean({
-    description: 'Run every step again, even if no input has changed.',
-    ...requiresFeature(STACK_SOURCES),
-  }),
-);
+const noCache = Type.Optional(Type.Boolean({ description: 'Run every step again, even if no input has changed.' }));
 
 const BuildSource = Type.Union([
   Type.Object({ type: Type.Literal('git'), ...gitSourceFields }),
@@ -83,17 +73,13 @@ export const BuildResult = Type.Object({
   reusedFrom: Type.Optional(
     Type.Object(
       { number: Type.Integer({ minimum: 1 }), commit: Type.Optional(GitCommit) },
-      {
-        description: 'No input has changed, so the image is that of this earlier build.',
-        ...requiresFeature(STACK_SOURCES),
-      },
+      { description: 'No input has changed, so the image is that of this earlier build.' },
     ),
   ),
   inputHash: Type.Optional(
     Type.String({
       pattern: '^[0-9a-f]{64}$',
       description: 'Identifies the files, settings, secrets and base images that the build could read.',
-      ...requiresFeature(STACK_SOURCES),
     }),
   ),
 });
@@ -147,7 +133,6 @@ export const Build = Type.Object(
           Type.Unsafe<HostId>({
             ...HostIdSchema,
             description: 'For a worker, the member that sends it the source and stores its log and image.',
-            ...requiresFeature(WORKER_HOSTS),
           }),
         ),
       }),
@@ -156,11 +141,7 @@ export const Build = Type.Object(
     result: Type.Optional(BuildResult),
     deploy: Type.Optional(BuildDeploy),
     additionalDeploys: Type.Optional(
-      Type.Array(BuildDeploy, {
-        maxItems: 15,
-        description: 'The rollouts of `additionalApps`.',
-        ...requiresFeature(STACK_SOURCES),
-      }),
+      Type.Array(BuildDeploy, { maxItems: 15, description: 'The rollouts of `additionalApps`.' }),
     ),
     createdAt: Timestamp,
     createdBy: Type.String({ maxLength: 128 }),
@@ -198,17 +179,14 @@ export const buildCommands = [
     noCache,
   }),
   command('build.upload', { stack: Name, ...uploadFields, ...buildSettingFields, tag: Type.Optional(TagName) }),
-  Object.assign(
-    command('build.commit', {
-      stack: Name,
-      trigger: BuildTrigger,
-      source: Type.Object(gitSourceFields, { additionalProperties: false }),
-      ...buildSettingFields,
-      tag: Type.Optional(TagName),
-      noCache,
-    }),
-    requiresFeature(STACK_SOURCES),
-  ),
+  command('build.commit', {
+    stack: Name,
+    trigger: BuildTrigger,
+    source: Type.Object(gitSourceFields, { additionalProperties: false }),
+    ...buildSettingFields,
+    tag: Type.Optional(TagName),
+    noCache,
+  }),
   command('build.cancel', onBuild),
   command('build.rerun', onBuild),
 ] as const;

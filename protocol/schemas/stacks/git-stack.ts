@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { requiresFeature, STACK_SOURCES } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { id, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
@@ -146,7 +145,7 @@ export const GitSummary = Type.Object({
 export const GitPin = Type.Object({ parent: Name, ...GitHead.properties });
 
 const onStack = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
-  Object.assign(command(kind, { stack: Name, ...properties }), requiresFeature(STACK_SOURCES));
+  command(kind, { stack: Name, ...properties });
 
 export const gitStackCommands = [
   onStack('git-stack.put', {

@@ -1,17 +1,14 @@
 import Type from 'typebox';
-import { requiresFeature, SCALE_TO_ZERO } from '../../features.ts';
 import { SLEEP_AFTER_MS } from '../../sleep.ts';
 import { Timestamp } from '../foundation/common.ts';
 
-const isNew = requiresFeature(SCALE_TO_ZERO);
 const range = { minimum: SLEEP_AFTER_MS.min, maximum: SLEEP_AFTER_MS.max };
 
-export const storedSleepAfterMs = Type.Optional(Type.Integer({ ...range, ...isNew }));
+export const storedSleepAfterMs = Type.Optional(range);
 
 export const sleepAfterMsChange = Type.Optional(
   Type.Union([Type.Integer(range), Type.Literal(0)], {
     description: 'Remove the containers after this time without HTTP requests, until the next one. 0 turns that off.',
-    ...isNew,
   }),
 );
 
@@ -27,7 +24,6 @@ export const sleepState = Type.Optional(
       description:
         'Absent while the app is awake. `closing`: the proxies hold new requests, and the containers still run. ' +
         '`asleep`: it has no containers, and keeps its `replicas`. `waking`: its containers are starting.',
-      ...isNew,
     },
   ),
 );

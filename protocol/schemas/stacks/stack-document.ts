@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { COMPOSE_PARITY, POINT_IN_TIME, requiresFeature, STACK_SOURCES } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { AppName, Name } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
@@ -105,12 +104,11 @@ const ReleaseCommand = Type.Object(
         minimum: 1,
         maximum: limits.releaseSnapshots,
         description: 'If present, the stack is snapshotted before the command runs, and this many snapshots are kept.',
-        ...requiresFeature(POINT_IN_TIME),
       }),
     ),
     at,
   },
-  { ...closed, ...requiresFeature(STACK_SOURCES) },
+  closed,
 );
 
 /** One app of a stack. */
@@ -138,9 +136,7 @@ export const StackService = Type.Object(
     release: Type.Optional(ReleaseCommand),
     ports: list(StackPort, routeLimits.routesPerApp),
     routes: list(StackRoute, routeLimits.routesPerApp),
-    localMounts: Type.Optional(
-      Type.Array(LocalMount, { maxItems: limits.stackItems, ...requiresFeature(COMPOSE_PARITY) }),
-    ),
+    localMounts: Type.Optional(Type.Array(LocalMount, { maxItems: limits.stackItems })),
     /** The host paths among `spec.binds` that hold data. The service is pinned to one host, with all others that use these paths. */
     dataPaths: list(Type.String({ pattern: '^/', maxLength: 1_024 })),
     at,
@@ -162,12 +158,7 @@ const StackVolume = Type.Object(
     plugin: Type.Optional(PluginRequest),
     ...standbySettings,
     /** The relative path that the volume stands for. With a `listing`, changes to that directory are copied to the volume. */
-    source: Type.Optional(
-      Type.Object(
-        { path: ProjectPath, listing: Type.Optional(SeedListing) },
-        { ...closed, ...requiresFeature(COMPOSE_PARITY) },
-      ),
-    ),
+    source: Type.Optional(Type.Object({ path: ProjectPath, listing: Type.Optional(SeedListing) }, closed)),
     /** The user's files for the volume. `directory` is on the client, which imports it as `snapshot` if the plan asks for that. */
     seed: Type.Optional(
       Type.Object(

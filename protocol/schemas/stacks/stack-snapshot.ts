@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { POINT_IN_TIME, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { BackupSource } from '../data/backup-source.ts';
 import { DatabaseRecord } from '../data/database.ts';
@@ -8,7 +7,6 @@ import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { DataLoss, SnapshotRecord, StackSnapshotId } from '../storage/snapshot.ts';
 
-const feature = requiresFeature(POINT_IN_TIME);
 const volume = { stack: Name, volume: VolumeName };
 const perVolume = <Item extends Type.TSchema>(item: Item) =>
   Type.Array(item, { minItems: 1, maxItems: limits.stackSnapshotVolumes });
@@ -28,22 +26,19 @@ export const StackSnapshotMember = Type.Object({
 export type StackSnapshotMember = Type.Static<typeof StackSnapshotMember>;
 
 /** Ties together the snapshots that were taken within one pause. It is written after all of them. */
-export const StackSnapshotRecord = Type.Object(
-  {
-    id: StackSnapshotId,
-    /** Also the name of the stack. */
-    stack: Name,
-    createdAt: Timestamp,
-    createdBy: Type.String({ maxLength: 128 }),
-    /** Present if it was taken before the release command of this service. */
-    releaseOf: Type.Optional(AppName),
-    /** The stack's latest successful deploy at that time. */
-    revision: Type.Optional(Type.Object({ number: Type.Integer({ minimum: 1 }), operationId: OperationIdSchema })),
-    members: perVolume(StackSnapshotMember),
-    notices: DataNotices,
-  },
-  feature,
-);
+export const StackSnapshotRecord = Type.Object({
+  id: StackSnapshotId,
+  /** Also the name of the stack. */
+  stack: Name,
+  createdAt: Timestamp,
+  createdBy: Type.String({ maxLength: 128 }),
+  /** Present if it was taken before the release command of this service. */
+  releaseOf: Type.Optional(AppName),
+  /** The stack's latest successful deploy at that time. */
+  revision: Type.Optional(Type.Object({ number: Type.Integer({ minimum: 1 }), operationId: OperationIdSchema })),
+  members: perVolume(StackSnapshotMember),
+  notices: DataNotices,
+});
 export type StackSnapshotRecord = Type.Static<typeof StackSnapshotRecord>;
 
 export const StackSnapshot = Type.Object(
@@ -114,23 +109,17 @@ export const StackRestorePlan = Type.Object(
 export type StackRestorePlan = Type.Static<typeof StackRestorePlan>;
 
 export const stackSnapshotCommands = [
-  Object.assign(
-    command('stack-snapshot.create', {
-      stack: Name,
-      stop,
-      release: Type.Optional(Type.Object({ service: AppName, keep })),
-    }),
-    feature,
-  ),
-  Object.assign(
-    command('stack-snapshot.restore', {
-      stack: Name,
-      snapshot: Type.Optional(StackSnapshotId),
-      targets: RestoreTargets,
-      notices: Type.Optional(DataNotices),
-    }),
-    feature,
-  ),
-  Object.assign(command('stack-snapshot.delete', StackSnapshotParams.properties), feature),
-  Object.assign(command('stack-snapshot.cancel', { stack: Name, operationId: OperationIdSchema }), feature),
+  command('stack-snapshot.create', {
+    stack: Name,
+    stop,
+    release: Type.Optional(Type.Object({ service: AppName, keep })),
+  }),
+  command('stack-snapshot.restore', {
+    stack: Name,
+    snapshot: Type.Optional(StackSnapshotId),
+    targets: RestoreTargets,
+    notices: Type.Optional(DataNotices),
+  }),
+  command('stack-snapshot.delete', StackSnapshotParams.properties),
+  command('stack-snapshot.cancel', { stack: Name, operationId: OperationIdSchema }),
 ] as const;

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { requiresFeature, STACK_SOURCES } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { ForkOrigin } from '../data/fork-origin.ts';
 import { AppName, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
@@ -73,11 +72,10 @@ export const StackPlan = Type.Object(
 );
 export type StackPlan = Type.Static<typeof StackPlan>;
 
-const withSources = requiresFeature(STACK_SOURCES);
-const hash = Type.Optional(Type.String({ maxLength: 64, ...withSources }));
+const hash = Type.Optional(Type.String({ maxLength: 64 }));
 
 /** What the steward knows of a deploy's encrypted source. `settingsId` names the saved settings that it includes. */
-const SourceSummary = Type.Object({ sourceDigest: hash, commit: hash, settingsId: hash }, withSources);
+const SourceSummary = Type.Object({ sourceDigest: hash, commit: hash, settingsId: hash });
 
 /** A successful deploy. Its content is stored under the id of its operation. */
 const StackRevision = Type.Object({
@@ -154,7 +152,7 @@ export const StackInventory = Type.Object({
   volumes: names,
   secrets: names,
   /** The services that have or had a release command. The stack owns the jobs of those commands. */
-  releases: Type.Optional(Type.Array(AppName, { maxItems: 4_096, ...requiresFeature(STACK_SOURCES) })),
+  releases: Type.Optional(Type.Array(AppName, { maxItems: 4_096 })),
   /** The name of the host that holds each data path. */
   pins: Type.Record(Type.String({ maxLength: 1_024 }), Name),
 });
@@ -179,10 +177,7 @@ export const DeployState = Type.Object({
 export type DeployState = Type.Static<typeof DeployState>;
 
 /** Encrypted variables and options that wait for the stack's next deploy. */
-export const StackSettingsRecord = Type.Object(
-  { id: Type.String({ maxLength: 64 }), encrypted: Type.String() },
-  withSources,
-);
+export const StackSettingsRecord = Type.Object({ id: Type.String({ maxLength: 64 }), encrypted: Type.String() });
 
 /** The fields of every command that starts a planned deploy. */
 export const stackDeployFields = {
@@ -198,14 +193,14 @@ export const stackDeployFields = {
 };
 
 export const stackCommands = [
-  Object.assign(command('stack.save', { stack: Name, ...StackSettingsRecord.properties, basedOn: hash }), withSources),
+  command('stack.save', { stack: Name, ...StackSettingsRecord.properties, basedOn: hash }),
   command('stack.deploy', {
     ...stackDeployFields,
     /** The stack's latest operation when the changes were planned. */
     basedOn: Type.Optional(OperationIdSchema),
     isRollback: Type.Boolean(),
     /** The push that this deploys. */
-    pushId: Type.Optional(Type.String({ ...PushIdSchema, ...requiresFeature(STACK_SOURCES) })),
+    pushId: Type.Optional(PushIdSchema),
   }),
   command('stack.delete', {
     stack: Name,

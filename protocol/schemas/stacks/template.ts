@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { requiresFeature, TEMPLATES } from '../../features.ts';
 import { EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
 import { command, orNull, requestBody } from '../foundation/request.ts';
 
@@ -119,9 +118,7 @@ export const TemplateCatalog = Type.Object(
 );
 export type TemplateCatalog = Type.Static<typeof TemplateCatalog>;
 
-const since = requiresFeature(TEMPLATES);
-
-export const TemplateCatalogRecord = Type.Object({ name: Name, ...stored, updatedAt: Timestamp }, since);
+export const TemplateCatalogRecord = Type.Object({ name: Name, ...stored, updatedAt: Timestamp });
 export type TemplateCatalogRecord = Type.Static<typeof TemplateCatalogRecord>;
 
 export const TemplateCatalogChange = requestBody(
@@ -139,14 +136,11 @@ export const TemplateCatalogChange = requestBody(
 export type TemplateCatalogChange = Type.Static<typeof TemplateCatalogChange>;
 
 export const templateCommands = [
-  Object.assign(
-    command('template-catalog.put', {
-      catalog: Name,
-      ...stored,
-      /** The compressed templates. */
-      packed: Type.String({ maxLength: templateLimits.packedLength }),
-    }),
-    since,
-  ),
-  Object.assign(command('template-catalog.delete', { catalog: Name }), since),
+  command('template-catalog.put', {
+    catalog: Name,
+    ...stored,
+    /** The compressed templates. */
+    packed: Type.String({ maxLength: templateLimits.packedLength }),
+  }),
+  command('template-catalog.delete', { catalog: Name }),
 ] as const;

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { COMPOSE_PARITY, POINT_IN_TIME, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { Bytes, HostIdSchema, Name, Timestamp, VolumeName } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
@@ -14,10 +13,8 @@ const volume = { stack: Name, volume: VolumeName };
 export const VolumeParams = Type.Object(volume);
 export const SnapshotParams = Type.Object({ stack: Name, snapshot: SnapshotId });
 
-const isNew = requiresFeature(POINT_IN_TIME);
-
 /** Why the later snapshots of a volume may lack the data of an earlier one. */
-export const DataLoss = Type.Union([Type.Literal('reset'), Type.Literal('emptied'), Type.Literal('shrank')], isNew);
+export const DataLoss = Type.Union([Type.Literal('reset'), Type.Literal('emptied'), Type.Literal('shrank')]);
 export type DataLoss = Type.Static<typeof DataLoss>;
 
 /** How the data is made consistent before it is read. */
@@ -31,7 +28,6 @@ const preparation = {
     Type.Boolean({
       description:
         'Read the files while the app writes, without a pause or a temporary copy. The snapshot may be inconsistent.',
-      ...isNew,
     }),
   ),
   exec: Type.Optional(
@@ -46,13 +42,10 @@ const preparation = {
 
 /** Present if the snapshot is a directory of a stack. `update` and `overwrite` change only the user's files in the current copy. */
 const seed = Type.Optional(
-  Type.Object(
-    {
-      digest: FileDigest,
-      mode: Type.Union([Type.Literal('create'), Type.Literal('update'), Type.Literal('overwrite')]),
-    },
-    requiresFeature(COMPOSE_PARITY),
-  ),
+  Type.Object({
+    digest: FileDigest,
+    mode: Type.Union([Type.Literal('create'), Type.Literal('update'), Type.Literal('overwrite')]),
+  }),
 );
 
 /** The snapshot that an operation takes or restores. */
@@ -76,9 +69,9 @@ export const Snapshot = Type.Object(
     /** The size of each replica, after compression. */
     storedBytes: Bytes,
     /** The stack snapshot for which it was taken. `stack` is the stack. */
-    partOf: Type.Optional(Type.Object({ stack: Name, id: StackSnapshotId }, requiresFeature(POINT_IN_TIME))),
+    partOf: Type.Optional(Type.Object({ stack: Name, id: StackSnapshotId })),
     /** How long the app was paused or stopped. Absent if the files were read while it ran, or if that is unknown. */
-    pausedMs: Type.Optional(Type.Integer({ minimum: 0, ...isNew })),
+    pausedMs: Type.Optional(Type.Integer({ minimum: 0 })),
     /** Set on the last snapshot before a loss of data. Retention keeps it. It is computed, and never stored. */
     lastBefore: Type.Optional(DataLoss),
   },
@@ -92,10 +85,10 @@ export const SnapshotRecord = Type.Object({
   /** The snapshot's data key, encrypted with the mesh key. */
   encryptedKey: Type.String({ maxLength: 256 }),
   /** Set once a stack has copied the snapshot to its volume. The highest `sequence` is what the user supplied last. */
-  seeded: Type.Optional(Type.Object({ digest: FileDigest, sequence: Type.Integer() }, requiresFeature(COMPOSE_PARITY))),
-  isEmpty: Type.Optional(Type.Boolean(isNew)),
+  seeded: Type.Optional(Type.Object({ digest: FileDigest, sequence: Type.Integer() })),
+  isEmpty: Type.Optional(Type.Boolean()),
   /** When the volume last started without data. */
-  dataSince: Type.Optional(Type.String({ ...Timestamp, ...isNew })),
+  dataSince: Type.Optional(Timestamp),
   /** What a restore needs to recreate a deleted volume. */
   settings: Type.Optional(Type.Pick(VolumeRecord, ['sharing', 'multiWriter', 'image'])),
 });

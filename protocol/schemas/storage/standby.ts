@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { requiresFeature, STANDBY_VOLUMES } from '../../features.ts';
 import { AppName, Name, VolumeName } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { CopyId } from './volume.ts';
@@ -8,10 +7,8 @@ export const OldCopyRecovery = requestBody('OldCopyRecovery', {
   name: Type.String({ ...AppName, description: 'The name of the new volume, in the same stack.' }),
 });
 
-const standbyCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) => {
-  const schema = command(kind, { stack: Name, volume: VolumeName, ...properties });
-  return Type.Object(schema.properties, { additionalProperties: false, ...requiresFeature(STANDBY_VOLUMES) });
-};
+const standbyCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
+  command(kind, { stack: Name, volume: VolumeName, ...properties });
 
 export const standbyCommands = [
   standbyCommand('volume.failover', {}),

@@ -1,10 +1,7 @@
 import Type from 'typebox';
-import { requiresFeature, VOLUME_PLUGINS } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { HostIdSchema, Name } from '../foundation/common.ts';
 import { command } from '../foundation/request.ts';
-
-const feature = requiresFeature(VOLUME_PLUGINS);
 
 /** No part of the name starts with a dot, so it is safe in a URL path and in a file path. */
 export const DriverName = Type.String({
@@ -25,7 +22,7 @@ export const PluginRequest = Type.Object(
       }),
     ),
   },
-  { additionalProperties: false, ...feature },
+  { additionalProperties: false },
 );
 export type PluginRequest = Type.Static<typeof PluginRequest>;
 
@@ -37,15 +34,14 @@ export const StoredPlugin = Type.Object(
     dockerName: Type.String({ pattern: '^[a-z0-9][\\w.-]+$', maxLength: 255 }),
     encryptedOptions: Type.Optional(Type.String({ minLength: 1, maxLength: 2 * limits.driverOptionsBytes })),
   },
-  { additionalProperties: false, ...feature },
+  { additionalProperties: false },
 );
 export type StoredPlugin = Type.Static<typeof StoredPlugin>;
 
 /** The plugins that mesh admins allow. */
-export const VolumePluginSettings = Type.Object(
-  { drivers: Type.Array(DriverName, { maxItems: limits.volumePlugins }) },
-  feature,
-);
+export const VolumePluginSettings = Type.Object({
+  drivers: Type.Array(DriverName, { maxItems: limits.volumePlugins }),
+});
 
 export const PluginState = Type.Union([Type.Literal('ready'), Type.Literal('missing'), Type.Literal('unresponsive')]);
 export type PluginState = Type.Static<typeof PluginState>;
@@ -82,6 +78,6 @@ export const VolumePlugin = Type.Object(
 export type VolumePlugin = Type.Static<typeof VolumePlugin>;
 
 export const volumePluginCommands = [
-  Object.assign(command('volume-plugin.allow', { driver: DriverName }), feature),
-  Object.assign(command('volume-plugin.disallow', { driver: DriverName }), feature),
+  command('volume-plugin.allow', { driver: DriverName }),
+  command('volume-plugin.disallow', { driver: DriverName }),
 ] as const;

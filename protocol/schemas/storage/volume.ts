@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { OFFSITE_BACKUPS, POINT_IN_TIME, requiresFeature, STANDBY_VOLUMES } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { BackupSource } from '../data/backup-source.ts';
 import { AppName, Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
@@ -30,7 +29,6 @@ export const NfsShare = Type.Object(
 );
 export type NfsShare = Type.Static<typeof NfsShare>;
 
-const ofStandbys = requiresFeature(STANDBY_VOLUMES);
 export const CopyId = Type.String({ pattern: '^[0-9A-Z]{26}$' });
 export const standbyIntervalsMs = { min: 10_000, max: 86_400_000 } as const;
 
@@ -40,21 +38,16 @@ export const standbySettings = {
       minimum: 0,
       maximum: standbyIntervalsMs.max,
       description: 'Keeps a copy on another host, and updates it this often. At least 10 s, or 0 to turn it off.',
-      ...ofStandbys,
     }),
   ),
   autoFailover: Type.Optional(
-    Type.Boolean({
-      description: 'Starts the replicas on the standby when the host is lost. Needs three members.',
-      ...ofStandbys,
-    }),
+    Type.Boolean({ description: 'Starts the replicas on the standby when the host is lost. Needs three members.' }),
   ),
 };
 
 const settings = {
   backup: Type.Optional(
     Type.Boolean({
-      ...requiresFeature(OFFSITE_BACKUPS),
       description: 'Whether off-site backups include it. Default: yes, unless a mount of it has `noBackup`.',
     }),
   ),
@@ -114,40 +107,37 @@ export const VolumeCopy = Type.Object({
   /** When the copy stopped being disposable. */
   keptSince: Type.Optional(Timestamp),
   /** When the volume was reset. The copy that replaces this one inherits it. Default: when the volume was created. */
-  dataSince: Type.Optional(Type.String({ ...Timestamp, ...requiresFeature(POINT_IN_TIME) })),
+  dataSince: Type.Optional(Timestamp),
   /** When its host deletes the copy. */
   expiresAt: Type.Optional(Timestamp),
   /** True if the copy was current when its volume was deleted. */
   wasCurrent: Type.Optional(Type.Boolean()),
   /** Present if the copy only stands for the data of the mesh that this one was restored from. Without a `source`, no backup has that. */
-  awaited: Type.Optional(Type.Object({ source: Type.Optional(BackupSource) }, requiresFeature(OFFSITE_BACKUPS))),
+  awaited: Type.Optional(Type.Object({ source: Type.Optional(BackupSource) })),
   /** Present on both copies of a standby. One is finished, and the other receives the next update. Only their host writes this. */
   standby: Type.Optional(
-    Type.Object(
-      {
-        /** Orders the updates without a clock. Copies that were taken in one pause have the same number. */
-        sequence: Type.Integer({ minimum: 0 }),
-        finished: Type.Optional(
-          Type.Object({
-            takenAt: Timestamp,
-            /** The copy from which it was taken. */
-            sourceId: CopyId,
-            isEmpty: Type.Boolean(),
-            /** True if the source's host knew that it must stop its writers when it loses the majority. */
-            isFenced: Type.Boolean(),
-            pausedMs: Type.Optional(Type.Integer({ minimum: 0 })),
-          }),
-        ),
-        /** True if it is kept as an old copy, because its data may exist nowhere else. */
-        isRetired: Type.Optional(Type.Boolean()),
-      },
-      ofStandbys,
-    ),
+    Type.Object({
+      /** Orders the updates without a clock. Copies that were taken in one pause have the same number. */
+      sequence: Type.Integer({ minimum: 0 }),
+      finished: Type.Optional(
+        Type.Object({
+          takenAt: Timestamp,
+          /** The copy from which it was taken. */
+          sourceId: CopyId,
+          isEmpty: Type.Boolean(),
+          /** True if the source's host knew that it must stop its writers when it loses the majority. */
+          isFenced: Type.Boolean(),
+          pausedMs: Type.Optional(Type.Integer({ minimum: 0 })),
+        }),
+      ),
+      /** True if it is kept as an old copy, because its data may exist nowhere else. */
+      isRetired: Type.Optional(Type.Boolean()),
+    }),
   ),
   /** On a current copy, why its standby is not updated. On a standby, why it is not promoted automatically. */
-  standbyProblem: Type.Optional(Type.Object({ detail: Type.String({ maxLength: 1_024 }), codedDetail }, ofStandbys)),
+  standbyProblem: Type.Optional(Type.Object({ detail: Type.String({ maxLength: 1_024 }), codedDetail })),
   /** When a failover replaced the copy. */
-  failedOverAt: Type.Optional(Type.String({ ...Timestamp, ...ofStandbys })),
+  failedOverAt: Type.Optional(Timestamp),
 });
 export type VolumeCopy = Type.Static<typeof VolumeCopy>;
 

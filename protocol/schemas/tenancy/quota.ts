@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { HARDENING, requiresFeature } from '../../features.ts';
 import { AppName, Bytes, memoryLimit, Name } from '../foundation/common.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
 
@@ -12,23 +11,11 @@ const totals = {
   cpuMilli: total('The sum of the CPU limits of all containers, in thousandths of a core.'),
   containers: total('The number of containers, including sidecars.'),
   imageBytes: total("The size of the images in all of the team's namespaces."),
-};
-const storageAndBuilds = {
   volumes: total('The number of volumes, including those that deployed apps will create.'),
   volumeBytes: total('The measured size of all local volumes. At this quota, no volume can be added.'),
   snapshotBytes: total('The size of all snapshots, after compression.'),
   builds: total('The number of builds that run at the same time. Further builds wait.'),
 };
-/** Older members would not enforce these quotas. */
-const gated = (schema: Type.TInteger) => Type.Integer({ ...schema, ...requiresFeature(HARDENING) });
-const storageAndBuildQuotas = {
-  volumes: gated(storageAndBuilds.volumes),
-  volumeBytes: gated(storageAndBuilds.volumeBytes),
-  snapshotBytes: gated(storageAndBuilds.snapshotBytes),
-  builds: gated(storageAndBuilds.builds),
-};
-const gatedRemovable = (schema: Type.TInteger) =>
-  Type.Optional(Type.Union([schema, Type.Null()], requiresFeature(HARDENING)));
 const defaults = {
   defaultMemoryBytes: memoryLimit('Under a memory quota, the limit of a container that has none. Default: 256 MiB.'),
   defaultCpuMilli: Type.Integer({
@@ -39,10 +26,7 @@ const defaults = {
 };
 
 /** The quotas of one team. An absent total is unlimited. */
-export const Quota = Type.Object(
-  { team: Name, ...optional({ ...totals, ...storageAndBuildQuotas, ...defaults }) },
-  { $id: 'Quota' },
-);
+export const Quota = Type.Object({ team: Name, ...optional({ ...totals, ...defaults }) }, { $id: 'Quota' });
 export type Quota = Type.Static<typeof Quota>;
 
 /** A team's quotas, and what counts towards them now. */
@@ -51,7 +35,6 @@ export const QuotaStatus = Type.Object(
     ...Quota.properties,
     used: Type.Object({
       ...totals,
-      ...storageAndBuilds,
       withoutMemoryLimit: total('Containers without a memory limit. Their reservation counts instead.'),
       withoutCpuLimit: total('Containers without a CPU limit.'),
     }),
@@ -67,10 +50,10 @@ export const QuotaChange = requestBody(
     cpuMilli: removable(totals.cpuMilli),
     containers: removable(totals.containers),
     imageBytes: removable(totals.imageBytes),
-    volumes: gatedRemovable(storageAndBuilds.volumes),
-    volumeBytes: gatedRemovable(storageAndBuilds.volumeBytes),
-    snapshotBytes: gatedRemovable(storageAndBuilds.snapshotBytes),
-    builds: gatedRemovable(storageAndBuilds.builds),
+    volumes: removable(totals.volumes),
+    volumeBytes: removable(totals.volumeBytes),
+    snapshotBytes: removable(totals.snapshotBytes),
+    builds: removable(totals.builds),
     defaultMemoryBytes: removable(defaults.defaultMemoryBytes),
     defaultCpuMilli: removable(defaults.defaultCpuMilli),
   },

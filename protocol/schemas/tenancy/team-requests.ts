@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { HARDENING, requiresFeature } from '../../features.ts';
 import {
   acquirableKinds,
   firstPrivileges,
@@ -42,7 +41,7 @@ export type Grant = Type.Static<typeof Grant>;
 export const GrantRecord = Type.Object({
   ...Grant.properties,
   privileges: Type.Array(Type.Enum(firstPrivileges), { maxItems: firstPrivileges.length }),
-  laterPrivileges: Type.Optional(Type.Array(PrivilegeSchema, { ...Privileges, ...requiresFeature(HARDENING) })),
+  laterPrivileges: Type.Optional(Privileges),
 });
 export type GrantRecord = Type.Static<typeof GrantRecord>;
 
@@ -115,10 +114,7 @@ export const teamCommands = [
   command('team.delete', { team: Name }),
   command('membership.put', { team: Name, user: UserName, role: TeamRole }),
   command('membership.delete', { team: Name, user: UserName }),
-  Type.Object(command('membership.answer', { team: Name, user: UserName, isAccepted: Type.Boolean() }).properties, {
-    additionalProperties: false,
-    ...requiresFeature(HARDENING),
-  }),
+  command('membership.answer', { team: Name, user: UserName, isAccepted: Type.Boolean() }),
   command('owner.claim', { type: AcquirableKind, name: OwnedName, team: Name }),
   command('owner.set', { type: OwnedKind, name: OwnedName, team: Name, from: orNull(Name) }),
   command('owner.delete', { type: OwnedKind, name: OwnedName }),

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { PUBLIC_DNS, requiresFeature } from '../../features.ts';
 import { EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
 import { codedDetail, detailOf } from '../foundation/message.ts';
 import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
@@ -68,7 +67,7 @@ export const IssuedRecord = Type.Object({
   issuedBy: Type.String({ maxLength: 1_024 }),
   issuedAt: Timestamp,
   /** Absent for HTTP-01 and for the mesh's CA. */
-  challenge: Type.Optional(Type.Literal('dns-01', requiresFeature(PUBLIC_DNS))),
+  challenge: Type.Optional(Type.Literal('dns-01')),
   ...StoredCertificate.properties,
 });
 export type IssuedRecord = Type.Static<typeof IssuedRecord>;

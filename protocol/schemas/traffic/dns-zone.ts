@@ -1,11 +1,8 @@
 import Type from 'typebox';
-import { PUBLIC_DNS, requiresFeature } from '../../features.ts';
 import { Timestamp } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { dnsLimits, ExternalProviderRecord, NameServerRecord, Rfc2136Settings, ZoneName } from './dns.ts';
-
-const since = requiresFeature(PUBLIC_DNS);
 
 export const DnsProblem = Type.Object({
   ...detailOf(512).properties,
@@ -14,16 +11,13 @@ export const DnsProblem = Type.Object({
 export type DnsProblem = Type.Static<typeof DnsProblem>;
 
 /** The result of the last check of a delegation. It is only written when it changes. */
-export const DnsCheckRecord = Type.Object(
-  {
-    /** The `updatedAt` of the zone that was checked. */
-    settingsAt: Timestamp,
-    /** Whether the parent zone names one of the mesh's name servers. Absent if its servers did not respond. */
-    isDelegated: Type.Optional(Type.Boolean()),
-    problems: Type.Array(DnsProblem, { maxItems: dnsLimits.problems }),
-  },
-  since,
-);
+export const DnsCheckRecord = Type.Object({
+  /** The `updatedAt` of the zone that was checked. */
+  settingsAt: Timestamp,
+  /** Whether the parent zone names one of the mesh's name servers. Absent if its servers did not respond. */
+  isDelegated: Type.Optional(Type.Boolean()),
+  problems: Type.Array(DnsProblem, { maxItems: dnsLimits.problems }),
+});
 export type DnsCheckRecord = Type.Static<typeof DnsCheckRecord>;
 
 export const NameServer = Type.Object({
@@ -81,7 +75,7 @@ export const DnsServeRequest = requestBody('DnsServeRequest', {
 export type DnsServeRequest = Type.Static<typeof DnsServeRequest>;
 
 const zoneCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
-  Type.Object(command(kind, { zone: ZoneName, ...properties }).properties, { additionalProperties: false, ...since });
+  command(kind, { zone: ZoneName, ...properties });
 
 export const dnsZoneCommands = [
   /** The receiving member chooses the name servers, because that needs the state of the hosts. */

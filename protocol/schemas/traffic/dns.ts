@@ -1,9 +1,6 @@
 import Type from 'typebox';
-import { PUBLIC_DNS, requiresFeature } from '../../features.ts';
 import { TSIG_ALGORITHMS } from '../../tsig-algorithms.ts';
 import { EncryptedSecret, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
-
-const since = requiresFeature(PUBLIC_DNS);
 
 export const dnsLimits = {
   /** Zones in one mesh. */
@@ -59,16 +56,13 @@ export const DnsProviderRecord = Type.Union([
 export type DnsProviderRecord = Type.Static<typeof DnsProviderRecord>;
 
 /** A zone whose names lead to the ingress hosts. */
-export const DnsZoneRecord = Type.Object({ name: ZoneName, provider: DnsProviderRecord, updatedAt: Timestamp }, since);
+export const DnsZoneRecord = Type.Object({ name: ZoneName, provider: DnsProviderRecord, updatedAt: Timestamp });
 export type DnsZoneRecord = Type.Static<typeof DnsZoneRecord>;
 
 /** The TXT record of one DNS-01 challenge (RFC 8555, section 8.4). One name can have several at once. */
-export const DnsChallengeRecord = Type.Object(
-  {
-    /** The full name of the TXT record. */
-    name: Type.String({ pattern: '^_acme-challenge\\.[a-z0-9_.-]+$', maxLength: 253 }),
-    value: Type.String({ pattern: '^[A-Za-z0-9_-]{43}$' }),
-  },
-  since,
-);
+export const DnsChallengeRecord = Type.Object({
+  /** The full name of the TXT record. */
+  name: Type.String({ pattern: '^_acme-challenge\\.[a-z0-9_.-]+$', maxLength: 253 }),
+  value: Type.String({ pattern: '^[A-Za-z0-9_-]{43}$' }),
+});
 export type DnsChallengeRecord = Type.Static<typeof DnsChallengeRecord>;

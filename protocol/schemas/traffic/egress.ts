@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { HARDENING, requiresFeature } from '../../features.ts';
 import { AppName, Name } from '../foundation/common.ts';
 import { command, orNull, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
 
@@ -15,7 +14,7 @@ export const Destinations = Type.Array(Type.String({ maxLength: 64 }), {
 const subject = { type: Type.Enum(['team', 'network']), name: Name };
 
 /** Limits the egress of a team or a named network. */
-export const AllowListRecord = Type.Object({ ...subject, allowList: Destinations }, requiresFeature(HARDENING));
+export const AllowListRecord = Type.Object({ ...subject, allowList: Destinations });
 export type AllowListRecord = Type.Static<typeof AllowListRecord>;
 
 export const EgressSettings = requestBody(
@@ -41,12 +40,9 @@ export type NetworkExceptions = Type.Static<typeof NetworkExceptions>;
 const appExceptions = { stack: Name, app: AppName, ...NetworkExceptions.properties };
 
 /** What a mesh admin has allowed or denied one app. */
-export const NetworkExceptionsRecord = Type.Object(
-  { ...appExceptions, appUid: Type.String({ maxLength: 64 }) },
-  requiresFeature(HARDENING),
-);
+export const NetworkExceptionsRecord = Type.Object({ ...appExceptions, appUid: Type.String({ maxLength: 64 }) });
 
 export const egressCommands = [
-  Object.assign(command('egress.set', { ...subject, ...EgressSettings.properties }), requiresFeature(HARDENING)),
-  Object.assign(command('network-exceptions.set', appExceptions), requiresFeature(HARDENING)),
+  command('egress.set', { ...subject, ...EgressSettings.properties }),
+  command('network-exceptions.set', appExceptions),
 ] as const;

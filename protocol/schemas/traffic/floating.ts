@@ -1,11 +1,9 @@
 import Type from 'typebox';
-import { FLOATING_ADDRESSES, requiresFeature } from '../../features.ts';
 import { AppName, Constraint, Name, Timestamp } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { Ipv4, Port } from './network.ts';
 
-const since = requiresFeature(FLOATING_ADDRESSES);
 const PORTS_MAX = 32;
 
 const Selector = Type.Array(Constraint, {
@@ -13,7 +11,7 @@ const Selector = Type.Array(Constraint, {
   description: 'The hosts that may hold an address. An empty list selects all hosts on the LAN.',
 });
 
-export const FloatingPool = Type.Object({ first: Ipv4, last: Ipv4, selector: Selector }, since);
+export const FloatingPool = Type.Object({ first: Ipv4, last: Ipv4, selector: Selector });
 export type FloatingPool = Type.Static<typeof FloatingPool>;
 
 const FloatingPort = Type.Object(
@@ -37,10 +35,7 @@ const claimFields = {
 };
 
 /** The floating address of the ingress or of one app, as stored in the catalog. */
-export const FloatingRecord = Type.Object(
-  { ...claimFields, appUid: Type.Optional(Type.String({ maxLength: 64 })) },
-  since,
-);
+export const FloatingRecord = Type.Object({ ...claimFields, appUid: Type.Optional(Type.String({ maxLength: 64 })) });
 export type FloatingRecord = Type.Static<typeof FloatingRecord>;
 
 export const FloatingAddress = Type.Object(
@@ -59,16 +54,13 @@ export const FloatingAddress = Type.Object(
 export type FloatingAddress = Type.Static<typeof FloatingAddress>;
 
 /** Why the clients of an address get errors, as stored in the catalog. */
-export const FloatingFailure = Type.Object(
-  {
-    address: Ipv4,
-    stack: claimFields.stack,
-    app: claimFields.app,
-    state: Type.Enum(['unheld', 'duplicate', 'conflict']),
-    problem: detailOf(1_024),
-  },
-  since,
-);
+export const FloatingFailure = Type.Object({
+  address: Ipv4,
+  stack: claimFields.stack,
+  app: claimFields.app,
+  state: Type.Enum(['unheld', 'duplicate', 'conflict']),
+  problem: detailOf(1_024),
+});
 export type FloatingFailure = Type.Static<typeof FloatingFailure>;
 
 export const FloatingPoolSettings = Type.Object(FloatingPool.properties, { $id: 'FloatingPool' });
@@ -94,15 +86,12 @@ export const AppAddressRequest = requestBody('AppAddressRequest', {
   ports: Type.Array(FloatingPort, { minItems: 1, maxItems: PORTS_MAX, description: 'Replaces the list.' }),
 });
 
-const floatingCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
-  Type.Object(command(kind, properties).properties, { additionalProperties: false, ...since });
-
 const app = { stack: Name, app: AppName };
 export const floatingCommands = [
-  floatingCommand('floating-pool.put', FloatingPoolRequest.properties),
-  floatingCommand('floating-pool.delete', {}),
-  floatingCommand('floating-ingress.put', IngressAddressRequest.properties),
-  floatingCommand('floating-ingress.delete', {}),
-  floatingCommand('floating-app.put', { ...app, ...AppAddressRequest.properties }),
-  floatingCommand('floating-app.delete', app),
+  command('floating-pool.put', FloatingPoolRequest.properties),
+  command('floating-pool.delete', {}),
+  command('floating-ingress.put', IngressAddressRequest.properties),
+  command('floating-ingress.delete', {}),
+  command('floating-app.put', { ...app, ...AppAddressRequest.properties }),
+  command('floating-app.delete', app),
 ] as const;

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { REPLICA_ROLES, requiresFeature } from '../../features.ts';
 import { AppName, ContainerIdSchema, Description, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
@@ -140,7 +139,7 @@ export const ServiceAddressRecord = Type.Object({
   stack: Name,
   app: AppName,
   appUid: Type.String({ maxLength: 64 }),
-  role: Type.Optional(Type.String({ ...RoleName, ...requiresFeature(REPLICA_ROLES) })),
+  role: Type.Optional(RoleName),
   address: Ipv4,
   /** If two apps are allocated the same address, the older allocation wins. */
   claimedAt: Timestamp,

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { requiresFeature } from '../../features.ts';
 import { detailOf } from '../foundation/message.ts';
 import { Port } from './network.ts';
 
@@ -12,7 +11,6 @@ export const healthLimits = {
 } as const;
 
 export const AwaitedPorts = Type.Array(Port, {
-  ...requiresFeature('route-policies'),
   maxItems: 128,
   description:
     "The ports that must accept connections before a new container is ready. Default: those of the app's HTTP routes.",

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { REPLICA_ROLES, requiresFeature, STACK_FORKS, STACK_SOURCES } from '../../features.ts';
 import { NO_TIMEOUT_MS } from '../../limits.ts';
 import { AppName, Constraint, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
 import { codedDetail, detailOf } from '../foundation/message.ts';
@@ -15,7 +14,6 @@ const closed = { additionalProperties: false } as const;
 
 /** The feature of everything that routes and the ingress settings have gained since 0.2.0. */
 export const ROUTE_POLICIES = 'route-policies';
-const since = requiresFeature(ROUTE_POLICIES);
 
 export { NO_TIMEOUT_MS };
 
@@ -71,17 +69,15 @@ const optionFields = {
   breakerOpenMs: duration(3_600_000, 'How long a breaker stays open before one request probes the replica.'),
   breakerStatuses: Type.Optional(
     Type.Array(Type.String({ pattern: '^[45]([0-9]{2}|xx)$' }), {
-      ...since,
       maxItems: 16,
       description: 'The statuses that also count as failures, such as `503` or `5xx`.',
     }),
   ),
   breakerTimeouts: Type.Optional(
-    Type.Boolean({ ...since, description: 'Also count a request that a replica accepts and does not answer.' }),
+    Type.Boolean({ description: 'Also count a request that a replica accepts and does not answer.' }),
   ),
   breakerSlowMs: Type.Optional(
     Type.Integer({
-      ...since,
       minimum: 0,
       maximum: 3_600_000,
       description: 'Also count a response whose headers take longer than this. 0 turns it off.',
@@ -89,7 +85,6 @@ const optionFields = {
   ),
   breakerErrorPercent: Type.Optional(
     Type.Integer({
-      ...since,
       minimum: 0,
       maximum: 100,
       description:
@@ -98,17 +93,15 @@ const optionFields = {
   ),
   autoRedirectHttps: Type.Optional(
     Type.Boolean({
-      ...since,
       description:
         'Redirect to HTTPS once the name has a trusted certificate. It is on for new routes, and setting `redirectHttps` turns it off.',
     }),
   ),
   accessLog: Type.Optional(
-    Type.Enum(['on', 'off', 'with-query'], { ...since, description: 'Default: `on`, which omits query strings.' }),
+    Type.Enum(['on', 'off', 'with-query'], { description: 'Default: `on`, which omits query strings.' }),
   ),
   policies: Type.Optional(
     Type.Array(RoutePolicy, {
-      ...since,
       maxItems: policyLimits.policiesPerRoute,
       description: 'At most one for each path. A request replaces the whole list.',
     }),
@@ -120,7 +113,7 @@ export const RouteOptions = Type.Object({
   ...optionFields,
   fallback: Type.Optional(RouteFallback),
   /** Only stored. It tells a limit that a user has chosen from the equal default of 0.2.0. */
-  isMaxBodyChosen: Type.Optional(Type.Boolean(since)),
+  isMaxBodyChosen: Type.Optional(Type.Boolean()),
 });
 export type RouteOptions = Type.Static<typeof RouteOptions>;
 
@@ -139,7 +132,7 @@ const RouteProtocol = Type.Union([
   Type.Literal('http'),
   Type.Literal('tcp'),
   Type.Literal('udp'),
-  Type.Literal('tls', { ...since, description: 'Passes TLS connections for `host` on port 443 to the app.' }),
+  Type.Literal('tls', { description: 'Passes TLS connections for `host` on port 443 to the app.' }),
 ]);
 
 const addressFields = {
@@ -162,14 +155,11 @@ const addressFields = {
   ),
   default: Type.Optional(Type.Boolean({ description: 'Also serve the requests that match the name of no route.' })),
   proxyProtocol: Type.Optional(
-    Type.Boolean({ ...since, description: "Send the client's address with the PROXY protocol. Only for TLS routes." }),
+    Type.Boolean({ description: "Send the client's address with the PROXY protocol. Only for TLS routes." }),
   ),
 };
 
-const role = {
-  ...requiresFeature(REPLICA_ROLES),
-  description: 'Send traffic only to the replicas that have this role.',
-};
+const role = { description: 'Send traffic only to the replicas that have this role.' };
 
 export const RouteRequest = requestBody(
   'RouteRequest',
@@ -205,9 +195,9 @@ const routeFields = {
   /** The port that Shoal assigned to a route without a name, or to the local listener of an internal route. */
   assignedPort: Type.Optional(Port),
   /** In a preview: the parent stack, whose policies also apply to this route. */
-  previewOf: Type.Optional(Type.String({ ...Name, ...requiresFeature(STACK_SOURCES) })),
+  previewOf: Type.Optional(Name),
   /** Marks the route of a fork. It stays closed on a host that has not received the fork's limits. */
-  isOfFork: Type.Optional(Type.Boolean(requiresFeature(STACK_FORKS))),
+  isOfFork: Type.Optional(Type.Boolean()),
   /** If two routes claim the same address, the older one is served. */
   createdAt: Timestamp,
 };
@@ -315,7 +305,6 @@ const Selector = Type.Array(Constraint, {
 const proxyFields = {
   trustedProxies: Type.Optional(
     Type.Array(AddressRange, {
-      ...since,
       maxItems: policyLimits.ranges,
       description: 'The load balancers whose `X-Forwarded-For`, `X-Forwarded-Proto` and PROXY protocol are believed.',
     }),
@@ -323,11 +312,7 @@ const proxyFields = {
   proxyProtocolPorts: Type.Optional(
     Type.Object(
       { http: Type.Optional(Port), https: Type.Optional(Port) },
-      {
-        ...since,
-        ...closed,
-        description: 'Ports that serve what 80 and 443 serve, to trusted proxies with the PROXY protocol.',
-      },
+      { ...closed, description: 'Ports that serve what 80 and 443 serve, to trusted proxies with the PROXY protocol.' },
     ),
   ),
 };

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { COMPOSE_PARITY, HARDENING, requiresFeature, STACK_SOURCES } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { keptPrivileges } from '../../team-values.ts';
 import {
@@ -39,7 +38,6 @@ const BulkUpgradeId = Type.String({
   pattern: '^[\\w-]{1,64}$',
   description:
     'A random ID that the deploys of one upgrade of many apps share. A rollback by selector undoes only those.',
-  ...requiresFeature(STACK_SOURCES),
 });
 
 /** The desired state of an app in one cluster. */
@@ -57,13 +55,10 @@ export const Deployment = Type.Object(
     probation: Type.Optional(Probation),
     /** The latest upgrade of many apps that included this one, and the hash of the version that it deployed. */
     bulkUpgrade: Type.Optional(
-      Type.Object(
-        { id: BulkUpgradeId, specHash: Type.String({ maxLength: 64 }), at: Timestamp },
-        requiresFeature(STACK_SOURCES),
-      ),
+      Type.Object({ id: BulkUpgradeId, specHash: Type.String({ maxLength: 64 }), at: Timestamp }),
     ),
     /** Covers the deployed version and the one that a failed deploy would return to. */
-    ended: Type.Optional(Type.Array(EndedReplicas, { maxItems: 2, ...requiresFeature(COMPOSE_PARITY) })),
+    ended: Type.Optional(Type.Array(EndedReplicas, { maxItems: 2 })),
     /** The `healthyDeadlineMs` with which each version was deployed, by version number. It overrides the app's policy. */
     healthyDeadlinesMs: Type.Optional(
       Type.Record(Type.String({ pattern: '^[0-9]{1,9}$' }), Type.Integer({ minimum: 0 })),
@@ -114,7 +109,6 @@ const KeepVersions = Type.Integer({
 
 const revokedGrants = Type.Optional(
   Type.Array(Type.String({ maxLength: 64 }), {
-    ...requiresFeature(HARDENING),
     maxItems: keptPrivileges.length,
     description:
       'The grants for which a mesh admin has stopped the app. Its existing settings are no longer exempt from them.',
@@ -202,10 +196,7 @@ export const DeployRequest = requestBody(
     awaitedPorts: Type.Optional(AwaitedPorts),
     bulkUpgradeId: Type.Optional(BulkUpgradeId),
     skipRelease: Type.Optional(
-      Type.Boolean({
-        ...requiresFeature(STACK_SOURCES),
-        description: "Give a stack's service a new image although its release command does not run.",
-      }),
+      Type.Boolean({ description: "Give a stack's service a new image although its release command does not run." }),
     ),
     ...CronChange.properties,
     history: Type.Optional(RunHistory),

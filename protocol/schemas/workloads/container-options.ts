@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { COMPOSE_PARITY, requiresFeature } from '../../features.ts';
 
 const ENTRIES_MAX = 64;
 
@@ -17,7 +16,7 @@ export const ContainerOptions = Type.Object({
   groupAdd: list('Additional group of the user'),
   workdir: text('Working directory'),
   hostname: text('Host name inside the container'),
-  domainname: text('Domain name inside the container', requiresFeature(COMPOSE_PARITY)),
+  domainname: text('Domain name inside the container'),
   extraHosts: list('Entry for /etc/hosts'),
   dns: list("DNS server for external names, instead of the host's"),
   dnsSearch: list("DNS search domain, instead of the host's"),

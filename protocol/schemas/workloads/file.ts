@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { COMPOSE_PARITY, requiresFeature } from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { AppName, Name } from '../foundation/common.ts';
 
@@ -43,7 +42,6 @@ const where = {
       },
       {
         ...closed,
-        ...requiresFeature(COMPOSE_PARITY),
         description:
           'Gives each replica a writable copy with this mode and owner. It is kept until the content in the spec changes.',
       },

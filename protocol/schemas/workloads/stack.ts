@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { requiresFeature, STACK_SOURCES } from '../../features.ts';
 import { ForkOrigin } from '../data/fork-origin.ts';
 import { Description, memoryLimit, Name, Timestamp } from '../foundation/common.ts';
 import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
@@ -8,10 +7,7 @@ import { OnOff } from '../inspection/recording.ts';
 const reservation = memoryLimit('Memory reservation in bytes.');
 
 /** The stack and the pull request that a preview belongs to. */
-export const PreviewOrigin = Type.Object(
-  { parent: Name, number: Type.Integer({ minimum: 1, maximum: 999_999_999 }) },
-  requiresFeature(STACK_SOURCES),
-);
+export const PreviewOrigin = Type.Object({ parent: Name, number: Type.Integer({ minimum: 1, maximum: 999_999_999 }) });
 
 /** A stack contains the apps of one team. */
 export const StackRecord = Type.Object(

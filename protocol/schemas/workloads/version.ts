@@ -1,15 +1,4 @@
 import Type from 'typebox';
-import {
-  COMPOSE_PARITY,
-  CPU_RESERVATIONS,
-  HARDENING,
-  OFFSITE_BACKUPS,
-  PRIORITIES,
-  REPLICA_ROLES,
-  requiresFeature,
-  WORKER_HOSTS,
-  ZONE_AFFINITY,
-} from '../../features.ts';
 import { limits } from '../../limits.ts';
 import { APP_NAME } from '../../names.ts';
 import { priorities } from '../../priority.ts';
@@ -84,20 +73,14 @@ const VolumeSpec = Type.Object(
     ...ScratchSpec.properties,
     sharing: Type.Optional(VolumeSharing),
     noCopy: Type.Optional(
-      Type.Boolean({
-        ...requiresFeature(COMPOSE_PARITY),
-        description: "Do not copy the image's files and owner into an empty volume.",
-      }),
+      Type.Boolean({ description: "Do not copy the image's files and owner into an empty volume." }),
     ),
-    noBackup: Type.Optional(
-      Type.Boolean({ ...requiresFeature(OFFSITE_BACKUPS), description: 'Leave the volume out of off-site backups.' }),
-    ),
+    noBackup: Type.Optional(Type.Boolean({ description: 'Leave the volume out of off-site backups.' })),
     subpath: Type.Optional(
       Type.Object(
         { path: Subpath, isFile: Type.Boolean() },
         {
           ...closed,
-          ...requiresFeature(COMPOSE_PARITY),
           description:
             'Mount only this file or folder of a local volume. A missing folder is created. Symbolic links are refused.',
         },
@@ -182,7 +165,6 @@ const ImageHealth = Type.Object(
   Type.Pick(HealthSpec, ['intervalMs', 'timeoutMs', 'retries', 'startPeriodMs']).properties,
   {
     ...closed,
-    ...requiresFeature(COMPOSE_PARITY),
     description: "Overrides the timing of the image's own health check. It cannot be combined with `health`.",
   },
 );
@@ -197,11 +179,7 @@ export const Affinity = Type.Object(
       pattern: `^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?/)?${APP_NAME}$`,
       maxLength: 127,
     }),
-    rule: Type.Union([
-      Type.Literal('with'),
-      Type.Literal('apart'),
-      Type.Literal('near', requiresFeature(ZONE_AFFINITY)),
-    ]),
+    rule: Type.Union([Type.Literal('with'), Type.Literal('apart'), Type.Literal('near')]),
     required: Type.Optional(
       Type.Boolean({ description: 'If true, hosts that do not match are excluded. Otherwise they only rank lower.' }),
     ),
@@ -251,11 +229,7 @@ const RestartRules = Type.Object(
       Type.Boolean({ description: 'Restart an unhealthy container. Default: true, except in a Compose service.' }),
     ),
   },
-  {
-    ...closed,
-    ...requiresFeature(COMPOSE_PARITY),
-    description: 'When the main container of a replicated or global app is restarted.',
-  },
+  { ...closed, description: 'When the main container of a replicated or global app is restarted.' },
 );
 
 /** The configuration of a replica and its main container. */
@@ -276,7 +250,6 @@ const MainSpec = Type.Object(
     ),
     unsetEnv: Type.Optional(
       Type.Array(Type.String({ pattern: KEY_PATTERN }), {
-        ...requiresFeature(COMPOSE_PARITY),
         maxItems: limits.envEntries,
         description: 'Variables of the image that the container does not get.',
       }),
@@ -285,19 +258,16 @@ const MainSpec = Type.Object(
     ...networkSpecFields,
     endpointMode: Type.Optional(
       Type.Literal('dnsrr', {
-        ...requiresFeature(COMPOSE_PARITY),
         description: "The app's names resolve to the addresses of its replicas. Default: to one service address.",
       }),
     ),
     zoneRouting: Type.Optional(
       Type.Literal(false, {
-        ...requiresFeature(ZONE_AFFINITY),
         description: "Spreads the app's traffic evenly. Default: each host prefers the replicas in its own zone.",
       }),
     ),
     compose: Type.Optional(
       Type.Literal(true, {
-        ...requiresFeature(COMPOSE_PARITY),
         description: 'The app is a Compose service. Its containers see what they would under Docker Compose.',
       }),
     ),
@@ -310,7 +280,6 @@ const MainSpec = Type.Object(
     cpuMilli: Type.Optional(CpuMilli),
     cpuReservationMilli: Type.Optional(
       Type.Integer({
-        ...requiresFeature(CPU_RESERVATIONS),
         minimum: 0,
         maximum: 4_096_000,
         description:
@@ -355,7 +324,6 @@ const MainSpec = Type.Object(
     imageHealth: Type.Optional(ImageHealth),
     roles: Type.Optional(
       Type.Array(RoleSpec, {
-        ...requiresFeature(REPLICA_ROLES),
         maxItems: limits.roles,
         description: 'The name `ROLE.APP`, and routes with that role, lead only to replicas that pass its check.',
       }),
@@ -370,7 +338,6 @@ const MainSpec = Type.Object(
     constraints: Type.Optional(Type.Array(Constraint, { maxItems: limits.constraints })),
     allowWorkers: Type.Optional(
       Type.Literal(true, {
-        ...requiresFeature(WORKER_HOSTS),
         description: "Replicas may also run on workers. Root on such a host can read the app's secrets and data.",
       }),
     ),
@@ -385,14 +352,12 @@ const MainSpec = Type.Object(
     maxPerHost: Type.Optional(Type.Integer({ minimum: 1, maximum: limits.replicas })),
     priority: Type.Optional(
       Type.Enum(priorities, {
-        ...requiresFeature(PRIORITIES),
         description:
           'A replica that fits on no host displaces replicas of a lower priority. For a team, `critical` needs a grant. Default: `normal`.',
       }),
     ),
     stopFirst: Type.Optional(
       Type.Boolean({
-        ...requiresFeature(COMPOSE_PARITY),
         description: 'A rollout stops this container before its replacement starts, unless the request says otherwise.',
       }),
     ),
@@ -490,7 +455,6 @@ export const extraPlatforms = Type.Optional(
 
 const confinedTo = Type.Optional(
   Type.Array(Type.String({ maxLength: 256 }), {
-    ...requiresFeature(HARDENING),
     description: 'The path and device grants that the version uses. Hosts check them at every start.',
   }),
 );
