@@ -46,7 +46,7 @@ export function SignInForm({ title, action, attempt, canSubmit, onSubmit, childr
   };
   return (
     <main class="sign-in">
-      <form class="stack" onSubmit={submit}>
+      <form class="column" onSubmit={submit}>
         <div class="row spread">
           <span class="brand">
             <img src="./icon.svg" alt="" />

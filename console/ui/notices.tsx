@@ -8,7 +8,7 @@ export function Notices({ of }: { readonly of: readonly Detail[] }) {
   return (
     <div class="problem" role="status">
       <Icon name="warning" />
-      <div class="grow stack-tight">
+      <div class="grow column-tight">
         {of.map((notice) => (
           <p key={notice.detail} class="lines">
             {detailText(notice)}

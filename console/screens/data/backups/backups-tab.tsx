@@ -31,7 +31,7 @@ const POLL_MS = 60_000;
 
 /** Shows the off-site backups. Mesh admins also manage their targets and their schedule here. */
 export const BackupsTab = () => (
-  <div class="stack">
+  <div class="column">
     <IfAllowed permission="backup-target.put">
       <Settings />
     </IfAllowed>

@@ -78,7 +78,7 @@ function DatabaseView({ database }: Props) {
         title={nameOf(database)}
         actions={actions}
       />
-      <div class="stack">
+      <div class="column">
         {problem && <ProblemBox problem={problem} />}
         <DetailsPanel database={database} />
         <DatabaseLinksPanel database={database} />

@@ -29,7 +29,7 @@ export function AccessScreen() {
   return (
     <>
       <SectionHead />
-      <div class="stack">
+      <div class="column">
         <CredentialsPanel />
         <ResourceView of={tokens}>
           {(all) => (

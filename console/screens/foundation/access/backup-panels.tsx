@@ -118,7 +118,7 @@ function RestorePanel({ status }: { readonly status: RestoreStatus }) {
         )
       }
     >
-      <div class="stack">
+      <div class="column">
         {isWaiting && (
           <p class="note">
             <span>

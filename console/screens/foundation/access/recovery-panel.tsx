@@ -38,7 +38,7 @@ export function RecoveryPanel() {
     <Panel title={text('report')} actions={resume}>
       <ResourceView of={result}>
         {({ isPaused, backupId, backedUpAt, volumeCount, volumesLeft, unfinished, notes, dns, delegation }) => (
-          <div class="stack">
+          <div class="column">
             {isPaused && <p class="note">{text('paused')}</p>}
             <Facts
               facts={[

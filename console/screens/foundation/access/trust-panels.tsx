@@ -54,7 +54,7 @@ function KeyPanel() {
     >
       <ResourceView of={status}>
         {({ isRotationSuggested, rotatedAt, pendingRecords, pendingHosts }) => (
-          <div class="stack">
+          <div class="column">
             <p class={isRotationSuggested ? 'note' : 'muted'}>
               {text(isRotationSuggested ? 'suggested' : 'keyDescription')}
             </p>

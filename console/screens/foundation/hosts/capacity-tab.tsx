@@ -30,7 +30,7 @@ export function CapacityTab() {
   const size = app === '' ? { memoryBytes, cpuMilli: cpuMilli || undefined } : { app };
   const isValid = app !== '' || (memoryBytes !== undefined && cpuMilli !== undefined);
   return (
-    <div class="stack">
+    <div class="column">
       <Panel title={t('estimate.title')}>
         <div class="form-grid">
           <ChoiceField

@@ -40,7 +40,7 @@ export function DisksPanel({ hostId }: { readonly hostId: string }) {
         </button>
       }
     >
-      <div class="stack">
+      <div class="column">
         <p class="muted" role="status">
           {diskText(isBusy ? 'measuring' : 'hint')}
         </p>
@@ -69,7 +69,7 @@ function DiskView({ disk }: { readonly disk: FileSystemUsage }) {
     { label: diskText('command'), cell: ({ command }) => command && <code class="wrap">{command}</code> },
   ];
   return (
-    <div class="stack-tight">
+    <div class="column-tight">
       <h3 class="mono">{path}</h3>
       <Meter label={path} used={usedBytes} total={usedBytes + freeBytes} text={diskText('sizes', sizes)} />
       {disk.isEstimate && <p class="muted small">{diskText('estimate')}</p>}

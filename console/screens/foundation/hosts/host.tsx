@@ -56,7 +56,7 @@ function HostView({ host }: { readonly host: Host }) {
         }
         actions={<HostActions host={host} />}
       />
-      <div class="stack">
+      <div class="column">
         <Notices of={[host.networkProblem, host.proxyProblem].filter((problem) => problem !== undefined)} />
         <VolumeProblems of={{ host: host.id }} />
         {host.drainedBy !== undefined && <DrainPanel id={host.drainedBy} />}
@@ -91,7 +91,7 @@ function HostView({ host }: { readonly host: Host }) {
 function ImagesPanel({ images }: { readonly images: readonly string[] }) {
   return (
     <Collapsible title={t('host.images')} summary={String(images.length)}>
-      <ul class="stack-tight">
+      <ul class="column-tight">
         {images.map((image) => (
           <li key={image} class="mono small wrap">
             {image}
@@ -129,7 +129,7 @@ function HostCapacity({ host }: { readonly host: Host }) {
   const { capacity } = host;
   return (
     <Panel title={t('capacity.title')}>
-      <div class="stack">
+      <div class="column">
         <div>
           <h3>{t('capacity.memory')}</h3>
           <MemoryMeter host={host} />

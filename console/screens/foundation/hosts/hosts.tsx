@@ -60,7 +60,7 @@ export function HostsScreen() {
         }
       />
       {tab === 'hosts' && (
-        <div class="stack">
+        <div class="column">
           <HostList search={search.toLowerCase()} />
           {canReadMesh() && <FormerMembersPanel />}
         </div>

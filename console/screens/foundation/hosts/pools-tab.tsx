@@ -28,7 +28,7 @@ export function PoolsTab() {
   return (
     <ResourceView of={useItem('listMachinePools', { pollMs: POLL_MS })}>
       {({ items }) => (
-        <div class="stack">
+        <div class="column">
           <Panel title={t('hosts.tab.pools')} actions={create}>
             {items.length === 0 ? (
               <Empty icon="hosts" title={machineText('none')}>

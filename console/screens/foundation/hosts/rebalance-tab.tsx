@@ -28,7 +28,7 @@ export function RebalanceTab() {
   const running = operations.find(({ state }) => state === 'running');
   const past = operations.filter(({ state }) => state !== 'running');
   return (
-    <div class="stack">
+    <div class="column">
       {running === undefined ? (
         <Plan />
       ) : (

@@ -50,7 +50,7 @@ function Releases({ pinned }: Pinned) {
     </p>
   );
   return (
-    <div class="stack">
+    <div class="column">
       <Panel title={text('releases')} isFlush>
         <ResourceView of={archives}>
           {(items) =>

@@ -16,7 +16,7 @@ export function Decisions({ operation }: { readonly operation: Pick<AppOperation
       {last !== undefined && <DecisionPanel decision={last} />}
       {earlier.length > 0 && (
         <Collapsible title={t('decision.earlier')} summary={String(earlier.length)}>
-          <div class="stack">
+          <div class="column">
             {earlier.map((decision) => (
               <DecisionPanel key={decision.at} decision={decision} />
             ))}

@@ -58,7 +58,7 @@ export function ProgressView({ children, ...props }: Props & { readonly children
   const state = push?.state ?? operation?.state;
   const placed = services.flatMap(({ operationId, change }) => (operationId && change !== 'remove' ? operationId : []));
   return (
-    <div class="stack progress-view">
+    <div class="column progress-view">
       <div>{children}</div>
       {isDeploy && (
         <ol class="panel stages" aria-label={t('column.progress')}>
@@ -108,7 +108,7 @@ export function ProgressView({ children, ...props }: Props & { readonly children
       {ofApp && <SkippedHosts skipped={ofApp.skipped} />}
       {(ofApp?.decisions ?? (isDeploy ? placed : [])).length > 0 && (
         <Collapsible title={newText('why')} summary={newText('whyHint')} isLazy>
-          <div class="stack">{ofApp ? <Decisions operation={ofApp} /> : <ServiceDecisions ids={placed} />}</div>
+          <div class="column">{ofApp ? <Decisions operation={ofApp} /> : <ServiceDecisions ids={placed} />}</div>
         </Collapsible>
       )}
     </div>
@@ -174,7 +174,7 @@ function ServiceDecisions({ ids }: { readonly ids: readonly string[] }) {
         const decided = all.flatMap((each) => (each && isAppOperation(each) && each.decisions.length > 0 ? each : []));
         if (decided.length === 0) return <Empty title={newText('noAuction')} />;
         return decided.map((each) => (
-          <div key={each.id} class="stack-tight">
+          <div key={each.id} class="column-tight">
             <h3>{each.app}</h3>
             <Decisions operation={each} />
           </div>

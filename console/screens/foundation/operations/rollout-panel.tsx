@@ -70,7 +70,7 @@ export function RolloutPanel(props: RolloutProps) {
         </>
       }
     >
-      <div class="stack rollout-notes">
+      <div class="column rollout-notes">
         {reverting !== undefined && <ProblemBox problem={reverting} />}
         {paused !== undefined && <p class="note">{detailText(paused)}</p>}
         {stopFirst !== undefined && <p class="note">{apiText(stopFirst, codedStopFirst)}</p>}

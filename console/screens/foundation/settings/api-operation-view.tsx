@@ -27,7 +27,7 @@ export function ApiOperationView({ operation, api }: { readonly operation: ApiOp
         </>
       }
     >
-      <div class="stack-tight api-operation">
+      <div class="column-tight api-operation">
         {description && <p>{description}</p>}
         <pre>{command}</pre>
         {sections.map(

@@ -96,7 +96,7 @@ export function CheckZoneDialog({ zone: initial }: { readonly zone: DnsZone }) {
           <p class="muted small">{text('cname', name)}</p>
         </>
       )}
-      <div class="stack" role="status">
+      <div class="column" role="status">
         {state === 'ok' && <Status tone="ok">{text('correct')}</Status>}
         {problems.map((problem) => (
           <p key={problem.detail} class="wrap">

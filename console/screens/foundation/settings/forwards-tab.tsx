@@ -30,7 +30,7 @@ export function ForwardsTab() {
         const wanted = route.value.query.get('forward');
         const chosen = forwards.find(({ name }) => name === wanted) ?? forwards[0];
         return (
-          <div class="stack">
+          <div class="column">
             <Panel
               title={t('forward.many')}
               isFlush
@@ -129,7 +129,7 @@ function HostsPanel({ forward }: { readonly forward: LogForward }) {
   const { name, url, headerName, verify, caPem, updatedAt, updatedBy, hosts, missing } = forward;
   return (
     <Panel title={t('forward.hosts', { name })} isFlush>
-      <div class="panel-body stack-tight">
+      <div class="panel-body column-tight">
         <Facts
           facts={[
             [t('forward.to'), <code key="to">{url}</code>],

@@ -36,7 +36,7 @@ export function IngressTab() {
         const { domain, selector, hosts } = ingress;
         const rules = <Labels labels={selector.map(writeConstraint)} />;
         return (
-          <div class="stack">
+          <div class="column">
             {!hosts.some(({ selected }) => selected) && (
               <p class="note" role="status">
                 {t('ingress.noHost')}

@@ -19,7 +19,7 @@ const keyOf = ({ team = '', name }: NotificationChannel) => `${team}/${name}`;
 /** Lists the notification channels, and the silences. */
 export function NotificationsTab() {
   return (
-    <div class="stack">
+    <div class="column">
       <ChannelsPanel />
       <SilencesPanel />
       {can('smtp.set') && <NotificationSettingsPanels />}

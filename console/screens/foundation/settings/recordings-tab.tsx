@@ -31,7 +31,7 @@ export function RecordingsTab() {
     );
   }
   return (
-    <div class="stack">
+    <div class="column">
       <PolicyPanel />
       <RecordingList />
     </div>

@@ -35,7 +35,7 @@ export function AccountScreen() {
           )
         }
       />
-      <div class="stack">
+      <div class="column">
         {signedInWith === 'password' && <SecondFactorPanel />}
         <TokensPanel />
         <SshKeysPanel />

@@ -22,7 +22,7 @@ export function UsersScreen() {
   return (
     <>
       <SectionHead />
-      <div class="stack">
+      <div class="column">
         {canReadMesh() && <UsersPanel />}
         <InvitationsPanel />
         {canReadMesh() && (

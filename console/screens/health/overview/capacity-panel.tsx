@@ -24,7 +24,7 @@ export function CapacityPanel({ hosts }: { readonly hosts: readonly Host[] }) {
   const cpuText = t('capacity.of', { used: formatCores(cpu.used), total: formatCpu(cpu.total) });
   return (
     <Panel title={t('capacity.title')}>
-      <div class="stack">
+      <div class="column">
         <div>
           <h3>{t('capacity.memory')}</h3>
           <Meter label={t('capacity.memory')} {...memory} text={memoryText} />

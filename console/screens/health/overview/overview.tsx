@@ -116,16 +116,16 @@ function Home() {
           </>
         }
       />
-      <div class="stack">
+      <div class="column">
         {problem !== undefined && <ProblemBox problem={problem} />}
         {workloads.length > 0 ? <Workloads workloads={workloads} search={search} /> : <Start />}
         <Checklist hostCount={hosts.length} />
         <div id="attention" class="home-panels" tabIndex={-1}>
-          <div class="stack">
+          <div class="column">
             <Attention warnings={warnings} />
             {canReadMesh() && <RecentOperations operations={operations} />}
           </div>
-          <div class="stack">
+          <div class="column">
             {canReadMesh() ? <WhatIfPanel /> : <RecentOperations operations={operations} />}
             {canReadMesh() && <CapacityPanel hosts={hosts} />}
           </div>
@@ -137,7 +137,7 @@ function Home() {
 
 const Start = () =>
   canCreate() ? (
-    <section class="stack" aria-label={homeText('start')}>
+    <section class="column" aria-label={homeText('start')}>
       <h2 class="section-title">{homeText('start')}</h2>
       <NewChoices />
     </section>
@@ -154,7 +154,7 @@ function Workloads({ workloads, search }: { readonly workloads: readonly Workloa
   const traffic = useTraffic(shown.flatMap(({ servingApps }) => servingApps));
   if (found.length === 0) return <Empty icon="search" title={t('filter.noResults')} />;
   return (
-    <section class="stack" aria-label={homeText('workloads')}>
+    <section class="column" aria-label={homeText('workloads')}>
       <ul class="workloads">
         {shown.map((workload) => (
           <WorkloadCard key={`${workload.kind} ${workload.name}`} workload={workload} traffic={traffic} />

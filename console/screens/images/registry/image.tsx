@@ -40,7 +40,7 @@ export function ImageScreen({ repository, reference }: ImageScreenProps) {
         actions={image.value !== undefined && <ImageActions image={image.value} tag={tag} />}
       />
       <div class="columns">
-        <div class="stack">
+        <div class="column">
           <ResourceView of={blobs}>
             {(all) => (
               <Panel title={t('images.where')} isFlush>
@@ -60,7 +60,7 @@ export function ImageScreen({ repository, reference }: ImageScreenProps) {
             </Panel>
           )}
         </div>
-        <div class="stack">
+        <div class="column">
           <ResourceView of={image}>
             {({ tags, digest, sizeBytes, platforms, revision, pushedAt, pushedBy, mediaType }) => (
               <Panel title={t('images.about')}>

@@ -34,7 +34,7 @@ export function ImagesScreen() {
         }
       />
       {tab === 'repositories' && (
-        <div class="stack">
+        <div class="column">
           {canReadMesh() && <TransfersPanel />}
           <RepositoryList search={search.toLowerCase()} />
         </div>

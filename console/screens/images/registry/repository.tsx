@@ -26,7 +26,7 @@ export function RepositoryScreen({ name }: { readonly name: string }) {
         subtitle={repository.value && summaryOf(repository.value)}
         actions={repository.value !== undefined && <RepositoryActions repository={repository.value} />}
       />
-      <div class="stack">
+      <div class="column">
         {repository.problem && <ProblemBox problem={repository.problem} />}
         <ResourceView of={images}>
           {(all) => (

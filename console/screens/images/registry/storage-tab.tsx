@@ -28,7 +28,7 @@ export function StorageTab() {
   const settings = useItem('getImageSettings', { topics: ['images'] });
   const usage = useImageUsage();
   return (
-    <div class="stack">
+    <div class="column">
       <ResourceView of={settings}>
         {(found) => (
           <Panel

@@ -42,7 +42,7 @@ export function AccessLogPanel({ app, route }: { readonly app: AppName; readonly
   );
   return (
     <Panel title={text('title')} isFlush>
-      <div class="panel-body stack-tight">
+      <div class="panel-body column-tight">
         <div class="log-choices row">
           <Choice
             name="status"

@@ -52,7 +52,7 @@ export function LogsView({ source, name, replicas, hasExtras = false }: LogsView
     }
   };
   return (
-    <div class="stack-tight logs">
+    <div class="column-tight logs">
       <LogFilterBar filters={filters} replicas={replicas} hasTimes={hasTimes} onDownload={download} />
       {filters.containerName !== '' && (
         <p class="row small wrap">

@@ -34,7 +34,7 @@ export function AppMetricsView({ app, containers }: { readonly app: App; readonl
       : [];
   });
   return (
-    <div class="stack">
+    <div class="column">
       <RangeChoice range={range} />
       {deploys.length > 0 && (
         <p class="row small">

@@ -89,7 +89,7 @@ export function ContainerMetrics({ container }: { readonly container: Container 
 /** Shows a usage history as charts and as a table. */
 function MetricsView({ result, range, memoryLimitBytes = 0 }: MetricsViewProps) {
   return (
-    <div class="stack">
+    <div class="column">
       <RangeChoice range={range} />
       <ResourceView of={result}>
         {(history) =>

@@ -56,7 +56,7 @@ export function ReplicaMetrics({ containers }: { readonly containers: readonly C
   );
   if (shown.length === 0) return null;
   return (
-    <div class="stack">
+    <div class="column">
       <ResourceView of={result}>
         {(histories) => {
           const replicas = shown.flatMap((container, index): readonly Replica[] => {

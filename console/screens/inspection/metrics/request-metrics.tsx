@@ -24,7 +24,7 @@ interface RequestMetricsProps extends Pick<ChartProps, 'marks'> {
 
 /** Shows the history of one route's requests, with a choice of the range. */
 export const RouteMetrics = ({ route }: { readonly route: Route }) => (
-  <div class="stack">
+  <div class="column">
     <RangeChoice range={chosenRange()} />
     <RequestMetrics app={route} routes={[route]} routeId={route.id} />
   </div>

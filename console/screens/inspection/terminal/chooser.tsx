@@ -60,12 +60,12 @@ export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserPro
   };
   return (
     <div class="columns">
-      <div class="stack">
+      <div class="column">
         <SessionsPanel containerId={container.id} onJoin={onJoin} />
         {can('recording.read') && <RecordingsPanel containerId={container.id} onPlay={onPlay} />}
       </div>
       <Panel title={t('terminal.new')}>
-        <form class="stack" onSubmit={(event) => void open(event)}>
+        <form class="column" onSubmit={(event) => void open(event)}>
           <ContainerChoice replicas={[container]} hasAll={false} />
           <Field
             label={t('deploy.command')}

@@ -50,7 +50,7 @@ export function ReplayView({ recordingId, closeLabel, onLeave }: ReplayViewProps
     };
   }, [recordingId]);
   return (
-    <div class="stack-tight terminal-screen">
+    <div class="column-tight terminal-screen">
       <div class="row replay-bar">
         {player !== undefined && (
           <>

@@ -83,7 +83,7 @@ export function SessionView({ containerId, isStopping, sessionId, first, onLeave
     }
   };
   return (
-    <div class="stack-tight terminal-screen">
+    <div class="column-tight terminal-screen">
       <div class="row">
         <span role="status">
           <Status tone={hasEndedWithContainer ? 'idle' : shown[state.type].tone}>

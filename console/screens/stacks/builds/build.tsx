@@ -50,7 +50,7 @@ export function BuildScreen(params: { readonly stack: string; readonly build: st
             }
           />
           <div class="columns">
-            <div class="stack">
+            <div class="column">
               {build.detail !== undefined && (
                 <p class={build.state === 'failed' ? 'problem wrap' : 'note wrap'} role="status">
                   {detailText(build)}
@@ -60,7 +60,7 @@ export function BuildScreen(params: { readonly stack: string; readonly build: st
                 <BuildLogPanel key={build.attempts.length} build={build} />
               </IfAllowed>
             </div>
-            <div class="stack">
+            <div class="column">
               <Details build={build} />
               {deploysOf(build).map((deploy) => (
                 <Rollout key={deploy.app} stack={build.stack} deploy={deploy} />
@@ -142,7 +142,7 @@ const Rollout = ({ stack, deploy }: { readonly stack: string; readonly deploy: B
     title={buildText('rollout')}
     actions={deploy.operationId && <a href={linkTo(['operations', deploy.operationId])}>{t('column.detail')}</a>}
   >
-    <div class="stack-tight">
+    <div class="column-tight">
       <div class="row">
         <a href={linkTo(['apps', stack, deploy.app])}>{`${stack}/${deploy.app}`}</a>
         <BuildStatus state={deploy.state} />

@@ -32,7 +32,7 @@ export function BuildsScreen() {
           </IfAllowed>
         }
       />
-      <div class="stack">
+      <div class="column">
         <ResourceView of={builds}>
           {(all) => all.length > 0 && <BuildTable builds={all.slice(0, RECENT_MAX)} hasNames />}
         </ResourceView>

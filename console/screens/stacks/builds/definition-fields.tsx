@@ -205,7 +205,7 @@ export function AutomationFields({ form }: Props) {
   const targets = [...draft.deploy.slice(0, draft.deploy.findLastIndex(Boolean) + 1), ''];
   return (
     <Panel title={buildText('automation')}>
-      <div class="stack">
+      <div class="column">
         <TextField
           {...bind(form, 'repository')}
           hint={buildText('repositoryHint')}

@@ -69,12 +69,12 @@ export function DefinitionForm({ original }: { readonly original?: Original }) {
         title={original ? buildText('edit', { name: queueName(draft) }) : buildText('new')}
       />
       <form class="deploy" onSubmit={(event) => void submit(event)}>
-        <div class="stack">
+        <div class="column">
           <SourceFields form={form} isNew={original === undefined} />
           <RecipeFields form={form} />
           <OptionalFields form={form} />
         </div>
-        <aside class="stack">
+        <aside class="column">
           <AutomationFields form={form} />
           {problem !== undefined && <ProblemBox problem={problem} />}
           {problem === undefined && Object.keys(errors).length > 0 && (

@@ -37,10 +37,10 @@ export function DefinitionScreen(params: DefinitionName) {
         {(definition) => {
           const key = deployKeyOf(definition);
           return (
-            <div class="stack">
+            <div class="column">
               <ResourceView of={builds}>{(all) => <BuildTable builds={all} />}</ResourceView>
               <div class="grid">
-                <div class="stack">
+                <div class="column">
                   {key !== undefined && (
                     <Panel title={buildText('auth.deploy-key')}>
                       <CopyField label={buildText('keyHint')} value={key} />
@@ -134,7 +134,7 @@ function Settings({ definition: { spec, revision, updatedAt, updatedBy } }: { re
   const given = (Object.keys(texts) as (keyof typeof texts)[]).filter((name) => texts[name].length > 0);
   return (
     <Panel title={buildText('settings')}>
-      <div class="stack-tight">
+      <div class="column-tight">
         <Facts
           facts={[
             [buildText('git'), git],

@@ -42,7 +42,7 @@ export function DockerfileEditor({ generated, value, onText, label = 'Dockerfile
   const isEdited = value !== '' || isCleared;
   const shown = isEdited ? value : original;
   return (
-    <div class="stack-tight whole">
+    <div class="column-tight whole">
       {shown !== undefined && (
         <CodeEditor
           label={label}

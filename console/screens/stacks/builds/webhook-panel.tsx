@@ -38,7 +38,7 @@ export function WebhookPanel({
             </p>
           )}
           <Panel title={buildText('trigger.webhook')} actions={<Actions {...actions} isEnabled={isEnabled} />} isFlush>
-            <div class="panel-body stack-tight">
+            <div class="panel-body column-tight">
               {isEnabled && <WebhookUrl path={path} />}
               {(!isEnabled || deliveries.length === 0) && (
                 <p class="muted">{buildText(isEnabled ? 'noDeliveries' : 'webhookHint')}</p>

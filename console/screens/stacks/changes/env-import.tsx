@@ -28,7 +28,7 @@ const markOf = (problem: EnvProblem): LineMark => ({
 export function EnvImport({ text, known, onText, onImport }: EnvImportProps) {
   const { values, problems } = useMemo(() => readEnv(text, known), [text, known]);
   return (
-    <div class="env-import stack-tight">
+    <div class="env-import column-tight">
       <CodeEditor
         label={editText('envText')}
         hint={editText('envHint')}

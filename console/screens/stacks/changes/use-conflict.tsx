@@ -7,7 +7,7 @@ export function useConflict(conflict: string | undefined) {
   const [accepted, setAccepted] = useState<string>();
   const isAccepted = conflict === undefined || accepted === conflict;
   const field = conflict !== undefined && (
-    <div class="note tone-warn stack-tight">
+    <div class="note tone-warn column-tight">
       <p class="wrap">{conflict}</p>
       <CheckField
         label={editText('acceptConflict')}

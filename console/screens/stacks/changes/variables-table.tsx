@@ -62,7 +62,7 @@ export function VariablesTable({ listed = [], edits, onChange, loadValues }: Var
     onToggle: () => show(shown.includes(name) ? shown.filter((each) => each !== name) : [...shown, name]),
   });
   return (
-    <div class="stack-tight whole">
+    <div class="column-tight whole">
       <div class="row">
         {onChange && (
           <>

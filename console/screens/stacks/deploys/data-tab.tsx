@@ -94,7 +94,7 @@ function BackupsPanel({ stack }: StackRecord) {
 const Schedule = ({ stack }: StackRecord) => (
   <ResourceView of={useItem('getBackupSchedule', { topics: ['volumes'] })}>
     {({ nextAt, leftOut, problems }) => (
-      <div class="stack-tight">
+      <div class="column-tight">
         <Status tone={nextAt ? 'ok' : 'warn'}>
           {nextAt ? text('scheduled', { time: formatDateTime(nextAt, language.value) }) : text('notScheduled')}
         </Status>

@@ -53,7 +53,7 @@ export function ReviewDialog({
 export function ReviewView({ review: { plan, git } }: { readonly review: Review }) {
   const built = git?.builds.flatMap(({ services, isNeeded }) => (isNeeded ? services : [])) ?? [];
   return (
-    <div class="stack-tight">
+    <div class="column-tight">
       {git !== undefined && <Commit of={git} />}
       {built.length > 0 && <p class="muted">{sourceText('willBuild', { services: built.join(', ') })}</p>}
       <StackPlanView plan={plan} />

@@ -24,7 +24,7 @@ const EXAMPLE = 'services:\n  web:\n    image: nginx\n    ports:\n      - "8080:
 type PlanProps = DraftProps & { readonly plan: StackPlan | undefined };
 
 export const VariablesField = ({ draft, onChange }: DraftProps) => (
-  <div class="stack-tight">
+  <div class="column-tight">
     <span class="label">{stackText('variables')}</span>
     <VariablesTable
       listed={storedVariables(draft.stored)}
@@ -74,9 +74,9 @@ export function FileFields({ draft, onChange }: DraftProps) {
     onChange({ files: [...files, ...added] });
   };
   return (
-    <div class="stack">
+    <div class="column">
       {files.map((file, index) => (
-        <div key={index} class="stack-tight">
+        <div key={index} class="column-tight">
           {file.uploadName === undefined ? (
             <StoredFileField file={file} onText={(text) => change(file, { text })} />
           ) : (
@@ -160,7 +160,7 @@ export function OptionFields({ draft, onChange }: DraftProps) {
         value={draft.overwrite}
         onText={(overwrite) => onChange({ overwrite })}
       />
-      <div class="whole stack-tight">
+      <div class="whole column-tight">
         {options.map((option) => (
           <CheckField
             key={option}

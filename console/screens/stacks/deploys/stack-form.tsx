@@ -143,7 +143,7 @@ function Form({ initial, suggest }: { readonly initial: StackDraft; readonly sug
   const props = { draft, plan: review?.plan, onChange };
   const hasLogin = !isFirst || git.auth !== 'none';
   const options = (
-    <div class="stack">
+    <div class="column">
       {isFromGit(draft) && <RepositoryFields {...props} />}
       {isFromGit(draft) && !hasLogin && <LoginFields {...props} />}
       <VariablesField {...props} />
@@ -165,9 +165,9 @@ function Form({ initial, suggest }: { readonly initial: StackDraft; readonly sug
     </div>
   );
   return (
-    <form ref={useFirstField(isFirst)} class="stack new-form" onSubmit={launch.submit}>
+    <form ref={useFirstField(isFirst)} class="column new-form" onSubmit={launch.submit}>
       {!isFirst && initial.compose === '' && !isFromGit(initial) && <p class="note">{sourceText('noSource')}</p>}
-      <div class="panel panel-body stack">
+      <div class="panel panel-body column">
         {isFromGit(draft) ? (
           <TextField
             label={buildText('git')}

@@ -57,7 +57,7 @@ function StackView({ stack, section }: { readonly stack: Stack; readonly section
         current={tab}
         tabs={tabsOf(stack).map((id) => ({ id, label: stackPageText(id), href: linkTo(['stacks', name, id]) }))}
       />
-      <div class="stack">
+      <div class="column">
         {tab === 'overview' && <OverviewTab stack={stack} />}
         {tab === 'deploys' && <DeploysTab stack={stack} />}
 

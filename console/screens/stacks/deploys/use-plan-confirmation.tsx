@@ -10,7 +10,7 @@ export function usePlanConfirmation(plan: StackPlan | undefined) {
   const losses = plan?.risks?.filter(({ needsConfirmation }) => needsConfirmation) ?? [];
   const key = losses.map(({ id }) => id).join();
   const field = losses.length > 0 && (
-    <div class="note stack-tight">
+    <div class="note column-tight">
       {losses.map((loss) => (
         <p key={loss.id} class="wrap">
           {detailText(loss)}

@@ -79,8 +79,8 @@ function Form({ suggest }: { readonly suggest: Suggest }) {
     onText: (text: string) => change({ [field]: text.trim() }),
   });
   return (
-    <form class="stack new-form" onSubmit={submit}>
-      <div class="panel panel-body stack">
+    <form class="column new-form" onSubmit={submit}>
+      <div class="panel panel-body column">
         <div class="card-grid engines" role="radiogroup" aria-label={databaseText('engine')}>
           {engines.map((each) => (
             <label key={each} class="card">

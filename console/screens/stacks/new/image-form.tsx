@@ -55,8 +55,8 @@ function Form({ suggest }: { readonly suggest: Suggest }) {
     return link;
   });
   return (
-    <form ref={useFirstField()} class="stack new-form" onSubmit={submit}>
-      <div class="panel panel-body stack">
+    <form ref={useFirstField()} class="column new-form" onSubmit={submit}>
+      <div class="panel panel-body column">
         <TextField
           label={t('column.image')}
           hint={newText('imageHint')}

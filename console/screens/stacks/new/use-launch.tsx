@@ -89,7 +89,7 @@ export function useLaunch({ input, newName, isFirst, isValid, action, load, onSt
     <>
       {review !== undefined && (
         <Panel title={t('plan.title')}>
-          <div class="stack-tight" aria-live="polite">
+          <div class="column-tight" aria-live="polite">
             {isOutdated && <p class="muted">{isFirst ? newText('planOutdated') : stackText('planOutdated')}</p>}
             {replaced.length > 0 && <p class="note wrap">{newText('replaces', { names: replaced.join(', ') })}</p>}
             <ReviewView review={review} />

@@ -40,7 +40,7 @@ function VolumeView({ volume }: { readonly volume: Volume }) {
           </>
         }
       />
-      <div class="stack">
+      <div class="column">
         <VolumeProblem volume={volume} />
         {operationId !== undefined && <OperationPanel id={operationId} />}
         <DetailsPanel volume={volume} />

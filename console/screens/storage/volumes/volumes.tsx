@@ -30,7 +30,7 @@ export function VolumesScreen() {
       />
       <ResourceView of={result}>
         {(volumes) => (
-          <div class="stack">
+          <div class="column">
             <Panel title={t('volume.all')} isFlush>
               {volumes.length === 0 ? (
                 <Empty icon="volumes" title={t('volume.none')}>

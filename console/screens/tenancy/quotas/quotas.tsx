@@ -22,7 +22,7 @@ export function QuotasScreen() {
       <SectionHead />
       <ResourceView of={result}>
         {(quotas) => (
-          <div class="stack">
+          <div class="column">
             <Panel title={t('nav.quotas')} isFlush>
               {quotas.length === 0 ? (
                 <Empty title={quotaText('noTeams')}>

@@ -49,7 +49,7 @@ function TeamView({ team }: TeamProps) {
           </>
         }
       />
-      <div class="stack">
+      <div class="column">
         <MembersPanel team={team} />
         <OwnedPanel team={team} />
         <GrantsPanel team={team} />

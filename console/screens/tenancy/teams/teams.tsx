@@ -24,7 +24,7 @@ export function TeamsScreen() {
           )
         }
       />
-      <div class="stack">
+      <div class="column">
         <InvitationsPanel />
         <ResourceView of={useTeams()}>
           {(teams) => (

@@ -52,7 +52,7 @@ export function AcmePanel() {
             </>
           }
         >
-          <div class="stack">
+          <div class="column">
             <p class="muted">{acmeText('description')}</p>
             {acme.isEnabled && (
               <Facts

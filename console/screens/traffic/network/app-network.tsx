@@ -21,7 +21,7 @@ export function AppNetwork({ app, containers }: { readonly app: AppName; readonl
   return (
     <ResourceView of={result}>
       {(service) => (
-        <div class="stack">
+        <div class="column">
           <Domains {...app} />
           {hasHttp && <LazyAccessLog app={app} />}
           <ServicePanel service={service} containers={containers} />
@@ -50,7 +50,7 @@ function ServicePanel({
       {networks.length === 0 ? (
         <p class="muted">{t('service.noNetwork')}</p>
       ) : (
-        <div class="stack">
+        <div class="column">
           <Facts
             facts={[
               [t('service.address'), address === undefined ? t('service.noAddress') : <code>{address}</code>],

@@ -32,7 +32,7 @@ export function CertificatesTab() {
   return (
     <ResourceView of={result}>
       {(certificates) => (
-        <div class="stack">
+        <div class="column">
           <Panel
             title={t('network.tab.certificates')}
             isFlush
@@ -147,7 +147,7 @@ function AuthorityPanel() {
         </button>
       }
     >
-      <div class="stack">
+      <div class="column">
         <p class="muted">{t('certificate.caDescription')}</p>
         {problem !== undefined && <ProblemBox problem={problem} />}
       </div>

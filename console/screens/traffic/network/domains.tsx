@@ -33,7 +33,7 @@ export function Domains({ stack, app }: { readonly stack: string; readonly app?:
       {(routes) => {
         const named = routes.filter(hasDomain).sort((a, b) => b.createdAt.localeCompare(a.createdAt));
         return (
-          <div class="stack">
+          <div class="column">
             <RouteWarnings routes={routes} />
             <Panel title={domainText('title')} isFlush actions={<AddRouteButton stack={stack} app={app} />}>
               {routes.length === 0 ? (

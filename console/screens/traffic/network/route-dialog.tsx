@@ -89,7 +89,7 @@ export function RouteDialog({ stack, app: name, route }: RouteDialogProps) {
             summary={routeText(`kind.${draft.kind}`)}
             hasError={[...errors.keys()].some((control) => !['host', 'port', 'targetPort'].includes(control))}
           >
-            <div class="stack">
+            <div class="column">
               <KindFields form={form} />
               {options}
             </div>
@@ -182,7 +182,7 @@ function HttpFields({ form }: FieldsProps) {
           {...choice(form, 'accessLog', accessLogModes, (mode) => routeText(`accessLog.${mode}`))}
         />
       </div>
-      <div class="stack-tight">
+      <div class="column-tight">
         {isPublic && check(form, 'default', routeText('defaultHint'))}
         {isPublic && check(form, 'stripPrefix', routeText('stripPrefixHint'))}
         {check(form, 'sticky', routeText('stickyHint'))}

@@ -48,7 +48,7 @@ export function RouteScreen({ stack, app, id }: AppName & { readonly id: string 
             }
             actions={<RouteActions route={route} onDeleted={() => goTo(linkTo(['network']))} />}
           />
-          <div class="stack">
+          <div class="column">
             <RouteWarnings routes={[route]} />
             {hasDomain(route) && <DomainStatus route={route} />}
             {route.detail !== undefined && <p class="note wrap">{detailText(route)}</p>}

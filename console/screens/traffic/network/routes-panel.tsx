@@ -22,7 +22,7 @@ export function RoutesPanel() {
   return (
     <ResourceView of={result}>
       {(routes) => (
-        <div class="stack">
+        <div class="column">
           <RouteWarnings routes={routes} />
           <MissingHosts routes={routes} />
           <Panel title={t('network.tab.routes')} isFlush actions={<AddRouteButton />}>

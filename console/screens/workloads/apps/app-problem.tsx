@@ -87,7 +87,7 @@ function Problem({ title, children }: { readonly title: string; readonly childre
   return (
     <section class="problem app-problem" aria-label={title}>
       <Icon name="warning" />
-      <div class="grow stack-tight">
+      <div class="grow column-tight">
         <strong>{title}</strong>
         {children}
       </div>

@@ -62,7 +62,7 @@ export function AutoscalePanel({
         />
       }
     >
-      <div class="stack">
+      <div class="column">
         {status !== undefined && (
           <p>
             <Status tone={tones[status.state]}>{t(`autoscale.state.${status.state}`)}</Status> {detailText(status)}

@@ -33,12 +33,12 @@ export function ConfigurationTab({
   const result = useAppEdits(app);
   return (
     <div class="columns">
-      <div class="stack">
+      <div class="column">
         <ResourceView of={result}>
           {(editor) => (editor === null ? <Empty title={t('app.notDeployed')} /> : <Spec editor={editor} />)}
         </ResourceView>
       </div>
-      <div class="stack">
+      <div class="column">
         <IfAllowed permission="app.put">
           <Panel title={appText('policies')}>
             <div class="row">

@@ -25,7 +25,7 @@ const DEPLOYS_MAX = 5;
 export function OverviewTab({ app, containers }: { readonly app: App; readonly containers: readonly Container[] }) {
   const name = { stack: app.stack, app: app.name };
   return (
-    <div class="stack">
+    <div class="column">
       <VolumeProblems of={name} />
       {app.cron !== undefined && <SchedulePanel app={app} cron={app.cron} />}
       {isJob(app) ? <RunsPanel name={name} /> : <Deployments app={app} containers={containers} />}

@@ -13,15 +13,15 @@ export function PlacementTab({ app, containers }: { readonly app: App; readonly 
   const decisions = currentDecisions(useRecentOperations(app) ?? [], containers);
   if (app.deployments.length === 0) return <Empty title={t('app.notDeployed')} />;
   return (
-    <div class="stack">
+    <div class="column">
       {app.deployments.map(({ cluster }) => (
-        <div key={cluster} class="stack-tight">
+        <div key={cluster} class="column-tight">
           <h2>{appText('now', { cluster })}</h2>
           <CapacityTable query={{ app: `${app.stack}/${app.name}`, cluster }} />
         </div>
       ))}
       {decisions.length > 0 && (
-        <div class="stack-tight">
+        <div class="column-tight">
           <h2>{appText('history')}</h2>
           <p class="muted">{appText('historyHint')}</p>
           <Decisions operation={{ decisions }} />

@@ -34,7 +34,7 @@ export function RunsPanel({ name }: { readonly name: AppName }) {
       {(runs) => {
         const shown = runs.find(({ id }) => id === route.value.query.get('run')) ?? runs.find(hasAttempts);
         return (
-          <div class="stack">
+          <div class="column">
             <Panel title={t('run.many')} isFlush actions={runNow}>
               {runs.length === 0 ? (
                 <Empty title={t('run.none')} />

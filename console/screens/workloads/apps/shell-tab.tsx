@@ -34,7 +34,7 @@ export function ShellTab({ containers }: { readonly containers: readonly Contain
     return <Empty icon="terminal" title={appText(id === null ? 'noRunningReplica' : 'replicaGone')} action={action} />;
   }
   return (
-    <div class="stack-tight app-shell">
+    <div class="column-tight app-shell">
       <label class="row shell-replica">
         {appText('replica')}
         <select

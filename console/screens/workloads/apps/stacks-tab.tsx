@@ -24,7 +24,7 @@ import { StackDefaultsPanel } from './stack-defaults-panel.tsx';
 
 /** Shows the stacks with the defaults that they set for their apps, and the mesh-wide defaults. */
 export const StacksTab = () => (
-  <div class="stack">
+  <div class="column">
     <StackList />
     <StackDefaultsPanel />
   </div>

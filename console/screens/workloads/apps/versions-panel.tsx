@@ -46,7 +46,7 @@ export function VersionsPanel({ app }: { readonly app: App }) {
               )}
             </Panel>
             {version !== undefined && (
-              <div class="stack">
+              <div class="column">
                 {version.resolvedImage !== undefined && (
                   <ProvenancePanel image={version.resolvedImage} hasCommitFallback />
                 )}
@@ -175,7 +175,7 @@ function Diff({ name, to, others }: DiffProps) {
     >
       <ResourceView of={result}>
         {({ changes }) => (
-          <ul class="diff stack-tight">
+          <ul class="diff column-tight">
             {changes.length === 0 && <li class="muted">{t('version.noDiff')}</li>}
             {changes.map(({ path: field, from, to: now }) => (
               <li key={field}>

@@ -18,7 +18,7 @@ export function YamlPanel({ app, version }: { readonly app: App; readonly versio
       title={`YAML (v${version.number})`}
       actions={(isShown || isMasked) && <ShowValues isShown={isShown} onChange={setShown} />}
     >
-      <div class="stack">
+      <div class="column">
         <pre>{yaml}</pre>
         <p class="muted small wrap">
           {isMasked && appText('yamlMasked')} {appText('yamlHint')}{' '}

@@ -146,7 +146,7 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
         </p>
       )}
       <div class="deploy">
-        <div class="stack">
+        <div class="column">
           <Panel title={t('deploy.names')}>
             <div class="form-grid">
               <Field
@@ -210,7 +210,7 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
             </Panel>
           )}
         </div>
-        <aside class="stack">
+        <aside class="column">
           <PlanPanel
             planned={planned}
             errors={errors}

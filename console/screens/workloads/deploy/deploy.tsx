@@ -75,7 +75,7 @@ function Redeploy({ cluster, version, ...props }: RedeployProps) {
         const isOther =
           other?.version !== running?.version || (mode !== 'global' && other?.replicas !== running?.replicas);
         return (
-          <div class="stack">
+          <div class="column">
             {other !== undefined && isOther && (
               <p class="note" role="status">
                 {t('deploy.changedByOthers', { version: other.version, replicas: other.replicas })}{' '}

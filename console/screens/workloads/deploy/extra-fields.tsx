@@ -21,7 +21,7 @@ export function ExtraFields(props: FieldsProps) {
       summary={extras.map(({ name }) => name).join(' · ') || t('extras.none')}
       hasError={isRefused || unparsed.has('extras')}
     >
-      <div class="stack">
+      <div class="column">
         <p class="note wrap">{t('extras.hint')}</p>
         {extras.map((draft) => {
           const index = extras.filter(({ list }) => list === draft.list).indexOf(draft);

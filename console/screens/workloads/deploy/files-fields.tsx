@@ -27,7 +27,7 @@ export function FilesFields({ app, form: { files }, errors, wasSubmitted, onChan
       }
       hasError={wasSubmitted && errorAt(errors, '/spec/files') !== undefined}
     >
-      <div class="stack">
+      <div class="column">
         {files.map((file, index) => (
           <OneFile
             key={file.key}

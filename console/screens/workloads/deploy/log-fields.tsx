@@ -16,7 +16,7 @@ export function LogFields({ form: { logFiles, devLog }, errors, unparsed, onChan
       summary={[...lines(logFiles), ...(devLog ? [DEV_LOG] : [])].join(' · ') || logText('onlyOutput')}
       hasError={error !== undefined}
     >
-      <div class="stack">
+      <div class="column">
         <ListField
           label={logText('files')}
           hint={logText('filesHint')}

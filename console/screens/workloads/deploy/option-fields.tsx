@@ -148,7 +148,7 @@ export function OptionFields(props: FieldsProps) {
       summary={used.map((name) => t(`deploy.option.${name}`)).join(' · ') || t('deploy.optionsDefault')}
       hasError={hasError(...optionNames)}
     >
-      <div class="stack">
+      <div class="column">
         <p class="note wrap">{t('deploy.optionsHint')}</p>
         <div class="form-grid">{ofKind('text', 'size', 'number').map(fieldOf)}</div>
         <div class="form-grid">{ofKind('toggle').map(fieldOf)}</div>

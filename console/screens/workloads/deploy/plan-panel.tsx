@@ -23,10 +23,10 @@ export function PlanPanel({ planned, errors, yamlError, unparsed, wasSubmitted }
   const shown = wasSubmitted ? new Map([...errors, ...unreadable]) : new Map(unreadable);
   return (
     <Panel title={t('plan.title')}>
-      <div class="stack-tight wrap" aria-live="polite">
+      <div class="column-tight wrap" aria-live="polite">
         {yamlError !== undefined && <Status tone="bad">{yamlError}</Status>}
         {shown.size > 0 && yamlError === undefined && (
-          <ul class="stack-tight">
+          <ul class="column-tight">
             {[...shown].map(([pointer, text]) => (
               <li key={pointer} class="wrap">
                 <Status tone="bad">

@@ -14,7 +14,7 @@ export function PlanView({ planned: { plan, routes, isStale, problem } }: { read
   if (problem !== undefined) return <ProblemBox problem={problem} />;
   if (plan === undefined) return <p class="muted">{t('state.loading')}</p>;
   return (
-    <div class="stack-tight" aria-busy={isStale}>
+    <div class="column-tight" aria-busy={isStale}>
       <Verdict plan={plan} hasRoutes={routes.length > 0} />
       {plan.rollout !== undefined && <RolloutOrder rollout={plan.rollout} to={plan.version} />}
       {plan.removals.length > 0 && <p>{t('plan.removes', { count: plan.removals.length })}</p>}

@@ -19,7 +19,7 @@ export function RoleFields({ form: { roles }, errors, wasSubmitted, onChange }: 
       summary={roles.map(({ name }) => name).join(' · ') || t('extras.none')}
       hasError={wasSubmitted && errorAt(errors, '/spec/roles') !== undefined}
     >
-      <div class="stack">
+      <div class="column">
         <p class="note wrap">{t('replicaRole.hint')}</p>
         {roles.map((draft, index) => (
           <OneRole

@@ -74,7 +74,7 @@ export function SpecFields({ app, isEmbedded, ...props }: SpecFieldsProps) {
         summary={form.volumes.map(({ name }) => name).join(' · ')}
         hasError={hasError('scratch') || (props.wasSubmitted && errorAt(props.errors, '/spec/volumes') !== undefined)}
       >
-        <div class="stack">
+        <div class="column">
           <VolumeRows {...props} stack={app.stack} />
           <ScratchRows {...bind('scratch', 'extras.scratch', 'extras.scratchHint')} />
         </div>

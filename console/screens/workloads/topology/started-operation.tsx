@@ -13,7 +13,7 @@ export function StartedOperation({ id, onDismiss }: { readonly id: string; reado
   if (operation === undefined) return null;
   const { tone, label } = operationState(operation);
   return (
-    <div class="stack" role="status">
+    <div class="column" role="status">
       <div class="row">
         {t(`kind.${operation.kind}`)} <Subject operation={operation} /> <Badge tone={tone}>{t(label)}</Badge>
         <a href={linkTo(['operations', id])}>{t('column.detail')}</a>

@@ -34,7 +34,7 @@ export function TopologyScreen() {
           { id: 'hosts', label: t('nav.hosts'), href: linkTo(['topology'], { view: 'hosts', q: search }) },
         ]}
       />
-      <div class="stack">
+      <div class="column">
         {problem !== undefined && <ProblemBox problem={problem} />}
         {!isValid && problem === undefined && <Empty title={t('state.loading')} />}
         {isValid && view === 'apps' && (

@@ -92,7 +92,7 @@ export function DeployRow({ stack, deploy, isLatest }: Props) {
       )}
       {problem && !isLatest && <p class="muted small wrap">{problem.split('\n')[0]}</p>}
       {isOpen && revision && (
-        <div class="deploy-changes stack-tight">
+        <div class="deploy-changes column-tight">
           {revision.number > 1 && revision.number === stack.revisions[0]?.number ? (
             <p>{text('oldestRevision')}</p>
           ) : (

@@ -93,7 +93,7 @@ export function GeneratedFields({ plan, ...props }: DraftProps & { readonly plan
   if (!hasCompose && generated.size === 0) return null;
   return (
     <Panel title={sourceText('generated')}>
-      <div class="stack">
+      <div class="column">
         <p class="muted">{sourceText('generatedHint')}</p>
         {[...generated.keys()].sort().map((service) => (
           <DockerfileEditor

@@ -28,7 +28,7 @@ export function RepositoryPanels({ name }: { readonly name: string }) {
       {(git) => (
         <div class="grid">
           <SettingsPanel git={git} />
-          <div class="stack">
+          <div class="column">
             <StackWebhook stack={name} />
             <ForgePanel stack={name} />
           </div>
@@ -71,7 +71,7 @@ function SettingsPanel({ git: { name, settings, head, allowed } }: { readonly gi
   );
   return (
     <Panel title={sourceText('repository')} actions={actions}>
-      <div class="stack">
+      <div class="column">
         <Facts facts={facts.filter(([, value]) => value)} />
         {auth?.type === 'deploy-key' && auth.publicKey && (
           <CopyField label={buildText('keyHint')} value={auth.publicKey} />

@@ -82,7 +82,7 @@ function Files({ stack: { name, git, preview }, source }: { readonly stack: Stac
             </a>
           ))}
         </nav>
-        <div class="stack-tight">
+        <div class="column-tight">
           {(git ?? preview) && <p class="note">{editText('fromGit', { commit: source.commit?.slice(0, 7) ?? '–' })}</p>}
           {canEdit && (
             <div class="row">

@@ -22,7 +22,7 @@ export function MissingVariables({ names, values, canUnset, onChange }: Props) {
     <div class="variables">
       <p class="note">{sourceText('missingHint')}</p>
       {all.map((name) => (
-        <div key={name} class="stack-tight">
+        <div key={name} class="column-tight">
           <ValueField label={name} value={values.get(name) ?? ''} onText={(text) => set(name, text)} />
           {canUnset && (
             <CheckField

@@ -113,7 +113,7 @@ export function PromoteDialog({ stack, initial = EMPTY }: { readonly stack: Stac
         onText={set('routes')}
       />
       <Collapsible title={stackText('options')} summary="">
-        <div class="stack">
+        <div class="column">
           <ListField
             label={sourceText('composeFiles')}
             hint={sourceText('targetFilesHint')}

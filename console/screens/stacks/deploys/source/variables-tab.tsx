@@ -64,7 +64,7 @@ function Variables({ stack, source }: { readonly stack: Stack; readonly source: 
   const hasSaved = variables.some(({ isPending }) => isPending);
   return (
     <Panel title={stackText('variables')}>
-      <div class="stack">
+      <div class="column">
         {canEdit && hasSaved && countOf(edits) === 0 && (hasSource || git) && (
           <div class="note row">
             <span class="grow">{editText('saved')}</span>

@@ -115,9 +115,9 @@ function Form({
   };
   const generated = ofKind('generated').map((each) => each.name);
   return (
-    <form class="stack new-form" onSubmit={launch.submit}>
+    <form class="column new-form" onSubmit={launch.submit}>
       <About template={template} />
-      <div class="panel panel-body stack">
+      <div class="panel panel-body column">
         <StackNameField name={name} isNew={isNew} onText={(next) => change({ name: next })} />
         {ofKind('required').map(fieldOf)}
         {generated.length > 0 && <p class="muted wrap">{templateText('generated', { names: generated.join(', ') })}</p>}
@@ -127,7 +127,7 @@ function Form({
         summary={newText('more.template')}
         hasError={!hasValidHosts || launch.hasClash}
       >
-        <div class="stack">
+        <div class="column">
           {sites.map((site) => (
             <TextField
               key={site.name}
@@ -165,7 +165,7 @@ const About = ({ template: { description, documentation, services, text } }: { r
       )
     }
   >
-    <div class="stack-tight">
+    <div class="column-tight">
       <p class="wrap">{description}</p>
       <Facts facts={services.map(({ name, image }) => [name, image.replace(/\$\{\w+:-([^}]*)\}/g, '$1')])} />
       <details>

@@ -20,7 +20,7 @@ export function TemplateScreens({ catalog, name }: Readonly<Record<'catalog' | '
   return (
     <>
       <NewHead title={templateText('fromTemplate')} />
-      <div class="stack">
+      <div class="column">
         <TemplateGallery shownMax={99} />
         <IfAllowed permission="template-catalog.put">
           <CatalogsPanel />
@@ -52,7 +52,7 @@ export function TemplateGallery({ shownMax }: { readonly shownMax: number }) {
     </div>
   );
   return (
-    <section class="stack gallery" aria-label={templateText('templates')}>
+    <section class="column gallery" aria-label={templateText('templates')}>
       <div class="row spread">
         <h2 class="section-title">{templateText('templates')}</h2>
         {filters}

@@ -23,7 +23,7 @@ function Variables({ editor }: { readonly editor: AppEditor }) {
     env === undefined ? [] : [[env, appText('secret', { name })] as const],
   );
   return (
-    <div class="stack">
+    <div class="column">
       <ClusterChoice editor={editor} />
       {canEdit && <OverrideNote editor={editor} tab="variables" />}
       <EnvFields {...editor} isReadOnly={!canEdit} />
