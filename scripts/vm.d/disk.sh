@@ -42,7 +42,7 @@ disk_configure() {
   install -D -m 600 image/key.pub root/root/.ssh/authorized_keys
   cp "$REPO"/scripts/vm.d/apparmor/* root/etc/apparmor.d/
   # As on a cloud server, the address and the name server come from DHCP.
-  printf '[Match]\nDriver=virtio_net\n[Network]\nDHCP=ipv4\n' >root/etc/systemd/network/10-uplink.network
+  printf '[Match]\nDriver=virtio_net\n[Network]\nDHCP=ipv4\n' >root/etc/systemd/network/10-ethernet.network
   ln -sf ../run/systemd/resolve/stub-resolv.conf root/etc/resolv.conf
   echo '127.0.0.1 localhost' >root/etc/hosts
   echo '/dev/vda / ext4 defaults 0 1' >root/etc/fstab

@@ -53,7 +53,7 @@ export function detectNat({ current, isDeclared, interfaces, members }: NatEvide
   });
   if (isDeclared) return result(true);
   if (witnesses.length === 0) {
-    // While the uplink is down, only members on the LAN respond. They cannot tell whether the router is still there.
+    // While the internet connection is down, only members on the LAN respond. They cannot tell whether the router is still there.
     const outside = members.filter(({ hostId, isBehindNat }) => !isBehindNat && !wasOnLan(hostId));
     const seeingOwn = outside.filter(({ report }) => report?.source !== undefined);
     const isOver = current.lanPeers === undefined || outside.length === 0 || seeingOwn.length * 2 > outside.length;

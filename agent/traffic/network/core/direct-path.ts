@@ -83,7 +83,7 @@ export function candidatesOf(self: TunnelEnd, peer: TunnelEnd): readonly (string
   const onLan = withPort(peer.privateAddress, peer.port);
   if (ownRouter === undefined || router === undefined) return [onLan];
   if (ownRouter === router) return [onLan, peer.publicEndpoint];
-  // A router that preserves ports may have changed the port only for the member that saw it. One LAN may have two uplinks.
+  // A router that preserves ports may have changed the port only for the member that saw it. One LAN may have two internet connections.
   return [peer.publicEndpoint, withPort(router, peer.port), onLan];
 }
 

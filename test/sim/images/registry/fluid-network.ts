@@ -22,7 +22,7 @@ interface Link {
 }
 
 /**
- * Models transfers as fluid flows. An uplink is shared with max-min fairness, and no transfer gets more than an equal share
+ * Models transfers as fluid flows. A host's upload bandwidth is shared with max-min fairness, and no transfer gets more than an equal share
  * of its receiver's downlink. Rates are in bytes per millisecond.
  */
 export class FluidNetwork {
@@ -81,11 +81,11 @@ export class FluidNetwork {
   #share(from: string, to: string): void {
     const senders = new Set([from]);
     for (const transfer of this.#link(to).downs) senders.add(transfer.from);
-    for (const sender of senders) this.#shareUplink(this.#link(sender));
+    for (const sender of senders) this.#shareUploadRate(this.#link(sender));
   }
 
-  /** Divides an uplink among its transfers. Capacity that one cannot use because of its receiver goes to the others. */
-  #shareUplink({ upRate, ups }: Link): void {
+  /** Divides a host's upload bandwidth among its transfers. Capacity that one cannot use because of its receiver goes to the others. */
+  #shareUploadRate({ upRate, ups }: Link): void {
     const caps = [...ups].map((transfer) => {
       const receiver = this.#link(transfer.to);
       return { transfer, cap: receiver.downRate / receiver.downs.size };

@@ -100,8 +100,8 @@ export class Testbed {
 
   async addHost(number: number, router?: Namespace): Promise<Host> {
     const namespace = await this.#addNamespace();
-    const [uplink, lan] = router ? [router, HOME_LAN] : [this.outside, '192.0.2'];
-    await uplink.sh(`ip link add host${number} up master lan type veth peer name eth0 netns ${namespace.pid}`);
+    const [gateway, lan] = router ? [router, HOME_LAN] : [this.outside, '192.0.2'];
+    await gateway.sh(`ip link add host${number} up master lan type veth peer name eth0 netns ${namespace.pid}`);
     await namespace.sh(`
       ip address add ${lan}.${number}/24 dev eth0; ip link set eth0 up; ip route add default via ${lan}.254
       echo 1 >/proc/sys/net/ipv4/ip_forward

@@ -47,7 +47,7 @@ describe('detectNat', () => {
       [sees(ROUTER, false, true), 'nat'],
       { ...behindNat, lanPeers: ['m0'] },
     ],
-    ['an uplink that is down', withLan, [undefined, onLan], withLan],
+    ['an internet connection that is down', withLan, [undefined, onLan], withLan],
     ['no response at all', withLan, [undefined, undefined], withLan],
     ['a host that has left its router', behindNat, [onLan, onLan, undefined], {}],
     ['the removal of all members outside its LAN', { ...behindNat, lanPeers: ['m0'] }, [onLan], {}],

@@ -159,7 +159,7 @@ export const trackerLimits = {
   /** A response lists at most this many complete holders, and at least this many peers from other zones if there are any. */
   holdersPerResponse: 3,
   otherZonePeers: 3,
-  /** How many hosts get the seed as a peer. This is enough to fill its uplink without overloading it. */
+  /** How many hosts get the seed as a peer. This is enough to use all its upload bandwidth without overloading it. */
   seedNeighbours: 10,
   /** Limits on concurrent swarms, on participants per swarm, and on the blobs that one host may announce. */
   swarms: 4_096,

@@ -63,7 +63,7 @@ function nextOffer(step: Step): Next | undefined {
 
 /**
  * A seed hands out first copies round-robin. Each receiver forwards its piece to the others, so two in a row would compete
- * for one uplink (Li, Chou, Zhang 2005, Mutualcast). Returns all candidates if there is no first copy to send.
+ * for one host's upload bandwidth (Li, Chou, Zhang 2005, Mutualcast). Returns all candidates if there is no first copy to send.
  */
 function nextInLine(state: PeerState, blob: Blob, candidates: Candidate<Neighbour>[]): Candidate<Neighbour>[] {
   const receivers = blob.isSeed ? candidates.filter(({ choice }) => choice.sent === 0) : [];
@@ -75,14 +75,14 @@ function nextInLine(state: PeerState, blob: Blob, candidates: Candidate<Neighbou
   return line.filter(({ peer }) => peer.firstCopyAt === longestAgo);
 }
 
-/** Returns the neighbours to skip because their uplinks are busy seeding other blobs. Returns none if too few others would remain. */
+/** Returns the neighbours to skip because they are busy seeding other blobs. Returns none if too few others would remain. */
 function busySeedsOf({ blobs }: PeerState, blob: Blob): ReadonlySet<HostId> {
   const fetches = [...blobs.values()].flatMap((other) => (other === blob ? [] : other.fetches));
   const signers = new Set(fetches.map(({ proof }) => proof.maker).filter((maker) => blob.neighbours.has(maker)));
   return 2 * signers.size < blob.neighbours.size ? signers : new Set();
 }
 
-/** While a seed downloads from the upstream, it sends repeats only if its uplink is idle, so that they do not delay first copies. */
+/** While a seed downloads from the upstream, it sends repeats only if it has no other upload, so that they do not delay first copies. */
 function shouldSend(state: PeerState, blob: Blob, { choice }: Candidate<Neighbour>): boolean {
   const isSeeding = blob.isSeed && !blob.have.isFull;
   return !isSeeding || choice.sent === 0 || state.uploads.length === 0;
