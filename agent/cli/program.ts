@@ -1,6 +1,7 @@
 import { Command, Option } from 'commander';
+import { closestName } from '../../protocol/closest-name.ts';
 import { exitCodes } from '../../protocol/errors.ts';
-import { closestCommand, VERB_ALIASES } from './aliases.ts';
+import { VERB_ALIASES } from './aliases.ts';
 import type { Handle } from './command-module.ts';
 import { commandModules } from './commands/index.ts';
 import { option } from './flags/option.ts';
@@ -77,7 +78,7 @@ function addHelp(program: Command, out: Io['out']): void {
   // Subcommands copy the help settings when they are created, so this applies only to the top level.
   program.configureHelp({ formatHelp: shortHelp });
   program.on('command:*', ([typed = '']: readonly string[]) => {
-    const meant = closestCommand(
+    const meant = closestName(
       typed,
       visibleCommands(program).map((command) => command.name()),
     );

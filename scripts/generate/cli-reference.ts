@@ -1,5 +1,4 @@
 import type { Command, Option } from 'commander';
-import { OLD_NAMES } from '../../agent/cli/aliases.ts';
 import { visibleCommands } from '../../agent/cli/help.ts';
 import { buildProgram, ENVIRONMENT_VARIABLES, EXIT_CODES } from '../../agent/cli/program.ts';
 import type { Generated } from '../generate.ts';
@@ -16,7 +15,6 @@ export async function cliReference(): Promise<readonly Generated[]> {
     '',
     'Commands print data to stdout and status messages to stderr. Every command supports `--json`.',
     '`node` is an alias of `host`, `list` of `ls`, `remove` and `delete` of `rm`, and `inspect` of `show`. `add` and `create` are interchangeable.',
-    'For the names of earlier releases, see [Old names](#old-names).',
     'Sizes are binary and can be written as `64m`, `64Mi` or `64MiB`. Durations are written as `90s`, `1h30m` or `7d`.',
     'A flag can have several values only if it is marked as repeatable. Two values for any other flag, or for one key, are an error.',
     '',
@@ -36,7 +34,7 @@ export async function cliReference(): Promise<readonly Generated[]> {
     ...table(['Code', 'Meaning'], EXIT_CODES),
   ];
   const commands = visibleCommands(program).flatMap((command) => sections(command, 'shoal', '##'));
-  return [{ path: 'docs/reference/cli.md', text: [...intro, ...commands, ...oldNames(), ''].join('\n') }];
+  return [{ path: 'docs/reference/cli.md', text: [...intro, ...commands, ''].join('\n') }];
 }
 
 /** Formats a Markdown table with aligned columns. */
@@ -75,18 +73,6 @@ function sections(command: Command, parentName: string, heading: string): string
       : children.flatMap((child) => sections(child, name, `${heading}#`))),
   ];
 }
-
-const oldNames = (): string[] => [
-  '',
-  '## Old names',
-  '',
-  'These names from earlier releases still work, with the same output and exit codes.',
-  '',
-  ...table(
-    ['Old name', 'Current name'],
-    Object.entries(OLD_NAMES).map(([old, current]) => [`\`shoal ${old}\``, `\`shoal ${current}\``] as const),
-  ),
-];
 
 function body(command: Command, name: string): string[] {
   const flags = command.options.length === 0 ? [] : ['', ...flagTable(command.options)];

@@ -33,7 +33,7 @@ enrol() {
   elif [ -n "$RESTORE" ]; then
     : >"$STATE/restored"
     [ -z "$BACKUP" ] || set -- "$@" --backup "$BACKUP"
-    with_settings "$LINK" restore from "$RESTORE" "$@" --passphrase-file "$PASSPHRASE_FILE" || status=$?
+    with_settings "$LINK" backup restore from "$RESTORE" "$@" --passphrase-file "$PASSPHRASE_FILE" || status=$?
     [ -e "$STATE/mesh.json" ] || rm "$STATE/restored"
   else
     [ -z "${SHOAL_NETWORK_RANGE:-}" ] || set -- "$@" --network-range "$SHOAL_NETWORK_RANGE"
@@ -113,8 +113,7 @@ local_shoal() { SHOAL_DATA_DIR=$STATE "$LINK" "$@" --api "$(api_url)" --token-fi
 print_sign_in() {
   say "  console      $(console_url)/"
   ! skips_start || return 0
-  # The release may be 0.2.0, which knows only this name of the command.
-  if fingerprint=$(local_shoal ca fingerprint); then
+  if fingerprint=$(local_shoal cert ca fingerprint); then
     say "  CA           $fingerprint   (compare it in your browser, and in shoal login)"
   fi
   # The output of a join often goes to a log, such as cloud-init's.

@@ -1,14 +1,16 @@
 import { createHash } from 'node:crypto';
 import type { TSchema } from 'typebox';
 import { recordKinds } from '../../agent/daemon/modules.ts';
-import { featureOf, HARDENING } from '../../protocol/features.ts';
+import { FEATURES, featureOf } from '../../protocol/features.ts';
 import { Command } from '../../protocol/schemas/commands.ts';
+
+type Fingerprints = Readonly<Record<string, string | undefined>>;
 
 /** What a release can read: its features, and a fingerprint for each command and record kind. */
 export interface Formats {
   readonly features: readonly string[];
-  readonly commands: Readonly<Record<string, string | undefined>>;
-  readonly records: Readonly<Record<string, string | undefined>>;
+  readonly commands: Fingerprints;
+  readonly records: Fingerprints;
 }
 
 const ANNOTATIONS = new Set(['description', 'title', 'examples', '$id']);
@@ -22,6 +24,22 @@ export function formatsWith(features: readonly string[]): Formats {
     ),
     records: Object.fromEntries(recordKinds.map(({ name, schema }) => [name, fingerprint(schema, features)])),
   };
+}
+
+/** Returns the names of the released formats that have changed or are gone. */
+export const changedFormats = (released: Fingerprints, current: Fingerprints): string[] =>
+  Object.keys(released).filter((name) => released[name] !== current[name]);
+
+/** Returns what a recorded release could not exchange with this build. It ignores new record kinds, but not new commands. */
+export function incompatibleFormats(released: Formats): string[] {
+  const { commands, records } = formatsWith(released.features);
+  const known = new Set<string>(FEATURES);
+  return [
+    ...released.features.filter((feature) => !known.has(feature)),
+    ...changedFormats(released.commands, commands),
+    ...Object.keys(commands).filter((kind) => commands[kind] !== undefined && released.commands[kind] === undefined),
+    ...changedFormats(released.records, records),
+  ];
 }
 
 /** Hashes a schema without its annotations and the parts that need other features. Returns undefined if nothing is left. */
@@ -48,7 +66,5 @@ export function bodyFingerprint(schema: TSchema, features: readonly string[]): s
     const required = Object.entries(node.properties).filter(([name]) => node.required?.includes(name));
     return { ...node, properties: Object.fromEntries(required) };
   });
-  // Part of a pattern cannot carry a mark. Audit files of the surplus chain exist only once all members have the feature.
-  const released = features.includes(HARDENING) ? essential : essential.replaceAll('|refused|surplus)', '|refused)');
-  return fingerprint(JSON.parse(released), features);
+  return fingerprint(JSON.parse(essential), features);
 }

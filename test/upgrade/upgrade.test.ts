@@ -134,13 +134,13 @@ it(`installs ${RELEASED.version} on three hosts`, async () => {
   await on('h1', `tar -xf ${archive}; cd shoal*; INSTALL_SHOAL_ARCHIVE=${archive} ./install.sh`);
   for (const host of HOSTS.slice(1)) await on(host, await on('h1', 'shoal host add'));
   await expect.poll(versions).toEqual(HOSTS.map(() => RELEASED.version));
-  await on('h1', 'shoal upstream set docker.io --url http://registry.test:5000');
+  await on('h1', 'shoal image upstream set docker.io --url http://registry.test:5000');
 });
 
 it('gives two teams a stack with a database, routes, a secret, a cron job and a build definition', async () => {
   for (const [team, domain] of Object.entries({ shop: SHOP, blog: 'blog.localhost' })) {
     await on('h1', `shoal team create ${team}; shoal team transfer domain ${domain} ${team}`);
-    const token = await on('h1', `shoal access-token create ci --robot --team ${team}`);
+    const token = await on('h1', `shoal token create ci --type robot --team ${team}`);
     await writeFile(join(cluster.sharedFolder, `${team}.token`), token, { mode: 0o600 });
   }
   await on('h1', DEPLOY_SHOP);
@@ -162,7 +162,7 @@ it('gives two teams a stack with a database, routes, a secret, a cron job and a 
 });
 
 it('serves traffic through every host', async () => {
-  const site = { name: SHOP, cas: await on('h1', 'shoal ca export') };
+  const site = { name: SHOP, cas: await on('h1', 'shoal cert ca export') };
   traffic = await startVotingTraffic(cluster, site, console.log);
   // curl exits at its first failed request.
   const urls = `http://{${docsUrls().join(',')}}`;

@@ -225,7 +225,7 @@ describe('deploy', () => {
 
   test('needs no memory settings and no stack', async () => {
     api.json(deployments, {}, 202, accepted);
-    const args = ['deploy', 'shop/web', '--image', 'nginx', '--no-init', '-d', '--create-stack'];
+    const args = ['deploy', 'shop/web', '--image', 'nginx', '--no-init', '-d'];
     expect((await shoal(api.url, args)).exitCode).toBe(0);
     expect(api.asked(deployments)[0]?.body).toEqual({ cluster: 'default', spec: { image: 'nginx', init: false } });
   });
@@ -692,7 +692,7 @@ test('a new token is printed if its file cannot be written, with no suggestion t
   expect(JSON.parse((await shoal(api.url, [...args, '--json'])).stdout)).toEqual({ token: 'secret-of-token' });
 });
 
-test('member evict sends the reason', async () => {
+test('host rm --reason sends the reason', async () => {
   const hostId = '12D3KooWQYhTNQdmr3ArTeUHRYzFg94BKyTkoWBDWez9kSCVe2Xo';
   api.list('GET /v1/members', [
     { hostId, name: 'h9', status: 'alive', addresses: [], joinedAt: '2026-01-01T00:00:00Z' },

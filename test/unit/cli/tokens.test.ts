@@ -37,11 +37,10 @@ test('ls shows every type that the caller may see', async () => {
 });
 
 test.each([
-  ['token ls', [join]],
   ['token ls --type robot', [robot]],
-  ['token ls --type all', [robot, session, { ...mesh, type: 'mesh' }, { ...join, type: 'join' }]],
-  ['access-token ls', [robot, session]],
-  ['credential ls', [mesh]],
+  ['token ls', [robot, session, { ...mesh, type: 'mesh' }, { ...join, type: 'join' }]],
+  ['token ls --type personal,robot,session', [robot, session]],
+  ['token ls --type mesh', [mesh]],
 ])('%s --json', async (line, items) => {
   expect(JSON.parse((await run(`${line} --json`)).stdout)).toEqual(items);
 });
@@ -51,7 +50,6 @@ test.each([
   ['token create edge --type join --worker --uses 1', 'tokens', { name: 'edge', worker: true }],
   ['token create laptop --team shop', 'access-tokens', { name: 'laptop', team: 'shop' }],
   ['token create ci --type robot --team shop', 'teams/shop/robots', { name: 'ci', role: 'developer' }],
-  ['access-token create ci --robot --team shop', 'teams/shop/robots', { name: 'ci', role: 'developer' }],
   ['token create prometheus --type mesh', 'credentials', { id: 'prometheus', role: 'guest' }],
 ])('%s posts to %s', async (line, path, body) => {
   expect(await run(line)).toMatchObject({ exitCode: 0, stdout: 'secret\n' });
@@ -66,7 +64,6 @@ test.each([
   ['token create ci --type join', 'of a worker'],
   ['token create ', 'a personal token needs a name'],
   ['token ls --type robots', "'robots' is not a token type"],
-  ['token revoke r1 --yes', 'shoal token revoke r1 --type robot --yes'],
   ['token revoke r1 --type session --yes', 'not found'],
 ])('%s changes nothing', async (line, message) => {
   expect((await run(line)).stderr).toContain(message);
@@ -77,8 +74,8 @@ test.each([
   ['token revoke j1 --yes', undefined, 'tokens/j1'],
   ['token revoke r1', 'r1\n', 'access-tokens/r1'],
   ['token revoke r1 --type robot --yes', undefined, 'access-tokens/r1'],
-  ['access-token revoke r1 --yes', undefined, 'access-tokens/r1'],
-  ['credential revoke prometheus --yes', undefined, 'credentials/prometheus'],
+  ['token revoke r1 --yes', undefined, 'access-tokens/r1'],
+  ['token revoke prometheus --type mesh --yes', undefined, 'credentials/prometheus'],
 ])('%s revokes the token', async (line, input, path) => {
   expect((await run(line, input)).exitCode).toBe(0);
   expect(changes()).toMatchObject([{ method: 'DELETE', path: `/v1/${path}` }]);

@@ -33,7 +33,7 @@ export async function listMembers(session: Session): Promise<void> {
 /** Removes a member without a drain, and records a reason. */
 export async function evictMember(
   session: Session,
-  flags: ConfirmFlags & { readonly reason?: string },
+  flags: ConfirmFlags & { readonly reason: string },
   args: readonly string[],
 ) {
   const [text] = positionals(args);
@@ -52,7 +52,7 @@ export async function evictMember(
   const losses =
     (await lostVolumesWarning(session, member.hostId)) + (await lostNameServersWarning(api, member.hostId));
   await confirm(session, flags, member.name, `This permanently evicts ${member.name} from the mesh.${losses}`);
-  await api.call('evictMember', { params: { member: member.hostId }, body: { reason: flags.reason ?? '' } });
+  await api.call('evictMember', { params: { member: member.hostId }, body: { reason: flags.reason } });
   session.done(`member ${member.name} evicted; ${nextStep('evicted')}`);
   session.suggest(rotateKeysAdvice(member.name));
 }

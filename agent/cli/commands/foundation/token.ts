@@ -33,7 +33,6 @@ const FLAG_TYPES: Readonly<Record<string, readonly TokenType[]>> = {
   team: ['personal', 'robot'],
   role: ['personal', 'robot', 'mesh'],
   registryOnly: ['personal', 'robot'],
-  robot: ['robot'],
   expires: ['personal', 'robot', 'join'],
   description: ['mesh', 'join'],
   ...Object.fromEntries(joinOptions().map((flag) => [flag.attributeName(), ['join']])),
@@ -67,7 +66,6 @@ function addToken(program: Command, handle: Handle): void {
         TYPES.filter((type) => type !== 'session'),
       ),
     )
-    .addOption(new Option('--robot').hideHelp())
     .option('--team <team>', 'Team of a robot, or the only team that a personal token can use')
     .addOption(
       new Option('--role <role>', 'Highest role (default: your own; robot: developer; mesh: guest)').choices([
@@ -84,10 +82,10 @@ function addToken(program: Command, handle: Handle): void {
   for (const flag of joinOptions()) create.addOption(flag.helpGroup('Options of join tokens:'));
   handle(create, createToken);
   const list = token.command('ls').description('List the tokens of all types that you may see');
-  const listed = "Comma-separated types, or 'all' (default: all, but only join with --json or -q)";
+  const listed = "Comma-separated types, or 'all' (default: all)";
   handle(list.addOption(option('--type <types>', listed, parseTypes)).addHelpText('after', TYPES_HELP), listTokens);
   const revoke = token.command('revoke').description('Revoke a token of any type').argument('<token-id>');
-  const revoked = 'Type of the token; required to skip the prompt, except for a join token';
+  const revoked = 'Revoke the token only if it has this type';
   handle(withConfirmFlags(revoke.addOption(option('--type <type>', revoked, parseTypes))), revokeToken);
 }
 
@@ -95,11 +93,10 @@ function addToken(program: Command, handle: Handle): void {
 const familyOf = (types: readonly TokenType[]): TokenFamily | undefined =>
   FAMILIES.find((family) => types.every((type) => family.types.includes(type)));
 
-async function createToken(session: Session, flags: CreateFlags & { readonly robot?: true }, args: readonly string[]) {
+async function createToken(session: Session, flags: CreateFlags, args: readonly string[]) {
   const [name] = positionals(args);
   // An empty name, as from an unset variable, must not yield a join token.
-  const given = flags.type ?? (args.length === 0 ? 'join' : 'personal');
-  const type = flags.robot && given === 'personal' ? 'robot' : given;
+  const type = flags.type ?? (args.length === 0 ? 'join' : 'personal');
   for (const [key, types] of Object.entries(FLAG_TYPES)) {
     if (!Object.hasOwn(flags, key) || types.includes(type)) continue;
     const flag = `--${key.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)}`;
@@ -124,13 +121,11 @@ async function visibleTokens(session: Session, types: readonly TokenType[]): Pro
 }
 
 async function listTokens(session: Session, flags: TypesFlag): Promise<void> {
-  const { json, quiet } = session.options;
-  // Scripts for release 0.2.0 expect only join tokens.
-  const types = flags.type ?? (json || quiet ? joinTokens.types : TYPES);
+  const types = flags.type ?? TYPES;
   const family = familyOf(types);
   if (family !== undefined) return family.print(session, types);
   const rows = await visibleTokens(session, types);
-  if (json) return session.json(rows.map(({ item, type }) => ({ ...item, type })));
+  if (session.options.json === true) return session.json(rows.map(({ item, type }) => ({ ...item, type })));
   session.table(
     [
       { title: 'TOKEN', cell: ({ id }) => id },
@@ -147,7 +142,7 @@ async function listTokens(session: Session, flags: TypesFlag): Promise<void> {
   );
 }
 
-/** Finds a token's family by its ID. Only the prompt may do so for all types: scripts for 0.2.0 revoke only join tokens. */
+/** Finds a token's family by its ID. */
 async function findFamily(session: Session, flags: ConfirmFlags & TypesFlag, id: string): Promise<TokenFamily> {
   const rows = await visibleTokens(session, flags.type ?? TYPES).catch((error: unknown) => {
     // A join token can be revoked without any list.
@@ -158,10 +153,6 @@ async function findFamily(session: Session, flags: ConfirmFlags & TypesFlag, id:
   if (found === undefined && flags.type !== undefined)
     throw new CliError(exitCodes.notFound, `token ${id} not found`, { next: 'shoal token ls' });
   if (found === undefined || found.type === 'join') return joinTokens;
-  const { io, options } = session;
-  const isPrompted = io.in.isTTY && io.err.isTty && !options.json && !flags.yes && flags.confirm === undefined;
-  if (flags.type === undefined && !isPrompted)
-    throw usageError(`${id} is a ${found.type} token`, `shoal token revoke ${id} --type ${found.type} --yes`);
   session.info(printable(`${id} is a ${[`${found.type} token`, found.name, found.owner].filter(Boolean).join(', ')}`));
   return familyOf([found.type]) ?? joinTokens;
 }

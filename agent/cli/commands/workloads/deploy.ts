@@ -1,4 +1,4 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import type { ApiBody } from '../../../../protocol/api-client.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
@@ -111,8 +111,6 @@ function addDeploy(program: Command, handle: Handle): void {
     .option('--cluster <name>', "Cluster to deploy to (default: 'default', all hosts)")
     .addOption(option('--version <number>', 'Deploy an existing version unchanged', parseVersion))
     .option('--no-supersede', 'Fail instead of replacing a running operation of this app')
-    // Stacks are always created now. The flag is accepted so that existing scripts keep working.
-    .addOption(new Option('--create-stack').hideHelp())
     .option('--skip-release', "Change the image of a stack's service without running its release command")
     .option('--dry-run', 'Show the planned placement and any refusals without deploying');
   withShortHelp(deploy, SHORT_HELP);

@@ -1,4 +1,4 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { hasCode, withNext } from '../../cli-error.ts';
 import { type Handle, positionals } from '../../command-module.ts';
 import { lostNameServersWarning } from '../../dns-checks.ts';
@@ -34,11 +34,7 @@ export function addDrain(host: Command, handle: Handle): void {
   handle(
     withConfirmFlags(remove)
       .option('--force', 'Remove the host even if it is not drained; its containers are lost')
-      .addOption(
-        new Option('--reason <text>', 'Record why the host is removed. Implies --force').implies({ evict: true }),
-      )
-      // The old name `member evict` sets this flag, to keep its output.
-      .addOption(new Option('--evict').hideHelp()),
+      .option('--reason <text>', 'Record why the host is removed. Implies --force'),
     removeHost,
   );
   const rebalance = host
@@ -88,10 +84,10 @@ async function noteVolumes(session: Session, host: string, { moveVolumes }: Drai
 
 async function removeHost(
   session: Session,
-  flags: ConfirmFlags & { readonly force?: boolean; readonly evict?: boolean; readonly reason?: string },
+  flags: ConfirmFlags & { readonly force?: boolean; readonly reason?: string },
   args: readonly string[],
 ): Promise<void> {
-  if (flags.evict === true) return evictMember(session, flags, args);
+  if (flags.reason !== undefined) return evictMember(session, { ...flags, reason: flags.reason }, args);
   const api = await session.api();
   const host = await api.call('getHost', { params: { host: positionals(args)[0] } });
   const losses = (await lostVolumesWarning(session, host.id)) + (await lostNameServersWarning(api, host.id));

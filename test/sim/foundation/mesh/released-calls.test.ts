@@ -1,24 +1,29 @@
-import { readFileSync } from 'node:fs';
+import Type from 'typebox';
 import { expect, it } from 'vitest';
+import { FEATURES } from '../../../../protocol/features.ts';
 import { calls } from '../../../../protocol/messages/calls.ts';
+import { bodyFingerprint, changedFormats } from '../../../framework/formats.ts';
 import { releasedFormats } from '../../../framework/release-records.ts';
 import { fingerprintsOf, servedBodies } from '../../../framework/served-bodies.ts';
 
-/** One request and response of every call, recorded on the network of a simulated mesh of 0.2.0. Never edit them. */
-const recorded: Record<string, string> = JSON.parse(
-  readFileSync(new URL('released-calls.json', import.meta.url), 'utf8'),
-);
 const bodies = await servedBodies();
+const current = JSON.stringify({ features: FEATURES, calls: fingerprintsOf(bodies, FEATURES) });
+const recordings = [['this build', current] as const, ...releasedFormats.readAll()];
 
-it.each(Object.entries(recorded))('reads the %s of 0.2.0, and writes the same bytes', (name, text) => {
-  const bytes = text.startsWith('base64:') ? Buffer.from(text.slice(7), 'base64') : Buffer.from(text);
-  const codec = bodies.get(name);
-  expect(codec && Buffer.from(codec.encode(codec.decode(bytes)))).toEqual(bytes);
+it.each(recordings)('has the schemas that %s validates with, apart from optional fields', (_version, text) => {
+  const released = JSON.parse(text);
+  expect(Object.keys(released.calls).length).toBeGreaterThan(50);
+  expect(changedFormats(released.calls, fingerprintsOf(bodies, released.features))).toEqual([]);
 });
 
-it.each(releasedFormats.readAll())('has the schemas that %s validates with, apart from optional fields', (_, text) => {
-  const released = JSON.parse(text);
-  expect(fingerprintsOf(bodies, released.features)).toMatchObject(released.calls);
+const name = Type.String();
+
+it.each([
+  ['an optional field', Type.Object({ name, colour: Type.Optional(name) }), true],
+  ['a required field', Type.Object({ name, colour: name }), false],
+  ['a removed field', Type.Object({}), false],
+])('tells whether %s in a call is compatible', (_change, schema, isCompatible) => {
+  expect(bodyFingerprint(schema, []) === bodyFingerprint(Type.Object({ name }), [])).toBe(isCompatible);
 });
 
 it('serves every call', () => {
