@@ -19,11 +19,11 @@ const FLEETS = [
 const WANTED = process.env.BENCH_SCENARIOS?.split(',');
 const TARGETS = { overBound: 1.25, originCopies: 1.02, originGetsOfOne: 1 };
 
-let seeds = 0;
+let repositoryCount = 0;
 
 /** Runs each contestant once on a new image. The order is reversed on every other run. */
 async function turn(testbed: Testbed, scenario: Scenario, mbit: number, run: number): Promise<Map<string, Round>> {
-  const repository = `bench/r${seeds++}`;
+  const repository = `bench/r${repositoryCount++}`;
   const links = scenario.links(testbed.cluster.hosts.length, mbit);
   const { known, image } = scenario.images(repository);
   if (known !== undefined) await testbed.publish(`${repository}-known`, known);

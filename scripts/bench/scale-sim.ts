@@ -1,6 +1,6 @@
 import { MemoryMesh } from '../../test/framework/memory-mesh.ts';
 import { round, table, writeResults } from './lib/results.ts';
-import { seedApps } from './lib/scale/seed-apps.ts';
+import { storeApps } from './lib/scale/store-apps.ts';
 
 /**
  * Simulates whole agents at the documented size: starts them with all apps running, cuts the power of five hosts, and measures
@@ -13,7 +13,7 @@ const targets = { minutes: 20, memoryGiB: 16, replacedMs: 15_000 };
 
 const mesh = await MemoryMesh.start({ hosts, latencyMs: 1, memoryBytes: 16_384 * MiB }, (created) => {
   created.checksInvariants = false;
-  return seedApps(created, apps, replicas);
+  return storeApps(created, apps, replicas);
 });
 const used = () => ({
   minutes: round(process.uptime() / 60, 1),

@@ -193,7 +193,10 @@ export class MemoryMesh {
       ...options,
     };
     const { hosts, seed, memoryBytes, registry, zoneLatencyMs, linkBytesPerS: bytesPerS } = this.#options;
-    this.clock = new FakeClock({ seed, ...(options.startMs !== undefined && { startMs: options.startMs }) });
+    this.clock = new FakeClock({
+      randomSeed: seed,
+      ...(options.startMs !== undefined && { startMs: options.startMs }),
+    });
     this.network = new FakeNetwork(this.clock, messageBytes);
     this.pieces = new FakePieceNetwork({
       clock: this.clock,

@@ -5,19 +5,19 @@ interface Timer {
   readonly callback: () => void;
 }
 
-/** A fake clock for tests. Time advances only when the test advances it, and random numbers come from a seed. */
+/** A fake clock for tests. Time advances only when the test advances it, and random numbers follow from a random seed. */
 export class FakeClock implements Clock {
   #nowMs: number;
   readonly #startMs: number;
-  #seed: number;
+  #randomState: number;
   readonly #timers = new Set<Timer>();
   /** Cancelled timers stay in this queue until they are due. */
   readonly #due = new DueQueue<Timer>();
 
-  constructor({ startMs = Date.UTC(2030, 0, 1), seed = 1 } = {}) {
+  constructor({ startMs = Date.UTC(2030, 0, 1), randomSeed = 1 } = {}) {
     this.#startMs = startMs;
     this.#nowMs = startMs;
-    this.#seed = seed;
+    this.#randomState = randomSeed;
   }
 
   nowMs(): number {
@@ -30,8 +30,8 @@ export class FakeClock implements Clock {
 
   /** mulberry32 (T. Ettinger, public domain). */
   random(): number {
-    this.#seed = (this.#seed + 0x6d2b79f5) | 0;
-    let t = Math.imul(this.#seed ^ (this.#seed >>> 15), this.#seed | 1);
+    this.#randomState = (this.#randomState + 0x6d2b79f5) | 0;
+    let t = Math.imul(this.#randomState ^ (this.#randomState >>> 15), this.#randomState | 1);
     t ^= t + Math.imul(t ^ (t >>> 7), t | 61);
     return ((t ^ (t >>> 14)) >>> 0) / 2 ** 32;
   }

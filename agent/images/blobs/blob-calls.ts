@@ -39,7 +39,7 @@ export const joinCall = defineCall('images.join', {
     rejoinMs: Type.Optional(Type.Integer({ minimum: 1_000, maximum: 60_000 })),
     failure: Type.Optional(Failure),
   }),
-  // The tracker may also be seeding the first copy of every piece, so its responses can take seconds on slow links.
+  // The tracker may also be sending the first copy of every piece, so its responses can take seconds on slow links.
   timeoutMs: 15_000,
 });
 

@@ -42,8 +42,8 @@ export class FakeDataplane implements Dataplane {
   readonly #publicKey: string;
   readonly #canReach: (subnet: string) => boolean;
 
-  constructor(seed: string, canReach: (subnet: string) => boolean = () => true) {
-    this.#publicKey = createHash('sha256').update(seed).digest('base64');
+  constructor(name: string, canReach: (subnet: string) => boolean = () => true) {
+    this.#publicKey = createHash('sha256').update(name).digest('base64');
     this.#canReach = canReach;
   }
 

@@ -24,7 +24,11 @@ const BATCH_LINES = 400;
 const run = promisify(execFile);
 
 /** Writes a removed container's lines into a stopped agent's history. An agent would take minutes to accept that much. */
-async function seed(directory: string, { id, name, replica, ...app }: Container, sizeBytes: number): Promise<void> {
+async function writeLogs(
+  directory: string,
+  { id, name, replica, ...app }: Container,
+  sizeBytes: number,
+): Promise<void> {
   const folder = new DiskFolder(directory);
   const files = new SegmentStore({ ...fakeLogStorage, folder, clock: systemClock, oldestMsOf });
   const container = { id, name: `${name}-old`, replica, version: 1 };
@@ -84,7 +88,7 @@ export async function measureLogSearch(): Promise<void> {
     const files: string[] = [];
     for (const host of cluster.hosts) {
       const directory = join(cluster.dataDirOf(host), 'log-history');
-      await seed(directory, container, TOTAL_BYTES / cluster.hosts.length);
+      await writeLogs(directory, container, TOTAL_BYTES / cluster.hosts.length);
       files.push(...readdirSync(directory).map((name) => join(directory, name)));
       await host.stop('agent');
       await host.start('agent');

@@ -2,7 +2,7 @@
 export interface Context {
   /** This member's wall clock, in milliseconds since the Unix epoch. It may be off by minutes and may jump. */
   readonly nowMs: number;
-  /** Returns a uniformly distributed number in [0, 1). Simulations use a seeded generator. */
+  /** Returns a uniformly distributed number in [0, 1). Simulations use a fixed random seed. */
   readonly rng: () => number;
 }
 

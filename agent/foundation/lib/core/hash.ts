@@ -13,11 +13,11 @@ export const emptyHash: Hash64 = { high: 0, low: 0 };
  * The algorithm is cyrb53 by bryc (public domain, github.com/bryc/code, `jshash/experimental/cyrb53.js`), keeping all
  * 64 bits. The finalizer uses the constants of MurmurHash3's fmix32.
  *
- * @param seed different seeds give independent hashes of the same string
+ * @param salt different salts give independent hashes of the same string
  */
-export function hash64(text: string, seed = 0): Hash64 {
-  let a = 0xdeadbeef ^ seed;
-  let b = 0x41c6ce57 ^ seed;
+export function hash64(text: string, salt = 0): Hash64 {
+  let a = 0xdeadbeef ^ salt;
+  let b = 0x41c6ce57 ^ salt;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
     a = Math.imul(a ^ unit, 2654435761);
@@ -36,7 +36,7 @@ export const toHex = (hash: Hash64): string =>
   hash.high.toString(16).padStart(8, '0') + hash.low.toString(16).padStart(8, '0');
 
 /** Hashes a string and returns 16 hex digits. */
-export const hashHex = (text: string, seed = 0): string => toHex(hash64(text, seed));
+export const hashHex = (text: string, salt = 0): string => toHex(hash64(text, salt));
 
 /** Compares two hashes as unsigned 64-bit numbers. The result is negative if `a` is smaller. */
 export const compareHash = (a: Hash64, b: Hash64): number => (a.high === b.high ? a.low - b.low : a.high - b.high);

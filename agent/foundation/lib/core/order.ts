@@ -10,7 +10,7 @@ export const sortedByKey = <T>(record: Readonly<Record<string, T>>): Record<stri
   Object.fromEntries(Object.entries(record).sort(([a], [b]) => compareText(a, b)));
 
 /**
- * Picks up to `count` items at random. Sort items that come from a set or a map first, so that the same seed always
+ * Picks up to `count` items at random. Sort items that come from a set or a map first, so that the same random seed always
  * gives the same result.
  */
 export function pickSome<T>(items: readonly T[], count: number, rng: () => number): T[] {

@@ -36,10 +36,10 @@ export const isNameTaken = (view: CatalogView, name: string): boolean =>
   name.startsWith('root-') ||
   (findUser(view, name) ?? view.get(credentialRecords.key(name))) !== undefined;
 
-/** Builds a user, and the writes that store it without any membership. `seed` is a random value from which its id is derived. */
+/** Builds a user, and the writes that store it without any membership. `nonce` is a random value from which its id is derived. */
 export function newUser(
   fields: Omit<User, 'id' | 'createdAt'>,
-  seed: string,
+  nonce: string,
   view: CatalogView,
   context: DecideContext,
 ): Refused | { readonly ok: true; readonly user: User; readonly writes: readonly Write[] } {
@@ -47,7 +47,7 @@ export function newUser(
   if (isNameTaken(view, name)) return refuse('already-exists', msg('users.name-taken', { name }));
   if (listUsers(view).length >= limits.users)
     return refuse('conflict', msg('users.too-many-users', { max: limits.users }));
-  const user = { ...fields, id: idOfHash(context.hash(seed)), createdAt: timestamp(context) };
+  const user = { ...fields, id: idOfHash(context.hash(nonce)), createdAt: timestamp(context) };
   // A team may have been transferred to an earlier user of this name while that user was being removed.
   const disowned = teamsOwnedBy(view, name).map(({ key, value: { owner: _removed, ...value } }) => ({ key, value }));
   const memberships = deleteWhere(view, membershipRecords.prefix(name), () => true);

@@ -46,14 +46,14 @@ limit_old_workers()
 
 local generation = ngx.md5(listeners .. stream)
 
-local function seed_random()
+local function set_random_seed()
   local file = assert(io.open("/dev/urandom"))
-  local seed = 0
+  local random_seed = 0
   for _, byte in ipairs({ file:read(6):byte(1, 6) }) do
-    seed = seed * 256 + byte
+    random_seed = random_seed * 256 + byte
   end
   file:close()
-  math.randomseed(seed)
+  math.randomseed(random_seed)
 end
 
 local worker = {}
@@ -63,7 +63,7 @@ function worker.start()
   ffi.C.prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0)
   if ffi.C.getppid() ~= master_pid then os.exit(1) end
   assert(ffi.C.fchdir(ffi.C.fileno(sockets)) == 0)
-  seed_random()
+  set_random_seed()
   -- nginx ends a worker's timers when that worker has stopped accepting connections.
   local key = "accepting " .. ngx.worker.pid()
   ngx.shared.state:safe_set(key, generation)

@@ -21,19 +21,19 @@ export function networkOfClient(address: string): string {
  * Networks share a fixed number of buckets by hash, so forged sources can neither use up memory nor evict the victim's bucket.
  */
 export class ResponseLimiter {
-  readonly #seed: number;
+  readonly #salt: number;
   /** When each bucket will be full again (the generic cell rate algorithm). */
   readonly #fullAtMs = new Float64Array(BUCKETS);
   readonly #hasSlipped = new Uint8Array(BUCKETS);
 
-  /** @param seed a random number, so that clients cannot choose a bucket */
-  constructor(seed: number) {
-    this.#seed = seed;
+  /** @param salt a random number, so that clients cannot choose a bucket */
+  constructor(salt: number) {
+    this.#salt = salt;
   }
 
   /** Beyond the limit, every other query gets a truncated response. It is no larger than the query, and sends a real resolver to TCP. */
   admit(address: string, nowMs: number): 'respond' | 'truncate' | 'drop' {
-    const bucket = hash64(networkOfClient(address), this.#seed).low % BUCKETS;
+    const bucket = hash64(networkOfClient(address), this.#salt).low % BUCKETS;
     const costMs = 1_000 / responseRate.perSecond;
     const fullAtMs = Math.max(this.#fullAtMs[bucket] ?? 0, nowMs) + costMs;
     if (fullAtMs - nowMs <= responseRate.burst * costMs) {

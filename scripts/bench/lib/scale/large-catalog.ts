@@ -8,7 +8,7 @@ import { agentPid, contentsOf, cpuMs, rssBytesOf, startedAtMs } from '../agent-p
 import { lagOf } from '../event-loop.ts';
 import { round } from '../results.ts';
 import { Shoal } from '../shoal.ts';
-import { seedImages } from './seed-images.ts';
+import { storeImages } from './store-images.ts';
 
 const IMAGES = 100_000;
 /** The images with blobs of their own, in multiples of 100. By default the host stores its share in a mesh of 100 hosts. */
@@ -31,7 +31,7 @@ export async function measureLargeCatalog() {
       await Promise.all(Array.from({ length: DEPLOYS_AT_ONCE }, (_, index) => shoal.deploy(`app${first + index}`, 0)));
     const { hostId } = (await host.api<{ hostId: HostId }>('GET', '/v1')).body;
     await host.stop('agent');
-    await seedImages(cluster.dataDirOf(host), hostId, IMAGES, DISTINCT);
+    await storeImages(cluster.dataDirOf(host), hostId, IMAGES, DISTINCT);
     return { images: IMAGES, distinctImages: DISTINCT, apps: APPS, ...(await startAndMeasure(host)) };
   } finally {
     await cluster.down();
@@ -55,6 +55,6 @@ async function startAndMeasure(host: RealHost) {
   const { body } = await host.api<{ items: { tags: number; manifests: number }[] }>('GET', '/v1/repositories?limit=1', {
     timeoutMs: 120_000,
   });
-  assert(body.items[0]?.tags && body.items[0].manifests, 'the agent must accept the seeded records');
+  assert(body.items[0]?.tags && body.items[0].manifests, 'the agent must accept the stored records');
   return { ...start, settledCpuMs, cpuPercent, rssMiB, heapMiB: round(heapBytes / MiB), stallMs, records };
 }

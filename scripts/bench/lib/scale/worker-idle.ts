@@ -7,7 +7,7 @@ import type { RealHost } from '../../../../test/framework/real-host.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
 import { agentPid, cpuMs, rssBytesOf } from '../agent-process.ts';
 import { isQuick, round } from '../results.ts';
-import { seedImages } from './seed-images.ts';
+import { storeImages } from './store-images.ts';
 
 const [APPS, IMAGES, SETTLE_MS, IDLE_MS] = isQuick ? [20, 1_000, 3_000, 5_000] : [1_000, 100_000, 40_000, 30_000];
 const DISTINCT_IMAGES = 100;
@@ -31,7 +31,7 @@ export async function measureWorkerIdle() {
     }
     const { hostId } = (await member.api<{ hostId: HostId }>('GET', '/v1')).body;
     await member.stop('agent');
-    await seedImages(cluster.dataDirOf(member), hostId, IMAGES, DISTINCT_IMAGES);
+    await storeImages(cluster.dataDirOf(member), hostId, IMAGES, DISTINCT_IMAGES);
     await member.start('agent');
     return { apps: APPS, images: IMAGES, small, large: await measure(worker) };
   } finally {

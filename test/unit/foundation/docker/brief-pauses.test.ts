@@ -10,7 +10,7 @@ it.each([
   ['repeats a failed check after the pause that interrupted it', db, ['check', 'resumed', 'check']],
   ["counts a check that failed during another container's pause", { ...db, name: 'web' }, ['check', 'resumed']],
 ])('%s', async (_, paused, expected) => {
-  const clock = new FakeClock({ seed: 1 });
+  const clock = new FakeClock({ randomSeed: 1 });
   const pauses = new BriefPauses(new FakeEngine({ clock }), clock);
   const steps: string[] = [];
   const check = () => {
@@ -28,7 +28,7 @@ it.each([
 });
 
 async function withContainer(check: string) {
-  const clock = new FakeClock({ seed: 1 });
+  const clock = new FakeClock({ randomSeed: 1 });
   const real = new FakeEngine({ clock, images: ['db'], createMs: 0, startMs: 0 });
   const health = { command: [check], intervalMs: 25_000, timeoutMs: 1_000, retries: 2, startPeriodMs: 0 };
   const limits = { memoryLimitBytes: 0, cpuMilli: 0, stopGraceMs: 0, logMaxBytes: 0 };

@@ -110,7 +110,7 @@ describe('a neighbour that wants another blob from this host', () => {
   });
 });
 
-describe('a seed of another blob', () => {
+describe('a seeder of another blob', () => {
   const blob = { digest: `sha256:${'c'.repeat(64)}` as Digest, sizeBytes: 2 * sizeBytes, have: empty };
 
   /** Returns which of three neighbours get its six pieces while it downloads the first blob from the given signers. */
@@ -132,8 +132,8 @@ describe('a seed of another blob', () => {
 
   it.each([
     { name: 'round-robin', makers: [], takers: [1, 2, 3, 1, 2, 3] },
-    { name: 'to peers that are not seeding another blob', makers: [1], takers: [2, 3, 2, 3, 2, 3] },
-    { name: 'to all peers if most are seeding', makers: [1, 2], takers: [1, 2, 3, 1, 2, 3] },
+    { name: 'to peers that are not the seeder of another blob', makers: [1], takers: [2, 3, 2, 3, 2, 3] },
+    { name: 'to all peers if most are seeders', makers: [1, 2], takers: [1, 2, 3, 1, 2, 3] },
   ])('sends first copies $name', ({ makers, takers }) => {
     expect(takersBeside(makers.map(hostId))).toEqual(takers.map(hostId));
   });

@@ -104,7 +104,7 @@ describe('a tracker', () => {
     expect(fetched(effects)).toHaveLength(1);
   });
 
-  it('returns the seed, holders and participants as peers', () => {
+  it('returns the seeder, holders and participants as peers', () => {
     const tracker = new Tracker();
     expect(peers(tracker.join('a'))).toEqual(['self']);
     expect(peers(tracker.join('b'))).toEqual(['a', 'self']);
@@ -226,6 +226,6 @@ describe('a tracker', () => {
     for (let index = 0; index < 200; index++) tracker.join(`p${index}`);
     const named = [...(tracker.state.swarms.get(digest)?.participants.values() ?? [])].map((one) => one.named);
     expect(Math.max(...named)).toBeLessThanOrEqual(20);
-    expect(tracker.state.swarms.get(digest)?.seedNeighbours.size).toBe(trackerLimits.seedNeighbours);
+    expect(tracker.state.swarms.get(digest)?.seederNeighbours.size).toBe(trackerLimits.seederNeighbours);
   });
 });

@@ -30,8 +30,8 @@ export const drillWrite = (value: Drill): Write => ({ key: drillRecords.key(valu
 
 /** All drills of a stack use one name, because a team keeps each name that it has used. Another team cannot guess it. */
 function copyNameOf(view: CatalogView, stack: string): string {
-  const seed = [stack, view.get(deployStateRecords.key(stack))?.createdAt, backupOwnerOf(view, stack)?.createdAt];
-  return `${stack.slice(0, 24).replace(/-+$/, '')}-drill-${hashHex(seed.join(' ')).slice(0, 8)}`;
+  const parts = [stack, view.get(deployStateRecords.key(stack))?.createdAt, backupOwnerOf(view, stack)?.createdAt];
+  return `${stack.slice(0, 24).replace(/-+$/, '')}-drill-${hashHex(parts.join(' ')).slice(0, 8)}`;
 }
 
 /** Checks whether a stack, which may be gone, has the name of a drill's copy. */

@@ -24,7 +24,7 @@ export type Excluded = readonly PieceSet[];
 
 /**
  * Selects the piece to send to one peer, or undefined if this host has none that it needs. Unsent pieces come first, so
- * that a seed sends every piece once before any repeats. Then it selects rarest first. A host with the complete blob breaks
+ * that a seeder sends every piece once before any repeats. Then it selects rarest first. A host with the complete blob breaks
  * ties by lowest index, because Docker reads in order. Other hosts break ties randomly, so that they have different pieces
  * to share.
  */

@@ -11,7 +11,7 @@ export const Distance = { sameZone: 0, otherZone: 1, relayed: 2 } as const;
 /**
  * Checks whether a peer that is nearer than `peer` has each of the pieces, or is downloading it.
  *
- * @param source the host that first sent the pieces. A seed's upload bandwidth limits the whole swarm, so only a relay is worse than a repeat from it.
+ * @param source the host that first sent the pieces. A seeder's upload bandwidth limits the whole swarm, so only a relay is worse than a repeat from it.
  */
 export function isNearerAvailable(
   state: PeerState,

@@ -135,7 +135,7 @@ export function onCompleted(step: Step, blob: Blob, isValid: boolean): void {
   blob.sha256.fill('');
   blob.proofs.clear();
   blob.sent.fill(0);
-  blob.isSeed = false;
+  blob.isSeeder = false;
   step.state.uploads = step.state.uploads.filter(({ digest }) => digest !== blob.digest);
   for (const hostId of blob.neighbours.keys()) sendHello(step, blob, hostId, false);
 }

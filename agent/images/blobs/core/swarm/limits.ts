@@ -135,7 +135,7 @@ export const trackerLimits = {
   unsettledMs: 3_000,
   /** During that time, it waits this long after the first join before using the upstream, so that holders can announce themselves. */
   graceMs: 1_000,
-  /** The longer wait if a participant already has pieces. It lets every participant rejoin, including the previous seed. */
+  /** The longer wait if a participant already has pieces. It lets every participant rejoin, including the previous seeder. */
   graceBegunMs: REJOIN_MS + 500,
   /** The wait before lost pieces are fetched again, because a host that just completed the blob may be about to announce it. */
   missingMs: 1_500,
@@ -159,8 +159,8 @@ export const trackerLimits = {
   /** A response lists at most this many complete holders, and at least this many peers from other zones if there are any. */
   holdersPerResponse: 3,
   otherZonePeers: 3,
-  /** How many hosts get the seed as a peer. This is enough to use all its upload bandwidth without overloading it. */
-  seedNeighbours: 10,
+  /** How many hosts get the seeder as a peer. This is enough to use all its upload bandwidth without overloading it. */
+  seederNeighbours: 10,
   /** Limits on concurrent swarms, on participants per swarm, and on the blobs that one host may announce. */
   swarms: 4_096,
   participants: 1_000,

@@ -74,8 +74,8 @@ export interface Blob {
   isComplete: boolean;
   /** The digest is being verified. */
   isChecking: boolean;
-  /** This host is the seed: it downloads pieces from the upstream. */
-  isSeed: boolean;
+  /** This host is the seeder: it downloads pieces from the upstream. */
+  isSeeder: boolean;
   readonly neighbours: Map<HostId, Neighbour>;
   /** For each piece, how many neighbours have it or are downloading it. */
   readonly availability: Uint16Array;
@@ -153,7 +153,7 @@ export function newBlob(digest: Digest, sizeBytes: number, nowMs: number): Blob 
     proofs: new Map(),
     isComplete: false,
     isChecking: false,
-    isSeed: false,
+    isSeeder: false,
     neighbours: new Map(),
     availability: new Uint16Array(count),
     sent: new Uint16Array(count),

@@ -22,7 +22,7 @@ export { createPeer, isIdle, type PeerState } from './peer-state.ts';
  *
  * A host gets peers from the tracker and sends each a hello to become its neighbour. Neighbours announce the pieces that they
  * have or are downloading. Unlike in BitTorrent, the sender chooses: with a free upload slot it offers a piece, and the
- * receiver fetches or declines it. Slots take the place of choking, and let a seed send every piece once before any repeats.
+ * receiver fetches or declines it. Slots take the place of choking, and let a seeder send every piece once before any repeats.
  */
 export function stepPeer(state: PeerState, event: PeerEvent, { rng }: Context): PeerEffect[] {
   const step: Step = { state, rng, effects: [] };
@@ -72,7 +72,7 @@ function onBlobEvent(step: Step, blob: Blob, event: BlobEvent): void {
       if (!blob.isComplete) connectTo(step, blob, event.peers);
       break;
     case 'origin-piece':
-      blob.isSeed = true;
+      blob.isSeeder = true;
       addPiece(step, blob, event.piece, event.sha256, undefined);
       break;
     case 'fetched':

@@ -8,7 +8,7 @@ import { holdersOf, type Participant, type Swarm, type TrackerState } from './tr
  * Selects the peers for one participant, in this order:
  *
  * 1. A few hosts with the complete blob, preferring direct paths and then the participant's zone.
- * 2. The seed, for a limited number of participants.
+ * 2. The seeder, for a limited number of participants.
  * 3. Other participants, least often returned first, so that all get a similar number of neighbours. The participant's zone is
  *    preferred, but some peers always come from other zones so that pieces can cross between zones.
  */
@@ -28,23 +28,23 @@ export function peersFor(
   const named = pickSome([...holders].sort(compareText), holders.length, rng)
     .sort((a, b) => distanceOf(a) - distanceOf(b))
     .slice(0, holdersPerResponse);
-  if (isNeighbourOfSeed(state, swarm, hostId)) named.push(state.self);
+  if (isNeighbourOfSeeder(state, swarm, hostId)) named.push(state.self);
   const { inCharge } = swarm;
   if (inCharge !== undefined && inCharge !== hostId && !named.includes(inCharge)) named.push(inCharge);
   const others = [...swarm.participants.values()].filter((one) => one.hostId !== hostId && !named.includes(one.hostId));
-  const isSeedFull = swarm.lease !== undefined;
-  const wanted = others.filter((one) => one.hostId !== state.self || !isSeedFull);
+  const isSeederFull = swarm.lease !== undefined;
+  const wanted = others.filter((one) => one.hostId !== state.self || !isSeederFull);
   const chosen = leastReturned(wanted, requester.zone, peers - named.length, rng);
   for (const participant of chosen) participant.named += 1;
   return [...named, ...chosen.map((participant) => participant.hostId)];
 }
 
-/** The seed is always returned to the same hosts, so that its number of neighbours stays limited. */
-function isNeighbourOfSeed(state: TrackerState, swarm: Swarm, hostId: HostId): boolean {
+/** The seeder is always returned to the same hosts, so that its number of neighbours stays limited. */
+function isNeighbourOfSeeder(state: TrackerState, swarm: Swarm, hostId: HostId): boolean {
   if (swarm.lease === undefined || hostId === state.self) return false;
-  if (swarm.seedNeighbours.has(hostId)) return true;
-  if (swarm.seedNeighbours.size >= trackerLimits.seedNeighbours) return false;
-  swarm.seedNeighbours.add(hostId);
+  if (swarm.seederNeighbours.has(hostId)) return true;
+  if (swarm.seederNeighbours.size >= trackerLimits.seederNeighbours) return false;
+  swarm.seederNeighbours.add(hostId);
   return true;
 }
 

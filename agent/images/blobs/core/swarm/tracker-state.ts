@@ -8,7 +8,7 @@ import { REJOIN_MS } from './limits.ts';
 export interface Participant {
   readonly hostId: HostId;
   readonly zone: string;
-  /** The upstream repository. It is undefined for a seed that only fetches the blob for other hosts. */
+  /** The upstream repository. It is undefined for a seeder that only fetches the blob for other hosts. */
   readonly origin: string | undefined;
   have: PieceSet;
   seenAtMs: number;
@@ -31,8 +31,8 @@ export interface Swarm {
   readonly sizeBytes: number;
   readonly startedAtMs: number;
   readonly participants: Map<HostId, Participant>;
-  /** The hosts that were given the seed as a peer. */
-  readonly seedNeighbours: Set<HostId>;
+  /** The hosts that were given the seeder as a peer. */
+  readonly seederNeighbours: Set<HostId>;
   /** When a participant last joined or rejoined this blob's swarm. */
   joinedAtMs: number;
   /** The rejoin interval. It never shrinks, because some participants are still using the longer one. */
@@ -78,7 +78,7 @@ export function newSwarm(digest: Digest, sizeBytes: number, nowMs: number): Swar
     sizeBytes,
     startedAtMs: nowMs,
     participants: new Map(),
-    seedNeighbours: new Set(),
+    seederNeighbours: new Set(),
     joinedAtMs: nowMs,
     rejoinMs: REJOIN_MS,
     inCharge: undefined,

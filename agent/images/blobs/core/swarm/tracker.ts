@@ -68,7 +68,7 @@ function onSwarm(state: TrackerState, digest: Digest, change: (swarm: Swarm) => 
 /** Runs after every change. Starts or cancels the upstream fetch, and deletes an empty swarm. */
 function review(state: TrackerState, swarm: Swarm): TrackerEffect[] {
   const effects = reviewOrigin(state, swarm);
-  if (effects.some(({ type }) => type === 'fetch-origin')) joinAsSeed(state, swarm);
+  if (effects.some(({ type }) => type === 'fetch-origin')) joinAsSeeder(state, swarm);
   // Keep an empty swarm until its failure and backoff expire, because hosts may retry.
   const isOver = swarm.participants.size === 0 && swarm.lease === undefined;
   if (isOver && state.nowMs >= Math.max(swarm.notBeforeMs, swarm.failure?.untilMs ?? 0))
@@ -77,18 +77,18 @@ function review(state: TrackerState, swarm: Swarm): TrackerEffect[] {
 }
 
 /** The host that fetches from the upstream joins the swarm, even if it does not want the blob itself. */
-function joinAsSeed(state: TrackerState, swarm: Swarm): void {
+function joinAsSeeder(state: TrackerState, swarm: Swarm): void {
   const { self } = state;
   const known = swarm.participants.get(self);
   if (known !== undefined) return;
   const have = new PieceSet(pieceCountOf(swarm.sizeBytes));
-  const seed = { hostId: self, zone: '', origin: undefined, have, seenAtMs: state.nowMs, named: 0 };
-  swarm.participants.set(self, seed);
+  const seeder = { hostId: self, zone: '', origin: undefined, have, seenAtMs: state.nowMs, named: 0 };
+  swarm.participants.set(self, seeder);
 }
 
 function remove(swarm: Swarm, hostId: HostId): void {
   swarm.participants.delete(hostId);
-  swarm.seedNeighbours.delete(hostId);
+  swarm.seederNeighbours.delete(hostId);
 }
 
 /** Records a host's complete blobs and removes it from their swarms. */

@@ -62,30 +62,30 @@ function nextOffer(step: Step): Next | undefined {
 }
 
 /**
- * A seed hands out first copies round-robin. Each receiver forwards its piece to the others, so two in a row would compete
+ * A seeder hands out first copies round-robin. Each receiver forwards its piece to the others, so two in a row would compete
  * for one host's upload bandwidth (Li, Chou, Zhang 2005, Mutualcast). Returns all candidates if there is no first copy to send.
  */
 function nextInLine(state: PeerState, blob: Blob, candidates: Candidate<Neighbour>[]): Candidate<Neighbour>[] {
-  const receivers = blob.isSeed ? candidates.filter(({ choice }) => choice.sent === 0) : [];
+  const receivers = blob.isSeeder ? candidates.filter(({ choice }) => choice.sent === 0) : [];
   if (receivers.length === 0) return candidates;
-  const busySeeds = busySeedsOf(state, blob);
-  const free = receivers.filter(({ peer }) => !busySeeds.has(peer.hostId));
+  const busySeeders = busySeedersOf(state, blob);
+  const free = receivers.filter(({ peer }) => !busySeeders.has(peer.hostId));
   const line = free.length > 0 ? free : receivers;
   const longestAgo = Math.min(...line.map(({ peer }) => peer.firstCopyAt));
   return line.filter(({ peer }) => peer.firstCopyAt === longestAgo);
 }
 
-/** Returns the neighbours to skip because they are busy seeding other blobs. Returns none if too few others would remain. */
-function busySeedsOf({ blobs }: PeerState, blob: Blob): ReadonlySet<HostId> {
+/** Returns the neighbours to skip because they are busy as seeders of other blobs. Returns none if too few others would remain. */
+function busySeedersOf({ blobs }: PeerState, blob: Blob): ReadonlySet<HostId> {
   const fetches = [...blobs.values()].flatMap((other) => (other === blob ? [] : other.fetches));
   const signers = new Set(fetches.map(({ proof }) => proof.maker).filter((maker) => blob.neighbours.has(maker)));
   return 2 * signers.size < blob.neighbours.size ? signers : new Set();
 }
 
-/** While a seed downloads from the upstream, it sends repeats only if it has no other upload, so that they do not delay first copies. */
+/** While a seeder downloads from the upstream, it sends repeats only if it has no other upload, so that they do not delay first copies. */
 function shouldSend(state: PeerState, blob: Blob, { choice }: Candidate<Neighbour>): boolean {
-  const isSeeding = blob.isSeed && !blob.have.isFull;
-  return !isSeeding || choice.sent === 0 || state.uploads.length === 0;
+  const isFetching = blob.isSeeder && !blob.have.isFull;
+  return !isFetching || choice.sent === 0 || state.uploads.length === 0;
 }
 
 function candidatesOf({ state, rng }: Step, blob: Blob): Candidate<Neighbour>[] {

@@ -29,7 +29,7 @@ function storeBlob(layout: Layout, text: string, type: string): Descriptor {
  * Writes tagged images into the data directory of a stopped agent. Each of `distinct` contents has its own manifest, config and
  * top layer on shared base layers. Further images repeat these contents in other repositories.
  */
-export async function seedImages(dataDir: string, author: HostId, count: number, distinct: number): Promise<void> {
+export async function storeImages(dataDir: string, author: HostId, count: number, distinct: number): Promise<void> {
   const layout = new Layout(dataFiles.images(dataDir));
   const base = Array.from({ length: BASE_LAYERS }, (_, index) => storeBlob(layout, `base ${index}`, LAYER));
   const contents = Array.from({ length: distinct }, (_, index) => ({

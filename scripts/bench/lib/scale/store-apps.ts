@@ -37,7 +37,7 @@ async function template(replicas: number) {
 }
 
 /** Starts the containers of many apps on the engines of a mesh whose agents do not run yet. Returns the records of these apps. */
-export async function seedApps(mesh: MemoryMesh, apps: number, replicas: number): Promise<CatalogWrite[]> {
+export async function storeApps(mesh: MemoryMesh, apps: number, replicas: number): Promise<CatalogWrite[]> {
   const from = await template(replicas);
   const records = new Map<string, object>();
   const subnets: string[] = [];
