@@ -12,7 +12,7 @@ export const HARDENING = 'hardening';
 /** The feature of stored stack sources, overrides, git stacks, previews, release commands and generated Dockerfiles. */
 export const STACK_SOURCES = 'stack-sources';
 
-/** The feature of stacks that are installed from a template, and of template catalogs. */
+/** The feature of stacks that are installed from a template, and of template libraries. */
 export const TEMPLATES = 'templates';
 
 /** The feature of the databases that `shoal db` manages, and of their links. */

@@ -57,7 +57,7 @@ export function assemble(adapters: Adapters): Services {
     volumeQuotaBytesOf: (team) => services.volumeQuotaBytesOf(team),
     isCopyChanged: (...request) => services.fileCopies.isChanged(...request),
     acquireNamespace: (name, context) => services.ownership.acquire('namespace', name, context),
-    blobReferences: () => services.images.catalog,
+    blobReferences: () => services.images.metadata,
     blobBucket: () => services.images.bucket,
     originOf: (repository) => services.images.upstreamConfigs.of(repository),
     images: () => services.images,

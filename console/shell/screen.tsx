@@ -77,7 +77,7 @@ export function Screen() {
     case 'stacks':
       return first === undefined ? <StacksScreen /> : <StackScreen key={first} name={first} />;
     case 'templates':
-      return <TemplateScreens key={route.value.parts.join('/')} catalog={first} name={second} />;
+      return <TemplateScreens key={route.value.parts.join('/')} library={first} name={second} />;
     case 'builds':
       return <BuildScreens key={route.value.parts.join('/')} />;
     case 'teams':

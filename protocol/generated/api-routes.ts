@@ -249,8 +249,8 @@ interface Schemas {
   TeamChange: Static<typeof import('../schemas/tenancy/team-requests.ts').TeamChange>;
   TeamInvitation: Static<typeof import('../schemas/tenancy/team-requests.ts').TeamInvitation>;
   Template: Static<typeof import('../schemas/stacks/template.ts').Template>;
-  TemplateCatalog: Static<typeof import('../schemas/stacks/template.ts').TemplateCatalog>;
-  TemplateCatalogChange: Static<typeof import('../schemas/stacks/template.ts').TemplateCatalogChange>;
+  TemplateLibrary: Static<typeof import('../schemas/stacks/template.ts').TemplateLibrary>;
+  TemplateLibraryChange: Static<typeof import('../schemas/stacks/template.ts').TemplateLibraryChange>;
   TemplateSummary: Static<typeof import('../schemas/stacks/template.ts').TemplateSummary>;
   TestMailRequest: Static<typeof import('../schemas/health/notification-settings.ts').TestMailRequest>;
   Token: Static<typeof import('../schemas/foundation/join-token.ts').Token>;
@@ -643,8 +643,8 @@ export interface RouteTypes {
     request: { params: { team: string | number; user: string | number }; query?: never; body?: never };
     response: undefined;
   };
-  deleteTemplateCatalog: {
-    request: { params: { catalog: string | number }; query?: never; body?: never };
+  deleteTemplateLibrary: {
+    request: { params: { library: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteUpstream: {
@@ -1064,7 +1064,7 @@ export interface RouteTypes {
     response: Schemas['Team'];
   };
   getTemplate: {
-    request: { params: { catalog: string | number; template: string | number }; query?: never; body?: never };
+    request: { params: { library: string | number; template: string | number }; query?: never; body?: never };
     response: Schemas['Template'];
   };
   getUsage: {
@@ -1375,10 +1375,10 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Team']>; nextCursor?: string };
     item: Schemas['Team'];
   };
-  listTemplateCatalogs: {
+  listTemplateLibraries: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['TemplateCatalog']>; nextCursor?: string };
-    item: Schemas['TemplateCatalog'];
+    response: { items: Array<Schemas['TemplateLibrary']>; nextCursor?: string };
+    item: Schemas['TemplateLibrary'];
   };
   listTemplates: {
     request: { params?: never; query?: { limit?: number; cursor?: string; search?: string }; body?: never };
@@ -1552,9 +1552,9 @@ export interface RouteTypes {
     request: { params: { team: string | number; user: string | number }; query?: never; body: Schemas['MembershipChange'] };
     response: Schemas['Membership'] | Schemas['TeamInvitation'];
   };
-  putTemplateCatalog: {
-    request: { params: { catalog: string | number }; query?: never; body?: Schemas['TemplateCatalogChange'] };
-    response: Schemas['TemplateCatalog'];
+  putTemplateLibrary: {
+    request: { params: { library: string | number }; query?: never; body?: Schemas['TemplateLibraryChange'] };
+    response: Schemas['TemplateLibrary'];
   };
   putUpstream: {
     request: { params: { host: string | number }; query?: { team?: string }; body?: Schemas['UpstreamChange'] };
@@ -2065,7 +2065,7 @@ export const routes = {
   deleteStackWebhook: { method: 'DELETE', path: '/v1/stacks/{stack}/git/webhook' },
   deleteTeam: { method: 'DELETE', path: '/v1/teams/{team}' },
   deleteTeamMember: { method: 'DELETE', path: '/v1/teams/{team}/members/{user}' },
-  deleteTemplateCatalog: { method: 'DELETE', path: '/v1/template-catalogs/{catalog}' },
+  deleteTemplateLibrary: { method: 'DELETE', path: '/v1/template-libraries/{library}' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
   deleteUser: { method: 'DELETE', path: '/v1/users/{user}' },
   deleteVersion: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/versions/{number}' },
@@ -2173,7 +2173,7 @@ export const routes = {
   getStackValues: { method: 'GET', path: '/v1/stacks/{stack}/source/values' },
   getStackWebhook: { method: 'GET', path: '/v1/stacks/{stack}/git/webhook' },
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
-  getTemplate: { method: 'GET', path: '/v1/templates/{catalog}/{template}' },
+  getTemplate: { method: 'GET', path: '/v1/templates/{library}/{template}' },
   getUsage: { method: 'GET', path: '/v1/usage' },
   getUsageReport: { method: 'GET', path: '/v1/usage-report' },
   getVersion: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/versions/{number}' },
@@ -2238,7 +2238,7 @@ export const routes = {
   listStacks: { method: 'GET', path: '/v1/stacks' },
   listTeamInvitations: { method: 'GET', path: '/v1/me/team-invitations' },
   listTeams: { method: 'GET', path: '/v1/teams' },
-  listTemplateCatalogs: { method: 'GET', path: '/v1/template-catalogs' },
+  listTemplateLibraries: { method: 'GET', path: '/v1/template-libraries' },
   listTemplates: { method: 'GET', path: '/v1/templates' },
   listTokens: { method: 'GET', path: '/v1/tokens' },
   listTransfers: { method: 'GET', path: '/v1/transfers' },
@@ -2280,7 +2280,7 @@ export const routes = {
   putStack: { method: 'PUT', path: '/v1/stack-records/{stack}', hasBody: true },
   putTeam: { method: 'PUT', path: '/v1/teams/{team}', hasBody: true },
   putTeamMember: { method: 'PUT', path: '/v1/teams/{team}/members/{user}', hasBody: true },
-  putTemplateCatalog: { method: 'PUT', path: '/v1/template-catalogs/{catalog}', hasBody: true },
+  putTemplateLibrary: { method: 'PUT', path: '/v1/template-libraries/{library}', hasBody: true },
   putUpstream: { method: 'PUT', path: '/v1/upstreams/{host}', hasBody: true },
   readAccessLog: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/access-log' },
   readAppLogs: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/logs' },

@@ -1,4 +1,4 @@
-/** English templates for the messages of stack templates and their catalogs. */
+/** English templates for the messages of stack templates and their libraries. */
 export const templates = {
   'templates.not-found': "template {id} not found; list the templates with 'shoal stack template ls'",
   'templates.invalid': 'template {id} cannot be used: {reason}',
@@ -19,15 +19,15 @@ export const templates = {
     "Several services share one host name, and the mesh has no domain. Choose a name with 'shoal stack deploy --route {service}=NAME:{port}'",
   'templates.by-address':
     "{service} has no host name, so it is told that its URL is {url}. To give it one: 'shoal stack deploy {stack} --route {service}=NAME:{port}'",
-  'templates.catalog-saved': 'template catalog {name} read from {url} at commit {commit}',
-  'templates.catalog-deleted': 'template catalog {name} deleted',
-  'templates.catalog-not-found': 'template catalog {name} not found',
-  'templates.catalog-reserved': 'the name {name} belongs to the built-in templates; choose another one',
-  'templates.too-many-catalogs': 'a mesh can have at most {max} template catalogs; delete one first',
-  'templates.catalog-needs-http': 'the URL of a template catalog must start with https:// or http://',
+  'templates.library-saved': 'template library {name} read from {url} at commit {commit}',
+  'templates.library-deleted': 'template library {name} deleted',
+  'templates.library-not-found': 'template library {name} not found',
+  'templates.library-reserved': 'the name {name} belongs to the built-in templates; choose another one',
+  'templates.too-many-libraries': 'a mesh can have at most {max} template libraries; delete one first',
+  'templates.library-needs-http': 'the URL of a template library must start with https:// or http://',
   'templates.no-branch': '{url} has no branch {branch}',
-  'templates.catalog-empty':
-    "{url} has no templates in {directory}; name their directory with 'shoal stack template catalog add --directory'",
-  'templates.catalog-too-large':
-    'the catalog is too large: it can have {count} templates, with {size} in total and {packed} after compression',
+  'templates.library-empty':
+    "{url} has no templates in {directory}; name their directory with 'shoal stack template library add --directory'",
+  'templates.library-too-large':
+    'the library is too large: it can have {count} templates, with {size} in total and {packed} after compression',
 } as const;

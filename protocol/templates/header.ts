@@ -23,12 +23,12 @@ export function readHeader(text: string): ReadonlyMap<string, string> {
 }
 
 /** Describes a template without parsing its YAML. */
-export function summarizeTemplate(catalog: string, name: string, text: string): TemplateSummary {
+export function summarizeTemplate(library: string, name: string, text: string): TemplateSummary {
   const header = readHeader(text);
   const [category, documentation = ''] = [header.get('category'), header.get('documentation')];
   return {
-    id: `${catalog}/${name}`,
-    catalog,
+    id: `${library}/${name}`,
+    library,
     name,
     digest: digestOf(text),
     description: header.get('slogan') ?? '',

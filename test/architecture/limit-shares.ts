@@ -84,6 +84,6 @@ export const notShared = {
     dns.zones dnsSync.problems dnsSync.challenges dnsSync.detailLength
     backup.targets backup.hostPaths backup.listed backup.page
     release.archiveBytes inventory.textLength inventory.disks inventory.interfaces
-    template.catalogs template.perCatalog template.catalogBytes template.packedLength`,
+    template.libraries template.perLibrary template.libraryBytes template.packedLength`,
   'anti-entropy repairs an overflow': 'gossipQueueBytes gossipOfflineQueueBytes',
 };

@@ -13,7 +13,7 @@ import { MemoryMesh } from './memory-mesh.ts';
 // These are loaded on demand, which would take real time while the virtual clock runs.
 import '../../agent/cli/stack/deploy-stack.ts';
 import '../../agent/stacks/deploys/source/load-request.ts';
-import '../../agent/stacks/templates/fetch-catalog.ts';
+import '../../agent/stacks/templates/fetch-library.ts';
 import '../../agent/stacks/templates/find-templates.ts';
 import 'tar-stream';
 

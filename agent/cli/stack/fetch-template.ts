@@ -2,7 +2,7 @@ import { basename, resolve } from 'node:path';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { formatMessage, msg } from '../../../protocol/messages/message.ts';
 import {
-  BUILT_IN_CATALOG,
+  BUILT_IN_LIBRARY,
   type InstalledTemplate,
   type Template,
   type TemplateChoice,
@@ -13,18 +13,18 @@ import { readText } from '../local-file.ts';
 import type { Session } from '../session.ts';
 import { fetchSource } from './fetch-source.ts';
 
-/** Looks up `CATALOG/NAME`. A plain name means the preferred template, the built-in one, or else the only one with that name. */
+/** Looks up `LIBRARY/NAME`. A plain name means the preferred template, the built-in one, or else the only one with that name. */
 export async function fetchTemplate(session: Session, given: string, preferred?: string): Promise<Template> {
   const api = await session.api();
   const all = await api.list('listTemplates', { query: { search: given.slice(0, 256) } });
   const named = all.filter(({ id, name }) => given === id || given === name);
   const found =
     named.find(({ id }) => id === preferred) ??
-    named.find(({ catalog }) => catalog === BUILT_IN_CATALOG || named.length === 1);
-  if (found) return api.call('getTemplate', { params: { catalog: found.catalog, template: found.name } });
+    named.find(({ library }) => library === BUILT_IN_LIBRARY || named.length === 1);
+  if (found) return api.call('getTemplate', { params: { library: found.library, template: found.name } });
   if (named.length > 0)
     throw usageError(
-      `several catalogs have the template ${given}`,
+      `several libraries have the template ${given}`,
       `use one of: ${named.map(({ id }) => id).join(', ')}`,
     );
   const similar = all.slice(0, 5).map(({ id }) => id);
@@ -58,7 +58,7 @@ export async function installedTemplateOf(session: Session, stack: string): Prom
   }
 }
 
-/** Checks whether a catalog has another version of an installed template. */
+/** Checks whether a library has another version of an installed template. */
 export async function hasUpdate(session: Session, { id, digest }: InstalledTemplate): Promise<boolean> {
   const all = await (await session.api()).list('listTemplates', { query: { search: id } });
   return all.some((each) => each.id === id && each.digest !== digest);

@@ -21,7 +21,7 @@ async function readTemplate(session: Session, flags: ConfigFlags, template: stri
   return checkTemplate(text, parseName(stack, 'stack'), checkSettings({ routes: [], profiles: [] }, settings));
 }
 
-/** Runs `shoal stack config`. It needs a mesh only for the template of a catalog. */
+/** Runs `shoal stack config`. It needs a mesh only for the template of a library. */
 export async function showConfig(session: Session, flags: ConfigFlags, given: string | undefined): Promise<void> {
   const local = flags.template
     ? await readTemplate(session, flags, flags.template, given)

@@ -80,7 +80,7 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   openShell: { command: ['sh'], tty: true, cols: 80, rows: 24 },
   changeShellSettings: { recordShells: 'on' },
   putLogForward: { url: 'https://logs.example.com/ingest', scope: { stack: 'shop' } },
-  putTemplateCatalog: { url: 'https://git.example.com/platform/templates.git' },
+  putTemplateLibrary: { url: 'https://git.example.com/platform/templates.git' },
   createSilence: { stack: 'shop', app: 'web', durationMs: 7_200_000, reason: 'Migrating the database' },
   putNotificationChannel: { url: 'https://hooks.example.com/shoal', format: 'json' },
   setSmtp: { host: 'smtp.example.com', from: 'shoal@example.com', username: 'shoal', password: 'a password' },

@@ -4,24 +4,24 @@ import type { Image, ImageLineage, RelatedImage } from '../../../protocol/schema
 import { compareText } from '../../foundation/lib/core/order.ts';
 import { addedLayers, type LayerChains, layerChainsOf } from './core/lineage.ts';
 import { reachedFrom } from './core/sizes.ts';
-import type { ImageCatalog } from './image-catalog.ts';
+import type { ImageMetadata } from './image-metadata.ts';
 
 /** Manifests are on disk, so the search stops after this many images. */
 const COMPARED_MAX = 2_000;
 const RELATED_MAX = 200;
 
 interface LineageSources {
-  readonly catalog: ImageCatalog;
+  readonly metadata: ImageMetadata;
   readonly imagesOf: (repository: string) => readonly Image[];
   readonly isVisible: (repository: string) => boolean;
 }
 
 /** Finds an image's bases and derived images by comparing layers, so it also covers images that Shoal did not build. */
-export function findLineage(image: Image, { catalog, imagesOf, isVisible }: LineageSources): ImageLineage {
-  const own = chainsOf(catalog, image);
-  const isBase = (name: string) => catalog.settingsOf(name)?.isBase === true;
+export function findLineage(image: Image, { metadata, imagesOf, isVisible }: LineageSources): ImageLineage {
+  const own = chainsOf(metadata, image);
+  const isBase = (name: string) => metadata.settingsOf(name)?.isBase === true;
   const withLayer = (position: number) =>
-    own.flatMap((chain) => chain.at(position) ?? []).flatMap((layer) => catalog.candidatesFor(layer));
+    own.flatMap((chain) => chain.at(position) ?? []).flatMap((layer) => metadata.candidatesFor(layer));
   // Every related image has the bottom layer, and every derived one the top layer. Search the likely repositories first.
   const candidates = withLayer(0);
   const likelyBases = candidates.filter((name) => isBase(name) || upstreamOf(name) !== undefined);
@@ -30,7 +30,7 @@ export function findLineage(image: Image, { catalog, imagesOf, isVisible }: Line
     .filter(isVisible)
     .flatMap(imagesOf)
     .take(COMPARED_MAX)
-    .map((other) => ({ other, chains: chainsOf(catalog, other) }))
+    .map((other) => ({ other, chains: chainsOf(metadata, other) }))
     .toArray();
   const related = (distanceTo: (chains: LayerChains) => number | undefined): RelatedImage[] =>
     compared
@@ -48,8 +48,8 @@ export function findLineage(image: Image, { catalog, imagesOf, isVisible }: Line
   };
 }
 
-function chainsOf(catalog: ImageCatalog, { repository, digest }: Image): LayerChains {
-  const read = (each: Digest) => catalog.manifest(repository, each);
+function chainsOf(metadata: ImageMetadata, { repository, digest }: Image): LayerChains {
+  const read = (each: Digest) => metadata.manifest(repository, each);
   const manifest = read(digest);
   return manifest === undefined ? [] : layerChainsOf(reachedFrom(manifest, read));
 }

@@ -27,7 +27,7 @@ import { isImmutable } from './core/immutable-tags.ts';
 import { isExpired, isKeptByTags, mark, type Reachable, reachable } from './core/reachable.ts';
 import { tagsToDelete } from './core/retention.ts';
 import { fingerprintOf } from './core/sizes.ts';
-import type { ImageCatalog } from './image-catalog.ts';
+import type { ImageMetadata } from './image-metadata.ts';
 import { PENDING_KEPT_MS } from './pending-blobs.ts';
 import { manifestRecords, repositoryRecords, tagRecords } from './records.ts';
 
@@ -48,7 +48,7 @@ const WRITES_MAX = 1_000;
 export interface GarbageCollectorDeps extends Pick<RuntimeServices, 'diskShortage' | 'recordCleanup'> {
   readonly blobs: Blobs;
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
-  readonly images: ImageCatalog;
+  readonly images: ImageMetadata;
   readonly hostId: HostId;
   readonly replication: Pick<Replication, 'isLeased'>;
   readonly steward: Pick<Steward, 'change'>;

@@ -22,7 +22,7 @@ import {
   mayUseLocalImage,
   repositoryFor,
 } from './core/image-access.ts';
-import type { ImageCatalog } from './image-catalog.ts';
+import type { ImageMetadata } from './image-metadata.ts';
 import type { UpstreamImages } from './upstream-images.ts';
 
 const DEFAULT_TAG = 'latest';
@@ -30,7 +30,7 @@ const DEFAULT_TAG = 'latest';
 const FALLBACK_ERRORS: readonly ErrorCode[] = ['image-not-found', 'upstream-unavailable', 'timeout'];
 
 export interface ImageResolverDeps {
-  readonly images: ImageCatalog;
+  readonly images: ImageMetadata;
   readonly records: Pick<CatalogView, 'get'>;
   readonly upstreams: Pick<UpstreamImages, 'resolve' | 'resolvePushed'>;
   readonly view: Pick<MeshView, 'hosts'>;

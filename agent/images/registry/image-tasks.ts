@@ -16,7 +16,7 @@ import type { UsageReporter } from '../blobs/replication/usage-reporter.ts';
 import type { BucketObjects } from './bucket/bucket-objects.ts';
 import type { BucketSweeper } from './bucket/bucket-sweeper.ts';
 import { type GarbageCollector, GRACE_MS } from './garbage-collector.ts';
-import type { ImageCatalog } from './image-catalog.ts';
+import type { ImageMetadata } from './image-metadata.ts';
 
 /** The minimum interval between progress reports. Each report is gossiped to the whole mesh. */
 const REPORT_EVERY_MS = 500;
@@ -39,7 +39,7 @@ export interface ImageTasksDeps {
   readonly sweeper: Pick<BucketSweeper, 'collect' | 'verify'>;
   readonly objects: Pick<BucketObjects, 'has'>;
   readonly replication: Pick<Replication, 'locate'>;
-  readonly images: Pick<ImageCatalog, 'isReferenced'>;
+  readonly images: Pick<ImageMetadata, 'isReferenced'>;
   readonly usage: Pick<UsageReporter, 'sample'>;
   readonly pull: PullImage;
   readonly clock: Clock;

@@ -36,7 +36,7 @@ import type { ImagePlatform } from './api.ts';
 import { mayPull } from './core/image-access.ts';
 import { blobsOf, reachedFrom, uniqueSizeBytes } from './core/sizes.ts';
 import { findLineage } from './find-lineage.ts';
-import type { ImageCatalog } from './image-catalog.ts';
+import type { ImageMetadata } from './image-metadata.ts';
 import type { ImageResolver, ImageResolverDeps } from './image-resolver.ts';
 import {
   imageSettingsRecord,
@@ -54,7 +54,7 @@ const BASE_TAGS_MAX = 20;
 
 export interface ImageViewsDeps extends Pick<ImageResolverDeps, 'records' | 'ownHosts'> {
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
-  readonly images: ImageCatalog;
+  readonly images: ImageMetadata;
   readonly bucket: Pick<BlobBucket, 'mayEvict' | 'canRead'>;
   readonly replication: Pick<Replication, 'locate'>;
   readonly resolver: ImageResolver;
@@ -162,7 +162,7 @@ export class ImageViews implements ImagePlatform {
   }
 
   lineage(image: Image, isVisible: (repository: string) => boolean): ImageLineage {
-    return findLineage(image, { catalog: this.#deps.images, imagesOf: (name) => this.images(name), isVisible });
+    return findLineage(image, { metadata: this.#deps.images, imagesOf: (name) => this.images(name), isVisible });
   }
 
   async locations(repository: string, digest: Digest): Promise<readonly BlobLocation[]> {

@@ -32,7 +32,7 @@ import { MeshBucket } from './bucket/mesh-bucket.ts';
 import { neededOnHosts } from './core/image-use.ts';
 import { EnginePushes } from './engine-pushes.ts';
 import { GarbageCollector } from './garbage-collector.ts';
-import { ImageCatalog } from './image-catalog.ts';
+import { ImageMetadata } from './image-metadata.ts';
 import { ImageResolver } from './image-resolver.ts';
 import { ImageTasks, type ImageTasksDeps } from './image-tasks.ts';
 import { ImageViews } from './image-views.ts';
@@ -87,7 +87,7 @@ export interface ImagesDeps
 export class Images implements HostImages {
   readonly registry: MeshRegistry;
   readonly platform: ImagePlatform;
-  readonly catalog: ImageCatalog;
+  readonly metadata: ImageMetadata;
   readonly upstreamConfigs: UpstreamConfigs;
   readonly pushes: EnginePushes;
   readonly workerPulls: WorkerPulls;
@@ -105,7 +105,7 @@ export class Images implements HostImages {
     const { catalog, view, identity, cipher, meshBlobs, privateBlobs } = deps;
     this.#deps = deps;
     const log = deps.log.child({ part: 'images' });
-    const images = new ImageCatalog(catalog, () => privateBlobs.kept());
+    const images = new ImageMetadata(catalog, () => privateBlobs.kept());
     const records = catalogViewOf(catalog);
     const objects = new BucketObjects({ ...deps, log, records });
     const common = { ...deps, ...meshBlobs, hostId: identity.hostId, log, images, records, objects };
@@ -115,7 +115,7 @@ export class Images implements HostImages {
     const sweeper = new BucketSweeper(common);
     this.replicator = new Replicator(common);
     this.#gate = new RegistryGate(common);
-    this.catalog = images;
+    this.metadata = images;
     this.upstreamConfigs = new UpstreamConfigs(catalog, cipher);
     const upstreams = new UpstreamImages({ ...common, upstreamConfigs: this.upstreamConfigs });
     const collector = new GarbageCollector(common);

@@ -3,16 +3,16 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { LocalBlobIndex } from '../blobs/replication/local-blob-index.ts';
 import type { Swarm } from '../blobs/swarm/swarm.ts';
 import { blobsOf, reachedFrom } from './core/sizes.ts';
-import type { ImageCatalog } from './image-catalog.ts';
+import type { ImageMetadata } from './image-metadata.ts';
 
 /** Computes the download progress of an image on this host from the progress of its blobs. */
 export class LayerProgress {
-  readonly #images: Pick<ImageCatalog, 'manifest'>;
+  readonly #images: Pick<ImageMetadata, 'manifest'>;
   readonly #localIndex: Pick<LocalBlobIndex, 'sizeOf'>;
   readonly #swarm: Pick<Swarm, 'progressOf'>;
 
   constructor(
-    images: Pick<ImageCatalog, 'manifest'>,
+    images: Pick<ImageMetadata, 'manifest'>,
     localIndex: Pick<LocalBlobIndex, 'sizeOf'>,
     swarm: Pick<Swarm, 'progressOf'>,
   ) {

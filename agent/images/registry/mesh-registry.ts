@@ -32,7 +32,7 @@ import { mayPull } from './core/image-access.ts';
 import { artifactTypeOf, platformText, revisionOfConfig } from './core/manifest-facts.ts';
 import { isImageConfig } from './core/media-types.ts';
 import { blobsOf, type SizedBlob } from './core/sizes.ts';
-import type { ImageCatalog } from './image-catalog.ts';
+import type { ImageMetadata } from './image-metadata.ts';
 import { PENDING_KEPT_MS, PendingBlobs } from './pending-blobs.ts';
 import type { Prefetch } from './prefetch.ts';
 import { readManifest } from './read-manifest.ts';
@@ -63,7 +63,7 @@ export interface MeshRegistryDeps {
   readonly blobs: Blobs;
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly log: Log;
-  readonly images: ImageCatalog;
+  readonly images: ImageMetadata;
   readonly upstreams: UpstreamImages;
   readonly peers: Pick<BlobPeers, 'isWorker'>;
   readonly workerPulls: Pick<WorkerPulls, 'fetchRecord'>;

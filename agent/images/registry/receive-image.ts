@@ -34,7 +34,7 @@ interface ReceivedImage extends EnginePush {
  * @throws ShoalError invalid-request, too-large, or an error of a push
  */
 export async function receiveImage(deps: Deps, image: ReceivedImage): Promise<Digest> {
-  const { registry, catalog } = deps.images;
+  const { registry, metadata } = deps.images;
   const { repository, tag, manifest, maxBytes } = image;
   const caller = { actor: image.actor, address: image.address };
   const read = readManifest(manifest.bytes, manifest.mediaType, hashLike(undefined, manifest.bytes));
@@ -46,7 +46,7 @@ export async function receiveImage(deps: Deps, image: ReceivedImage): Promise<Di
   await deps.images.authorizePush(caller, repository);
   const sourceOf = new Map<Digest, string>();
   for (const source of image.sources) {
-    const find = (digest: Digest) => catalog.manifest(source.repository, digest);
+    const find = (digest: Digest) => metadata.manifest(source.repository, digest);
     const root = find(source.digest);
     for (const { digest } of root ? reachedFrom(root, find).flatMap(blobsOf) : [])
       sourceOf.set(digest, source.repository);

@@ -19,7 +19,7 @@ import type { Blobs } from '../blobs/blobs.ts';
 import { tenantOfRepository } from '../blobs/core/tenant-of-repository.ts';
 import { isRenewalDue } from './core/reachable.ts';
 import { blobsOf } from './core/sizes.ts';
-import type { ImageCatalog } from './image-catalog.ts';
+import type { ImageMetadata } from './image-metadata.ts';
 import { readManifest } from './read-manifest.ts';
 import { repositoryRecords } from './records.ts';
 import {
@@ -53,7 +53,7 @@ export interface UpstreamImagesDeps extends ReferenceRecordsDeps {
   readonly blobs: Blobs;
   readonly upstream: Upstream;
   readonly records: CatalogView;
-  readonly images: ImageCatalog;
+  readonly images: ImageMetadata;
   readonly upstreamConfigs: UpstreamConfigs;
   readonly peers: BlobPeers;
   readonly calls: Calls;

@@ -16,7 +16,7 @@ import type { BlobPeers } from '../blobs/blob-peers.ts';
 import type { HeldTickets } from '../blobs/held-tickets.ts';
 import type { WorkerReads } from '../blobs/worker-reads.ts';
 import { blobsOf, reachedFrom } from './core/sizes.ts';
-import type { ImageCatalog } from './image-catalog.ts';
+import type { ImageMetadata } from './image-metadata.ts';
 import type { RegistryBackend } from './registry-backend.ts';
 
 /** Asks an uplink for a manifest's record. Its content is then read as a blob. */
@@ -32,7 +32,7 @@ export interface WorkerPullsDeps {
   readonly calls: Calls;
   readonly cipher: SecretCipher;
   readonly clock: Clock;
-  readonly images: Pick<ImageCatalog, 'manifest' | 'isPrivate'>;
+  readonly images: Pick<ImageMetadata, 'manifest' | 'isPrivate'>;
   readonly peers: Pick<BlobPeers, 'uplink'>;
   readonly workerReads: WorkerReads;
   readonly heldTickets: HeldTickets;

@@ -1,8 +1,8 @@
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type {
   Template,
-  TemplateCatalog,
-  TemplateCatalogChange,
+  TemplateLibrary,
+  TemplateLibraryChange,
   TemplateSummary,
 } from '../../../protocol/schemas/stacks/template.ts';
 
@@ -12,13 +12,13 @@ export interface TemplatesApi {
     /** @throws ShoalError not-ready */
     list(): Promise<readonly TemplateSummary[]>;
     /** @throws ShoalError not-found, or conflict if the template is invalid */
-    get(catalog: string, name: string): Promise<Template>;
-    catalogs(): readonly TemplateCatalog[];
-    /** Fetches the latest commit of a catalog, and returns the command that stores its templates. @throws ShoalError */
-    catalogCommand(
+    get(library: string, name: string): Promise<Template>;
+    libraries(): readonly TemplateLibrary[];
+    /** Fetches the latest commit of a library, and returns the command that stores its templates. @throws ShoalError */
+    libraryCommand(
       name: string,
-      change: TemplateCatalogChange,
+      change: TemplateLibraryChange,
       signal: AbortSignal,
-    ): Promise<CommandOf<'template-catalog.put'>>;
+    ): Promise<CommandOf<'template-library.put'>>;
   };
 }

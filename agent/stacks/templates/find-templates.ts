@@ -5,9 +5,9 @@ import { formatNotice } from '../../../protocol/compose/format-notice.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import {
-  BUILT_IN_CATALOG,
+  BUILT_IN_LIBRARY,
   type Template,
-  type TemplateCatalogRecord,
+  type TemplateLibraryRecord,
   TemplateName,
   type TemplateSummary,
   templateLimits,
@@ -16,46 +16,46 @@ import { builtInTemplates } from '../../../protocol/templates/built-in.ts';
 import { convertTemplate } from '../../../protocol/templates/convert-template.ts';
 import { summarizeTemplate } from '../../../protocol/templates/header.ts';
 import type { TemplatesDeps } from './deps.ts';
-import { catalogRecords, chunkRecords } from './records.ts';
+import { chunkRecords, libraryRecords } from './records.ts';
 
 type Reader = Pick<TemplatesDeps, 'records'>;
 
-const Texts = Type.Array(Type.Tuple([TemplateName, Type.String()]), { maxItems: templateLimits.perCatalog });
+const Texts = Type.Array(Type.Tuple([TemplateName, Type.String()]), { maxItems: templateLimits.perLibrary });
 
-/** The texts are unpacked only for one request. A summary is kept as long as its catalog's record. */
-const summaries = new WeakMap<TemplateCatalogRecord, TemplateSummary[]>();
+/** The texts are unpacked only for one request. A summary is kept as long as its library's record. */
+const summaries = new WeakMap<TemplateLibraryRecord, TemplateSummary[]>();
 
 /** Returns the name and the text of each template. @throws ShoalError not-ready */
-function unpack({ records }: Reader, { name, digest }: TemplateCatalogRecord): [string, string][] {
+function unpack({ records }: Reader, { name, digest }: TemplateLibraryRecord): [string, string][] {
   const chunks = records.list(chunkRecords.prefix(name, digest)).map(({ value }) => value);
   if (chunks.length !== chunks[0]?.count) throw new ShoalError('not-ready', msg('catalog.not-synced'));
   const packed = Buffer.from(chunks.map(({ text }) => text).join(''), 'base64');
-  const texts: unknown = JSON.parse(gunzipSync(packed, { maxOutputLength: templateLimits.catalogBytes }).toString());
-  if (!Check(Texts, texts)) throw new Error(`template catalog ${name} is damaged`);
+  const texts: unknown = JSON.parse(gunzipSync(packed, { maxOutputLength: templateLimits.libraryBytes }).toString());
+  if (!Check(Texts, texts)) throw new Error(`template library ${name} is damaged`);
   return texts;
 }
 
-const summarize = (catalog: string, texts: readonly [string, string][]) =>
-  texts.map(([name, text]) => summarizeTemplate(catalog, name, text));
+const summarize = (library: string, texts: readonly [string, string][]) =>
+  texts.map(([name, text]) => summarizeTemplate(library, name, text));
 
 export function listTemplates(deps: Reader): TemplateSummary[] {
-  const added = deps.records.list(catalogRecords.prefix()).flatMap(({ value }) => {
+  const added = deps.records.list(libraryRecords.prefix()).flatMap(({ value }) => {
     const list = summaries.get(value) ?? summarize(value.name, unpack(deps, value));
     summaries.set(value, list);
     return list;
   });
-  return [...summarize(BUILT_IN_CATALOG, Object.entries(builtInTemplates)), ...added];
+  return [...summarize(BUILT_IN_LIBRARY, Object.entries(builtInTemplates)), ...added];
 }
 
-export function getTemplate(deps: Reader, catalog: string, name: string): Template {
-  const id = `${catalog}/${name}`;
-  const record = deps.records.get(catalogRecords.key(catalog));
-  const texts = catalog === BUILT_IN_CATALOG ? Object.entries(builtInTemplates) : record && unpack(deps, record);
+export function getTemplate(deps: Reader, library: string, name: string): Template {
+  const id = `${library}/${name}`;
+  const record = deps.records.get(libraryRecords.key(library));
+  const texts = library === BUILT_IN_LIBRARY ? Object.entries(builtInTemplates) : record && unpack(deps, record);
   const text = new Map(texts).get(name);
   if (text === undefined) throw new ShoalError('not-found', msg('templates.not-found', { id }));
   const converted = convertTemplate(text);
   if ('error' in converted)
     throw new ShoalError('conflict', msg('templates.invalid', { id, reason: formatNotice(converted.error) }));
   const { entries: _, ...details } = converted;
-  return { ...summarizeTemplate(catalog, name, text), ...details, text };
+  return { ...summarizeTemplate(library, name, text), ...details, text };
 }

@@ -1,17 +1,17 @@
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { TemplatesApi } from './api.ts';
-import { presentCatalog, templateCommands } from './commands.ts';
+import { presentLibrary, templateCommands } from './commands.ts';
 import type { TemplatesDeps } from './deps.ts';
-import { catalogRecords, chunkRecords } from './records.ts';
+import { chunkRecords, libraryRecords } from './records.ts';
 import { templateRoutes } from './routes.ts';
 
 export const templatesModule = {
-  records: [catalogRecords, chunkRecords],
+  records: [libraryRecords, chunkRecords],
   commands: templateCommands,
   routes: [templateRoutes],
 };
 
-/** Creates the API of the built-in templates and the mesh's catalogs. Its code is loaded on first use. */
+/** Creates the API of the built-in templates and the mesh's libraries. Its code is loaded on first use. */
 export function createTemplatesModule({
   catalog,
   git,
@@ -21,8 +21,8 @@ export function createTemplatesModule({
   const templates: TemplatesApi['templates'] = {
     list: async () => (await import('./find-templates.ts')).listTemplates(deps),
     get: async (...args) => (await import('./find-templates.ts')).getTemplate(deps, ...args),
-    catalogs: () => deps.records.list(catalogRecords.prefix()).map(({ value }) => presentCatalog(value)),
-    catalogCommand: async (...args) => (await import('./fetch-catalog.ts')).fetchCatalog(deps, ...args),
+    libraries: () => deps.records.list(libraryRecords.prefix()).map(({ value }) => presentLibrary(value)),
+    libraryCommand: async (...args) => (await import('./fetch-library.ts')).fetchLibrary(deps, ...args),
   };
   return { api: { templates } };
 }

@@ -2,8 +2,8 @@ import Type from 'typebox';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import {
   Template,
-  TemplateCatalog,
-  TemplateCatalogChange,
+  TemplateLibrary,
+  TemplateLibraryChange,
   TemplateName,
   TemplateSummary,
 } from '../../../protocol/schemas/stacks/template.ts';
@@ -17,7 +17,7 @@ import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/
 import type { TemplatesApi } from './api.ts';
 
 const tags = ['stacks'];
-const params = Type.Object({ catalog: Name });
+const params = Type.Object({ library: Name });
 
 export const templateRoutes: Routes<TemplatesApi & Pick<CatalogApi, 'run'>> = (app, { platform }) => {
   app.get(
@@ -39,67 +39,67 @@ export const templateRoutes: Routes<TemplatesApi & Pick<CatalogApi, 'run'>> = (a
     async (request) =>
       pageOfItems(
         (await platform.templates.list()).filter((template) => matchesSearch(template, request.query.search ?? '')),
-        ({ name, catalog }) => `${name} ${catalog}`,
+        ({ name, library }) => `${name} ${library}`,
         request.query,
       ),
   );
 
   app.get(
-    '/v1/templates/:catalog/:template',
+    '/v1/templates/:library/:template',
     {
       config: requires('read', 'self'),
       schema: {
         operationId: 'getTemplate',
         description: 'To install it, send its `id` and `text` as `template` to `deployStack`.',
         tags,
-        params: Type.Object({ catalog: Name, template: TemplateName }),
+        params: Type.Object({ library: Name, template: TemplateName }),
         response: responses({ 200: ref(Template) }),
       },
     },
-    (request) => platform.templates.get(request.params.catalog, request.params.template),
+    (request) => platform.templates.get(request.params.library, request.params.template),
   );
 
   app.get(
-    '/v1/template-catalogs',
+    '/v1/template-libraries',
     {
       config: requires('read', 'mesh'),
       schema: {
-        operationId: 'listTemplateCatalogs',
+        operationId: 'listTemplateLibraries',
         tags,
         querystring: query(pageQuery),
-        response: responses({ 200: pageOf(TemplateCatalog) }),
+        response: responses({ 200: pageOf(TemplateLibrary) }),
       },
     },
-    async (request) => pageOfItems(platform.templates.catalogs(), ({ name }) => name, request.query),
+    async (request) => pageOfItems(platform.templates.libraries(), ({ name }) => name, request.query),
   );
 
   app.put(
-    '/v1/template-catalogs/:catalog',
+    '/v1/template-libraries/:library',
     {
-      config: requires('template-catalog.put', 'mesh'),
+      config: requires('template-library.put', 'mesh'),
       schema: {
-        operationId: 'putTemplateCatalog',
-        summary: 'Add or update a template catalog',
+        operationId: 'putTemplateLibrary',
+        summary: 'Add or update a template library',
         description: "Stores the templates of the branch's latest commit. Installed stacks do not change.",
         tags,
         params,
-        body: ref(TemplateCatalogChange),
-        response: responses({ 200: ref(TemplateCatalog), 201: ref(TemplateCatalog) }),
+        body: ref(TemplateLibraryChange),
+        response: responses({ 200: ref(TemplateLibrary), 201: ref(TemplateLibrary) }),
       },
     },
     async (request, reply) => {
-      const command = await platform.templates.catalogCommand(request.params.catalog, request.body, request.signal);
+      const command = await platform.templates.libraryCommand(request.params.library, request.body, request.signal);
       const { body, isNew } = await run(platform, request, reply, command);
       return reply.code(isNew ? 201 : 200).send(body);
     },
   );
 
   app.delete(
-    '/v1/template-catalogs/:catalog',
+    '/v1/template-libraries/:library',
     {
-      config: requires('template-catalog.delete', 'mesh'),
+      config: requires('template-library.delete', 'mesh'),
       schema: {
-        operationId: 'deleteTemplateCatalog',
+        operationId: 'deleteTemplateLibrary',
         description: 'Stacks that were installed from it keep running.',
         tags,
         params,
@@ -107,7 +107,7 @@ export const templateRoutes: Routes<TemplatesApi & Pick<CatalogApi, 'run'>> = (a
       },
     },
     async (request, reply) => {
-      await run(platform, request, reply, { kind: 'template-catalog.delete', catalog: request.params.catalog });
+      await run(platform, request, reply, { kind: 'template-library.delete', library: request.params.library });
       return reply.code(204).removeHeader('etag').send();
     },
   );

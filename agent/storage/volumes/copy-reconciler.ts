@@ -11,7 +11,7 @@ import { controlledAmong } from '../../workloads/apps/core/restore-pause.ts';
 import { adoptionRecords } from '../../workloads/apps/records.ts';
 import type { VolumesContext } from './context.ts';
 import { POLL } from './context.ts';
-import type { CopyCatalog } from './copy-catalog.ts';
+import type { CopyRecorder } from './copy-recorder.ts';
 import { copiesOf, copyKey, isCurrent, isUsable, readVolume, runningOperationOf } from './core/copies.ts';
 import { isUnfinished } from './core/expired-copies.ts';
 import type { LocalCopies } from './local-copies.ts';
@@ -37,7 +37,7 @@ function waitForDocker(error: unknown): Result {
 export class CopyReconciler {
   readonly #context: VolumesContext;
   readonly #copies: LocalCopies;
-  readonly #copyCatalog: CopyCatalog;
+  readonly #copyRecorder: CopyRecorder;
   /** When each copy is next checked, on the monotonic clock. */
   readonly #dueMs = new Map<string, number>();
   /** For each disposable copy, the last container that was about to be created on it. Docker does not know of that yet. */
@@ -45,9 +45,9 @@ export class CopyReconciler {
   /** The disposable copies on which a container has been ready, even if only between two checks. */
   readonly #started = new Set<string>();
 
-  constructor(context: VolumesContext, copies: LocalCopies, copyCatalog: CopyCatalog) {
+  constructor(context: VolumesContext, copies: LocalCopies, copyRecorder: CopyRecorder) {
     this.#context = context;
-    this.#copyCatalog = copyCatalog;
+    this.#copyRecorder = copyRecorder;
     this.#copies = copies;
     const { controllers, catalog, records, hostChanges, hostId, view, findLocalContainer } = context;
     const byHost = new RecordIndex(catalog, copyRecords.prefix(), (copy) => [copy.hostId]);
@@ -129,7 +129,7 @@ export class CopyReconciler {
       const copy = records.get(copyKey(listed));
       if (copy === undefined || this.#isKept(copy)) return;
       const isDiskShort = diskShortage.bytesOf('volumes') > 0;
-      const fate = isCurrent(records, copy) ? 'kept' : await this.#copyCatalog.fateOf(copy, isDiskShort);
+      const fate = isCurrent(records, copy) ? 'kept' : await this.#copyRecorder.fateOf(copy, isDiskShort);
       if (fate === 'undecided') return POLL;
       if (fate === 'expired') {
         await this.#removeContainers(copy, true, signal);
@@ -187,7 +187,7 @@ export class CopyReconciler {
 
   async #delete(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
     if (await this.#copies.exists(copy, signal)) await this.#context.engine.removeVolume(copy.dockerName, signal);
-    await this.#copyCatalog.forget(copy);
+    await this.#copyRecorder.forget(copy);
   }
 
   async #measure(copy: VolumeCopy, signal: AbortSignal): Promise<Result> {

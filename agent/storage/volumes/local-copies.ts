@@ -10,7 +10,7 @@ import { KeyedQueue } from '../../foundation/lib/keyed-queue.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { labelKeys } from '../../workloads/runtime/labels.ts';
 import type { VolumesContext } from './context.ts';
-import type { CopyCatalog, Observation } from './copy-catalog.ts';
+import type { CopyRecorder, Observation } from './copy-recorder.ts';
 import { copyWrite, currentCopy, isCurrent } from './core/copies.ts';
 import { problemOfCopy } from './core/locations.ts';
 import { retryTimeouts } from './retry-timeouts.ts';
@@ -28,14 +28,14 @@ type User = VolumeUser & { readonly replica: ContainerState | undefined };
 /** The Docker volumes that hold this host's copies, and the containers that use them. */
 export class LocalCopies {
   readonly #context: VolumesContext;
-  readonly #copyCatalog: CopyCatalog;
+  readonly #copyRecorder: CopyRecorder;
   readonly #queue = new KeyedQueue(4 * limits.containersPerHost);
   /** The copies on which no container may start, once for each reason. An agent restart ends their operations, so memory is enough. */
   readonly #held = new Set<{ readonly id: string }>();
 
-  constructor(context: VolumesContext, copyCatalog: CopyCatalog) {
+  constructor(context: VolumesContext, copyRecorder: CopyRecorder) {
     this.#context = context;
-    this.#copyCatalog = copyCatalog;
+    this.#copyRecorder = copyRecorder;
   }
 
   /** Runs `work` while nothing else on this host creates, deletes or starts a container on these volumes. */
@@ -92,7 +92,7 @@ export class LocalCopies {
   }
 
   observe(copy: VolumeCopy, change: Observation): Promise<void> {
-    return this.#copyCatalog.observe(copy, change);
+    return this.#copyRecorder.observe(copy, change);
   }
 
   /** Returns the current copy of a volume. @throws ShoalError conflict unless it is on this host and intact */

@@ -10,8 +10,8 @@ import { outsidePauseOf } from '../../foundation/hosts/core/outside-pause.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { type ContainerIdentity, runsOnce } from '../../workloads/runtime/core/container.ts';
 import type { VolumesContext } from './context.ts';
-import type { CopyCatalog } from './copy-catalog.ts';
 import type { CopyReconciler } from './copy-reconciler.ts';
+import type { CopyRecorder } from './copy-recorder.ts';
 import { copiesOf, copyKey, currentCopy, readVolume, runningOperationOf } from './core/copies.ts';
 import { changesRemote, containerMounts, type Mount, volumeNameOf } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
@@ -44,20 +44,20 @@ export class VolumeMounter {
   readonly #copies: LocalCopies;
   readonly #reconciler: CopyReconciler;
   readonly #plugins: PluginVolumes;
-  readonly #copyCatalog: CopyCatalog;
+  readonly #copyRecorder: CopyRecorder;
 
   constructor(
     context: VolumesContext,
     copies: LocalCopies,
     reconciler: CopyReconciler,
     plugins: PluginVolumes,
-    copyCatalog: CopyCatalog,
+    copyRecorder: CopyRecorder,
   ) {
     this.#context = context;
     this.#copies = copies;
     this.#reconciler = reconciler;
     this.#plugins = plugins;
-    this.#copyCatalog = copyCatalog;
+    this.#copyRecorder = copyRecorder;
   }
 
   async mounts(
@@ -140,7 +140,7 @@ export class VolumeMounter {
     const copy = { ...(await this.#copies.create(stack, name, signal)), sizeBytes: 0 };
     const isDecided = async () => {
       const assignment = { volume, copy, isJob: runsOnce({ identity }) };
-      await this.#copyCatalog.offer(assignment, identity.containerId, signal).catch((error: unknown) => {
+      await this.#copyRecorder.offer(assignment, identity.containerId, signal).catch((error: unknown) => {
         if (!(error instanceof ShoalError)) throw error;
       });
       if (this.#isHere(stack, name)) return true;

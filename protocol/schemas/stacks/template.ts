@@ -3,20 +3,20 @@ import { EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
 import { command, orNull, requestBody } from '../foundation/request.ts';
 
 export const templateLimits = {
-  catalogs: 8,
-  perCatalog: 2_000,
+  libraries: 8,
+  perLibrary: 2_000,
   /** One template's file. */
   sizeBytes: 256 * 1_024,
-  /** All templates of a catalog. */
-  catalogBytes: 4 * 1_024 ** 2,
+  /** All templates of a library. */
+  libraryBytes: 4 * 1_024 ** 2,
   /** The same after compression, as base64. Every member stores them. */
   packedLength: 1_024 ** 2,
-  /** The skipped files that a catalog names. */
+  /** The skipped files that a library names. */
   skippedListed: 64,
 } as const;
 
-/** The catalog of the templates that come with Shoal. */
-export const BUILT_IN_CATALOG = 'shoal';
+/** The library of the templates that come with Shoal. */
+export const BUILT_IN_LIBRARY = 'shoal';
 
 export const TemplateName = Type.String({ pattern: '^[a-z0-9][a-z0-9._-]{0,99}$' });
 const Digest = Type.String({ maxLength: 64, description: "Identifies the version of the template's text." });
@@ -41,8 +41,8 @@ const TemplateSite = Type.Object({
 export type TemplateSite = Type.Static<typeof TemplateSite>;
 
 const summary = {
-  id: Type.String({ description: 'CATALOG/NAME' }),
-  catalog: Name,
+  id: Type.String({ description: 'LIBRARY/NAME' }),
+  library: Name,
   name: TemplateName,
   digest: Digest,
   description: Type.String(),
@@ -112,17 +112,17 @@ const fetched = {
 };
 const stored = { ...fetched, digest: Digest, encryptedToken: Type.Optional(EncryptedSecret) };
 
-export const TemplateCatalog = Type.Object(
+export const TemplateLibrary = Type.Object(
   { name: Name, ...fetched, hasToken: Type.Boolean(), updatedAt: Timestamp },
-  { $id: 'TemplateCatalog' },
+  { $id: 'TemplateLibrary' },
 );
-export type TemplateCatalog = Type.Static<typeof TemplateCatalog>;
+export type TemplateLibrary = Type.Static<typeof TemplateLibrary>;
 
-export const TemplateCatalogRecord = Type.Object({ name: Name, ...stored, updatedAt: Timestamp });
-export type TemplateCatalogRecord = Type.Static<typeof TemplateCatalogRecord>;
+export const TemplateLibraryRecord = Type.Object({ name: Name, ...stored, updatedAt: Timestamp });
+export type TemplateLibraryRecord = Type.Static<typeof TemplateLibraryRecord>;
 
-export const TemplateCatalogChange = requestBody(
-  'TemplateCatalogChange',
+export const TemplateLibraryChange = requestBody(
+  'TemplateLibraryChange',
   {
     url: Type.Optional(Url),
     branch: Type.Optional(Branch),
@@ -131,16 +131,16 @@ export const TemplateCatalogChange = requestBody(
       orNull(Type.String({ pattern: '^[!-~]{1,1024}$', description: 'For a private repository. Never returned.' })),
     ),
   },
-  'Omitted fields keep their value, unless `url` changes. A new catalog needs `url`.',
+  'Omitted fields keep their value, unless `url` changes. A new library needs `url`.',
 );
-export type TemplateCatalogChange = Type.Static<typeof TemplateCatalogChange>;
+export type TemplateLibraryChange = Type.Static<typeof TemplateLibraryChange>;
 
 export const templateCommands = [
-  command('template-catalog.put', {
-    catalog: Name,
+  command('template-library.put', {
+    library: Name,
     ...stored,
     /** The compressed templates. */
     packed: Type.String({ maxLength: templateLimits.packedLength }),
   }),
-  command('template-catalog.delete', { catalog: Name }),
+  command('template-library.delete', { library: Name }),
 ] as const;

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type {
-  TemplateCatalog,
-  TemplateCatalogChange,
+  TemplateLibrary,
+  TemplateLibraryChange,
   TemplateVariable,
 } from '../../../../protocol/schemas/stacks/template.ts';
 import { type Handle, type Handler, positionals } from '../../command-module.ts';
@@ -12,7 +12,7 @@ import { fetchTemplate } from '../../stack/fetch-template.ts';
 import { count, formatAge, printable, shortHex } from '../../view/format.ts';
 import { fieldLines, tableLines } from '../../view/table.ts';
 
-interface CatalogFlags {
+interface LibraryFlags {
   readonly branch?: string;
   readonly directory?: string;
   readonly gitTokenFile?: string;
@@ -21,7 +21,7 @@ interface CatalogFlags {
 const TOKEN_BYTES_MAX = 1_024;
 const SHOWN_LENGTH_MAX = 80;
 const KINDS: readonly TemplateVariable['kind'][] = ['required', 'url', 'generated', 'optional'];
-const REASONS: Readonly<Record<TemplateCatalog['skipped'][number]['reason'], string>> = {
+const REASONS: Readonly<Record<TemplateLibrary['skipped'][number]['reason'], string>> = {
   ignored: "marked with '# ignore: true'",
   'no-services': 'not a Compose file',
   'too-large': 'too large',
@@ -31,7 +31,7 @@ const REASONS: Readonly<Record<TemplateCatalog['skipped'][number]['reason'], str
 
 const shortened = (text = ''): string =>
   text.length > SHOWN_LENGTH_MAX ? `${text.slice(0, SHOWN_LENGTH_MAX - 3)}...` : text;
-const catalogOf = (args: readonly string[]): string => parseName(positionals(args)[0], 'catalog');
+const libraryOf = (args: readonly string[]): string => parseName(positionals(args)[0], 'library');
 
 const listTemplates: Handler<object> = async (session, _flags, words) => {
   const search = words.join(' ');
@@ -43,7 +43,7 @@ const listTemplates: Handler<object> = async (session, _flags, words) => {
     ],
     await (await session.api()).list('listTemplates', { query: search ? { search } : {} }),
     ({ id }) => id,
-    'no template matches; a mesh admin can add more with: shoal stack template catalog add NAME URL',
+    'no template matches; a mesh admin can add more with: shoal stack template library add NAME URL',
   );
 };
 
@@ -83,36 +83,36 @@ const showTemplate: Handler<{ readonly raw?: boolean }> = async (session, { raw 
     session.info('give each required variable with: shoal stack deploy NAME --env VARIABLE=VALUE');
 };
 
-const listCatalogs: Handler<object> = async (session) =>
+const listLibraries: Handler<object> = async (session) =>
   session.table(
     [
-      { title: 'CATALOG', cell: ({ name }) => name },
+      { title: 'LIBRARY', cell: ({ name }) => name },
       { title: 'TEMPLATES', cell: ({ templates }) => templates, isNumber: true },
       { title: 'COMMIT', cell: ({ commit }) => shortHex(commit) },
       { title: 'UPDATED', cell: ({ updatedAt }) => formatAge(updatedAt, Date.now()), isNumber: true },
       { title: 'URL', cell: ({ url }) => url },
     ],
-    await (await session.api()).list('listTemplateCatalogs'),
+    await (await session.api()).list('listTemplateLibraries'),
     ({ name }) => name,
-    'no catalogs besides the built-in one; to add one: shoal stack template catalog add NAME URL',
+    'no libraries besides the built-in one; to add one: shoal stack template library add NAME URL',
   );
 
-async function putCatalog(session: Session, catalog: string, body: TemplateCatalogChange): Promise<void> {
-  session.info(`fetching catalog ${catalog}`);
-  const saved = await (await session.api()).call('putTemplateCatalog', { params: { catalog }, body, isTransfer: true });
+async function putLibrary(session: Session, library: string, body: TemplateLibraryChange): Promise<void> {
+  session.info(`fetching library ${library}`);
+  const saved = await (await session.api()).call('putTemplateLibrary', { params: { library }, body, isTransfer: true });
   for (const [reason, files] of Map.groupBy(saved.skipped, (each) => each.reason))
     session.info(`skipped (${REASONS[reason]}): ${printable(files.map(({ file }) => file).join(', '))}`);
   const unlisted = saved.skippedCount - saved.skipped.length;
   if (unlisted > 0) session.info(`skipped ${count(unlisted, 'more file')}`);
   session.done(
-    `catalog ${catalog} has ${count(saved.templates, 'template')} from commit ${shortHex(saved.commit)}`,
+    `library ${library} has ${count(saved.templates, 'template')} from commit ${shortHex(saved.commit)}`,
     saved,
   );
 }
 
-const addCatalog: Handler<CatalogFlags> = async (session, { branch, directory, gitTokenFile }, args) => {
+const addLibrary: Handler<LibraryFlags> = async (session, { branch, directory, gitTokenFile }, args) => {
   const token = gitTokenFile && (await readText(session.io.in, gitTokenFile, TOKEN_BYTES_MAX)).trim();
-  await putCatalog(session, catalogOf(args), {
+  await putLibrary(session, libraryOf(args), {
     url: positionals(args)[1],
     ...(branch && { branch }),
     ...(directory && { directory }),
@@ -120,15 +120,15 @@ const addCatalog: Handler<CatalogFlags> = async (session, { branch, directory, g
   });
 };
 
-const removeCatalog: Handler<object> = async (session, _flags, args) => {
-  const catalog = catalogOf(args);
-  await (await session.api()).call('deleteTemplateCatalog', { params: { catalog } });
-  session.done(`catalog ${catalog} removed; its installed stacks keep running`);
+const removeLibrary: Handler<object> = async (session, _flags, args) => {
+  const library = libraryOf(args);
+  await (await session.api()).call('deleteTemplateLibrary', { params: { library } });
+  session.done(`library ${library} removed; its installed stacks keep running`);
 };
 
 /** Adds `shoal stack template`. */
 export function addTemplateCommands(stack: Command, handle: Handle): void {
-  const template = stack.command('template').description('Find templates, and manage their catalogs');
+  const template = stack.command('template').description('Find templates, and manage their libraries');
   handle(
     template.command('ls').description('List or search templates').argument('[word...]', 'Words to search for'),
     listTemplates,
@@ -137,23 +137,23 @@ export function addTemplateCommands(stack: Command, handle: Handle): void {
     template
       .command('show')
       .description("Show a template's services and variables")
-      .argument('<template>', 'NAME or CATALOG/NAME')
+      .argument('<template>', 'NAME or LIBRARY/NAME')
       .option('--raw', "Print the template's file"),
     showTemplate,
   );
-  const catalog = template.command('catalog').description('Manage the git repositories that provide templates');
-  const named = (name: string, text: string) => catalog.command(name).description(text).argument('<catalog>');
-  handle(catalog.command('ls').description('List template catalogs'), listCatalogs);
+  const library = template.command('library').description('Manage the git repositories that provide templates');
+  const named = (name: string, text: string) => library.command(name).description(text).argument('<library>');
+  handle(library.command('ls').description('List template libraries'), listLibraries);
   handle(
-    named('add', 'Add the templates of a git repository, or change the settings of a catalog')
+    named('add', 'Add the templates of a git repository, or change the settings of a library')
       .argument('<url>', 'HTTP(S) URL of the repository')
       .option('--branch <name>', "Branch to read (default: the repository's default branch)")
       .option('--directory <path>', 'Directory of the templates (default: templates/compose, templates or the root)')
       .option('--git-token-file <file>', "File that contains the access token of a private repository ('-' for stdin)"),
-    addCatalog,
+    addLibrary,
   );
-  handle(named('update', "Read a catalog's latest commit; installed stacks do not change"), (session, _flags, args) =>
-    putCatalog(session, catalogOf(args), {}),
+  handle(named('update', "Read a library's latest commit; installed stacks do not change"), (session, _flags, args) =>
+    putLibrary(session, libraryOf(args), {}),
   );
-  handle(named('rm', 'Remove a catalog; installed stacks keep running'), removeCatalog);
+  handle(named('rm', 'Remove a library; installed stacks keep running'), removeLibrary);
 }

@@ -44,7 +44,7 @@ const config: Handler<ConfigFlags> = async (session, flags, [name]) =>
   (await import('../../stack/show-config.ts')).showConfig(session, flags, name);
 
 const templateOption = (text: string) =>
-  new Option('--template <template>', `${text}: NAME, CATALOG/NAME or a YAML file`).conflicts('file');
+  new Option('--template <template>', `${text}: NAME, LIBRARY/NAME or a YAML file`).conflicts('file');
 
 const deployNamed: Handler<GitDeployFlags & { readonly template?: string }> = async (session, flags, args) => {
   const params = paramsOf(args);

@@ -14,7 +14,7 @@ import { type BlobPeers, WRITE_COPIES } from '../../blobs/blob-peers.ts';
 import type { Replication } from '../../blobs/replication/replication.ts';
 import { BUCKETS_KEY, locationOf, sweepStepOf } from '../core/buckets.ts';
 import { fingerprintOf } from '../core/sizes.ts';
-import type { ImageCatalog } from '../image-catalog.ts';
+import type { ImageMetadata } from '../image-metadata.ts';
 import { bucketRecords } from '../records.ts';
 import type { BucketObjects, BucketObjectsDeps } from './bucket-objects.ts';
 
@@ -31,7 +31,7 @@ const DIGESTS_SHOWN = 8;
 interface BucketSweeperDeps extends BucketObjectsDeps {
   readonly hostId: HostId;
   readonly objects: BucketObjects;
-  readonly images: ImageCatalog;
+  readonly images: ImageMetadata;
   readonly replication: Pick<Replication, 'locate'>;
   readonly peers: Pick<BlobPeers, 'alive'>;
   readonly controllers: Controllers;

@@ -15,7 +15,7 @@ import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
 import { createPacer } from '../../../foundation/lib/pacer.ts';
 import type { BucketPlatform } from '../api.ts';
 import { isReliable, locationOf } from '../core/buckets.ts';
-import type { ImageCatalog } from '../image-catalog.ts';
+import type { ImageMetadata } from '../image-metadata.ts';
 import { type BucketObjects, type BucketObjectsDeps, SECRET_KEY_PURPOSE } from './bucket-objects.ts';
 
 const DAMAGED_LISTED = 20;
@@ -26,7 +26,7 @@ const CHECK_TIMEOUT_MS = 4_000;
 
 interface BucketViewsDeps extends BucketObjectsDeps {
   readonly objects: BucketObjects;
-  readonly images: ImageCatalog;
+  readonly images: ImageMetadata;
 }
 
 interface Totals extends Pick<BucketStatus, 'backlog' | 'damaged'> {

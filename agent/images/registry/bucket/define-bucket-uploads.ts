@@ -6,7 +6,7 @@ import { createPacer } from '../../../foundation/lib/pacer.ts';
 import type { Replication } from '../../blobs/replication/replication.ts';
 import type { SizedBlob } from '../core/sizes.ts';
 import { type FetchBlobDeps, fetchBlob } from '../fetch-blob.ts';
-import type { ImageCatalog } from '../image-catalog.ts';
+import type { ImageMetadata } from '../image-metadata.ts';
 import { repositoryRecords } from '../records.ts';
 import type { BucketObjects } from './bucket-objects.ts';
 import type { Buckets } from './buckets.ts';
@@ -19,7 +19,7 @@ const LOST_RETRY_MS = 60_000;
 interface BucketUploadsDeps extends FetchBlobDeps {
   readonly objects: BucketObjects;
   readonly buckets: Buckets;
-  readonly images: ImageCatalog;
+  readonly images: ImageMetadata;
   readonly replication: Pick<Replication, 'locate'>;
   readonly controllers: Controllers;
 }

@@ -12,14 +12,14 @@ import type { BlobBucket, BlobOrigin } from '../../blobs/blob-references.ts';
 import type { BlobsServices } from '../../blobs/index.ts';
 import { UPSTREAM_MISMATCH } from '../../blobs/swarm/swarm.ts';
 import { blobsOf, reachedFrom } from '../core/sizes.ts';
-import type { ImageCatalog } from '../image-catalog.ts';
+import type { ImageMetadata } from '../image-metadata.ts';
 import type { BucketObjects } from './bucket-objects.ts';
 import type { Buckets } from './buckets.ts';
 
 interface MeshBucketDeps {
   readonly objects: BucketObjects;
   readonly buckets: Buckets;
-  readonly images: ImageCatalog;
+  readonly images: ImageMetadata;
   readonly catalog: Pick<Catalog, 'list' | 'onChange'>;
   readonly replicas: BlobsServices['meshBlobs']['replicas'];
   readonly controllers: Controllers;

@@ -36,7 +36,7 @@ import {
 import { repositoryIn } from '../core/repository-contents.ts';
 import { blobsOf } from '../core/sizes.ts';
 import { type FetchBlobDeps, fetchBlob } from '../fetch-blob.ts';
-import type { ImageCatalog } from '../image-catalog.ts';
+import type { ImageMetadata } from '../image-metadata.ts';
 import type { PushTarget, RegistryPusher } from '../outbound/outbound.ts';
 import { replicatedTagRecords, replicationRecords, repositoryRecords } from '../records.ts';
 
@@ -56,7 +56,7 @@ interface ReplicatorDeps extends FetchBlobDeps {
   readonly blobs: Pick<Blobs, 'touch' | 'readAll'>;
   readonly catalog: Pick<Catalog, 'keys' | 'onChange'>;
   readonly records: CatalogView;
-  readonly images: ImageCatalog;
+  readonly images: ImageMetadata;
   readonly steward: Pick<Steward, 'change'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly cipher: SecretCipher;

@@ -7,7 +7,6 @@ import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
 import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import type { RegistryAction, RegistryBackend, RegistryClient } from '../registry-backend.ts';
 import { serveBlob } from './blobs.ts';
-import { serveCatalog } from './catalog.ts';
 import type { HandlerDeps } from './handler-deps.ts';
 import { type Binding, CONNECTIONS_MAX, type ListenAddress, type Listener, openListener } from './listener.ts';
 import { challenge, checkOrigin, isTls, serveToken, tokenOf } from './login.ts';
@@ -15,6 +14,7 @@ import { serveManifest } from './manifests.ts';
 import { servePing } from './ping.ts';
 import { serveReferrers } from './referrers.ts';
 import { asRegistryError, notAllowed, RegistryError } from './registry-error.ts';
+import { serveRepositoryList } from './repository-list.ts';
 import { RequestContext } from './request-context.ts';
 import { type Name, parseTarget, type Role, type Route, type Target } from './route.ts';
 import { SentBlobs } from './sent-blobs.ts';
@@ -112,7 +112,7 @@ async function serve(context: RequestContext, { route, query }: Target, role: Ro
       if (!isHubMirror) await deps.backend.authenticate(client);
       return servePing(context);
     case 'catalog':
-      return await serveCatalog(context, query, await deps.backend.authenticate(client), deps);
+      return await serveRepositoryList(context, query, await deps.backend.authenticate(client), deps);
     default:
       return await serveRepository(context, route, query, client, deps);
   }

@@ -8,7 +8,7 @@ import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { assignmentRecords } from '../../../foundation/hosts/records.ts';
 import { defineCall, type RequestOf } from '../../../foundation/mesh/define-call.ts';
 import type { VolumesContext } from '../context.ts';
-import type { CopyCatalog } from '../copy-catalog.ts';
+import type { CopyRecorder } from '../copy-recorder.ts';
 import { copyKey, isCurrent, readVolumeOperation } from '../core/copies.ts';
 import { mayReclaim, trustedOffer } from '../core/worker-volumes.ts';
 import { type MoveTarget, takeOver } from '../move-target.ts';
@@ -48,8 +48,8 @@ function uplinkOf({ view, name }: VolumesContext): HostId {
   return uplink;
 }
 
-/** Creates the `CopyCatalog` of a worker. */
-export function createWorkerCopyCatalog(context: VolumesContext): CopyCatalog {
+/** Creates the `CopyRecorder` of a worker. */
+export function createWorkerCopyRecorder(context: VolumesContext): CopyRecorder {
   const { calls, stopped: signal } = context;
   const refOf = (copy: CopyRef) => ({ stack: copy.stack, volume: copy.volume, id: copy.id });
   const report = async (request: RequestOf<typeof reportCall>) =>
@@ -77,7 +77,7 @@ export const createWorkerArrivals = (context: VolumesContext): Arrivals => ({
 });
 
 /** Makes the decisions about workers' copies, and writes their records. A worker can change neither a generation nor another host's copy. */
-export function serveWorkerCalls(context: VolumesContext, copyCatalog: CopyCatalog, target: MoveTarget): void {
+export function serveWorkerCalls(context: VolumesContext, copyRecorder: CopyRecorder, target: MoveTarget): void {
   const { calls, catalog, records, view, clock } = context;
   const now = () => timestamp({ nowMs: clock.nowMs() });
   const read = (ref: CopyRef) => records.get(copyRecords.key(ref.stack, ref.volume, ref.id));
@@ -102,7 +102,7 @@ export function serveWorkerCalls(context: VolumesContext, copyCatalog: CopyCatal
       countWrite(from);
       const offer = offerOf(request, from);
       // An id that was used before belongs to a repeated offer, or to a copy that must not become current again.
-      if (offer && !catalog.record(copyKey(offer.copy))) await copyCatalog.offer(offer, request.containerId, signal);
+      if (offer && !catalog.record(copyKey(offer.copy))) await copyRecorder.offer(offer, request.containerId, signal);
       return null;
     },
     { allowWorker: (request, from) => offerOf(request, from) !== undefined },
@@ -115,10 +115,10 @@ export function serveWorkerCalls(context: VolumesContext, copyCatalog: CopyCatal
       if (copy === undefined) return null;
       countWrite(from);
       const isDisposable = copy.isDisposable === true;
-      if (report.isDeleted && (isDisposable || (await copyCatalog.fateOf(copy, true)) === 'expired'))
-        await copyCatalog.forget(copy);
+      if (report.isDeleted && (isDisposable || (await copyRecorder.fateOf(copy, true)) === 'expired'))
+        await copyRecorder.forget(copy);
       else
-        await copyCatalog.observe(copy, {
+        await copyRecorder.observe(copy, {
           hostId: from,
           ...(report.sizeBytes !== undefined && { sizeBytes: report.sizeBytes }),
           ...(report.isMissing !== undefined && { isMissing: report.isMissing }),
@@ -142,7 +142,7 @@ export function serveWorkerCalls(context: VolumesContext, copyCatalog: CopyCatal
     (request) => {
       const copy = read(request);
       if (!context.isReady()) return 'undecided';
-      return copy === undefined || isCurrent(records, copy) ? 'kept' : copyCatalog.fateOf(copy, request.isDiskShort);
+      return copy === undefined || isCurrent(records, copy) ? 'kept' : copyRecorder.fateOf(copy, request.isDiskShort);
     },
     { allowWorker: isOwn },
   );

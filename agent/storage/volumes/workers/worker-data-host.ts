@@ -5,7 +5,7 @@ import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts'
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { ignore } from '../../../foundation/mesh/byte-streams.ts';
 import type { VolumesContext } from '../context.ts';
-import type { CopyCatalog } from '../copy-catalog.ts';
+import type { CopyRecorder } from '../copy-recorder.ts';
 import { copyKey, dataSinceOf } from '../core/copies.ts';
 import type { DataHost } from '../data-host.ts';
 import { LocalCopies } from '../local-copies.ts';
@@ -21,8 +21,8 @@ class WorkerCopies extends LocalCopies {
   readonly #client: StepClient;
 
   /** @param context has the worker's id and name */
-  constructor(context: VolumesContext, copyCatalog: CopyCatalog, client: StepClient) {
-    super(context, copyCatalog);
+  constructor(context: VolumesContext, copyRecorder: CopyRecorder, client: StepClient) {
+    super(context, copyRecorder);
     this.#context = context;
     this.#client = client;
   }
@@ -57,11 +57,11 @@ class WorkerCopies extends LocalCopies {
 }
 
 /** Returns a worker's volumes, for the member that performs an operation on them. */
-export function workerDataHost(context: VolumesContext, copyCatalog: CopyCatalog, hostId: HostId): DataHost {
+export function workerDataHost(context: VolumesContext, copyRecorder: CopyRecorder, hostId: HostId): DataHost {
   const { view, records, clock, volumeFiles: ownFiles } = context;
   const name = view.nameOf(hostId);
   const client = new StepClient(context, hostId);
-  const localCopies = new WorkerCopies({ ...context, hostId, name }, copyCatalog, client);
+  const localCopies = new WorkerCopies({ ...context, hostId, name }, copyRecorder, client);
 
   async function take(refs: readonly VolumeRef[], options: TakeOptions, isInPlace: boolean, signal: AbortSignal) {
     const { stop = false, together, onProgress } = options;

@@ -10,12 +10,12 @@ import { allowedKinds, NewChoices } from './new-choices.tsx';
 
 /** Shows `#/new`, which offers what the user may create, and the form of `#/new/KIND`. */
 export function NewScreen() {
-  const [, chosen, catalog, name] = route.value.parts;
+  const [, chosen, library, name] = route.value.parts;
   const allowed = allowedKinds();
   const { kind } = allowed.find((each) => each.kind === chosen) ?? {};
   if (me.value === undefined) return null;
   if (kind === 'git' || kind === 'compose') return <NewStackForm kind={kind} />;
-  if (kind === 'template') return <TemplateScreens catalog={catalog} name={name} />;
+  if (kind === 'template') return <TemplateScreens library={library} name={name} />;
   if (kind === 'database') return <DatabaseForm />;
   if (kind === 'image') return <ImageForm />;
   return (

@@ -22,18 +22,18 @@ services:
 const local = (...args: Parameters<typeof templateOf>) => ({ files: { 't.yaml': templateOf(...args) } });
 const FAILS = 'command: [sh, -c, "exit 1"]';
 
-async function catalogOf(name: string, files: Parameters<ReturnType<typeof mesh.git.repository>['commit']>[0]) {
+async function libraryOf(name: string, files: Parameters<ReturnType<typeof mesh.git.repository>['commit']>[0]) {
   const repository = mesh.git.repository(`https://git.test/${name}.git`);
   repository.commit(files);
-  return { repository, output: await cli(`stack template catalog add ${name} https://git.test/${name}.git`) };
+  return { repository, output: await cli(`stack template library add ${name} https://git.test/${name}.git`) };
 }
 
 const passwordOf = async (stack: string, name = 'SERVICE_PASSWORD_ADMIN') =>
   (await json(`stack export ${stack} --with-values`)).variables.find((each: { name: string }) => each.name === name)
     ?.value;
 
-it('installs from a catalog, keeps the password, and takes a newer version only when asked', async () => {
-  const { repository } = await catalogOf('apps', { 'templates/compose/blog.yaml': templateOf() });
+it('installs from a library, keeps the password, and takes a newer version only when asked', async () => {
+  const { repository } = await libraryOf('apps', { 'templates/compose/blog.yaml': templateOf() });
   expect(await cli('stack template ls writing -q')).toBe('apps/blog\n');
   expect(await cli('stack template show blog')).toMatch(/SERVICE_PASSWORD_ADMIN +generated +The admin's password/);
   const output = await cli('stack deploy blog --template blog -e TITLE=Mine');
@@ -44,7 +44,7 @@ it('installs from a catalog, keeps the password, and takes a newer version only 
   expect(await cli('stack export blog', { user: 'guest' })).not.toContain(PASSWORD);
 
   repository.commit({ 'templates/compose/blog.yaml': templateOf('hostname: "%SERVICE_USER_NEW"') });
-  await cli('stack template catalog update apps');
+  await cli('stack template library update apps');
   expect(await cli('stack deploy blog')).toMatch(/web +unchanged/);
   expect(await cli('stack show blog')).toContain('the template has changed');
   await cli('stack deploy blog --template blog');
@@ -55,7 +55,7 @@ it('installs from a catalog, keeps the password, and takes a newer version only 
   expect(version('blog').spec.hostname).toBeUndefined();
   await cli('stack deploy blog --template blog');
   expect(version('blog').spec).toMatchObject({ hostname, env: { PASSWORD, TITLE: 'Mine', SERVICE_URL_WEB_8080: url } });
-  await cli('stack template catalog rm apps');
+  await cli('stack template library rm apps');
   expect(await cli('stack deploy blog')).toMatch(/web +unchanged/);
   expect(await fails('stack deploy blog --template blog')).toContain('not found');
 });
@@ -158,8 +158,8 @@ it("gives a hostile template nothing of the user's machine, and asks before it r
   await cli('stack deploy curious --template t.yaml', { files });
 });
 
-it('says what it skips in a catalog, and keeps a catalog if its update fails', async () => {
-  const { repository, output } = await catalogOf('odd', {
+it('says what it skips in a library, and keeps a library if its update fails', async () => {
+  const { repository, output } = await libraryOf('odd', {
     'wordpress.yaml': templateOf(),
     'broken.yml': 'services: [',
     'hidden.yaml': `# ignore: true\n${templateOf()}`,
@@ -170,27 +170,27 @@ it('says what it skips in a catalog, and keeps a catalog if its update fails', a
   expect(output).toMatch(/a b\.yaml.*hidden\.yaml.*large\.yaml.*link\.yaml.*has 2 templates/s);
   expect((await json('stack template show wordpress')).id).toBe('shoal/wordpress');
   expect(await fails('stack template show broken')).toContain('template odd/broken cannot be used');
-  expect(await fails('stack template catalog rm odd', { user: 'developer' })).toContain('admin');
-  expect(await fails('stack template catalog add shoal https://git.test/odd.git')).toContain('built-in');
-  expect(await fails('stack template catalog add odd https://git.test/odd.git --directory ../..')).toContain('../..');
+  expect(await fails('stack template library rm odd', { user: 'developer' })).toContain('admin');
+  expect(await fails('stack template library add shoal https://git.test/odd.git')).toContain('built-in');
+  expect(await fails('stack template library add odd https://git.test/odd.git --directory ../..')).toContain('../..');
   repository.commit(
     Object.fromEntries(Array.from({ length: 30 }, (_, n) => [`${n}.yaml`, templateOf(`# ${'x'.repeat(200_000)}`)])),
   );
-  expect(await fails('stack template catalog update odd')).toContain('too large');
+  expect(await fails('stack template library update odd')).toContain('too large');
   expect(await cli('stack template ls odd -q', { user: 'developer' })).toBe('odd/broken\nodd/wordpress\n');
 });
 
-it('sends the token of a catalog only to its own URL, and never returns it', async () => {
+it('sends the token of a library only to its own URL, and never returns it', async () => {
   const [own, other] = ['private', 'other'].map((name) => mesh.git.repository(`https://git.test/${name}.git`));
   for (const repository of [own, other].flatMap((each) => each ?? [])) {
     repository.commit({ 'a.yaml': templateOf() });
     repository.accepts = (login) => login?.type === 'token' && login.token === 'hunter2';
   }
-  await cli('stack template catalog add private https://git.test/private.git --git-token-file -', {
+  await cli('stack template library add private https://git.test/private.git --git-token-file -', {
     input: 'hunter2\n',
   });
-  expect(await cli('stack template catalog update private --json')).not.toMatch(/hunter2|encrypted/);
-  await fails('stack template catalog add private https://git.test/other.git');
+  expect(await cli('stack template library update private --json')).not.toMatch(/hunter2|encrypted/);
+  await fails('stack template library add private https://git.test/other.git');
 });
 
 it('uses the automatic name if the mesh has a domain, also for a team', async () => {

@@ -3,7 +3,7 @@ import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { ControllerRuntime } from '../../../../agent/foundation/lib/controllers/controller-runtime.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { GarbageCollector, type GarbageCollectorDeps } from '../../../../agent/images/registry/garbage-collector.ts';
-import { ImageCatalog } from '../../../../agent/images/registry/image-catalog.ts';
+import { ImageMetadata } from '../../../../agent/images/registry/image-metadata.ts';
 import type { TagRecord } from '../../../../protocol/schemas/images/image.ts';
 import { hostA, newWorld } from '../../../framework/model-world.ts';
 import { digestOf, factsOf } from './fixtures.ts';
@@ -37,7 +37,7 @@ function collecting(nowMs: number) {
   const deps = {
     blobs: { list: async () => [], remove: async () => {} },
     catalog,
-    images: new ImageCatalog(catalog as never, () => new Map()),
+    images: new ImageMetadata(catalog as never, () => new Map()),
     hostId: hostA,
     replication: { isLeased: () => false },
     steward: {

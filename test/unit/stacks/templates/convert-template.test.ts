@@ -35,7 +35,7 @@ it('reads only the comments above the YAML, and drops control characters and lin
     '# slogan: A \u001b[2Jblog\r\n# documentation: javascript:x\n# tags: a, b c\n\nservices:\n# category: late';
   expect(summarizeTemplate('c', 'blog', text)).toEqual({
     id: 'c/blog',
-    catalog: 'c',
+    library: 'c',
     name: 'blog',
     digest: expect.any(String),
     description: 'A  [2Jblog',

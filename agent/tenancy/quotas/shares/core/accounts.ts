@@ -70,7 +70,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('deleted history', (path, fields) => accountOf(path.slice(0, -1).join('/'), fields)),
   // Only mesh admins and hosts add these.
   ...each('settings credentials removedusers quotas grants usage forwards notified', byAdmins),
-  ...each('templatecatalogs templatechunks machinepools machines machinepoolstates', byAdmins),
+  ...each('templatelibraries templatechunks machinepools machines machinepoolstates', byAdmins),
   ...each(
     'members evictions tokens hosts restarts moves features reachability subnets adoptions releases upgrades reboots',
     byAdmins,

@@ -19,7 +19,7 @@ import { useLaunch } from '../../new/use-launch.tsx';
 import { reviewSource } from '../review.ts';
 
 interface TemplateFormProps {
-  readonly catalog: string;
+  readonly library: string;
   readonly template: string;
   /** The stack to update. It is empty for a new one. */
   readonly stack: string;
@@ -40,9 +40,9 @@ const routeOf = ({ service, port }: TemplateSite, host: string): string => `${se
 const isValidHost = (host = '') => host === '' || isDnsName(host);
 
 /** Installs a template, or updates a stack to it. It asks only for the variables that the template requires. */
-export function TemplateForm({ catalog, template, stack }: TemplateFormProps) {
-  const result = useOnce('getTemplate', { params: { catalog, template } });
-  const id = `${catalog}/${template}`;
+export function TemplateForm({ library, template, stack }: TemplateFormProps) {
+  const result = useOnce('getTemplate', { params: { library, template } });
+  const id = `${library}/${template}`;
   return (
     <>
       <NewHead
@@ -96,7 +96,7 @@ function Form({
     onStart: () => {
       drafts.discard(key);
       drafts.save(`${id} ${name}`, draft);
-      return linkTo(['templates', template.catalog, template.name], { stack: name });
+      return linkTo(['templates', template.library, template.name], { stack: name });
     },
   });
   const fieldOf = (variable: TemplateVariable) => {

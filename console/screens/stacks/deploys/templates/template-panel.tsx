@@ -25,7 +25,7 @@ function Installed({ stack, template }: { readonly stack: string; readonly templ
       <div class="row">
         <a href={linkTo(['stacks', stack, 'variables'])}>{templateText('showValues')}</a>
         {hasUpdate && (
-          <a class="button" href={linkTo(['templates', current.catalog, current.name], { stack })}>
+          <a class="button" href={linkTo(['templates', current.library, current.name], { stack })}>
             {templateText('reviewUpdate')}
           </a>
         )}

@@ -9,21 +9,21 @@ import { Empty } from '../../../../ui/panel.tsx';
 import { ResourceView } from '../../../../ui/resource-view.tsx';
 import { SearchChoice, SearchField } from '../../../../ui/search-field.tsx';
 import { NewHead } from '../../new/new-parts.tsx';
-import { CatalogsPanel } from './catalogs-panel.tsx';
+import { LibrariesPanel } from './libraries-panel.tsx';
 import { TemplateForm } from './template-form.tsx';
 import '../../../../style/stacks.css';
 
 /** Shows the list of templates, or the form of one. */
-export function TemplateScreens({ catalog, name }: Readonly<Record<'catalog' | 'name', string | undefined>>) {
-  if (catalog !== undefined && name !== undefined)
-    return <TemplateForm catalog={catalog} template={name} stack={route.value.query.get('stack') ?? ''} />;
+export function TemplateScreens({ library, name }: Readonly<Record<'library' | 'name', string | undefined>>) {
+  if (library !== undefined && name !== undefined)
+    return <TemplateForm library={library} template={name} stack={route.value.query.get('stack') ?? ''} />;
   return (
     <>
       <NewHead title={templateText('fromTemplate')} />
       <div class="column">
         <TemplateGallery shownMax={99} />
-        <IfAllowed permission="template-catalog.put">
-          <CatalogsPanel />
+        <IfAllowed permission="template-library.put">
+          <LibrariesPanel />
         </IfAllowed>
       </div>
     </>
@@ -81,16 +81,16 @@ export function TemplateGallery({ shownMax }: { readonly shownMax: number }) {
   );
 }
 
-const TemplateCard = ({ catalog, name, category, description }: TemplateSummary) => (
+const TemplateCard = ({ library, name, category, description }: TemplateSummary) => (
   <li class="card">
     <div class="card-head">
       <span class="icon-box" aria-hidden="true">
         {name.slice(0, 1)}
       </span>
-      <a class="card-link truncate" href={linkTo(['new', 'template', catalog, name])}>
+      <a class="card-link truncate" href={linkTo(['new', 'template', library, name])}>
         {name}
       </a>
-      <span class="muted small truncate">{[category, catalog].filter(Boolean).join(' · ')}</span>
+      <span class="muted small truncate">{[category, library].filter(Boolean).join(' · ')}</span>
     </div>
     <p class="muted">{description}</p>
   </li>

@@ -5,7 +5,7 @@ import { notAllowed } from './registry-error.ts';
 import type { RequestContext } from './request-context.ts';
 
 /** Handles `GET /v2/_catalog`, an extension of the Docker registry that is not in the OCI spec. */
-export async function serveCatalog(
+export async function serveRepositoryList(
   context: RequestContext,
   query: URLSearchParams,
   actor: Actor,

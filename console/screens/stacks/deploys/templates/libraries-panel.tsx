@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { isName } from '../../../../../protocol/names.ts';
-import type { TemplateCatalog, TemplateCatalogChange } from '../../../../../protocol/schemas/stacks/template.ts';
+import type { TemplateLibrary, TemplateLibraryChange } from '../../../../../protocol/schemas/stacks/template.ts';
 import { call } from '../../../../api/client.ts';
 import { useList } from '../../../../store/resource.ts';
 import { sourceText } from '../../../../text/source-text.ts';
@@ -17,33 +17,33 @@ import { DialogButton } from '../../builds/dialog-button.tsx';
 import { CommitId } from '../git/push-status.tsx';
 import { GIT_TIMEOUT_MS } from '../review.ts';
 
-const put = (catalog: string, body: TemplateCatalogChange) =>
-  call('putTemplateCatalog', { params: { catalog }, body, timeoutMs: GIT_TIMEOUT_MS });
+const put = (library: string, body: TemplateLibraryChange) =>
+  call('putTemplateLibrary', { params: { library }, body, timeoutMs: GIT_TIMEOUT_MS });
 
 const Actions = ({ name }: { readonly name: string }) => (
   <>
-    <DialogButton permission="template-catalog.put" label={templateText('updateCatalog')}>
+    <DialogButton permission="template-library.put" label={templateText('updateLibrary')}>
       <ActionDialog
         title={templateText('updateTitle', { name })}
-        action={templateText('updateCatalog')}
+        action={templateText('updateLibrary')}
         onSubmit={() => put(name, {})}
       >
         <p>{templateText('updateHint')}</p>
       </ActionDialog>
     </DialogButton>
     <DeleteButton
-      deletes="template-catalog.delete"
+      deletes="template-library.delete"
       title={templateText('deleteTitle', { name })}
       description={templateText('deleteHint')}
-      onDelete={async () => void (await call('deleteTemplateCatalog', { params: { catalog: name } }))}
+      onDelete={async () => void (await call('deleteTemplateLibrary', { params: { library: name } }))}
     />
   </>
 );
 
-/** Lists and changes the mesh's template catalogs. */
-export function CatalogsPanel() {
-  const result = useList('listTemplateCatalogs', { topics: ['apps'], keyOf: ({ name }) => name });
-  const columns: readonly Column<TemplateCatalog>[] = [
+/** Lists and changes the mesh's template libraries. */
+export function LibrariesPanel() {
+  const result = useList('listTemplateLibraries', { topics: ['apps'], keyOf: ({ name }) => name });
+  const columns: readonly Column<TemplateLibrary>[] = [
     { label: t('form.name'), cell: ({ name }) => name },
     { label: templateText('url'), cell: ({ url }) => url },
     { label: sourceText('commit'), cell: ({ commit }) => <CommitId commit={commit} /> },
@@ -59,18 +59,18 @@ export function CatalogsPanel() {
     { label: t('column.actions'), isActions: true, cell: ({ name }) => <Actions name={name} /> },
   ];
   const add = (
-    <DialogButton permission="template-catalog.put" label={templateText('addCatalog')}>
-      <CatalogDialog />
+    <DialogButton permission="template-library.put" label={templateText('addLibrary')}>
+      <LibraryDialog />
     </DialogButton>
   );
   return (
-    <Panel title={templateText('catalogs')} actions={add} isFlush>
+    <Panel title={templateText('libraries')} actions={add} isFlush>
       <ResourceView of={result}>
-        {(catalogs) =>
-          catalogs.length === 0 ? (
-            <Empty title={templateText('noCatalogs')}>{templateText('catalogHint')}</Empty>
+        {(libraries) =>
+          libraries.length === 0 ? (
+            <Empty title={templateText('noLibraries')}>{templateText('libraryHint')}</Empty>
           ) : (
-            <Table caption={templateText('catalogs')} columns={columns} items={catalogs} keyOf={({ name }) => name} />
+            <Table caption={templateText('libraries')} columns={columns} items={libraries} keyOf={({ name }) => name} />
           )
         }
       </ResourceView>
@@ -78,7 +78,7 @@ export function CatalogsPanel() {
   );
 }
 
-function CatalogDialog() {
+function LibraryDialog() {
   const [draft, setDraft] = useState({ name: '', url: '', branch: '', directory: '', token: '' });
   const { name, ...settings } = draft;
   const bind = (key: keyof typeof draft) => ({
@@ -87,8 +87,8 @@ function CatalogDialog() {
   });
   return (
     <ActionDialog
-      title={templateText('addCatalog')}
-      action={templateText('addCatalog')}
+      title={templateText('addLibrary')}
+      action={templateText('addLibrary')}
       canSubmit={isName(name) && draft.url !== ''}
       onSubmit={() => put(name, Object.fromEntries(Object.entries(settings).filter(([, text]) => text !== '')))}
     >
@@ -97,7 +97,7 @@ function CatalogDialog() {
         error={name === '' || isName(name) ? undefined : t('deploy.nameError')}
         {...bind('name')}
       />
-      <TextField label={templateText('url')} hint={templateText('catalogHint')} {...bind('url')} />
+      <TextField label={templateText('url')} hint={templateText('libraryHint')} {...bind('url')} />
       <TextField label={templateText('branch')} placeholder={sourceText('defaultBranch')} {...bind('branch')} />
       <TextField label={templateText('directory')} hint={templateText('directoryHint')} {...bind('directory')} />
       <TextField label={templateText('token')} hint={templateText('tokenHint')} isSecret {...bind('token')} />

@@ -6,9 +6,9 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import {
-  BUILT_IN_CATALOG,
-  type TemplateCatalog,
-  type TemplateCatalogChange,
+  BUILT_IN_LIBRARY,
+  type TemplateLibrary,
+  type TemplateLibraryChange,
   TemplateName,
   templateLimits,
 } from '../../../protocol/schemas/stacks/template.ts';
@@ -16,9 +16,9 @@ import { digestOf, plainText, readHeader } from '../../../protocol/templates/hea
 import { formatBytes } from '../../../protocol/units.ts';
 import { parseGitUrl } from '../builds/core/git-url.ts';
 import type { TemplatesDeps } from './deps.ts';
-import { catalogRecords } from './records.ts';
+import { libraryRecords } from './records.ts';
 
-type Skipped = TemplateCatalog['skipped'][number];
+type Skipped = TemplateLibrary['skipped'][number];
 
 const DIRECTORIES = ['templates/compose', 'templates', '.'];
 const EXTENSION = /\.ya?ml$/;
@@ -26,9 +26,9 @@ const EXTENSION = /\.ya?ml$/;
 const tooLarge = () =>
   new ShoalError(
     'too-large',
-    msg('templates.catalog-too-large', {
-      count: templateLimits.perCatalog,
-      size: formatBytes(templateLimits.catalogBytes),
+    msg('templates.library-too-large', {
+      count: templateLimits.perLibrary,
+      size: formatBytes(templateLimits.libraryBytes),
       packed: formatBytes(templateLimits.packedLength * 0.75),
     }),
   );
@@ -45,7 +45,7 @@ async function findDirectory(tree: FileTree, choices: readonly string[]): Promis
 async function readTemplates(tree: FileTree, directory: string | undefined) {
   const [texts, skipped] = [new Map<string, string>(), [] as Skipped[]];
   const files = directory === undefined ? [] : (await tree.list(directory)).filter((file) => EXTENSION.test(file));
-  if (files.length > templateLimits.perCatalog) throw tooLarge();
+  if (files.length > templateLimits.perLibrary) throw tooLarge();
   let totalBytes = 0;
   for (const file of files.toSorted()) {
     const [name, path] = [file.replace(EXTENSION, '').toLowerCase(), posix.join(directory ?? '', file)];
@@ -56,7 +56,7 @@ async function readTemplates(tree: FileTree, directory: string | undefined) {
     else if (entry.sizeBytes > templateLimits.sizeBytes) skip('too-large');
     else {
       totalBytes += entry.sizeBytes;
-      if (totalBytes > templateLimits.catalogBytes) throw tooLarge();
+      if (totalBytes > templateLimits.libraryBytes) throw tooLarge();
       const text = await readText(path, entry, templateLimits.sizeBytes);
       if (readHeader(text).get('ignore') === 'true') skip('ignored');
       else if (/^["']?services["']?:/m.test(text)) texts.set(name, text);
@@ -66,21 +66,21 @@ async function readTemplates(tree: FileTree, directory: string | undefined) {
   return { texts, skipped };
 }
 
-/** Implements `catalogCommand`. */
-export async function fetchCatalog(
+/** Implements `libraryCommand`. */
+export async function fetchLibrary(
   { records, git, cipher }: TemplatesDeps,
   name: string,
-  change: TemplateCatalogChange,
+  change: TemplateLibraryChange,
   signal: AbortSignal,
-): Promise<CommandOf<'template-catalog.put'>> {
-  if (name === BUILT_IN_CATALOG) throw new ShoalError('invalid-request', msg('templates.catalog-reserved', { name }));
-  const stored = records.get(catalogRecords.key(name));
+): Promise<CommandOf<'template-library.put'>> {
+  if (name === BUILT_IN_LIBRARY) throw new ShoalError('invalid-request', msg('templates.library-reserved', { name }));
+  const stored = records.get(libraryRecords.key(name));
   // A stored token must not be sent to another server.
   const before = (change.url ?? stored?.url) === stored?.url ? stored : undefined;
   const { url, branch, directory } = { ...before, ...change };
-  if (url === undefined) throw new ShoalError('not-found', msg('templates.catalog-not-found', { name }));
-  if (parseGitUrl(url).scheme === 'ssh') throw new ShoalError('invalid-request', msg('templates.catalog-needs-http'));
-  const purpose = `template catalog ${name}`;
+  if (url === undefined) throw new ShoalError('not-found', msg('templates.library-not-found', { name }));
+  if (parseGitUrl(url).scheme === 'ssh') throw new ShoalError('invalid-request', msg('templates.library-needs-http'));
+  const purpose = `template library ${name}`;
   const { token = before?.encryptedToken && cipher.decrypt(before.encryptedToken, purpose) } = change;
   const remote = { url, ...(token && { login: { type: 'token', token } as const }) };
   const head = await git.findRef(remote, branch ? `refs/heads/${branch}` : 'HEAD', signal);
@@ -92,13 +92,13 @@ export async function fetchCatalog(
     readTemplates(tree, await findDirectory(tree, choices)),
   );
   if (texts.size === 0)
-    throw new ShoalError('invalid-request', msg('templates.catalog-empty', { url, directory: choices }));
+    throw new ShoalError('invalid-request', msg('templates.library-empty', { url, directory: choices }));
   const json = Buffer.from(JSON.stringify([...texts]));
   const packed = gzipSync(json).toString('base64');
-  if (json.length > templateLimits.catalogBytes || packed.length > templateLimits.packedLength) throw tooLarge();
+  if (json.length > templateLimits.libraryBytes || packed.length > templateLimits.packedLength) throw tooLarge();
   return {
-    kind: 'template-catalog.put',
-    catalog: name,
+    kind: 'template-library.put',
+    library: name,
     url,
     ...(branch && { branch }),
     ...(directory && { directory }),

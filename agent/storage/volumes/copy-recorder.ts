@@ -17,7 +17,7 @@ export type Observation = Partial<
 >;
 
 /** The decisions about a host's copies that need the whole catalog. A worker asks a member for them, which fails while it is cut off. */
-export interface CopyCatalog {
+export interface CopyRecorder {
   /** Offers an empty copy for a container to the steward. The records show whether it was accepted. */
   offer(assignment: VolumeAssignment, containerId: ContainerId, signal: AbortSignal): Promise<void>;
   /** Records what a host has observed of a copy. It never overrides another host's decision about it. */
@@ -28,8 +28,8 @@ export interface CopyCatalog {
   forget(copy: VolumeCopy): Promise<void>;
 }
 
-/** Creates the `CopyCatalog` of a member. */
-export function createCopyCatalog(context: VolumesContext): CopyCatalog {
+/** Creates the `CopyRecorder` of a member. */
+export function createCopyRecorder(context: VolumesContext): CopyRecorder {
   const { records, write, view, clock, stateOf, hostId } = context;
   const request = Type.Object({ volume: VolumeRecord, copy: VolumeCopy, isJob: Type.Boolean() });
   const assign = serveWithRecords(context, 'volumes.claim', { request, response: Type.Null() }, async (assignment) => {

@@ -16,7 +16,7 @@ const SIZES_MAX = 32;
 type Records = Pick<Catalog, 'get' | 'list' | 'keys' | 'onChange'>;
 
 /** Reads tags, manifests and repository settings from the catalog. Tags and manifests are on disk, so read one repository at a time. */
-export class ImageCatalog {
+export class ImageMetadata {
   /** Returns the private blobs to keep, with their sizes. */
   readonly privateBlobs: () => ReadonlyMap<Digest, number>;
   readonly #catalog: Records;
@@ -25,7 +25,7 @@ export class ImageCatalog {
   readonly #fingerprints = new Map<string, Float64Array>();
   #repositories: readonly string[] | undefined;
 
-  constructor(catalog: Records, privateBlobs: ImageCatalog['privateBlobs']) {
+  constructor(catalog: Records, privateBlobs: ImageMetadata['privateBlobs']) {
     this.privateBlobs = privateBlobs;
     this.#catalog = catalog;
     this.onChange((repository) => {
