@@ -9,8 +9,6 @@ const plainActions = [
   'backup.export',
   'audit.read',
   'audit.verify',
-  'recording.read',
-  'recording.delete',
   'snapshot.export',
 ] as const;
 

@@ -218,11 +218,6 @@ export const limits = {
   shellWindowBytes: 512 * KiB,
   /** Input that the process has not read yet. */
   shellInputBytes: 256 * KiB,
-  /** One shell recording. Output beyond this size is not recorded. */
-  recordingBytes: 8 * MiB,
-  /** All recordings on one host. The oldest are deleted first. */
-  recordingsBytes: 256 * MiB,
-  recordings: 1_000,
   /** How long `--previous` shows a removed container among those of its app. */
   lastOutputMs: 3_600_000,
   /** Samples in one usage history. */

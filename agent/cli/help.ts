@@ -58,7 +58,7 @@ export const TASKS: Readonly<Record<string, Readonly<Record<string, string>>>> =
     user: 'Users, SSH keys and single sign-on',
     team: 'Teams and their quotas',
     token: 'Tokens for people, CI jobs, monitoring and joining hosts',
-    audit: 'Audit log and shell recordings',
+    audit: 'Audit log',
     agent: 'Set up and run the agent; the installer does this',
   },
   'This CLI': {

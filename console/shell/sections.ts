@@ -109,7 +109,6 @@ const sections: readonly Section[] = [
       page('operations', 'nav.operations'),
       page('events', 'nav.events'),
       page('audit', 'nav.audit', allowed('audit.read')),
-      page('settings/recordings', 'replay.recordings', allowed('recording.read')),
     ],
   },
   {

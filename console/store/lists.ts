@@ -46,9 +46,6 @@ export const useStackRecords = () => useList('listStackRecords', { topics: ['app
 
 export const useStackDefaults = () => useItem('getStackDefaults', { topics: ['apps'] });
 
-/** Loads the mesh-wide shell settings. The agent reports changes to any settings under the `images` topic. */
-export const useShellSettings = () => useItem('getShellSettings', { topics: ['images'] });
-
 export const useClusters = () => useList('listClusters', { topics: ['apps', 'hosts'], keyOf: nameOf });
 
 export const useImageUsage = () =>

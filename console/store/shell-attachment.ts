@@ -34,7 +34,6 @@ const HELD_BYTES_MAX = 8 * 1024 * 1024;
 /** Connects a tab to a shell session. After a disconnect it resumes at the same offset, as long as the session exists. */
 export class ShellAttachment {
   readonly state = signal<ShellState>({ type: 'connecting' });
-  readonly isRecorded = signal(false);
   readonly #containerId: string;
   readonly #sessionId: string;
   readonly #display: ShellDisplay;
@@ -104,7 +103,6 @@ export class ShellAttachment {
           params: { container: this.#containerId, session: this.#sessionId },
           signal: abortSignal,
         });
-        this.isRecorded.value = ticket.isRecorded === true;
         const link = this.#connect(ticket, offset, hasSeen);
         await link.opened();
         const end = await link.ended;

@@ -170,7 +170,6 @@ interface Schemas {
   RebootWindow: Static<typeof import('../schemas/fleet/reboot.ts').RebootWindow>;
   RebootWindowStatus: Static<typeof import('../schemas/fleet/reboot.ts').RebootWindowStatus>;
   RecentTraffic: Static<typeof import('../schemas/traffic/traffic.ts').RecentTraffic>;
-  Recording: Static<typeof import('../schemas/inspection/recording.ts').Recording>;
   RecoveryCodes: Static<typeof import('../schemas/foundation/second-factor.ts').RecoveryCodes>;
   RecoveryReport: Static<typeof import('../schemas/data/recovery.ts').RecoveryReport>;
   ReleaseArchive: Static<typeof import('../schemas/fleet/release.ts').ReleaseArchive>;
@@ -207,8 +206,6 @@ interface Schemas {
   SessionRequest: Static<typeof import('../schemas/foundation/user.ts').SessionRequest>;
   ShellRequest: Static<typeof import('../schemas/inspection/shell.ts').ShellRequest>;
   ShellSession: Static<typeof import('../schemas/inspection/shell.ts').ShellSession>;
-  ShellSettings: Static<typeof import('../schemas/inspection/recording.ts').ShellSettings>;
-  ShellSettingsChange: Static<typeof import('../schemas/inspection/recording.ts').ShellSettingsChange>;
   ShellTicket: Static<typeof import('../schemas/inspection/shell.ts').ShellTicket>;
   SignInPolicy: Static<typeof import('../schemas/foundation/second-factor.ts').SignInPolicy>;
   SignInPolicyUpdate: Static<typeof import('../schemas/foundation/second-factor.ts').SignInPolicyUpdate>;
@@ -362,10 +359,6 @@ export interface RouteTypes {
   changeRepository: {
     request: { params: { repository: string | number }; query?: never; body?: Schemas['RepositoryChange'] };
     response: Schemas['Repository'];
-  };
-  changeShellSettings: {
-    request: { params?: never; query?: never; body?: Schemas['ShellSettingsChange'] };
-    response: Schemas['ShellSettings'];
   };
   changeStackDefaults: {
     request: { params?: never; query?: never; body?: Schemas['StackDefaultsChange'] };
@@ -577,10 +570,6 @@ export interface RouteTypes {
   };
   deleteRebootWindow: {
     request: { params?: never; query?: never; body?: never };
-    response: undefined;
-  };
-  deleteRecording: {
-    request: { params: { recording: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteReplication: {
@@ -1015,10 +1004,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['Service'];
   };
-  getShellSettings: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['ShellSettings'];
-  };
   getSignInMethods: {
     request: { params?: never; query?: never; body?: never };
     response: { hasOidc: boolean };
@@ -1279,11 +1264,6 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['QuotaStatus']>; nextCursor?: string };
     item: Schemas['QuotaStatus'];
-  };
-  listRecordings: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; id?: string; stack?: string; app?: string; container?: string; host?: string }; body?: never };
-    response: { items: Array<Schemas['Recording']>; nextCursor?: string; missing: Array<{ hostId: string; hostName: string; code: string }> };
-    item: Schemas['Recording'];
   };
   listReleases: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
@@ -1578,9 +1558,6 @@ export interface RouteTypes {
     request: { params: { container: string | number }; query?: { container?: string; follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; previous?: boolean; history?: boolean; grep?: string }; body?: never };
     event: { event: 'line'; data: Schemas['LogLine'] } | { event: 'missing'; data: Schemas['LogMissing'] } | { event: 'end'; data: {  } };
     line: Schemas['LogEntry'];
-  };
-  readRecording: {
-    request: { params: { recording: string | number }; query?: never; body?: never };
   };
   readRunLogs: {
     request: { params: { stack: string | number; app: string | number; run: string | number }; query?: { container?: string; follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; grep?: string }; body?: never };
@@ -1995,7 +1972,6 @@ export const routes = {
   changeImageSettings: { method: 'PATCH', path: '/v1/image-settings', hasBody: true },
   changePassword: { method: 'PUT', path: '/v1/me/password', hasBody: true },
   changeRepository: { method: 'PATCH', path: '/v1/repositories/{repository}', hasBody: true },
-  changeShellSettings: { method: 'PATCH', path: '/v1/shell-settings', hasBody: true },
   changeStackDefaults: { method: 'PATCH', path: '/v1/stack-defaults', hasBody: true },
   checkBackupHosts: { method: 'GET', path: '/v1/backup-hosts' },
   checkControllers: { method: 'GET', path: '/v1/controller-checks' },
@@ -2049,7 +2025,6 @@ export const routes = {
   deleteOldCopy: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}' },
   deleteOwner: { method: 'DELETE', path: '/v1/owners/{kind}/{name}' },
   deleteRebootWindow: { method: 'DELETE', path: '/v1/reboot-window' },
-  deleteRecording: { method: 'DELETE', path: '/v1/recordings/{recording}' },
   deleteReplication: { method: 'DELETE', path: '/v1/repositories/{repository}/replication' },
   deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
   deleteRoute: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}' },
@@ -2161,7 +2136,6 @@ export const routes = {
   getSecondFactor: { method: 'GET', path: '/v1/me/second-factor' },
   getSecret: { method: 'GET', path: '/v1/stacks/{stack}/secrets/{secret}' },
   getService: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/service' },
-  getShellSettings: { method: 'GET', path: '/v1/shell-settings' },
   getSignInMethods: { method: 'GET', path: '/v1/sign-in' },
   getSignInPolicy: { method: 'GET', path: '/v1/sign-in-policy' },
   getSshHostKey: { method: 'GET', path: '/v1/ssh-host-key' },
@@ -2219,7 +2193,6 @@ export const routes = {
   listNotificationChannels: { method: 'GET', path: '/v1/notification-channels' },
   listOperations: { method: 'GET', path: '/v1/operations' },
   listQuotas: { method: 'GET', path: '/v1/quotas' },
-  listRecordings: { method: 'GET', path: '/v1/recordings' },
   listReleases: { method: 'GET', path: '/v1/releases' },
   listReplications: { method: 'GET', path: '/v1/replications' },
   listRepositories: { method: 'GET', path: '/v1/repositories' },
@@ -2286,7 +2259,6 @@ export const routes = {
   readAppLogs: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/logs' },
   readBuildLog: { method: 'GET', path: '/v1/stacks/{stack}/builds/{build}/log' },
   readContainerLogs: { method: 'GET', path: '/v1/containers/{container}/logs' },
-  readRecording: { method: 'GET', path: '/v1/recordings/{recording}' },
   readRunLogs: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/runs/{run}/logs' },
   readStackLogs: { method: 'GET', path: '/v1/stacks/{stack}/logs' },
   rebalance: { method: 'POST', path: '/v1/rebalance', hasBody: true, hasIdempotencyKey: true },

@@ -15,7 +15,6 @@ export const ssh = {
     'No running container matches "{target}". Use STACK/APP/REPLICA, STACK.APP.REPLICA or a name from shoal ps.',
   'ssh.request-invalid':
     'The sidecar name is not valid, or the command is too long. Send long scripts on standard input.',
-  'ssh.recorded': 'This shell is recorded.',
   'ssh.shell-lost': 'The connection to the container was lost. Connect again.',
   'ssh.own-ports-only': 'Only ports of the container itself can be forwarded. Use localhost as the destination.',
   'ssh.port-closed': 'Cannot connect to port {port} of {container}. Check that the app listens on it.',

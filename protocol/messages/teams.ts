@@ -35,7 +35,6 @@ export const teams = {
   'teams.address-taken': '{address} is in use outside your team. Choose another name or port.',
   'teams.domain-required':
     'Team {team} does not own {name}. Ask a mesh admin to run: shoal team transfer domain {name} {team}',
-  'teams.recording-setting': 'Only a team admin can change whether shells are recorded.',
   'teams.cluster-public': 'Cluster {cluster} is public, so its selector chooses its hosts.',
   'teams.cluster-private': 'Cluster {cluster} is private to team {team}, which does not own stack {stack}.',
   'teams.cluster-has-hosts':

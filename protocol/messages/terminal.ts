@@ -2,15 +2,8 @@
 export const terminal = {
   // Timeline events
   'terminal.shell-opened': 'Opened a shell in {container}: {command}',
-  'terminal.recorded-shell-opened': 'Opened a recorded shell in {container}: {command}',
   'terminal.shell-joined': 'Joined the shell of {owner} in {container}',
   'terminal.shell-ended': 'A shell in {container} exited with code {exitCode}',
-  'terminal.recording-default-on': 'Shell recording is now on by default. Stacks can override this',
-  'terminal.recording-default-off': 'Shell recording is now off by default. Stacks can override this',
-  'terminal.recording-deleted': 'Recording {id} of a shell that {user} opened in {container} was deleted',
-  'terminal.recording-stopped': 'A shell in {container} is still open but is no longer recorded: {reason}',
-  'terminal.recording-size-limit': 'the recording reached its size limit of {limit}',
-  'terminal.recording-disk-failed': 'the recording could not be written to disk',
   // Opening and attaching
   'terminal.container-not-running': 'Cannot open a shell because {container} is not running (phase: {phase}).',
   'terminal.too-many-viewers': 'The shell already has {max} viewers, which is the limit.',
@@ -28,9 +21,4 @@ export const terminal = {
   'terminal.frame-invalid': 'The client sent an invalid shell frame.',
   'terminal.frame-too-large': 'The client sent a shell frame that is too large.',
   'terminal.input-overflow': 'The client sent input faster than the process reads it.',
-  // Recordings
-  'terminal.recording-not-found': 'Recording {id} does not exist.',
-  'terminal.recording-not-on-host': 'Host {host} has no recording {id}.',
-  'terminal.recording-unreachable': 'Recording {id} was not found, but {hosts} did not respond. Try again later.',
-  'terminal.recording-in-progress': 'Cannot delete the recording while its shell is open. Close the shell first.',
 } as const;

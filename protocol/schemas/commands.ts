@@ -27,7 +27,6 @@ import { silenceCommands } from './health/silence.ts';
 import { imageCommands } from './images/image-requests.ts';
 import { registryStorageCommands } from './images/registry-storage.ts';
 import { logForwardCommands } from './inspection/log-forward.ts';
-import { shellCommands } from './inspection/recording.ts';
 import { sshCommands } from './inspection/ssh.ts';
 import { autoscaleCommands } from './stacks/autoscale.ts';
 import { buildCommands } from './stacks/build.ts';
@@ -84,7 +83,6 @@ export const Command = Type.Union([
   ...imageCommands,
   ...registryStorageCommands,
   ...logForwardCommands,
-  ...shellCommands,
   ...sshCommands,
   ...autoscaleCommands,
   ...buildCommands,

@@ -125,7 +125,7 @@ export const notShared = {
     runtime/executor:LOG_MAX_BYTES runtime/hostname:HOSTNAME_MAX runtime/net-prober:TABLE_BYTES_MAX ssh/connection:FORWARDS_MAX
     ssh/connection:SESSIONS_MAX ssh/run-shell:SIZE_MAX ssh/serve-socket:LOGIN_BYTES_MAX ssh/serve-socket:UNSENT_BYTES_MAX
     teams/isolation-guard:GRANTS_SENT_MAX terminal/bridge-socket:UNSENT_BYTES_MAX terminal/find-end-reason:POLLS_MAX
-    terminal/recordings:META_BYTES_MAX terminal/shell-session:INPUTS_MAX volumes/helper-containers:CONNECTIONS_MAX
+    terminal/shell-session:INPUTS_MAX volumes/helper-containers:CONNECTIONS_MAX
     snapshots/last-with-data:KEPT_MAX volumes/local-point-in-time:LIVE_PASSES_MAX
     metrics/paths:ROUTE_PATHS_MAX metrics/ring-file:UNWRITTEN_POINTS_MAX metrics/ring-file:WAITING_MAX
     standbys/copy-writes:RETIRED_MAX

@@ -85,7 +85,6 @@ it('serves a peer more streams than all pools of streams hold together', () => {
     'agent/inspection/logs/history/history-source.ts': limits.logSearches,
     'agent/inspection/logs/log-source.ts': limits.logStreams,
     'agent/inspection/ssh/ports/port-forwards.ts': constantOf('inspection/ssh/ports/port-forwards', 'CONNECTIONS_MAX'),
-    'agent/inspection/terminal/recordings/mesh-recordings.ts': limits.apiStreams,
     'agent/inspection/terminal/shell-calls.ts': constantOf('inspection/terminal/mesh-shells', 'CONNECTIONS_MAX'),
   };
   const servers = globSync('agent/**/*.ts').filter((path) => read(path).includes('calls.serveStream('));

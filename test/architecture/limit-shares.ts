@@ -41,7 +41,6 @@ export const hostPools: Readonly<Record<string, string>> = {
   'agent/inspection/metrics/history-store.ts': 'metricsFiles',
   'agent/health/notifications/find-incidents.ts': 'notification.incidents',
   'agent/workloads/placement/core/share-limits.ts': 'containersPerHost portsPerHost hostRecordBytes',
-  'agent/inspection/terminal/recordings/recordings.ts': 'recordings recordingsBytes',
   'agent/inspection/terminal/shells.ts': 'shells',
 };
 
@@ -60,7 +59,7 @@ export const notShared = {
   'applies to one item': `recordBytes passwordLengthMin secretBytes secretVersions scheduledSnapshots snapshotBytes stackSnapshotVolumes releaseSnapshots buildFiles
     buildUploadBytes keptVersions keptVersionsMax versionNumber deploymentsPerApp replicas platforms reachedVersions
     activeRunsPerJob runHistory runHistoryMax attemptsPerRun manifestBytes layersPerManifest manifestsPerIndex tagHistory
-    tagsPerRepository blobBytes pieces recordingBytes envEntries labels ports volumes volumesPerMove
+    tagsPerRepository blobBytes pieces envEntries labels ports volumes volumesPerMove
     volumePlugins driverOptionsBytes pauseMs
     seedEntries listedSeedEntries seedVersions stackServices stackItems stackRevisions stackVariables stackSourceEntries
     logSource.paths logSource.files logSource.directoryEntries logSource.bytesPerS logSource.linesPerS logSource.backlogBytes

@@ -38,8 +38,6 @@ export function shellsOfHost() {
       inspect: async () => undefined,
     },
     execTracker: { track: async () => {}, untrack: async () => {} },
-    recordings: { begin: () => Promise.reject(new Error('nothing is recorded')) },
-    isRecorded: () => false,
     clock,
     log: silentLog,
     events: { record: ({ kind, actor }: NewEvent) => events.push(`${kind} ${actor}`) },

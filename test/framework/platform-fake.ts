@@ -155,7 +155,6 @@ export class FakePlatform implements Platform {
   databases = { list: () => [], get: () => undefined } as unknown as Platform['databases'];
   links = { list: () => [] } as unknown as Platform['links'];
   bootstrap = {} as Platform['bootstrap'];
-  recordings = {} as Platform['recordings'];
   offsite: Platform['offsite'] = {
     targets: () => [],
     prepareTarget: () =>
@@ -335,7 +334,6 @@ export class FakePlatform implements Platform {
   floatingAddresses: Platform['floatingAddresses'] = async () => ({ items: [] });
   forwards = {} as Platform['forwards'];
   stackDefaults = () => readStackDefaults(this.world);
-  shellSettings: Platform['shellSettings'] = () => ({ recordShells: 'off' });
   accessLog: Platform['accessLog'] = async function* () {};
   searchLogs: Platform['searchLogs'] = (...args) => this.logs(...args);
   previousLogs: Platform['previousLogs'] = async (...args) => this.logs(...args);

@@ -98,7 +98,7 @@ export function addSampleData(mesh: SyntheticMesh): void {
       { label: 'cores', op: '>=', values: ['8'] },
     ],
   });
-  mesh.world.do({ kind: 'stack.put', stack: 'pay', recordShells: 'on' });
+  mesh.world.do({ kind: 'stack.put', stack: 'pay' });
   mesh.forwards = { list: async () => forwardsOf(mesh), names: () => ['shop', 'siem'], encrypt: () => 'sealed' };
   mesh.world.do({ kind: 'namespace.put', namespace: 'shop', quotaBytes: 20 * GiB });
   mesh.world.do({ kind: 'upstream.put', host: 'registry.example.com', username: 'ci', sealedPassword: 'c2VhbGVk' });

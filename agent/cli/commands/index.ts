@@ -29,7 +29,6 @@ import { jobCommands } from './inspection/job.ts';
 import { logForwardCommands } from './inspection/log-forward.ts';
 import { logsCommands } from './inspection/logs.ts';
 import { portForwardCommands } from './inspection/port-forward.ts';
-import { recordingCommands } from './inspection/recording.ts';
 import { runCommands } from './inspection/run.ts';
 import { shellCommands } from './inspection/shell.ts';
 import { sshKeyCommands } from './inspection/ssh-key.ts';
@@ -77,7 +76,6 @@ export const commandModules: readonly CommandModule[] = [
   shellCommands,
   portForwardCommands,
   sshKeyCommands,
-  recordingCommands,
   topCommands,
   statusCommands,
   appCommands,

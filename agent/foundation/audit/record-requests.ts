@@ -14,7 +14,6 @@ import { detailsOf } from './core/attempt.ts';
 /** Reads that are recorded like changes, because they download sensitive data. */
 const downloads: ReadonlySet<string> = new Set([
   'exportSnapshot',
-  'readRecording',
   'getFile',
   'getStackValues',
   'downloadContainerFiles',

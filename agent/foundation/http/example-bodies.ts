@@ -78,7 +78,6 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   killContainer: { signal: 'SIGHUP' },
   commitContainer: { image: 'shop/web:debug' },
   openShell: { command: ['sh'], tty: true, cols: 80, rows: 24 },
-  changeShellSettings: { recordShells: 'on' },
   putLogForward: { url: 'https://logs.example.com/ingest', scope: { stack: 'shop' } },
   putTemplateLibrary: { url: 'https://git.example.com/platform/templates.git' },
   createSilence: { stack: 'shop', app: 'web', durationMs: 7_200_000, reason: 'Migrating the database' },

@@ -1,9 +1,6 @@
 import type { Duplex } from 'node:stream';
-import type { Recording, ShellSettings } from '../../../protocol/schemas/inspection/recording.ts';
 import type { ShellRequest, ShellSession, ShellTicket } from '../../../protocol/schemas/inspection/shell.ts';
-import type { CatalogApi } from '../../foundation/catalog/api.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
-import type { MissingHost } from '../../foundation/hosts/query-all-hosts.ts';
 
 export interface ShellContext {
   readonly actor: Actor;
@@ -29,20 +26,7 @@ export interface ShellPlatform {
   attach(container: string, sessionId: string, attach: ShellAttach): Promise<Duplex>;
 }
 
-/** Reads shell recordings from all hosts that respond. Methods throw ShoalError not-found, conflict, forbidden, host-unreachable. */
-export interface RecordingPlatform {
-  list(actor: Actor): Promise<{ readonly items: readonly Recording[]; readonly missing: readonly MissingHost[] }>;
-  /** Streams a recording in asciicast v2 format. */
-  read(id: string, actor: Actor, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
-  remove(id: string, actor: Actor): Promise<void>;
-}
-
 /** What routes use of the terminal module. */
 export interface TerminalApi {
   readonly shells: ShellPlatform;
-  readonly recordings: RecordingPlatform;
-  shellSettings(): ShellSettings;
 }
-
-/** What the routes of this module need. */
-export type TerminalPlatform = TerminalApi & CatalogApi;

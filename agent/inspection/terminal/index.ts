@@ -13,20 +13,12 @@ import {
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
-import type { OpenFolder } from '../../foundation/lib/folder.ts';
 import { gauge } from '../../foundation/lib/module.ts';
-import { stackRecords } from '../../workloads/apps/records.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
 import type { TerminalApi } from './api.ts';
-import { terminalCommands } from './commands.ts';
-import { isRecorded, shellDefaults } from './core/shell-settings.ts';
 import { ExecTracker } from './exec-tracker.ts';
 import { MeshShells } from './mesh-shells.ts';
-import { MeshRecordings } from './recordings/mesh-recordings.ts';
-import { Recordings } from './recordings/recordings.ts';
-import { shellSettingsRecord } from './records.ts';
 import { revocationChecks } from './revocation-checks.ts';
-import { recordingRoutes } from './routes/recordings.ts';
 import { shellRoutes } from './routes/shells.ts';
 import { ShellCalls } from './shell-calls.ts';
 import { Shells } from './shells.ts';
@@ -42,45 +34,32 @@ const permissionKinds = [
   ownerRecords,
 ];
 
-export const terminalModule = {
-  records: [shellSettingsRecord],
-  commands: terminalCommands,
-  routes: [shellRoutes, recordingRoutes],
-};
+export const terminalModule = { routes: [shellRoutes] };
 
 export type TerminalModuleDeps = RuntimeAdapters &
   CatalogServices &
   AccessServices &
   EventsServices &
   HostsServices &
-  RuntimeServices & {
-    readonly hostId: HostId;
-    readonly openFolder: OpenFolder;
-  };
+  RuntimeServices & { readonly hostId: HostId };
 
-/** Creates the services that open shells in containers and record them. */
+/** Creates the services that open shells in containers. */
 export function createTerminalModule(deps: TerminalModuleDeps) {
   const { catalog, credentials, calls, hostsApi } = deps;
   const local = { ...deps, hostName: deps.name, find: deps.findLocalContainer };
-  const settings = () => catalog.get(shellSettingsRecord.key())?.value;
   const execTracker = new ExecTracker(local);
-  const recordings = new Recordings({ ...local, folder: deps.openFolder('recordings') });
   const shells = new Shells({
     ...local,
     execTracker,
-    recordings,
     isRevoked: revocationChecks(calls, deps.view, (holder, stack) =>
       credentials.isRevoked(holder, (actor) => deps.access.may(actor, 'shell.open', { type: 'stack', stack })),
     ),
-    isRecorded: (stack) => isRecorded(catalog.get(stackRecords.key(stack))?.value, settings()),
   });
   catalog.onChange((keys) => {
     if (shells.count > 0 && keys.some((key) => permissionKinds.some((kind) => kind.owns(key)))) shells.endRevoked();
   });
   const api: TerminalApi = {
     shells: new MeshShells(new ShellCalls(calls, shells), (id) => hostsApi.container(id), deps.access),
-    recordings: new MeshRecordings({ ...deps, own: recordings }),
-    shellSettings: () => settings() ?? shellDefaults,
   };
 
   return {

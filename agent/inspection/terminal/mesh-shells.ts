@@ -43,19 +43,11 @@ export class MeshShells implements ShellPlatform {
       },
       signal,
     );
-    return withRecordedFlag(await this.#ticket({ id, hostId, stack }, session.id, actor), session);
+    return this.#ticket({ id, hostId, stack }, session.id, actor);
   }
 
   async ticket(container: string, sessionId: string, actor: Actor): Promise<ShellTicket> {
-    const { id, hostId, stack } = this.#get(container, actor);
-    const [ticket, sessions] = await Promise.all([
-      this.#ticket({ id, hostId, stack }, sessionId, actor),
-      this.#calls.list(hostId, id),
-    ]);
-    return withRecordedFlag(
-      ticket,
-      sessions.find((session) => session.id === sessionId),
-    );
+    return this.#ticket(this.#get(container, actor), sessionId, actor);
   }
 
   async list(container: string, actor: Actor): Promise<readonly ShellSession[]> {
@@ -101,7 +93,3 @@ export class MeshShells implements ShellPlatform {
 }
 
 const pathOf = (containerId: string): string => `/v1/containers/${containerId}/shells`;
-
-/** Marks the ticket of a recorded shell, so that the client can warn the user. */
-const withRecordedFlag = (ticket: ShellTicket, session: ShellSession | undefined): ShellTicket =>
-  session?.isRecorded === true ? { ...ticket, isRecorded: true } : ticket;

@@ -48,16 +48,9 @@ interface Viewer {
 /** How a session ended. */
 type End = { readonly code: number } | { readonly error: ShoalError };
 
-/** Records a session's output. Each call resolves when the recorder can accept more. */
-interface ShellRecorder {
-  output(bytes: Uint8Array): Promise<void>;
-  resize(cols: number, rows: number): Promise<void>;
-}
-
 export interface ShellSessionDeps {
   readonly exec: Exec;
   readonly clock: Pick<Clock, 'monotonicMs' | 'after'>;
-  readonly recorder?: ShellRecorder | undefined;
   /** Returns the external reason that the process ended, if there is one. */
   readonly findEndReason?: (code: number | undefined) => Promise<ShoalError | undefined>;
 }
@@ -101,11 +94,6 @@ export class ShellSession {
     return 'code' in this.#end ? this.#end.code : UNKNOWN_EXIT;
   }
 
-  /** Adds a notice to the output. Call it before `run`, so that it comes first. */
-  announce(text: string): void {
-    this.#replay.add({ stream: 'stdout', bytes: Buffer.from(text) });
-  }
-
   /** Reads the output until the process ends, and returns its exit code. */
   async run(): Promise<number> {
     this.#end = await this.#read();
@@ -114,12 +102,11 @@ export class ShellSession {
   }
 
   async #read(): Promise<End> {
-    const { recorder, findEndReason } = this.#deps;
+    const { findEndReason } = this.#deps;
     try {
       for await (const output of this.#exec.output) {
         this.#replay.add(output);
         for (const viewer of this.#viewers) this.#send(viewer);
-        await recorder?.output(output.bytes);
         await this.#throttle(output.bytes.length);
       }
       const code = await this.#exec.exitCode();
@@ -236,7 +223,6 @@ export class ShellSession {
     if (cols === this.#size?.cols && rows === this.#size.rows) return;
     this.#size = { cols, rows };
     void this.#exec.resize(cols, rows);
-    void this.#deps.recorder?.resize(cols, rows);
     for (const viewer of this.#viewers) write(viewer, { type: 'resize', cols, rows });
   }
 

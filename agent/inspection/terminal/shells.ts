@@ -17,7 +17,6 @@ import { type PoolSlot, SharedPool } from '../../foundation/lib/shared-pool.ts';
 import { requireContainer } from '../../workloads/runtime/require-container.ts';
 import type { ExecTracker } from './exec-tracker.ts';
 import { findEndReason } from './find-end-reason.ts';
-import type { Recordings } from './recordings/recordings.ts';
 import { ShellSession } from './shell-session.ts';
 import { Tickets } from './tickets.ts';
 
@@ -29,18 +28,12 @@ const SWEEP_MS = 5_000;
 /** Each start costs Docker about 0.1 s of CPU. With more in parallel, all of them slow down until they time out. */
 const START_CONCURRENCY = 8;
 
-/** The first line of output in a recorded terminal. */
-const RECORDING_NOTICE = '[this shell is recorded]';
-
 /** Runs bash if the image has it. Small images have only sh. */
 const DEFAULT_COMMAND = ['/bin/sh', '-c', 'if command -v bash >/dev/null 2>&1; then exec bash; else exec sh; fi'];
 
 export interface ShellsDeps {
   readonly engine: Pick<Engine, 'exec' | 'inspect'>;
   readonly execTracker: Pick<ExecTracker, 'track' | 'untrack'>;
-  readonly recordings: Pick<Recordings, 'begin'>;
-  /** Returns whether shells in a stack's containers are recorded. */
-  readonly isRecorded: (stack: string) => boolean;
   readonly controllers: Controllers;
   readonly clock: Clock;
   readonly log: Log;
@@ -67,12 +60,11 @@ interface Entry {
   readonly request: OpenShell;
   readonly command: readonly string[];
   readonly openedAtMs: number;
-  readonly isRecorded: boolean;
   /** The other users who have joined. Each gets one `shell.joined` event. */
   readonly joined: Set<string>;
   /** The monotonic time at which the process ended. */
   endedAtMs: number | undefined;
-  /** Resolves when the process has ended and its recording is finished. */
+  /** Resolves when the process has ended and its id is no longer stored. */
   done: Promise<void>;
 }
 
@@ -125,14 +117,10 @@ export class Shells {
     engineId: string,
     signal: AbortSignal,
   ): Promise<ShellSessionView> {
-    const { engine, clock, recordings, execTracker, hostName } = this.#deps;
+    const { engine, clock, execTracker, hostName } = this.#deps;
     const command = request.command ?? DEFAULT_COMMAND;
     const { user, tty = true, cols = 80, rows = 24 } = request;
     const id = `sh_${ulid(clock.nowMs(), () => clock.random())}` as const;
-    const shell = { id, container, command, tty, cols, rows, openedBy: request.actor };
-    const isRecorded = this.#deps.isRecorded(container.stack);
-    // Start the recording first, so that a shell that must be recorded never runs without one.
-    const recorder = isRecorded ? await recordings.begin(user === undefined ? shell : { ...shell, user }) : undefined;
     const execRequest = {
       command,
       tty,
@@ -141,24 +129,17 @@ export class Shells {
       ...(user === undefined ? {} : { user }),
       onCreated: (execId: string) => execTracker.track(execId),
     };
-    const exec = await this.#starting
-      .run(async () => {
-        // The agent may have stopped while this start was queued. Nothing would end the process then.
-        if (this.#stopped.signal.aborted)
-          throw new ShoalError('cancelled', msg('terminal.agent-stopping', { host: hostName }));
-        return engine.exec(engineId, execRequest, signal);
-      }, request.tenant?.teams[0])
-      .catch(async (error: unknown) => {
-        await recorder?.discard();
-        throw error;
-      });
+    const exec = await this.#starting.run(async () => {
+      // The agent may have stopped while this start was queued. Nothing would end the process then.
+      if (this.#stopped.signal.aborted)
+        throw new ShoalError('cancelled', msg('terminal.agent-stopping', { host: hostName }));
+      return engine.exec(engineId, execRequest, signal);
+    }, request.tenant?.teams[0]);
     const session = new ShellSession({
       exec,
       clock,
-      recorder,
       findEndReason: (code) => findEndReason(this.#deps, container, code, this.#stopped.signal),
     });
-    if (isRecorded && tty) session.announce(`${RECORDING_NOTICE}\r\n`);
     const openedAtMs = clock.nowMs();
     const entry: Entry = {
       slot,
@@ -167,7 +148,6 @@ export class Shells {
       request,
       command,
       openedAtMs,
-      isRecorded,
       endedAtMs: undefined,
       joined: new Set(),
       done: Promise.resolve(),
@@ -176,11 +156,7 @@ export class Shells {
     this.#sweeper.wake();
     // Leave out the arguments: they may contain passwords, and all users can read events.
     const opened = { container: container.name, command: command[0]?.slice(0, 200) ?? '' };
-    this.#recordEvent(
-      'shell.opened',
-      entry,
-      isRecorded ? msg('terminal.recorded-shell-opened', opened) : msg('terminal.shell-opened', opened),
-    );
+    this.#recordEvent('shell.opened', entry, msg('terminal.shell-opened', opened));
     entry.done = session.run().then(async (code) => {
       entry.endedAtMs = clock.monotonicMs();
       this.#recordEvent(
@@ -188,7 +164,7 @@ export class Shells {
         entry,
         msg('terminal.shell-ended', { container: container.name, exitCode: code }),
       );
-      await Promise.all([recorder?.end(code), execTracker.untrack(exec.id)]);
+      await execTracker.untrack(exec.id);
     });
     // The token may have been revoked while the shell was starting.
     if (this.#deps.isRevoked(holderOf(request), container.stack)) void session.close();
@@ -302,7 +278,7 @@ export class Shells {
     if (this.#entries.size > 0) return { requeueAfterMs: SWEEP_MS };
   }
 
-  #view(id: string, { session, container, request, command, openedAtMs, isRecorded }: Entry): ShellSessionView {
+  #view(id: string, { session, container, request, command, openedAtMs }: Entry): ShellSessionView {
     const { hostId, hostName } = this.#deps;
     const { exitCode } = session;
     return {
@@ -317,7 +293,6 @@ export class Shells {
       openedAt: new Date(openedAtMs).toISOString(),
       openedBy: request.actor,
       viewers: session.viewers,
-      ...(isRecorded ? { isRecorded } : {}),
       state: exitCode === undefined ? 'open' : 'ended',
       ...(exitCode === undefined ? {} : { exitCode }),
     };

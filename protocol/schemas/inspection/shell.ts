@@ -41,8 +41,6 @@ export const ShellSession = Type.Object(
     openedAt: Timestamp,
     openedBy: Type.String({ maxLength: 128 }),
     viewers: Type.Integer({ minimum: 0 }),
-    /** True if the session's output is recorded. */
-    isRecorded: Type.Optional(Type.Boolean()),
     state: Type.Union([Type.Literal('open'), Type.Literal('ended')]),
     exitCode: Type.Optional(Type.Integer()),
   },
@@ -61,8 +59,6 @@ export const ShellTicket = Type.Object(
     /** The path and query of the WebSocket. */
     url: Type.String(),
     expiresAt: Timestamp,
-    /** True if the session's output is recorded. Clients must show this to the user. */
-    isRecorded: Type.Optional(Type.Boolean()),
   },
   { $id: 'ShellTicket' },
 );

@@ -70,7 +70,7 @@ const clusterHost = { cluster: Name, hostId: HostIdSchema };
 /** A team's request to add a host to its private cluster. */
 export const HostRequestRecord = Type.Object({ ...clusterHost, requestedBy: Type.String({ maxLength: 128 }) });
 
-/** Remembers who used a name, because its events, logs and recordings outlive it. Without `team`, the mesh admins did. */
+/** Remembers who used a name, because its events and logs outlive it. Without `team`, the mesh admins did. */
 export const UsedName = Type.Object({ kind: OwnedKind, name: OwnedName, team: Type.Optional(Name), usedAt: Timestamp });
 
 export const Team = Type.Object(

@@ -2,7 +2,6 @@ import Type from 'typebox';
 import { ForkOrigin } from '../data/fork-origin.ts';
 import { Description, memoryLimit, Name, Timestamp } from '../foundation/common.ts';
 import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
-import { OnOff } from '../inspection/recording.ts';
 
 const reservation = memoryLimit('Memory reservation in bytes.');
 
@@ -18,8 +17,6 @@ export const StackRecord = Type.Object(
     defaultMemoryBytes: Type.Optional(memoryLimit()),
     /** The memory reservation for versions that set neither a reservation nor a limit. */
     defaultMemoryReservationBytes: Type.Optional(reservation),
-    /** Whether shells in the stack's containers are recorded. If absent, the mesh-wide setting applies. */
-    recordShells: Type.Optional(OnOff),
     /** Present if the stack holds a preview. It then has no grants, and can name nothing outside itself. */
     preview: Type.Optional(PreviewOrigin),
     /** Present if the stack holds a fork. Removing its stack then deletes everything in it. */
@@ -42,11 +39,6 @@ export const StackChange = requestBody(
     defaultMemoryReservationBytes: Type.Optional(
       Type.Union([reservation, Type.Null()], {
         description: 'Memory reservation for versions without memory settings. Null removes the default.',
-      }),
-    ),
-    recordShells: Type.Optional(
-      Type.Union([OnOff, Type.Null()], {
-        description: 'Whether to record shell output. Null uses the mesh-wide setting.',
       }),
     ),
   },

@@ -27,7 +27,6 @@ beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'v', hosts: 2, memory: '2g', cpu: '4' });
   const first = cluster.host(1);
   await first.api('PUT', '/v1/stack-records/team', { body: {} });
-  await first.api('PATCH', '/v1/shell-settings', { body: { recordShells: 'on' } });
   await deployed(first, 'team/talk', { replicas: 2, spec: sh(talk) });
   const found = (await containersOf(first, 'team/talk')).find(({ hostName }) => hostName === 'h2');
   if (found === undefined) throw new Error('no container runs on h2');
@@ -197,46 +196,6 @@ it('keeps a shell working after much output, and shows its exit code', async () 
   await page.getByText('exited with code 3').waitFor();
   await page.getByRole('button', { name: 'Back to sessions' }).click();
   await page.getByRole('region', { name: 'Sessions in this container' }).getByText('exited with code 3').waitFor();
-});
-
-it('plays back the recording of that shell', async () => {
-  const recordings = page.getByRole('region', { name: 'Recordings' });
-  await recordings.getByRole('button', { name: 'Play' }).first().click();
-  await page.getByRole('button', { name: 'Pause' }).waitFor();
-  await page.getByLabel('Speed').selectOption('20');
-  await page.getByRole('button', { name: 'Play' }).waitFor();
-  expect(await screenText(page)).toContain('done-2');
-  const [download] = await Promise.all([
-    page.waitForEvent('download'),
-    page.getByRole('button', { name: 'Download' }).click(),
-  ]);
-  expect(download.suggestedFilename()).toMatch(/^sh_\w+\.cast$/);
-  await page.getByLabel('Position').fill('0');
-  await expect.poll(() => screenText(page)).not.toContain('done-2');
-  await page.getByRole('button', { name: 'Back to sessions' }).click();
-});
-
-it('deletes a recording after confirmation, and sets the recording policy of the mesh and a stack', async () => {
-  const first = cluster.host(1);
-  await page.goto(`${url(1)}/#/settings?tab=recordings`);
-  const recordings = page.getByRole('region', { name: 'Recordings' });
-  await recordings.getByRole('row').filter({ hasText: onSecond.name }).getByRole('button', { name: 'Delete' }).click();
-  await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
-  await page.getByText('No recordings').waitFor();
-  expect((await first.api('GET', '/v1/recordings')).body).toMatchObject({ items: [] });
-  await page.getByRole('region', { name: 'Shell recording' }).getByRole('button', { name: 'Edit' }).click();
-  await page.getByRole('combobox', { name: 'Mesh default' }).selectOption('off');
-  await page.getByRole('button', { name: 'Save' }).click();
-  await page.getByRole('dialog').waitFor({ state: 'hidden' });
-  expect((await first.api('GET', '/v1/shell-settings')).body).toMatchObject({ recordShells: 'off' });
-  await page.goto(`${url(1)}/#/apps?tab=stacks`);
-  const team = page.getByRole('row').filter({ hasText: 'team' });
-  await team.getByText('Mesh default: off').waitFor();
-  await team.getByRole('button', { name: 'Edit' }).click();
-  await page.getByRole('combobox', { name: 'Shell recording' }).selectOption('on');
-  await page.getByRole('button', { name: 'Save' }).click();
-  await team.getByText('on', { exact: true }).waitFor();
-  expect((await first.api('GET', '/v1/stack-records/team')).body).toMatchObject({ recordShells: 'on' });
 });
 
 it('creates, edits and deletes a log forward, and shows its errors per host', async () => {

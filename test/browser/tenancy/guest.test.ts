@@ -101,7 +101,7 @@ it.each([
   expect(await guest.getByRole('alert').count()).toBe(0);
 });
 
-it('hides the deploy form, shells and recordings from a guest', async () => {
+it('hides the deploy form and shells from a guest', async () => {
   for (const place of ['deploy', 'deploy?stack=shop&app=web']) {
     await visit(guest, place);
     await guest.getByText('Page not found').waitFor();
@@ -111,8 +111,6 @@ it('hides the deploy form, shells and recordings from a guest', async () => {
   await visit(guest, 'containers/CONTAINER/shell');
   await guest.getByRole('link', { name: 'Logs' }).waitFor();
   expect(await guest.getByRole('link', { name: 'Shell' }).count()).toBe(0);
-  await visit(guest, 'settings?tab=recordings');
-  expect(await guest.getByRole('link', { name: 'Recordings' }).count()).toBe(0);
 });
 
 it('shows a guest only the read-only menu items', async () => {

@@ -1,11 +1,9 @@
 /** @module-tag long */
 import type { ChildProcess } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Event } from '../../../protocol/schemas/foundation/event.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import type { LogForward } from '../../../protocol/schemas/inspection/log-forward.ts';
 import type { LogEntry } from '../../../protocol/schemas/inspection/logs.ts';
-import type { Recording } from '../../../protocol/schemas/inspection/recording.ts';
 import type { ShellSession, ShellTicket } from '../../../protocol/schemas/inspection/shell.ts';
 import { openApiProxy } from '../../framework/api-proxy.ts';
 import { containersOf, deleteApp, deployed, itemsOf } from '../../framework/deploys.ts';
@@ -21,7 +19,7 @@ require('node:net').createServer((s) => s.on('error', () => {}).on('data', (d) =
 require('node:http').createServer((q, r) => q.on('data', (d) => process.stdout.write(d)).on('end', () => {
   process.stdout.write('[' + q.headers.authorization + ']\\n'); r.end(); })).listen(5580);`;
 
-describe('shell sessions, recordings and log retention', () => {
+describe('shell sessions and log retention', () => {
   let cluster: RealCluster;
   let proxy: Awaited<ReturnType<typeof openApiProxy>>;
   beforeAll(async () => {
@@ -55,45 +53,6 @@ describe('shell sessions, recordings and log retention', () => {
     const count = `grep -lz '^${word}$' /proc/[0-9]*/cmdline 2>/dev/null | wc -l`;
     return Number(await cluster.host(host).exec('sh', '-c', count));
   };
-
-  it("records shells when the stack's policy is on, warns the user, and serves recordings from any member", async () => {
-    await cluster.host(1).exec('shoal', 'audit', 'recording', 'policy', 'on', '--stack', 'team');
-    const container = await on('h2');
-    const shell = await waitFor('a recorded shell', async () => {
-      const ticket = await openShell(container, ['sh', '-c', 'echo "caf\u00e9 \u2713"; exit 7']);
-      return ticket.isRecorded === true && ticket;
-    });
-    const viewer = await attach(shell);
-    await waitFor('its end', () => viewer.exitCode() !== undefined);
-    expect(viewer.text()).toMatch(/^\[this shell is recorded\]\r\ncaf\u00e9 \u2713/);
-    const recording = await waitFor('the recording', async () => {
-      const [found] = await itemsOf<Recording>(cluster.host(3), `/v1/recordings?id=${shell.sessionId}`);
-      return found?.state === 'ended' && found;
-    });
-    expect(recording).toMatchObject({ app: 'shell', hostName: 'h2', exitCode: 7, tty: true });
-    const cast = await cluster.host(3).api<string>('GET', `/v1/recordings/${shell.sessionId}`);
-    expect(cast.headers['content-type']).toBe('application/x-asciicast');
-    const [header, ...events] = String(cast.body)
-      .trim()
-      .split('\n')
-      .map((line) => JSON.parse(line));
-    expect(header).toMatchObject({ version: 2, width: 80, height: 24 });
-    expect(events.map(([, code, data]) => `${code} ${data}`).join('')).toContain('o caf\u00e9 \u2713');
-    expect(events.at(-1)?.slice(1)).toEqual(['m', 'exit 7']);
-    expect(await cluster.host(1).exec('shoal', 'audit', 'recording', 'play', '--no-wait', shell.sessionId)).toContain(
-      'caf\u00e9',
-    );
-    await cluster.host(1).exec('shoal', 'audit', 'recording', 'rm', '-y', shell.sessionId);
-    expect(await itemsOf(cluster.host(1), `/v1/recordings?id=${shell.sessionId}`)).toEqual([]);
-    const kinds = await waitFor('its audit', async () => {
-      const found = await itemsOf<Event>(cluster.host(3), `/v1/events?container=${container.id}`);
-      return found.some(({ kind }) => kind === 'recording.deleted') && found.map(({ kind }) => kind);
-    });
-    expect(kinds).toContain('shell.opened');
-    const missing = await cluster.host(1).api('GET', `/v1/recordings/${shell.sessionId}`);
-    expect(missing).toMatchObject({ status: 404, body: { code: 'not-found' } });
-    await cluster.host(1).exec('shoal', 'audit', 'recording', 'policy', 'off', '--stack', 'team');
-  });
 
   it('runs 100 concurrent shells in one container through another member, and rejects the 129th on a host', async () => {
     const container = await on('h3');

@@ -9,7 +9,7 @@ it.each([
   [msg('images.tag-immutable', tag), false],
   [msg('images.delete-immutable', tag), false],
   [msg('teams.grant-required', { team: 'shop', privilege: 'nfs', cluster: 'default' }), false],
-  [msg('teams.recording-setting'), true],
+  [msg('teams.owner-required'), true],
 ])('suggests another token only if that is the remedy for %j', (message, isSuggested) => {
   expect(new ApiError(problemOf('forbidden', message, '')).next.includes('token')).toBe(isSuggested);
 });

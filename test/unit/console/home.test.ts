@@ -34,7 +34,7 @@ describe('navigation', () => {
 
   it.each<[keyof typeof users, string, string[]]>([
     ['admin', all, []],
-    ['guest', all, ['#/audit', '#/settings?tab=recordings', '#/settings?tab=notifications']],
+    ['guest', all, ['#/audit', '#/settings?tab=notifications']],
     ['teamAdmin', all, ['#/access', '#/hosts?tab=releases', '#/network?tab=certificates']],
     ['developer', all, ['#/users', '#/audit', '#/settings?tab=registries', '#/settings?tab=forwarding']],
     ['teamGuest', 'home apps topology data network images activity people', ['#/apps?tab=secrets']],

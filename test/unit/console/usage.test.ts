@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { sparkPath } from '../../../console/format/spark-path.ts';
 import { alignHistories, sumHistories } from '../../../console/screens/inspection/metrics/align-histories.ts';
 import { seriesOf, summaryOf } from '../../../console/screens/inspection/metrics/series-of.ts';
-import { eventsBetween, parseCast, parseSize } from '../../../console/screens/inspection/terminal/cast.ts';
 import { appendSample, backfill, RECENT_SAMPLES } from '../../../console/store/recent-usage.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Usage, UsageHistory } from '../../../protocol/schemas/inspection/usage.ts';
@@ -164,23 +163,3 @@ it.each<[string, readonly string[] | undefined]>([
   [`a""b ''`, ['ab', '']],
   [`echo 'open`, undefined],
 ])('%s', (text, args) => expect(splitCommand(text)).toEqual(args));
-
-it('a recording is parsed into a size, events and a length, skipping invalid lines', () => {
-  const cast = parseCast(
-    [
-      '{"version":2,"width":100,"height":30}',
-      '[0.5, "o", "$ "]',
-      '[1.25, "r", "120x40"]',
-      'nonsense',
-      '[2, "x", "?"]',
-      '[-1, "o", "?"]',
-      '[3, "o", "bye"]',
-      '',
-    ].join('\n'),
-  );
-  expect([cast.cols, cast.rows, cast.lengthS, cast.events.length]).toEqual([100, 30, 3, 3]);
-  expect(eventsBetween(cast, 0.5, 3).map(({ data }) => data)).toEqual(['120x40', 'bye']);
-  expect(parseSize('120x40')).toEqual({ cols: 120, rows: 40 });
-  expect([parseSize('12'), parseSize('0x0')]).toEqual([undefined, { cols: 80, rows: 24 }]);
-  expect(parseCast('')).toEqual({ cols: 80, rows: 24, events: [], lengthS: 0 });
-});

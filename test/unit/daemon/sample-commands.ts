@@ -376,7 +376,6 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'stack-defaults.set', memoryReservationBytes: null },
   { kind: 'quota.set', team: 'red', containers: 3 },
   { kind: 'prices.set', cpuHour: 0.02 },
-  { kind: 'shells.set', recordShells: 'on' },
   { kind: 'audit.set', retentionDays: 30 },
   { kind: 'autoscale.set', stack: 'web', app: 'shop', cluster: 'eu', policy: { max: 4 } },
   { kind: 'autoscale.delete', stack: 'web', app: 'shop', cluster: 'eu' },

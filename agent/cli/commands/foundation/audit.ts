@@ -13,9 +13,7 @@ type Flags = ApiQuery<'exportAudit'> & { readonly grep?: string; readonly limit?
 export const auditCommands: CommandModule = { add: addAudit };
 
 function addAudit(program: Command, handle: Handle): void {
-  const audit = program
-    .command('audit')
-    .description('Search, export and verify the audit log, and replay recorded shells');
+  const audit = program.command('audit').description('Search, export and verify the audit log');
   handle(
     withFilters(audit.command('ls').description('List audit entries, newest first')).addOption(
       option('-n, --limit <number>', 'Number of entries to show', wholeNumber('number of entries', 1, 500)).default(50),

@@ -51,8 +51,6 @@ export async function execIn(session: Session, container: string, command: strin
     ...(tty ? { cols: out.columns(), rows: out.rows() } : {}),
   };
   const ticket = await api.call('openShell', { params: { container }, body });
-  // With a TTY, the agent prints this notice as the first line.
-  if (ticket.isRecorded === true && !tty) session.info('this shell is being recorded');
   // A TTY passes Ctrl-C to the command. Without one, the command would keep running unless the shell is closed.
   const release = session.io.onInterrupt(() => {
     void api.call('closeShell', { params: { container, session: ticket.sessionId } }).catch(() => {});

@@ -1,4 +1,4 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { option } from '../../flags/option.ts';
@@ -12,7 +12,6 @@ interface StackFlags {
   readonly description?: string;
   readonly defaultMemory?: Limit;
   readonly defaultMemoryReservation?: Limit;
-  readonly recordShells?: 'on' | 'off' | 'default';
 }
 
 export const stackRecordCommands: CommandModule = {
@@ -41,13 +40,6 @@ function addStack(parent: Command, handle: Handle): void {
           "Memory reservation for versions without memory settings, or 'none'",
           parseMemoryOrNone,
         ),
-      )
-      .addOption(
-        new Option('--record-shells <policy>', "Record shell sessions; 'default' uses the mesh's setting").choices([
-          'on',
-          'off',
-          'default',
-        ]),
       ),
     createStack,
   );
@@ -95,7 +87,6 @@ async function createStack(session: Session, flags: StackFlags, args: readonly s
     description: flags.description,
     defaultMemoryBytes: limitOrNull(flags.defaultMemory),
     defaultMemoryReservationBytes: limitOrNull(flags.defaultMemoryReservation),
-    recordShells: flags.recordShells === 'default' ? null : flags.recordShells,
   };
   const { status, body } = await api.send('putStack', { params: { stack: name }, body: change });
   session.done(`stack ${name} ${status === 201 ? 'created' : 'updated'}`, body);
@@ -124,7 +115,6 @@ async function showStack(session: Session, _flags: object, args: readonly string
     ['description', stack.description],
     ['default memory limit', size(stack.defaultMemoryBytes)],
     ['default memory reservation', size(stack.defaultMemoryReservationBytes)],
-    ['record shells', stack.recordShells],
     ['created', stack.createdAt],
   ] as const;
   session.lines([...fieldLines(fields, session.paint), '']);

@@ -109,7 +109,6 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'upstream.delete',
     'notification.put',
     'notification.delete',
-    'recording.read',
   ],
 };
 

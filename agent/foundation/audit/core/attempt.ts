@@ -51,7 +51,7 @@ const plainFields: ReadonlySet<string> = new Set(
   [
     'id name user team role teamRole owner scope kind privileges from to issuer domain domains',
     'stack cluster host hosts image mode signal snapshot container protocol path schedule',
-    'recordShells force volumes format',
+    'force volumes format',
   ].flatMap((names) => names.split(' ')),
 );
 

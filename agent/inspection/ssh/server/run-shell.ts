@@ -66,8 +66,6 @@ export async function runShell(
   try {
     const shell = await openShell(context, size, command);
     hangUp = shell.close;
-    // In a terminal, the session prints this notice itself.
-    if (shell.isRecorded && !tty) await notify(formatMessage(msg('ssh.recorded')));
     stream = await shell.attach();
     sendSize();
     exitCode = await relay(
@@ -105,9 +103,8 @@ function openShell(
       ...(command !== undefined && { command: ['/bin/sh', '-c', command] }),
     };
     if (!Check(ShellRequest, request)) throw new ShoalError('invalid-request', msg('ssh.request-invalid'));
-    const { sessionId, ticket, isRecorded } = await shells.open(id, request, { actor, signal });
+    const { sessionId, ticket } = await shells.open(id, request, { actor, signal });
     return {
-      isRecorded,
       attach: () => shells.attach(id, sessionId, { ticket, offset: 0 }),
       // If this fails, the container's host closes the shell as revoked or abandoned.
       close: () => void shells.close(id, sessionId, actor).catch(() => {}),

@@ -15,13 +15,13 @@ import { actorOf } from '../../../foundation/http/command.ts';
 import { publicRoute, requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { containerParams, pageOf, query, ref, responses } from '../../../foundation/http/schemas.ts';
-import type { TerminalPlatform } from '../api.ts';
+import type { TerminalApi } from '../api.ts';
 import { bridgeSocket } from '../bridge-socket.ts';
 
 const sessionParams = Type.Object({ ...containerParams.properties, session: ShellIdSchema });
 const tags = ['shells'];
 
-export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
+export const shellRoutes: Routes<TerminalApi> = (app, { platform }) => {
   app.get(
     '/v1/containers/:container/shells',
     {

@@ -71,7 +71,7 @@ export const isolationGuard: CommandGuard = {
       refuseForAnyone(command, view, team, actor) ??
       (isPreview ? refuseInPreview(command, view) : undefined) ??
       refuseForForks(command, view);
-    return refused !== undefined || actor.role === 'admin' ? refused : refuseForTeam(command, view, team ?? '', actor);
+    return refused !== undefined || actor.role === 'admin' ? refused : refuseForTeam(command, view, team ?? '');
   },
 
   amend: confineNewVersion,
@@ -144,7 +144,7 @@ function refuseForAnyone(
   }
 }
 
-function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, actor: Actor): Refused | undefined {
+function refuseForTeam(command: AnyCommand, view: CatalogView, team: string): Refused | undefined {
   switch (command.kind) {
     case 'version.create':
       return (
@@ -203,16 +203,6 @@ function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, act
         refuseUngranted(view, { team }, 'nfs', command.nfs ? ['/nfs'] : []) ??
         refuseUngranted(view, { team }, 'driver-options', command.plugin?.encryptedOptions ? ['/plugin/options'] : [])
       );
-    case 'stack.put':
-    case 'stack.discard': {
-      // Those whose shells are recorded must not be able to turn that off.
-      const before = view.get(stackRecords.key(command.stack))?.recordShells ?? null;
-      const after = command.kind === 'stack.put' ? command.recordShells : null;
-      if (after === undefined || after === before) return undefined;
-      return may(actor, 'team.put', { type: 'team', team }, view).ok
-        ? undefined
-        : refuse('forbidden', msg('teams.recording-setting'));
-    }
     default:
       return undefined;
   }

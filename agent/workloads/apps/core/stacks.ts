@@ -57,14 +57,12 @@ export function putStack(command: CommandOf<'stack.put'>, view: CatalogView, con
     ...(before ?? { name: command.stack, createdAt: timestamp(context) }),
     ...(command.description === undefined ? {} : { description: command.description }),
     ...(typeof command.defaultMemoryBytes === 'number' ? { defaultMemoryBytes: command.defaultMemoryBytes } : {}),
-    ...(typeof command.recordShells === 'string' ? { recordShells: command.recordShells } : {}),
   };
   if (typeof command.defaultMemoryReservationBytes === 'number') {
     stack.defaultMemoryReservationBytes = command.defaultMemoryReservationBytes;
   }
   if (command.defaultMemoryReservationBytes === null) delete stack.defaultMemoryReservationBytes;
   if (command.defaultMemoryBytes === null) delete stack.defaultMemoryBytes;
-  if (command.recordShells === null) delete stack.recordShells;
   const { defaultMemoryBytes: limitBytes, defaultMemoryReservationBytes: reservedBytes = 0 } = stack;
   if (limitBytes !== undefined && reservedBytes > limitBytes) {
     const sizes = { limit: writeBytes(limitBytes), reservation: writeBytes(reservedBytes) };

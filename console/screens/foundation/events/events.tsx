@@ -17,7 +17,6 @@ const kinds = [
   'cluster.*',
   'container.*',
   'shell*',
-  'recording.*',
   'log-forward.*',
   'host.*',
   'engine.*',

@@ -12,7 +12,6 @@ const contents = new Map<string, ComponentType>([
   ['domains', lazy(async () => (await import('./ingress-tab.tsx')).IngressTab)],
   ['registries', lazy(async () => (await import('./registries-tab.tsx')).RegistriesTab)],
   ['forwarding', lazy(async () => (await import('./forwards-tab.tsx')).ForwardsTab)],
-  ['recordings', lazy(async () => (await import('./recordings-tab.tsx')).RecordingsTab)],
   ['notifications', lazy(async () => (await import('./notifications-tab.tsx')).NotificationsTab)],
   ['backups', lazy(async () => (await import('../../data/backups/backups-tab.tsx')).BackupsTab)],
   ['api', lazy(async () => (await import('./api-tab.tsx')).ApiTab)],

@@ -6,7 +6,6 @@ import type { ShellSession, ShellTicket } from '../../../../protocol/schemas/ins
 import { splitCommand } from '../../../../protocol/split-command.ts';
 import { call } from '../../../api/client.ts';
 import { problemOf } from '../../../api/problem.ts';
-import { can } from '../../../store/permissions.ts';
 import { useList } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
@@ -17,21 +16,19 @@ import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { ContainerChoice, chosenContainer } from '../../workloads/containers/extra-containers.tsx';
-import { RecordingsPanel } from './recordings-panel.tsx';
 
 interface ChooserProps {
   readonly container: Container;
   readonly onOpened: (ticket: ShellTicket) => void;
   readonly onJoin: (sessionId: string) => void;
-  readonly onPlay: (recordingId: string) => void;
 }
 
 /** Shell sessions have no change notifications, so they are polled. */
 const POLL_MS = 3_000;
 const USER = /^([a-zA-Z0-9_][a-zA-Z0-9_.:-]{0,63})?$/;
 
-/** Lists a container's shell sessions and recordings, next to a form that opens a new shell. */
-export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserProps) {
+/** Lists a container's shell sessions, next to a form that opens a new shell. */
+export function ShellChooser({ container, onOpened, onJoin }: ChooserProps) {
   const [command, setCommand] = useState('');
   const [user, setUser] = useState('');
   const [isBusy, setBusy] = useState(false);
@@ -60,10 +57,7 @@ export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserPro
   };
   return (
     <div class="columns">
-      <div class="column">
-        <SessionsPanel containerId={container.id} onJoin={onJoin} />
-        {can('recording.read') && <RecordingsPanel containerId={container.id} onPlay={onPlay} />}
-      </div>
+      <SessionsPanel containerId={container.id} onJoin={onJoin} />
       <Panel title={t('terminal.new')}>
         <form class="column" onSubmit={(event) => void open(event)}>
           <ContainerChoice replicas={[container]} hasAll={false} />

@@ -90,7 +90,6 @@ export function SessionView({ containerId, isStopping, sessionId, first, onLeave
             {t(shown[state.type].label, { code: state.type === 'ended' ? state.code : '' })}
           </Status>
         </span>
-        {attachment?.isRecorded.value === true && <Status tone="warn">{t('terminal.recorded')}</Status>}
         <span class="grow muted small">{!hasEnded && t('terminal.keys')}</span>
         <label class="row check">
           <input

@@ -3,9 +3,7 @@ import type { Container } from '../../../../protocol/schemas/foundation/host.ts'
 import type { ShellTicket } from '../../../../protocol/schemas/inspection/shell.ts';
 import { route, setQuery } from '../../../store/router.ts';
 import '../../../style/terminal.css';
-import { t } from '../../../text/text.ts';
 import { ShellChooser } from './chooser.tsx';
-import { ReplayView } from './replay.tsx';
 import { SessionView } from './session.tsx';
 
 interface ShellViewProps {
@@ -19,17 +17,6 @@ interface ShellViewProps {
 export function ShellView({ container, isRemoved, ticket: first }: ShellViewProps) {
   const sessionId = route.value.query.get('session');
   const [opened, setOpened] = useState(first);
-  const recordingId = route.value.query.get('recording');
-  if (recordingId !== null) {
-    return (
-      <ReplayView
-        key={recordingId}
-        recordingId={recordingId}
-        closeLabel={t('terminal.another')}
-        onLeave={() => setQuery({ recording: '' })}
-      />
-    );
-  }
   if (sessionId === null) {
     if (isRemoved) return null;
     return (
@@ -40,7 +27,6 @@ export function ShellView({ container, isRemoved, ticket: first }: ShellViewProp
           setQuery({ session: ticket.sessionId });
         }}
         onJoin={(session) => setQuery({ session })}
-        onPlay={(recording) => setQuery({ recording })}
       />
     );
   }

@@ -26,11 +26,9 @@ export class TerminalView implements ShellDisplay {
   #isReplay = false;
   #quiet: ReturnType<typeof setTimeout> | undefined;
 
-  /** @param events handlers for user input; without them the terminal is read-only */
-  constructor(element: HTMLElement, events?: TerminalEvents) {
+  constructor(element: HTMLElement, events: TerminalEvents) {
     this.#terminal = new XTerm({
       allowProposedApi: false,
-      disableStdin: events === undefined,
       fontFamily: getComputedStyle(document.documentElement).getPropertyValue('--mono').trim(),
       fontSize: 13,
       scrollback: SCROLLBACK_ROWS,
@@ -47,7 +45,7 @@ export class TerminalView implements ShellDisplay {
         terminal.options.theme = terminalColours();
       }),
     );
-    if (events !== undefined) this.#listen(element, events);
+    this.#listen(element, events);
   }
 
   #listen(element: HTMLElement, events: TerminalEvents): void {
@@ -93,20 +91,9 @@ export class TerminalView implements ShellDisplay {
     if (lost > 0) this.#terminal.reset();
   }
 
-  write(text: string): void {
-    this.#terminal.write(text);
-  }
-
   resize(cols: number, rows: number): void {
     // Queue the resize behind pending output, which was produced for the old size.
     this.#terminal.write('', () => this.#terminal.resize(cols, rows));
-  }
-
-  clear(cols: number, rows: number): void {
-    this.#terminal.write('', () => {
-      this.#terminal.reset();
-      this.#terminal.resize(cols, rows);
-    });
   }
 
   focus(): void {

@@ -39,7 +39,7 @@ export function ShellTab({ containers }: { readonly containers: readonly Contain
         {appText('replica')}
         <select
           value={container.id}
-          onChange={({ currentTarget }) => setQuery({ in: currentTarget.value, session: '', recording: '' })}
+          onChange={({ currentTarget }) => setQuery({ in: currentTarget.value, session: '' })}
         >
           {[...new Set([...running, container])].map(({ id: value, replica, version, hostName }) => (
             <option key={value} value={value}>{`#${replica} · v${version} · ${hostName}`}</option>

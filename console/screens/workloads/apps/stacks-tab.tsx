@@ -1,13 +1,12 @@
 import { useState } from 'preact/hooks';
 import { isName } from '../../../../protocol/names.ts';
-import type { OnOff } from '../../../../protocol/schemas/inspection/recording.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { formatBytes, parseBytes, writeBytes } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
 import { edit } from '../../../api/edit.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useApps, useShellSettings, useStackRecords } from '../../../store/lists.ts';
+import { useApps, useStackRecords } from '../../../store/lists.ts';
 import { refresh } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
@@ -16,9 +15,8 @@ import { EditAndDelete } from '../../../ui/edit-and-delete.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
-import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
-import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
+import { TextField } from '../../../ui/text-field.tsx';
 import { QuantityField } from '../fields/quantity-field.tsx';
 import { StackDefaultsPanel } from './stack-defaults-panel.tsx';
 
@@ -33,7 +31,6 @@ export const StacksTab = () => (
 function StackList() {
   const result = useStackRecords();
   const { value: apps = [] } = useApps();
-  const { value: settings } = useShellSettings();
   return (
     <ResourceView of={result}>
       {(stacks) => (
@@ -51,12 +48,7 @@ function StackList() {
           {stacks.length === 0 ? (
             <Empty title={t('stack.none')}>{t('stack.noneDescription')}</Empty>
           ) : (
-            <Table
-              caption={t('stack.many')}
-              columns={columns(apps, settings?.recordShells)}
-              items={stacks}
-              keyOf={({ name }) => name}
-            />
+            <Table caption={t('stack.many')} columns={columns(apps)} items={stacks} keyOf={({ name }) => name} />
           )}
         </Panel>
       )}
@@ -64,15 +56,11 @@ function StackList() {
   );
 }
 
-/** Labels the mesh-wide recording policy, which is undefined until it is loaded. */
-const meshDefaultLabel = (policy: OnOff | undefined): string =>
-  t('recording.meshDefault', { policy: policy === undefined ? '–' : t(`recording.${policy}`) });
-
 const sizeCell = (bytes: number | undefined): string => (bytes === undefined ? '–' : formatBytes(bytes));
 const sizeText = (bytes: number | undefined): string => (bytes === undefined ? '' : writeBytes(bytes));
 const isSizeOrEmpty = (text: string): boolean => text.trim() === '' || parseBytes(text) !== undefined;
 
-const columns = (apps: readonly App[], meshPolicy: OnOff | undefined): readonly Column<StackRecord>[] => [
+const columns = (apps: readonly App[]): readonly Column<StackRecord>[] => [
   { label: t('deploy.stack'), cell: ({ name }) => <a href={linkTo(['apps'], { q: `${name}/` })}>{name}</a> },
   { label: t('nav.apps'), isNumber: true, cell: ({ name }) => apps.filter(({ stack }) => stack === name).length },
   {
@@ -81,15 +69,6 @@ const columns = (apps: readonly App[], meshPolicy: OnOff | undefined): readonly 
     cell: ({ defaultMemoryBytes }) => sizeCell(defaultMemoryBytes),
   },
   { label: t('stack.reservation'), isNumber: true, cell: (stack) => sizeCell(stack.defaultMemoryReservationBytes) },
-  {
-    label: t('recording.policy'),
-    cell: ({ recordShells }) =>
-      recordShells === undefined ? (
-        <span class="muted">{meshDefaultLabel(meshPolicy)}</span>
-      ) : (
-        <Status tone={recordShells === 'on' ? 'ok' : 'idle'}>{t(`recording.${recordShells}`)}</Status>
-      ),
-  },
   { label: t('column.description'), cell: ({ description }) => <span class="wrap">{description ?? ''}</span> },
   { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
   {
@@ -116,7 +95,6 @@ const shownOf = (stack: StackRecord) => ({
   description: stack.description ?? '',
   defaultMemoryBytes: stack.defaultMemoryBytes ?? null,
   defaultMemoryReservationBytes: stack.defaultMemoryReservationBytes ?? null,
-  recordShells: stack.recordShells ?? null,
 });
 
 function EditStack({ stack }: { readonly stack?: StackRecord }) {
@@ -124,8 +102,6 @@ function EditStack({ stack }: { readonly stack?: StackRecord }) {
   const [description, setDescription] = useState(stack?.description ?? '');
   const [memory, setMemory] = useState(sizeText(stack?.defaultMemoryBytes));
   const [reservation, setReservation] = useState(sizeText(stack?.defaultMemoryReservationBytes));
-  const [policy, setPolicy] = useState<'' | OnOff>(stack?.recordShells ?? '');
-  const { value: settings } = useShellSettings();
   return (
     <ActionDialog
       title={stack === undefined ? t('stack.create') : t('stack.editTitle', { name })}
@@ -136,7 +112,6 @@ function EditStack({ stack }: { readonly stack?: StackRecord }) {
           description: description.trim(),
           defaultMemoryBytes: parseBytes(memory) ?? null,
           defaultMemoryReservationBytes: parseBytes(reservation) ?? null,
-          recordShells: policy === '' ? null : policy,
         };
         if (stack === undefined) await call('putStack', { params: { stack: name }, body: typed });
         else await edit('putStack', { stack: name }, shownOf(stack), typed);
@@ -168,17 +143,6 @@ function EditStack({ stack }: { readonly stack?: StackRecord }) {
         placeholder="128m"
         value={reservation}
         onText={setReservation}
-      />
-      <ChoiceField
-        label={t('recording.policy')}
-        hint={t('recording.stackHint')}
-        value={policy}
-        choices={[
-          { value: '', label: meshDefaultLabel(settings?.recordShells) },
-          { value: 'on', label: t('recording.on') },
-          { value: 'off', label: t('recording.off') },
-        ]}
-        onChoice={(value) => setPolicy(value as '' | OnOff)}
       />
     </ActionDialog>
   );

@@ -15,7 +15,6 @@ export const ssh: Record<keyof typeof english, string> = {
   'ssh.target-not-found':
     '没有与“{target}”匹配的运行中容器。请使用 STACK/APP/REPLICA、STACK.APP.REPLICA 或 shoal ps 中的名称。',
   'ssh.request-invalid': '边车名称无效，或命令过长。请通过标准输入发送长脚本。',
-  'ssh.recorded': '此终端正在录制。',
   'ssh.shell-lost': '与容器的连接已断开。请重新连接。',
   'ssh.own-ports-only': '只能转发容器自身的端口。请使用 localhost 作为目标。',
   'ssh.port-closed': '无法连接到 {container} 的端口 {port}。请检查应用是否监听该端口。',

@@ -27,7 +27,6 @@ export const teams: Record<keyof typeof english, string> = {
   'teams.default-route': '默认路由会收到发往所有团队域名的请求，因此仅限网格管理员设置。',
   'teams.address-taken': '{address} 已被你的团队之外的路由占用。请换一个名称或端口。',
   'teams.domain-required': '{name} 不属于团队 {team}。请让网格管理员运行：shoal team transfer domain {name} {team}',
-  'teams.recording-setting': '只有团队管理员可以更改是否录制终端会话。',
   'teams.cluster-public': '集群 {cluster} 是公共集群，其主机由选择器决定。',
   'teams.cluster-private': '集群 {cluster} 是团队 {team} 的私有集群，而堆栈 {stack} 不属于该团队。',
   'teams.cluster-has-hosts': '集群 {cluster} 仍有主机。请先移除：shoal host cluster rm-host {cluster} {host}',

@@ -2,15 +2,8 @@ import type { terminal as english } from '../../../../protocol/messages/terminal
 
 export const terminal: Record<keyof typeof english, string> = {
   'terminal.shell-opened': '在 {container} 中打开了终端：{command}',
-  'terminal.recorded-shell-opened': '在 {container} 中打开了录制的终端：{command}',
   'terminal.shell-joined': '加入了 {owner} 在 {container} 中的终端',
   'terminal.shell-ended': '{container} 中的终端已结束，退出码 {exitCode}',
-  'terminal.recording-default-on': '终端录制现已默认开启，各堆栈可另行设置',
-  'terminal.recording-default-off': '终端录制现已默认关闭，各堆栈可另行设置',
-  'terminal.recording-deleted': '已删除 {user} 在 {container} 中打开的终端的录像 {id}',
-  'terminal.recording-stopped': '{container} 中的终端仍在运行，但不再录制：{reason}',
-  'terminal.recording-size-limit': '录像已达到 {limit} 的大小上限',
-  'terminal.recording-disk-failed': '无法将录像写入磁盘',
   'terminal.container-not-running': '{container} 未在运行（阶段：{phase}），无法打开终端。',
   'terminal.too-many-viewers': '该终端已有 {max} 个观看者，已达上限。',
   'terminal.agent-stopping': '{host} 上的代理正在停止，无法打开终端。',
@@ -25,8 +18,4 @@ export const terminal: Record<keyof typeof english, string> = {
   'terminal.frame-invalid': '客户端发送了无效的终端帧。',
   'terminal.frame-too-large': '客户端发送的终端帧过大。',
   'terminal.input-overflow': '客户端发送输入的速度超过了进程的读取速度。',
-  'terminal.recording-not-found': '录像 {id} 不存在。',
-  'terminal.recording-not-on-host': '主机 {host} 上没有录像 {id}。',
-  'terminal.recording-unreachable': '未找到录像 {id}，但 {hosts} 没有响应。请稍后重试。',
-  'terminal.recording-in-progress': '终端仍处于打开状态，无法删除其录像。请先关闭终端。',
 };

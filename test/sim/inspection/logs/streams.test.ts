@@ -150,26 +150,17 @@ describe('the last output of removed containers', () => {
   });
 });
 
-describe('a recorded shell', () => {
-  it('is listed by any member after its agent was killed, and its orphaned process is ended', async () => {
-    await onMesh(three, async (mesh) => {
-      await mesh.run(1, { kind: 'shells.set', recordShells: 'on' });
-      await deployed(mesh, 1, deployOf('web', 3));
-      const container = mesh.host(1).platform.containers({ host: 'h2' })[0];
-      const request = { command: ['sh'], tty: true };
-      const opening = mesh.host(1).platform.shells.open(container?.id ?? '', request, { actor: admin, signal: never });
-      const ticket = await mesh.settle(opening);
-      expect(ticket.isRecorded).toBe(true);
-      await mesh.advance(1_000);
-      mesh.kill(2);
-      await mesh.restart(2);
-      await mesh.advance(2_000);
-      const { items } = await mesh.settle(mesh.host(3).platform.recordings.list(admin));
-      expect(items).toMatchObject([{ id: ticket.sessionId, hostName: 'h2', state: 'broken-off', openedBy: 'admin' }]);
-      for await (const [key] of mesh.host(2).disk.entries('shells/')) throw new Error(`${key} is left behind`);
-      await mesh.settle(mesh.host(1).platform.recordings.remove(ticket.sessionId, admin));
-      expect((await mesh.settle(mesh.host(2).platform.recordings.list(admin))).items).toEqual([]);
-    });
+it('the orphaned process of a shell is ended after its agent was killed', async () => {
+  await onMesh(three, async (mesh) => {
+    await deployed(mesh, 1, deployOf('web', 3));
+    const container = mesh.host(1).platform.containers({ host: 'h2' })[0];
+    const request = { command: ['sh'], tty: true };
+    await mesh.settle(mesh.host(1).platform.shells.open(container?.id ?? '', request, { actor: admin, signal: never }));
+    await mesh.advance(1_000);
+    mesh.kill(2);
+    await mesh.restart(2);
+    await mesh.advance(2_000);
+    for await (const [key] of mesh.host(2).disk.entries('shells/')) throw new Error(`${key} is left behind`);
   });
 });
 

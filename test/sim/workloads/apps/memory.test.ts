@@ -92,10 +92,10 @@ describe('the first deploy to a stack', () => {
   it('keeps the settings of a stack that is created at the same time', async () => {
     await onMesh({ hosts: 3, latencyMs: 20 }, async (mesh) => {
       for (const stack of ['a', 'b', 'c', 'd']) {
-        const put = mesh.begin(1, { kind: 'stack.put', stack, recordShells: 'on' });
+        const put = mesh.begin(1, { kind: 'stack.put', stack, description: 'kept' });
         await mesh.settle(Promise.all([put, mesh.begin(2, { ...bare('web'), stack })]));
         await mesh.advance(1_000);
-        expect(mesh.host(3).platform.stack(stack)?.item.recordShells).toBe('on');
+        expect(mesh.host(3).platform.stack(stack)?.item.description).toBe('kept');
       }
     });
   });

@@ -76,7 +76,7 @@ describe('a guest', () => {
     expect(platform.world.list('')).toEqual(before);
   });
 
-  it('cannot trigger requests to upstream registries or for recordings', async () => {
+  it('cannot trigger requests to upstream registries', async () => {
     const { app, platform } = await openApi();
     const spec = { image: '10.0.0.7:8443/a/b:1', memoryBytes: 64 * 1024 ** 2 };
     const asked: unknown[] = [];

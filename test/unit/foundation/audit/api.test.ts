@@ -7,6 +7,7 @@ import type { Actor } from '../../../../agent/foundation/catalog/core/permission
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import type { AuditEntry } from '../../../../protocol/schemas/foundation/audit.ts';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { deployed, deployOf } from '../../../sim/framework/agent-scenario.ts';
 import { push, testImage } from '../../../sim/images/registry/image-scenario.ts';
 import { shoal } from '../../cli/io-fake.ts';
 
@@ -111,4 +112,25 @@ it("records the registry's changes and denials", async () => {
     { action: 'registryLogin', details: ['user=mallory'] },
     { action: 'deleteImage', target: 'red/app' },
   ]);
+});
+
+it('records who opens, joins and closes a shell, but not its arguments', async () => {
+  await mesh.run(1, { kind: 'stack.put', stack: 'team' });
+  await deployed(mesh, 1, deployOf('web', 1));
+  const shells = `/v1/containers/${mesh.host(1).platform.containers({})[0]?.id}/shells`;
+  // The console opens a shell with a terminal, and `shoal exec` sends the same request without one.
+  const { sessionId } = (await mesh.settle(ask('root', 'POST', shells, { tty: true }))).json();
+  await mesh.settle(ask('root', 'POST', shells, { tty: false, command: ['login', 'hunter2'] }));
+  await mesh.settle(ask('root', 'POST', `${shells}/${sessionId}/tickets`));
+  await mesh.settle(ask('root', 'DELETE', `${shells}/${sessionId}`));
+  await ask('monitor', 'POST', shells, {});
+  const recorded = await entries('text=/shells');
+  expect(recorded).toMatchObject([
+    { actor: 'root', action: 'openShell', target: shells, result: 'succeeded' },
+    { actor: 'root', action: 'openShell', target: shells, result: 'succeeded' },
+    { actor: 'root', action: 'createShellTicket', result: 'succeeded' },
+    { actor: 'root', action: 'closeShell', result: 'succeeded' },
+    { actor: 'monitor', action: 'openShell', result: 'denied' },
+  ]);
+  expect(JSON.stringify(recorded)).not.toContain('hunter2');
 });

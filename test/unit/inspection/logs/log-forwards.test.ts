@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import type { LogForwardRecord } from '../../../../protocol/schemas/inspection/log-forward.ts';
-import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { World } from '../../../framework/model-world.ts';
 
 const put = { kind: 'log-forward.put', forward: 'main' } as const;
@@ -39,18 +38,5 @@ describe('a log forward', () => {
     world.do({ kind: 'log-forward.delete', forward: 'main' });
     expect(world.get('forwards/main')).toBeUndefined();
     expect(world.try({ kind: 'log-forward.delete', forward: 'main' })).toMatchObject({ ok: false, code: 'not-found' });
-  });
-});
-
-describe('the shell recording setting', () => {
-  it("can be set for the mesh and for a stack, and null removes the stack's setting", () => {
-    const world = new World();
-    expect(world.do({ kind: 'shells.set', recordShells: 'on' }).body).toMatchObject({ recordShells: 'on' });
-    world.do({ kind: 'stack.put', stack: 'team', recordShells: 'off' });
-    expect(world.get<StackRecord>('stacks/team')).toMatchObject({ recordShells: 'off' });
-    world.do({ kind: 'stack.put', stack: 'team', description: 'x' });
-    expect(world.get<StackRecord>('stacks/team')).toMatchObject({ recordShells: 'off' });
-    world.do({ kind: 'stack.put', stack: 'team', recordShells: null });
-    expect(world.get<StackRecord>('stacks/team')).not.toHaveProperty('recordShells');
   });
 });

@@ -101,7 +101,6 @@ describe("a developer's command", () => {
     [{ kind: 'volume.create', stack: 'red', volume: 'data', nfs }, 'forbidden'],
     [{ kind: 'snapshot.restore', stack: 'red', volume: 'data', toHostId: hostB }, 'conflict'],
     [{ kind: 'network.create', network: 'new', macvlan }, 'forbidden'],
-    [{ kind: 'stack.put', stack: 'red', recordShells: 'off' }, 'forbidden'],
     [claim('stack', 'new'), 'ok'],
     [claim('stack', 'web'), 'conflict'],
     [claim('namespace', 'library'), 'conflict'],

@@ -20,7 +20,7 @@ import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
 
 /** The events that a host records about itself and its containers. Others, such as `host.dead`, are for members to judge. */
 const OWN_EVENT_KINDS =
-  /^(container|engine|controller|events|log-source|metrics|recording|shell)\.|^host\.(cleaned|disk-low)$|^network\.(failed|recovered)$|^volume\.(fenced|created|standby-kept)$|^volume-plugin\.(failed|ready)$/;
+  /^(container|engine|controller|events|log-source|metrics|shell)\.|^host\.(cleaned|disk-low)$|^network\.(failed|recovered)$|^volume\.(fenced|created|standby-kept)$|^volume-plugin\.(failed|ready)$/;
 
 const FEATURES_LENGTH_MAX = 16 * 1024;
 
@@ -60,6 +60,6 @@ function isOwnEvent({ catalog, hostId }: WorkerScope, event: Event): boolean {
   if (source !== hostId || host !== hostId || !OWN_EVENT_KINDS.test(kind) || event.build !== undefined) return false;
   if (stack === undefined) return [app, actor, event.container, event.operation].every((field) => field === undefined);
   // Only the host of a shell knows when it ends. The audit log has the request that opened it.
-  if (actor !== undefined && !/^(shell|recording)\./.test(kind)) return false;
+  if (actor !== undefined && !kind.startsWith('shell.')) return false;
   return appsRunBy(catalog, hostId, { stack, app }).length > 0;
 }
