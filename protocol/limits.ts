@@ -246,7 +246,7 @@ export const limits = {
   listedSeedEntries: 2_000,
   /** The versions of a directory that are kept for rollbacks. */
   seedVersions: 3,
-  stackServices: 100,
+  stackApps: 100,
   /** Networks, volumes, secrets and other lists of one stack. */
   stackItems: 256,
   stackRevisions: 10,

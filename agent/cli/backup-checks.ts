@@ -2,7 +2,7 @@ import type { Api } from './client/api.ts';
 import { ignoreRefusal } from './storage-problems.ts';
 import { leftOutText } from './view/backups.ts';
 
-/** Only the first line, because the output of a service may follow. */
+/** Only the first line, because the output of an app may follow. */
 const drillProblems = async (api: Api) =>
   ((await api.list('listDrills').catch(ignoreRefusal)) ?? []).flatMap(({ stack, problems }) =>
     problems.map(({ detail }) => ({

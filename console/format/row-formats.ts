@@ -48,13 +48,13 @@ export const route: RowFormat = {
   },
 };
 
-/** `SERVICE=ROUTE`. */
+/** `APP=ROUTE`. */
 export const stackRoute: RowFormat = {
   read(line) {
     const { name = '', value = '' } = pair().read(line);
-    return { service: name, ...route.read(value) };
+    return { app: name, ...route.read(value) };
   },
-  write: (cells) => `${cells.service ?? ''}=${route.write(cells)}`,
+  write: (cells) => `${cells.app ?? ''}=${route.write(cells)}`,
 };
 
 export const port = format(

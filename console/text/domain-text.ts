@@ -4,7 +4,7 @@ import { language } from './text.ts';
 const en = {
   title: 'Domains',
   none: 'No domains',
-  noneDescription: 'Add a domain to give a service a URL with HTTPS. No deploy is needed.',
+  noneDescription: 'Add a domain to give an app a URL with HTTPS. No deploy is needed.',
   setup: 'DNS and certificate',
   target: '{app}, port {port}',
   listens: 'Detected: {ports}',
@@ -36,7 +36,7 @@ const en = {
 const zh: Readonly<Record<keyof typeof en, string>> = {
   title: '域名',
   none: '没有域名',
-  noneDescription: '添加域名，为服务提供 HTTPS 地址。无需重新部署。',
+  noneDescription: '添加域名，为应用提供 HTTPS 地址。无需重新部署。',
   setup: 'DNS 与证书',
   target: '{app}，端口 {port}',
   listens: '已检测到：{ports}',

@@ -96,7 +96,7 @@ export const enBuilds = {
   repository: 'Image repository',
   repositoryHint: 'Tags have the form GITTAG-COMMIT-REVISION.',
   deploy: 'Deploy to',
-  deployHint: 'An app or stack service of the stack. A missing app is created. Leave it empty to only build.',
+  deployHint: 'An app of the stack. A missing app is created. Leave it empty to only build.',
   deployAlso: 'Also deploy to',
   reusedFrom: 'Unchanged since',
   noCache: 'Run every step again, even if no input has changed',

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 import { isLogFilePath } from '../log-sources.ts';
 import { msg } from '../messages/message.ts';
 import { priorities } from '../priority.ts';
-import type { StackDocument, StackNotice, StackService } from '../schemas/stacks/stack-document.ts';
+import type { StackApp, StackDocument, StackNotice } from '../schemas/stacks/stack-document.ts';
 import { groupApps, isDisabled, mapDependencies, mapRestartRules, mapRetries } from './mapping/apps.ts';
 import { checkDifferences } from './mapping/check-differences.ts';
 import { checkKeys } from './mapping/check-keys.ts';
@@ -60,12 +60,12 @@ function checkSize({ root, services }: Context): boolean {
   const fits = (field: Field, max: number, count = Object.keys(field.value ?? {}).length) =>
     count <= max || (field.error(msg('mapping.too-many', { max })) ?? false);
   return (
-    fits(root.get('services'), limits.stackServices) &&
+    fits(root.get('services'), limits.stackApps) &&
     fits(root.get('volumes'), MOUNTS_MAX, services.flatMap((service) => service.get('volumes').items()).length) &&
     services.every(
       (service) =>
         fits(service.get('labels').or(service.get('deploy', 'labels')), limits.labels, labelsOf(service).length) &&
-        ['volumes', 'links', 'networks', 'depends_on'].every((key) => fits(service.get(key), limits.stackServices)),
+        ['volumes', 'links', 'networks', 'depends_on'].every((key) => fits(service.get(key), limits.stackApps)),
     )
   );
 }
@@ -78,7 +78,7 @@ function mapDocument(context: Context, routes: ReadonlyMap<Field, Route[]>): Sta
   const byName = <T extends { name: string }>(items: readonly T[]) =>
     uniqueBy(items, ({ name }) => name).sort((a, b) => (a.name < b.name ? -1 : 1));
   return {
-    services: byName(mapped.map(({ service }) => service)),
+    apps: byName(mapped.map(({ definition }) => definition)),
     ...compact({
       inactive: [...context.project.inactive, ...apps.filter(isDisabled).map(({ main }) => main.key)]
         .map(appNameOf)
@@ -128,7 +128,7 @@ function mapApp(context: Context, app: App, layout: Layout) {
   const isPathWriter = [main, ...sidecars].some((container) => container.isPathWriter);
   const isServer = app.main.get('ports').items().length > 0 || routes.length > 0 || (check.isSet && !health?.none);
   const priority = app.main.get('x-shoal', 'priority').choice(...priorities);
-  const service: StackService = {
+  const definition: StackApp = {
     name: appNameOf(main.key),
     spec: {
       ...main.spec,
@@ -182,9 +182,9 @@ function mapApp(context: Context, app: App, layout: Layout) {
     at: app.main.at,
   };
   // The order must also hold for `shoal restart`, a rollback and the deploy of a build, which do not read the file.
-  if (service.rollout?.maxSurge === 0) service.spec.stopFirst = true;
+  if (definition.rollout?.maxSurge === 0) definition.spec.stopFirst = true;
   return {
-    service: { ...service, origins: originsOf(app, service) },
+    definition: { ...definition, origins: originsOf(app, definition) },
     networks,
     secrets: [main, ...sidecars].flatMap(({ secrets }) => secrets),
   };

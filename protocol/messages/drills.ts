@@ -10,7 +10,7 @@ export const drills = {
   'drills.no-data':
     'The backup has no data of this stack or of one of its databases, so a drill would prove nothing. Check it with: shoal backup show {backup}',
   'drills.not-started': 'The copy could not be created: {reason}',
-  'drills.unchecked': 'No health check has passed in these services, so the drill proves little about them: {names}.',
+  'drills.unchecked': 'No health check has passed in these apps, so the drill proves little about them: {names}.',
   'drills.too-slow':
     'The drill did not end within {hours} hours. Try a restore with shoal stack restore --backup --as.',
   'drills.failed': 'The last drill of stack {stack} failed: {reason}',

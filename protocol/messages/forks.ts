@@ -29,14 +29,13 @@ export const forks = {
   'forks.access-left-out': 'A fork has no access to its host, so "{name}" runs without: {fields}.',
   'forks.ports-left-out':
     'The ports of "{name}" are not published, because a fork is reached only through HTTP routes.',
-  'forks.route-left-out': 'The route {route} is left out, because a fork has only HTTP routes to its own services.',
-  'forks.apps-left-out':
-    'These apps are neither services of "{source}" nor linked databases, and are not copied: {names}.',
+  'forks.route-left-out': 'The route {route} is left out, because a fork has only HTTP routes to its own apps.',
+  'forks.apps-left-out': 'These apps are neither apps of "{source}" nor linked databases, and are not copied: {names}.',
   'forks.no-domain':
     'The fork gets no URL, because the mesh has no domain. A mesh admin can set it with: shoal ingress set --domain DOMAIN',
   'forks.source-changed': 'Stack "{source}" or its volumes changed before they were copied. Fork it again.',
   'forks.may-need-secrets':
-    'These secrets had random values: {names}. If the service needs one, use: shoal stack fork --secret NAME',
+    'These secrets had random values: {names}. If the app needs one, use: shoal stack fork --secret NAME',
   'forks.cleaned-up': 'The fork "{stack}" was removed again, with its data.',
   'forks.not-removed': 'A part of the fork "{stack}" is left. {reason} Then run: shoal stack rm {stack}',
   'forks.still-stopping': 'Its containers or operations have not stopped. Check their hosts with: shoal doctor.',

@@ -14,7 +14,7 @@ export const overrides = {
     'An earlier deploy cannot be read, so changes that were made outside the source may be lost. Check the differences in the plan.',
   'overrides.not-accepted':
     'Nothing was deployed, because this was not in the plan that was confirmed. Review the plan again.',
-  'overrides.service-removed': 'The service {name} is removed.',
+  'overrides.app-removed': 'The app {name} is removed.',
   'overrides.route-removed': 'The route {route} of {name} is removed.',
   'overrides.port-removed': '{name} no longer publishes port {port}.',
   'overrides.mount-removed': '{name} no longer mounts {source} at {target}. The data is not deleted.',
@@ -32,5 +32,5 @@ export const overrides = {
   'overrides.being-deployed':
     'Nothing was changed, because the running deploy of stack "{stack}" could overwrite this change. Try again when it has ended. To end it now, run: shoal op cancel {id}',
   'overrides.being-removed':
-    'Nothing was changed, because operation {id} is removing this service from stack "{stack}". To keep the service, add it to the Compose file and deploy again.',
+    'Nothing was changed, because operation {id} is removing this app from stack "{stack}". To keep the app, add it to the Compose file and deploy again.',
 } as const;

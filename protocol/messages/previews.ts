@@ -11,11 +11,10 @@ export const previews = {
   'previews.managed-stack':
     'This stack holds a preview, which its parent stack manages. To remove it, close the pull request or run: shoal stack rm NAME',
   'previews.own-copy': 'A preview shares nothing with other stacks, so it gets a new, empty "{name}".',
-  'previews.route-left-out':
-    'The route {route} is left out, because a preview has only HTTP routes to its own services.',
+  'previews.route-left-out': 'The route {route} is left out, because a preview has only HTTP routes to its own apps.',
   'previews.ports-left-out':
     'The ports of "{name}" are not published, because a preview is reached only through HTTP routes.',
-  'previews.no-route': 'This preview has no URL, because no service has an HTTP route. Add one under x-shoal.routes.',
+  'previews.no-route': 'This preview has no URL, because no app has an HTTP route. Add one under x-shoal.routes.',
   'previews.parent-has-no-route':
     'A preview takes its access policies from the routes of "{parent}". It refuses all requests until that stack has a route.',
   'previews.secret-missing':

@@ -1,16 +1,15 @@
 /** Messages about the release commands of stacks. */
 export const releaseCommands = {
-  'release-commands.runs':
-    'The release command of "{name}" will run as the job {job}, before the services are changed.',
+  'release-commands.runs': 'The release command of "{name}" will run as the job {job}, before the apps are changed.',
   'release-commands.runs-after':
-    'The release command of "{name}" will run as the job {job}, after {names} and before the other services.',
+    'The release command of "{name}" will run as the job {job}, after {names} and before the other apps.',
   'release-commands.runs-without':
     'The release command of "{name}" gets no sidecars, init containers or per-host volumes, so it runs without {names}.',
   'release-commands.name-taken':
     'The release command of "{name}" runs as the job {job}, but another app has that name. Rename or remove that app.',
   'release-commands.needs-upgrade': 'Not all hosts support release commands. Upgrade them: shoal mesh upgrade',
   'release-commands.refused': 'The release command of "{name}" cannot run next to its replicas: {reason}',
-  'release-commands.timeout-alone': 'The service has no release command.',
+  'release-commands.timeout-alone': 'The app has no release command.',
   'release-commands.logs': 'output: shoal job logs {job}',
   'release-commands.failed': 'The release command of "{name}" failed: {reason}',
   'release-commands.unhealthy':
@@ -34,5 +33,5 @@ export const releaseCommands = {
   'release-commands.restore':
     'To restore the data from before the release command of "{name}", run: shoal stack restore {stack} {id}',
   'release-commands.would-skip':
-    'A new image of {stack}/{name} needs the release command of "{service}", which runs only when the stack is deployed. Deploy the new image with shoal stack deploy {stack}, or let the stack follow its git repository. To change the image without the command, use shoal upgrade --skip-release.',
+    'A new image of {stack}/{name} needs the release command of "{app}", which runs only when the stack is deployed. Deploy the new image with shoal stack deploy {stack}, or let the stack follow its git repository. To change the image without the command, use shoal upgrade --skip-release.',
 } as const;

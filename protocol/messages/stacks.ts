@@ -5,16 +5,16 @@ export const stacks = {
   'stacks.in-progress': 'Operation {id} on stack "{stack}" is still running. Wait for it or cancel it.',
   'stacks.changed': 'Stack "{stack}" was changed while this request was being planned. Try again.',
   'stacks.superseded': 'Another operation on the stack replaced this one.',
-  'stacks.cannot-cancel': 'Operation {id} has ended or is already removing services, so it cannot be cancelled.',
+  'stacks.cannot-cancel': 'Operation {id} has ended or is already removing apps, so it cannot be cancelled.',
   'stacks.no-revision':
     'Stack "{stack}" has no such earlier revision. List its revisions with: shoal stack show {stack}',
   'stacks.revision-not-stored':
     'Revision {revision} of stack "{stack}" is not stored. List its revisions with: shoal stack show {stack}',
   'stacks.too-large': 'The files of this stack exceed 2 MB after compression. Put large files in an image or a volume.',
-  'stacks.duplicate': 'Two services are named "{name}".',
-  'stacks.unknown-dependency': '"{name}" depends on "{service}", which is not in the stack.',
-  'stacks.cycle': 'The dependencies form a cycle: {services* -> }. Remove one of them.',
-  'stacks.never-completes': '"{name}" waits for "{service}" to complete, but that is not a job.',
+  'stacks.duplicate': 'Two apps are named "{name}".',
+  'stacks.unknown-dependency': '"{name}" depends on "{app}", which is not in the stack.',
+  'stacks.cycle': 'The dependencies form a cycle: {apps* -> }. Remove one of them.',
+  'stacks.never-completes': '"{name}" waits for "{app}" to complete, but that is not a job.',
   'stacks.build-needs-cli':
     'Images are built on the client. Deploy this file with shoal stack deploy, or name a pushed image in place of build.',
   'stacks.seed-needs-cli':
@@ -23,7 +23,7 @@ export const stacks = {
     'Volume "{name}" cannot be filled from a directory, because it is not a single local volume. Mount the directory read-only.',
   'stacks.seeded-before': 'Volume "{volume}" exists, so its directory is not copied again.',
   'stacks.directory-updated':
-    'Your changes to {path} are copied, and the services that mount it restart, twice if they can write to it. Changed: {names}',
+    'Your changes to {path} are copied, and the apps that mount it restart, twice if they can write to it. Changed: {names}',
   'stacks.directory-removals': 'These files are no longer in {path}, so they are deleted from its volume: {names}',
   'stacks.directory-overwritten': "Your files in {path} overwrite the app's changes to: {names}",
   'stacks.directory-conflict':
@@ -43,7 +43,7 @@ export const stacks = {
     'The volume of {path} has changed since the plan, so nothing was deployed. Deploy again to see a new plan.',
   'stacks.nested': '{path} is mounted from the volume of {parent}, so both show the same files.',
   'stacks.nested-orphan':
-    '{path} stays in the volume of {parent}, which holds its data. Your changes are copied only while a service mounts {parent}.',
+    '{path} stays in the volume of {parent}, which holds its data. Your changes are copied only while an app mounts {parent}.',
   'stacks.nested-left-behind':
     '{path} becomes a new volume. What the app wrote there while {parent} was mounted stays in the volume "{volume}". To use that data, also mount {parent}.',
   'stacks.nested-own-volume':
@@ -60,13 +60,13 @@ export const stacks = {
   'stacks.differs':
     '"{name}" exists with other settings, which cannot be changed. Use another name, or mark it as external.',
   'stacks.differences':
-    'Unlike in Docker Compose, a service name resolves to one load-balanced address, and old and new containers overlap in an update. A container has a stable host name, SHOAL_ variables, one routed interface, a read-only resolv.conf and no NET_RAW. Without restart, it is restarted unless it is a task that succeeded. It is killed first if it has no memory limit and its host runs out of memory. See docs/reference/compose.md.',
-  'stacks.started-again': 'This service has used up its restarts, so the deploy starts it again.',
+    'Unlike in Docker Compose, an app name resolves to one load-balanced address, and old and new containers overlap in an update. A container has a stable host name, SHOAL_ variables, one routed interface, a read-only resolv.conf and no NET_RAW. Without restart, it is restarted unless it is a task that succeeded. It is killed first if it has no memory limit and its host runs out of memory. See docs/reference/compose.md.',
+  'stacks.started-again': 'This app has used up its restarts, so the deploy starts it again.',
   'stacks.still-failing':
-    'This service is unchanged, and a replica is failing: {reason}\nRead its output with: shoal logs {app}',
+    'This app is unchanged, and a replica is failing: {reason}\nRead its output with: shoal logs {app}',
   'stacks.job-not-repeated': 'This job has not changed, so it does not run again. To run it: shoal run {stack}/{name}',
   'stacks.finished-not-repeated':
-    'This service has finished and has not changed, so it does not run again. To run it: shoal restart {stack}/{name}',
+    'This app has finished and has not changed, so it does not run again. To run it: shoal restart {stack}/{name}',
   'stacks.no-fit': 'No host can take {names}{names|| together}. {reasons*; }',
   'stacks.no-memory': '{app} needs {needed} of memory, and {left} would be left',
   'stacks.cpu-needs-upgrade':
@@ -79,9 +79,9 @@ export const stacks = {
   'stacks.protected-route-removed':
     'The route {route} of {app} is removed, and its access policy with it. Check that no open route serves its requests.',
   'stacks.parity-needs-upgrade':
-    'Some hosts still run Shoal 0.2.0, so its rules apply: mounted files are read-only, directories are copied once, exited and unhealthy services are restarted, and dnsrr has no effect. Deploy again after the upgrade.',
+    'Some hosts still run Shoal 0.2.0, so its rules apply: mounted files are read-only, directories are copied once, exited and unhealthy apps are restarted, and dnsrr has no effect. Deploy again after the upgrade.',
   'stacks.parity-begins':
-    'These services are replaced once, to behave as under Docker Compose: {names}. They get stable host names, their own names resolve to their replicas, mounts without :ro are writable, restart policies are followed, and unhealthy containers keep running. Jobs among them run again.',
+    'These apps are replaced once, to behave as under Docker Compose: {names}. They get stable host names, their own names resolve to their replicas, mounts without :ro are writable, restart policies are followed, and unhealthy containers keep running. Jobs among them run again.',
   'stacks.client-too-old':
     'This request comes from the CLI of Shoal 0.2.0, whose rules for mounts, names and restarts would replace the current ones of {names}. Upgrade the CLI.',
   'stacks.route-needs-upgrade':
@@ -94,13 +94,13 @@ export const stacks = {
   'stacks.pinned':
     '{name} is pinned to {host}, because it uses {paths} there. If the data is on another host, add the constraint node.hostname == HOST.',
   'stacks.inactive':
-    'Disabled by a profile or by 0 replicas, so left running and not updated: {names}. Use shoal stack deploy --profile NAME, or shoal app rm {stack}/SERVICE',
+    'Disabled by a profile or by 0 replicas, so left running and not updated: {names}. Use shoal stack deploy --profile NAME, or shoal app rm {stack}/APP',
   'stacks.orphans':
     'No longer in the stack, but left running: {names}. To remove {names|it|them}, use shoal stack deploy --prune.',
   'stacks.waiting-for': 'needs {names}',
   'stacks.left-starting':
     'Still starting, and left running to finish: {names}. Deploy again to wait for {names|it|them} and complete the stack. Watch with: shoal logs {app}',
-  'stacks.left-needed': 'Not undone, because a starting service may need {names|it|them}: {names}.',
+  'stacks.left-needed': 'Not undone, because a starting app may need {names|it|them}: {names}.',
   'stacks.left-running': 'left running',
   'stacks.volumes-kept':
     'This deploy created and kept the {volumes|volume|volumes} {volumes}. The next deploy uses that data, even if it is incomplete. To start empty, remove an unused volume with: shoal volume rm STACK/VOLUME',
@@ -108,10 +108,10 @@ export const stacks = {
   'stacks.awaiting-job': 'waiting for the job to complete',
   'stacks.interrupts-first-start':
     '{name} is still in its first start. This change replaces its container, which may leave its data incomplete.',
-  'stacks.retrying': 'exited; will try again, because other services may still be starting',
+  'stacks.retrying': 'exited; will try again, because other apps may still be starting',
   'stacks.holding': 'the canary is running; go on with: shoal rollout continue {app}',
   'stacks.paused': 'paused; go on with: shoal rollout resume {app}',
-  'stacks.service-failed': 'Service "{name}" failed: {reason}',
+  'stacks.app-failed': 'App "{name}" failed: {reason}',
   'stacks.revert-failed': 'Not all changes could be undone: {reason}',
   'stacks.operation-deploy': 'deploy of stack {stack}',
   'stacks.operation-rollback': 'rollback of stack {stack}',

@@ -20,9 +20,9 @@ export const triggers = {
   'triggers.older-commit':
     'A newer build (commit {commit}) takes precedence. To go back, roll the app back or deploy this image by hand.',
   'triggers.stack-keeps-image':
-    'Service "{name}" keeps the image {image} from its build definition. To replace it, change the image in the file.',
+    'App "{name}" keeps the image {image} from its build definition. To replace it, change the image in the file.',
   'triggers.stack-replaces-image':
-    'The image in the file replaces {image}, which service "{name}" got from its build definition.',
+    'The image in the file replaces {image}, which app "{name}" got from its build definition.',
   'triggers.event-set': 'Generated a webhook secret for {definition}',
   'triggers.event-deleted': 'Disabled the webhook of {definition}',
   'triggers.event-delivered': 'Received a webhook for {definition}',

@@ -61,7 +61,7 @@ export function findSites(
   const declared = declaredSites(services);
   const all = [...declared, ...impliedSites(services, references, declared)];
   const groups = [...Map.groupBy(all, ({ name, service, path }) => [name, service, path].join(' ')).values()];
-  if (groups.length > limits.stackServices) throw new LoadError(all[0]?.at, msg('loader.too-large'));
+  if (groups.length > limits.stackApps) throw new LoadError(all[0]?.at, msg('loader.too-large'));
   const named = new Map(
     references.flatMap(({ name: variable }) => {
       const { name, port } = parseAddressVariable(variable) ?? {};

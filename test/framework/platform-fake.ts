@@ -77,8 +77,8 @@ const emptyStackDeploy = (stack: string, isRollback: boolean): CommandOf<'stack.
   stack,
   content: 'encrypted',
   digest: '',
-  services: [],
-  inventory: { services: [], routes: [], networks: [], volumes: [], secrets: [], pins: {} },
+  apps: [],
+  inventory: { apps: [], routes: [], networks: [], volumes: [], secrets: [], pins: {} },
   isRollback,
 });
 
@@ -196,14 +196,14 @@ export class FakePlatform implements Platform {
     plan: async () => ({
       ref: 'refs/heads/main',
       commit: 'a'.repeat(40),
-      plan: { services: [], seeds: [], notices: [] },
+      plan: { apps: [], seeds: [], notices: [] },
       builds: [],
       missingVariables: [],
     }),
     planPush: (stack, _id, context) => this.gitStacks.plan(stack, {}, context),
   };
   forks: Platform['forks'] = {
-    plan: async () => ({ services: [], seeds: [], notices: [] }),
+    plan: async () => ({ apps: [], seeds: [], notices: [] }),
     command: async (source, { name }) => {
       const { kind: _, isRollback: __, ...fields } = emptyStackDeploy(name, false);
       const lists = { limits: [], withheldSecrets: [], databaseSecrets: [], emptyVolumes: [] };
@@ -279,7 +279,7 @@ export class FakePlatform implements Platform {
   templates: Platform['templates'] = fakeTemplates();
   stacks: Platform['stacks'] = {
     list: () => this.allStacks,
-    plan: async () => ({ services: [], seeds: [], notices: [] }),
+    plan: async () => ({ apps: [], seeds: [], notices: [] }),
     deployCommand: async (stack) => emptyStackDeploy(stack, false),
     source: async () => ({
       files: [],
@@ -294,7 +294,7 @@ export class FakePlatform implements Platform {
     overrides: (name) => this.allStacks.find((stack) => stack.name === name)?.overrides ?? [],
     compare: () => [],
     diffRevision: (_name, to) => ({ to, changes: [], files: [] }),
-    planRollback: async () => ({ services: [], seeds: [], notices: [] }),
+    planRollback: async () => ({ apps: [], seeds: [], notices: [] }),
     rollbackCommand: async (stack) => emptyStackDeploy(stack, true),
   };
   standbys: Platform['standbys'] = { problems: () => [] };
@@ -482,8 +482,8 @@ export class FakePlatform implements Platform {
         if (item.kind === 'mesh-upgrade' || item.kind === 'reboot')
           return { ...item, done: 0, total: item.steps.length };
         if (isStackOperation(item)) {
-          const done = item.services.filter(({ state }) => state === 'done').length;
-          return { ...item, done, total: item.services.length };
+          const done = item.apps.filter(({ state }) => state === 'done').length;
+          return { ...item, done, total: item.apps.length };
         }
         return composeMoves(item, {
           containers: [],

@@ -52,12 +52,7 @@ export function withDefinitionFlags(command: Command): Command {
   withGitLoginFlags(command)
     .option('--context-dir <path>', "Directory to build (default: the repository's root)")
     .option('--repository <name>', 'Image repository to push to (default: STACK/NAME)')
-    .addOption(
-      repeatable(
-        '--deploy <app>',
-        'App or stack service of the stack that gets each new image; a missing app is created',
-      ),
-    )
+    .addOption(repeatable('--deploy <app>', 'App of the stack that gets each new image; a missing app is created'))
     .option('--deploy-cluster <name>', 'Cluster to deploy to, if the app runs in several')
     .option('--canary <count>', "Update this many replicas first, then wait for 'shoal rollout continue'")
     .option('--canary-weight <percent>', 'Percentage of traffic for the new version while the rollout waits')

@@ -56,12 +56,12 @@ export interface StackDeployFlags extends ComposeFlags, SettingsFlags, ApplyFlag
   readonly registry?: string;
 }
 
-export const profileOption = () => repeatable('--profile <name>', 'Include the services of this profile');
+export const profileOption = () => repeatable('--profile <name>', 'Include the apps of this profile');
 
 export const routeOption = () =>
   repeatable(
-    '--route <service=name:port>',
-    "Serve a service's port over HTTPS at this host name; service=tls/name:port passes TLS through to it",
+    '--route <app=name:port>',
+    "Serve an app's port over HTTPS at this host name; app=tls/name:port passes TLS through to it",
   );
 
 /** Adds the flags that select Compose files and their variables. */
@@ -116,14 +116,14 @@ export async function readVariables(session: Session, paths: readonly string[] =
 export const healthyDeadlineOption = () =>
   option(
     '--healthy-deadline <duration>',
-    'Time limit for each service to become healthy (default: 5m, or what its health check needs)',
+    'Time limit for each app to become healthy (default: 5m, or what its health check needs)',
     parseDuration,
   );
 
 /** Adds the flags of every command that plans and deploys a stack. */
 export const withApplyFlags = (command: Command, dryRun = 'Show the plan without deploying'): Command =>
   withVerboseFlag(withDetachFlag(withConfirmFlags(command)))
-    .option('--no-rollback', 'Keep the other changes if a service fails')
+    .option('--no-rollback', 'Keep the other changes if an app fails')
     .addOption(healthyDeadlineOption())
     .option('--dry-run', dryRun);
 
@@ -131,7 +131,7 @@ export const withApplyFlags = (command: Command, dryRun = 'Show the plan without
 export const withChangeFlags = (command: Command): Command =>
   command
     .option('--reset-overrides', "Undo all changes that were made outside the stack's source")
-    .option('--prune', 'Remove the services that are no longer in the files')
+    .option('--prune', 'Remove the apps that are no longer in the files')
     .addOption(
       repeatable('--overwrite <directory>', 'Copy this mounted directory even if the app has changed its files'),
     )

@@ -89,13 +89,11 @@ export async function printUrls(session: Session, flags: VerboseFlag, stack: str
   const routes = await listWithPorts(api, params);
   await waitForIngress(session, routes);
   const routesOf = ({ name }: { readonly name: string }) => routes.filter(({ app }) => app === name);
-  warnOfClosedPorts(session, found.services.flatMap(routesOf));
-  noteCertificates(session, found.services.flatMap(routesOf));
-  const services = found.services
+  warnOfClosedPorts(session, found.apps.flatMap(routesOf));
+  noteCertificates(session, found.apps.flatMap(routesOf));
+  const apps = found.apps
     .toSorted((a, b) => Number(routesOf(b).some(({ host }) => host)) - Number(routesOf(a).some(({ host }) => host)))
-    .map((service) =>
-      routesOf(service).length === 0 ? service : { ...service, urls: deployUrls(routesOf(service), flags) },
-    );
-  session.lines(stackUrlLines({ ...found, services }, session.paint));
+    .map((app) => (routesOf(app).length === 0 ? app : { ...app, urls: deployUrls(routesOf(app), flags) }));
+  session.lines(stackUrlLines({ ...found, apps }, session.paint));
   if (found.expiresAt !== undefined) session.info(`the stack will be removed at ${found.expiresAt}`);
 }

@@ -99,12 +99,12 @@ async function buildOnMesh(session: Session, stack: string, build: Build, { buil
   return ((await findDeployedEquivalent(session, built)) ?? built).result?.digest;
 }
 
-/** Finds a deployed build with the same inputs. Even a cached build can get a new digest, which would restart the service. */
+/** Finds a deployed build with the same inputs. Even a cached build can get a new digest, which would restart the app. */
 async function findDeployedEquivalent(session: Session, built: MeshBuild): Promise<MeshBuild | undefined> {
   const { stack, repository } = built;
   const api = await session.api();
-  const services = (await api.find('getStack', { params: { stack } })).item?.services ?? [];
-  const deployed = services.map(({ image }) => image).filter((image) => image.startsWith(`${repository}@`));
+  const apps = (await api.find('getStack', { params: { stack } })).item?.apps ?? [];
+  const deployed = apps.map(({ image }) => image).filter((image) => image.startsWith(`${repository}@`));
   if (deployed.length === 0) return undefined;
   const inputsOf = ({ source, recipe, result }: MeshBuild) => [
     source.type === 'upload' && source.contextHash,

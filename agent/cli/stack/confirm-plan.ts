@@ -8,7 +8,7 @@ import { printNotices } from './print-notices.ts';
 
 export function printPlan(session: Session, plan: StackPlan): void {
   if (session.options.json) session.jsonLine(plan);
-  else if (!session.options.quiet && plan.services.length > 0)
+  else if (!session.options.quiet && plan.apps.length > 0)
     session.lines([...stackPlanLines(plan, session.paint), ...reviewLines(plan, session.paint)]);
   printRemarks(session, plan);
 }
@@ -25,7 +25,7 @@ function printRemarks(session: Session, { notices, risks = [] }: StackPlan): voi
 }
 
 /**
- * Asks before a plan removes a route, a service or a mount.
+ * Asks before a plan removes a route, an app or a mount.
  *
  * @returns the `acceptedRisks` of the request. An agent of 0.2.0 lists no risks, and refuses that field
  * @throws CliError with exit code 2 if the plan is not confirmed

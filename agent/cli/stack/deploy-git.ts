@@ -100,15 +100,13 @@ export async function deployHead(
   return true;
 }
 
-/** --prune confirms the removal of services, unless a push would have to wait for it. */
+/** --prune confirms the removal of apps, unless a push would have to wait for it. */
 function pruned({ plan }: GitStackPlan, { prune }: PushFlags): GitStackPlan['plan'] {
   const { risks = [] } = plan;
-  const removed = risks.flatMap(({ kind, service }) => (prune && kind === 'service-removed' ? [service] : []));
+  const removed = risks.flatMap(({ kind, app }) => (prune && kind === 'app-removed' ? [app] : []));
   return {
     ...plan,
-    risks: risks.map((risk) =>
-      removed.includes(risk.service) ? { ...risk, needsConfirmation: risk.blocksPush } : risk,
-    ),
+    risks: risks.map((risk) => (removed.includes(risk.app) ? { ...risk, needsConfirmation: risk.blocksPush } : risk)),
   };
 }
 

@@ -35,7 +35,7 @@ export async function deployStack(session: Session, flags: StackDeployFlags, giv
 
 function refuse(session: Session, notices: readonly StackNotice[]): void {
   session.exitCode = exitCodes.usage;
-  printPlan(session, { services: [], seeds: [], notices: [...notices] });
+  printPlan(session, { apps: [], seeds: [], notices: [...notices] });
 }
 
 async function deployFiles(

@@ -25,7 +25,7 @@ import { blobsLine, dnsLine, MOVE_URGENCY, moveOperationTitle, moveStepLines } f
 import { type Paint, toneOf } from './paint.ts';
 import { amount, bar, sources } from './progress.ts';
 import { rebootStepText } from './reboots.ts';
-import { SERVICE_URGENCY, serviceProgress, stackOperationTitle } from './stacks.ts';
+import { APP_URGENCY, appProgress, stackOperationTitle } from './stacks.ts';
 import { volumeOperationTitle, volumeStepText } from './volumes.ts';
 
 /** The inputs of a frame of the live view, other than the operation. */
@@ -110,7 +110,7 @@ export function operationFrame(operation: Operation, context: FrameContext): str
     ];
   if (isBackupOperation(operation)) return [title, `  ${backupStepText(operation)}`];
   if (isDatabaseOperation(operation)) return [title, `  ${databaseStepText(operation)}`];
-  if (isStackOperation(operation)) return [title, ...serviceLines(operation, context)];
+  if (isStackOperation(operation)) return [title, ...appLines(operation, context)];
   if (operation.kind === 'mesh-upgrade') return [title, ...upgradeLines(operation, context)];
   if (operation.kind === 'reboot') {
     const urgency = [
@@ -163,15 +163,15 @@ function upgradeLines({ steps, done, total }: MeshUpgrade, { height, paint }: Fr
   ];
 }
 
-function serviceLines(
-  { services, done, total, state, phase, activity }: StackOperation,
+function appLines(
+  { apps, done, total, state, phase, activity }: StackOperation,
   { height, paint }: FrameContext,
 ): string[] {
-  const steps = services.map((service) => ({ ...service, step: service.state }));
-  const shown = mostUrgent(steps, SERVICE_URGENCY, Math.max(1, height - 3));
+  const steps = apps.map((app) => ({ ...app, step: app.state }));
+  const shown = mostUrgent(steps, APP_URGENCY, Math.max(1, height - 3));
   const width = Math.max(0, ...shown.map(({ name }) => name.length));
   return [
-    ...shown.map((service) => `  ${service.name.padEnd(width)}  ${serviceProgress(service, paint)}`),
+    ...shown.map((app) => `  ${app.name.padEnd(width)}  ${appProgress(app, paint)}`),
     ...(shown.length < steps.length ? [paint('dim', `  and ${steps.length - shown.length} more`)] : []),
     `${done}/${total} done${state === 'running' ? `, ${activity ? printableLine(activity.detail) : phase}` : ''}`,
   ];

@@ -18,7 +18,7 @@ import { moveStepKey, moveStepText } from './move-steps.ts';
 import { operationTitle, rolloutLines } from './operation-frame.ts';
 import { amount, quarter, sources } from './progress.ts';
 import { rebootStepText } from './reboots.ts';
-import { serviceProgress } from './stacks.ts';
+import { appProgress } from './stacks.ts';
 import { volumeStepKey, volumeStepText } from './volumes.ts';
 
 /** Converts an operation's updates to plain lines, one per change, for pipes and CI logs. */
@@ -60,11 +60,11 @@ function linesOf(operation: Operation): { readonly of: string; readonly state: s
       text: printableLine(`${hostName} ${step}`),
     }));
   if (isStackOperation(operation)) {
-    const active = operation.services.filter(({ state, detail }) => state !== 'waiting' || detail !== undefined);
+    const active = operation.apps.filter(({ state, detail }) => state !== 'waiting' || detail !== undefined);
     const { id, stack, activity: { detail, codedDetail } = {} } = operation;
-    const steps = active.map((service) => {
-      const text = `${stack}/${service.name} ${serviceProgress(service)}`;
-      return { of: service.name, state: text, text };
+    const steps = active.map((app) => {
+      const text = `${stack}/${app.name} ${appProgress(app)}`;
+      return { of: app.name, state: text, text };
     });
     // The size in an activity changes every few seconds.
     return detail

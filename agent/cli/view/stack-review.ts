@@ -9,10 +9,10 @@ function changeLine({ field, from, to }: FieldChange, paint: Paint): string {
   return paint('busy', printableLine(`~ ${field}: ${from} -> ${to}`));
 }
 
-/** Formats changes under the names of their services, with `+` for added, `-` for removed and `~` for changed. */
+/** Formats changes under the names of their apps, with `+` for added, `-` for removed and `~` for changed. */
 export const fieldChangeLines = (changes: readonly FieldChange[], paint: Paint): string[] =>
-  [...Map.groupBy(changes, ({ service = '(stack)' }) => service)].flatMap(([service, own]) => [
-    paint('strong', `${printableLine(service)}:`),
+  [...Map.groupBy(changes, ({ app = '(stack)' }) => app)].flatMap(([app, own]) => [
+    paint('strong', `${printableLine(app)}:`),
     ...own.map((change) => `  ${changeLine(change, paint)}`),
   ]);
 
@@ -24,7 +24,7 @@ export function overrideLines(
   if (overrides.length === 0) return [];
   const table = tableLines(
     [
-      { title: 'SERVICE', cell: ({ service }) => service },
+      { title: 'APP', cell: ({ app }) => app },
       { title: 'OVERRIDE', cell: ({ field }) => field },
       { title: 'PLAN', cell: ({ outcome }) => (outcome === 'replaced' ? 'source wins' : outcome) },
       { title: 'SOURCE', cell: ({ from = '(not set)' }) => from },

@@ -4,19 +4,12 @@ import { printableLine } from './format.ts';
 import { type Paint, toneOf } from './paint.ts';
 import { fieldLines, tableLines } from './table.ts';
 
-type Service = StackOperation['services'][number];
+type Step = StackOperation['apps'][number];
 
-/** The order in which services are kept when not all of them fit on the screen. */
-export const SERVICE_URGENCY: readonly Service['state'][] = [
-  'failed',
-  'reverting',
-  'running',
-  'waiting',
-  'reverted',
-  'done',
-];
+/** The order in which apps are kept when not all of them fit on the screen. */
+export const APP_URGENCY: readonly Step['state'][] = ['failed', 'reverting', 'running', 'waiting', 'reverted', 'done'];
 
-const VERBS: Readonly<Record<Service['change'], readonly [running: string, done: string]>> = {
+const VERBS: Readonly<Record<Step['change'], readonly [running: string, done: string]>> = {
   create: ['creating', 'created'],
   update: ['updating', 'updated'],
   recreate: ['recreating', 'recreated'],
@@ -28,9 +21,9 @@ const VERBS: Readonly<Record<Service['change'], readonly [running: string, done:
 export const stackOperationTitle = ({ kind, stack }: StackOperation): string =>
   kind === 'stack-fork' ? `create fork ${stack}` : `${kind.replace('stack-', '')} stack ${stack}`;
 
-/** Returns a service's progress, such as `updating 1/3`. */
-export function serviceProgress(
-  { state, change, done = 0, total = 0, detail, releaseOf }: Service,
+/** Returns an app's progress, such as `updating 1/3`. */
+export function appProgress(
+  { state, change, done = 0, total = 0, detail, releaseOf }: Step,
   paint: Paint = (_, text) => text,
 ): string {
   const verbs = releaseOf === undefined ? VERBS[change] : (['running', 'succeeded'] as const);
@@ -43,41 +36,41 @@ export function serviceProgress(
 export const shortImage = ({ image }: { readonly image: string }): string =>
   image.replace(/(@sha256:\w{12})\w+$/, '$1');
 
-export const stackPlanLines = ({ services }: StackPlan, paint: Paint): string[] =>
+export const stackPlanLines = ({ apps }: StackPlan, paint: Paint): string[] =>
   tableLines(
     [
-      { title: 'SERVICE', cell: ({ name }) => name },
+      { title: 'APP', cell: ({ name }) => name },
       { title: 'CHANGE', cell: ({ change }) => change },
       { title: 'REPLICAS', cell: ({ mode, replicas }) => (mode === 'replicated' ? replicas : mode) },
       { title: 'IMAGE', cell: shortImage },
       { title: 'URL', cell: ({ urls }) => urls[0] },
     ],
-    services,
+    apps,
     paint,
   );
 
-function readiness({ runState, ready, finished = 0, replicas, sleep }: Stack['services'][number]): string {
+function readiness({ runState, ready, finished = 0, replicas, sleep }: Stack['apps'][number]): string {
   if (sleep !== undefined && ready === 0) return sleep;
   if (finished === 0) return runState ?? `${ready}/${replicas}`;
   return finished === replicas ? 'finished' : `${ready}/${replicas - finished}, ${finished} finished`;
 }
 
-export const stackServiceLines = ({ services }: Stack, paint: Paint): string[] =>
+export const stackAppLines = ({ apps }: Stack, paint: Paint): string[] =>
   tableLines(
     [
-      { title: 'SERVICE', cell: ({ name }) => name },
+      { title: 'APP', cell: ({ name }) => name },
       { title: 'MODE', cell: ({ mode }) => mode },
       { title: 'READY', cell: readiness, isState: true },
       { title: 'IMAGE', cell: shortImage },
       { title: 'URL', cell: ({ urls }) => urls.join(' ') },
     ],
-    services,
+    apps,
     paint,
   );
 
-/** Formats one `SERVICE  URL` line per URL. */
-export const stackUrlLines = ({ services }: Stack, paint: Paint): string[] =>
+/** Formats one `APP  URL` line per URL. */
+export const stackUrlLines = ({ apps }: Stack, paint: Paint): string[] =>
   fieldLines(
-    services.flatMap(({ name, urls }) => urls.map((url) => [name, url] as const)),
+    apps.flatMap(({ name, urls }) => urls.map((url) => [name, url] as const)),
     paint,
   );

@@ -103,7 +103,7 @@ async function specOfTemplate(engine: DatabaseEngine, secret: string): Promise<V
   const files = memoryFiles({ 'compose.yaml': databaseTemplates[engine] });
   const variables = { [DATABASE_PASSWORD_VARIABLE]: DATABASE_PASSWORD_VARIABLE };
   const { project } = loadProject({ files, workingDirectory: DEFAULT_ROOT, composeFiles: [], variables });
-  const mapped = project && mapProject(project, { stack: 'database', files }).document?.services[0]?.spec;
+  const mapped = project && mapProject(project, { stack: 'database', files }).document?.apps[0]?.spec;
   if (mapped === undefined) throw new Error(`the template of ${engine} is not valid`);
   // Without the networks of a stack, the app is on that of its stack.
   const { networks: _networks, ...spec } = mapped;

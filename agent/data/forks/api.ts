@@ -24,7 +24,7 @@ export interface ForkOptions extends ForkRequest {
   readonly drill?: number;
   /** Withholds no secret. */
   readonly keepsAllSecrets?: boolean;
-  /** Deploys no service. The fork gets only the data, the databases and the secrets that open them. */
+  /** Deploys no app. The fork gets only the data, the databases and the secrets that open them. */
   readonly isDataOnly?: boolean;
 }
 
@@ -34,7 +34,7 @@ export interface ForksApi {
     /** Computes what a fork would get, and changes nothing. @throws ShoalError not-found, conflict */
     plan(source: string, options: ForkOptions, context: PlanContext): Promise<StackPlan>;
     /**
-     * Plans a fork and returns its command. Its operation succeeds once all services are healthy, and removes the fork if it fails.
+     * Plans a fork and returns its command. Its operation succeeds once all apps are healthy, and removes the fork if it fails.
      *
      * @throws ShoalError not-found, conflict, or invalid-request with all errors of the plan
      */

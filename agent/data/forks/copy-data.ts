@@ -8,7 +8,7 @@ import { formatBytes } from '../../../protocol/units.ts';
 import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import type { ChangeSet } from '../../stacks/deploys/core/change-set.ts';
 import type { ForkVolume } from '../../stacks/deploys/core/fork-changes.ts';
-import { firstStartDeadline } from '../../stacks/deploys/deploy-service.ts';
+import { firstStartDeadline } from '../../stacks/deploys/deploy-app.ts';
 import { type Execution, failureOf } from '../../stacks/deploys/execution.ts';
 import { withLastOutput } from '../../stacks/deploys/last-output.ts';
 import { targetOfMember } from '../../stacks/deploys/snapshots/core/plan-restore.ts';
@@ -115,11 +115,11 @@ async function startDatabases(run: Execution, commands: readonly Command[], heal
     if (failure === undefined) continue;
     if (failure.code === 'cancelled') throw failure;
     const { code, codedMessage: reason } = await withLastOutput(scope, name, failure);
-    throw new ShoalError(code, msg('stacks.service-failed', { name, reason }));
+    throw new ShoalError(code, msg('stacks.app-failed', { name, reason }));
   }
 }
 
-/** Gives a new fork, or a removed stack that is restored, its secrets, data and running databases. Its services are deployed after this. */
+/** Gives a new fork, or a removed stack that is restored, its secrets, data and running databases. Its apps are deployed after this. */
 export async function copyData(deps: ForksDeps, run: Execution, { fork }: ChangeSet): Promise<void> {
   const { records } = deps;
   const { stack } = run;

@@ -3,7 +3,7 @@ import { noticeOf } from '../../../protocol/compose/notices.ts';
 import { hasFiles } from '../../../protocol/compose/source/stack-source.ts';
 import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { StackDocument, StackNotice, StackService } from '../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp, StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import { currentSecret } from '../../stacks/deploys/core/plan-objects.ts';
 import type { StacksDeps } from '../../stacks/deploys/deps.ts';
 import { resolveDocument } from '../../stacks/deploys/resolve-document.ts';
@@ -14,7 +14,7 @@ import { ingressSettingsRecord } from '../../traffic/ingress/records.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
 import { previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import { credentialsOf } from './core/database-credentials.ts';
-import { decode, type Filter, filterBase64, filterService, filterSource, withOwnSites } from './core/filter-source.ts';
+import { decode, type Filter, filterApp, filterBase64, filterSource, withOwnSites } from './core/filter-source.ts';
 import { looksSecret, type NamedValue, SecretFilter } from './core/secret-filter.ts';
 
 /** Returns the current value of a secret, in base64. */
@@ -23,7 +23,7 @@ export function readSecret({ records, secretValues }: StacksDeps, stack: string,
   return encrypted && secretValues.decrypt({ stack, name, encrypted }).toString('base64');
 }
 
-const variablesOf = ({ spec }: StackService): NamedValue[] =>
+const variablesOf = ({ spec }: StackApp): NamedValue[] =>
   fromAllContainers(spec, ({ env = {} }) => Object.entries(env)).map(([name, value]) => ({ name, value }));
 
 /**
@@ -39,10 +39,8 @@ export function copySecrets(
   { listed, passwords }: { readonly listed: readonly string[] | undefined; readonly passwords: readonly string[] },
 ) {
   const { source, document } = running;
-  const services = document.services.map(running.withOverrides);
-  const used = services
-    .flatMap(({ spec }) => fromAllContainers(spec, ({ secrets }) => secrets))
-    .map(({ name }) => name);
+  const apps = document.apps.map(running.withOverrides);
+  const used = apps.flatMap(({ spec }) => fromAllContainers(spec, ({ secrets }) => secrets)).map(({ name }) => name);
   const current = new Map(
     used.flatMap((name) => [readSecret(origin, stack, name) ?? []].flat().map((value) => [name, value])),
   );
@@ -64,13 +62,13 @@ export function copySecrets(
     return named.value;
   };
   apply(collect);
-  for (const [index, service] of services.entries())
-    filterService(service, hasFiles(source) ? document.services[index] : undefined, collect);
+  for (const [index, app] of apps.entries())
+    filterApp(app, hasFiles(source) ? document.apps[index] : undefined, collect);
   const credentials = [
     ...passwords,
-    ...services.flatMap(({ spec }) => credentialsOf(spec, (name) => decode(current.get(name)))),
+    ...apps.flatMap(({ spec }) => credentialsOf(spec, (name) => decode(current.get(name)))),
   ];
-  const known = [...all, ...services.flatMap(variablesOf).filter(({ name }) => listed?.includes(name))];
+  const known = [...all, ...apps.flatMap(variablesOf).filter(({ name }) => listed?.includes(name))];
   const filter = new SecretFilter({ all: known, listed, credentials, randomBytes });
   const { secrets, source: filtered } = apply((named) => filter.valueOf(named));
   const unknown = listed?.filter((name) => known.every((each) => each.name !== name)) ?? [];
@@ -80,8 +78,8 @@ export function copySecrets(
     secrets,
     /** The secrets that no file defines, so that the fork must have them before its files are loaded. */
     external: new Map([...secrets].filter(([name]) => inFiles.every((each) => each.name !== name))),
-    /** The services as the source runs them, with its secrets. */
-    services,
+    /** The apps as the source runs them, with its secrets. */
+    apps,
     notices: noticeOf('error', unknown, (names) => msg('forks.unknown-secret', { names, source: stack })),
   };
 }
@@ -99,14 +97,14 @@ async function load(
   const { filter, secrets: values } = copied;
   const source = withOwnSites(copied.source, stack, deps.records.get(ingressSettingsRecord.key())?.domain);
   if (!hasFiles(source)) {
-    const services = running.document.services.map(({ images: _, ...service }) =>
-      filterService(service, undefined, (named) => filter.valueOf(named)),
+    const apps = running.document.apps.map(({ images: _, ...app }) =>
+      filterApp(app, undefined, (named) => filter.valueOf(named)),
     );
     const secrets = (running.document.secrets ?? []).map(({ valueBase64, ...secret }) => ({
       ...secret,
       ...(valueBase64 !== undefined && { valueBase64: values.get(secret.name) ?? '' }),
     }));
-    return { source, document: { ...running.document, services, secrets }, notices: [] };
+    return { source, document: { ...running.document, apps, secrets }, notices: [] };
   }
   const loader = new StackLoader(deps, stack);
   loader.stored = source;
@@ -117,9 +115,9 @@ async function load(
 }
 
 /** Warns of the secrets that the fork gets because no variable holds them. */
-function reportWritten(services: readonly StackService[], { services: before, filter }: CopiedSecrets): StackNotice[] {
+function reportWritten(apps: readonly StackApp[], { apps: before, filter }: CopiedSecrets): StackNotice[] {
   const original = new Set(before.flatMap(variablesOf).map(({ value }) => value));
-  const written = services
+  const written = apps
     .flatMap(variablesOf)
     .filter((each) => original.has(each.value) && looksSecret(each) && !filter.isKept(each));
   return noticeOf('warning', [...new Set(written.map(({ name }) => name))], (names) =>
@@ -128,7 +126,7 @@ function reportWritten(services: readonly StackService[], { services: before, fi
 }
 
 /**
- * Returns the source and the document of a fork, and its services with the overrides of its source.
+ * Returns the source and the document of a fork, and its apps with the overrides of its source.
  *
  * @param deps its catalog has the fork's stack, external secrets and links
  */
@@ -141,16 +139,16 @@ export async function copyDefinition(
 ) {
   const { source, document: loaded, notices } = await load(deps, stack, running, copied, context);
   if (loaded === undefined) return { notices };
-  const declared = loaded.services.map(({ canary: _, traffic: __, ...service }) => running.withMounts(service));
+  const declared = loaded.apps.map(({ canary: _, traffic: __, ...app }) => running.withMounts(app));
   // A preview takes the routes and policies of its parent at each moment.
   const isPreview = previewParentOf(deps.records, stack) !== undefined;
-  const overridden = declared.map((service) => {
-    const merged = { ...running.withOverrides(service), ...(isPreview && { routes: service.routes ?? [] }) };
-    return filterService(merged, service, (named) => copied.filter.valueOf(named));
+  const overridden = declared.map((app) => {
+    const merged = { ...running.withOverrides(app), ...(isPreview && { routes: app.routes ?? [] }) };
+    return filterApp(merged, app, (named) => copied.filter.valueOf(named));
   });
   const named = new Set(['default', ...(loaded.networks ?? []).map(({ name }) => name)]);
   const joined = new Set(overridden.flatMap(({ spec }) => spec.networks ?? []).map(({ name }) => name));
-  const objects: Omit<StackDocument, 'services'> = {
+  const objects: Omit<StackDocument, 'apps'> = {
     ...loaded,
     networks: [...(loaded.networks ?? []), ...[...joined.difference(named)].map((name) => ({ name, external: true }))],
     // The data has the files of mounted directories, so none is copied from the source's files.
@@ -159,11 +157,11 @@ export async function copyDefinition(
       ...(directory && { source: { path: directory.path } }),
     })),
   };
-  const resolve = (services: StackService[]) =>
+  const resolve = (apps: StackApp[]) =>
     resolveDocument(
       deps,
       stack,
-      { document: { ...objects, services }, source, notices: [], withImages: running.withImages },
+      { document: { ...objects, apps }, source, notices: [], withImages: running.withImages },
       context,
     );
   const [plain, merged] = [await resolve(declared), await resolve(overridden)];
@@ -172,7 +170,7 @@ export async function copyDefinition(
   return {
     notices: all,
     source,
-    document: { ...merged.document, services: plain.document.services },
-    overridden: merged.document.services,
+    document: { ...merged.document, apps: plain.document.apps },
+    overridden: merged.document.apps,
   };
 }

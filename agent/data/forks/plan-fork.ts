@@ -16,7 +16,7 @@ import { inventoryOf } from '../../stacks/deploys/core/inventory.ts';
 import { releaseJobOf } from '../../stacks/deploys/core/release-jobs.ts';
 import { actingFor } from '../../stacks/deploys/core/stack-actor.ts';
 import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
-import { describeService } from '../../stacks/deploys/present.ts';
+import { describeApp } from '../../stacks/deploys/present.ts';
 import { deployStateRecords } from '../../stacks/deploys/records.ts';
 import { keyedHash } from '../../stacks/deploys/resolve-document.ts';
 import { readAppFile, readRunningStack } from '../../stacks/deploys/running-stack.ts';
@@ -34,7 +34,7 @@ import { copyDefinition, copySecrets, readSecret } from './copy-definition.ts';
 import { draftDatabases } from './core/copy-databases.ts';
 import { placeVolumes, volumesToCopy } from './core/copy-volumes.ts';
 import { cronSettingsOf } from './core/cron-settings.ts';
-import { readOnlyDirectoriesOf, withoutServices } from './core/data-only.ts';
+import { readOnlyDirectoriesOf, withoutApps } from './core/data-only.ts';
 import { decode } from './core/filter-source.ts';
 import { refuseName, stackWrite } from './core/forks.ts';
 import { type CopiedLink, copiedLinksOf } from './core/links.ts';
@@ -63,16 +63,16 @@ function checkRequest({ records }: ForksDeps, source: string, { name, stored }: 
   return team;
 }
 
-/** Names the apps in the source's stack that are neither its services nor its linked databases. */
+/** Names the apps in the source's stack that are neither its apps nor its linked databases. */
 function reportOthers(
   view: CatalogView,
   source: string,
-  services: readonly string[],
+  apps: readonly string[],
   links: readonly CopiedLink[],
 ): StackNotice[] {
   const copied = [
-    ...services,
-    ...services.map(releaseJobOf),
+    ...apps,
+    ...apps.map(releaseJobOf),
     ...links.flatMap(({ source: id }) => (id.stack === source ? id.name : [])),
   ];
   const others = view
@@ -104,7 +104,7 @@ export async function planFork(
   const old = { ...deps, records: stored?.records ?? deps.records };
   const running = readRunningStack(old, source);
   const team = checkRequest(deps, source, options);
-  const names = running.document.services.map(({ name }) => name);
+  const names = running.document.apps.map(({ name }) => name);
   const links = copiedLinksOf(old.records, source, stack).filter(({ app }) => app === undefined || names.includes(app));
   const passwordOf = (database: CopiedLink['source']) =>
     decode(readSecret(old, database.stack, passwordSecretOf(database.name)));
@@ -148,7 +148,7 @@ export async function planFork(
   const { volumes, uncopied } = volumesToCopy(old.records, {
     source,
     stack,
-    services: copied.services,
+    apps: copied.apps,
     databases: new Map(
       [...databases.copies].map(([from, { volume, drafted }]) => [from, { volume, name: drafted.app.name }]),
     ),
@@ -168,7 +168,7 @@ export async function planFork(
     ...reportOthers(old.records, source, names, links),
     ...definition.notices,
   ];
-  if (definition.document === undefined) return { plan: { services: [], seeds: [], fork, notices } };
+  if (definition.document === undefined) return { plan: { apps: [], seeds: [], fork, notices } };
 
   const companions = [...databases.copies.values()].map(({ drafted }) => drafted);
   // As in a rollback, the document has run before. So no release command runs.
@@ -183,9 +183,9 @@ export async function planFork(
     definition.document,
     { ...context, actor },
   );
-  const services = [...companions.map(({ app }) => app.name), ...names].flatMap((name) => {
-    const service = describeService(deps, draft.view, stack, name);
-    return service ? { ...service, change: 'create' as const } : [];
+  const apps = [...companions.map(({ app }) => app.name), ...names].flatMap((name) => {
+    const app = describeApp(deps, draft.view, stack, name);
+    return app ? { ...app, change: 'create' as const } : [];
   });
   const copy = {
     volumes: placeVolumes(volumes, hosts),
@@ -198,7 +198,7 @@ export async function planFork(
       const summary = summaryOf(deps, definition.source, undefined);
       const fork = { ...copy, objects: [...prerequisites, ...databases.objects], settings };
       const content = encodeChanges(deps, stack, { ...changes, source: definition.source, fork });
-      return { content, services: steps, inventory, ...(summary && { source: summary }) };
+      return { content, apps: steps, inventory, ...(summary && { source: summary }) };
     }
     const { forDatabases } = copied.filter;
     const objects = [
@@ -212,11 +212,11 @@ export async function planFork(
       objects,
       settings: [],
     };
-    const content = encodeChanges(deps, stack, { ...withoutServices(changes, definition.source, forDatabases), fork });
-    return { content, services: [], inventory: { ...inventoryOf(deps.records, stack), volumes: inventory.volumes } };
+    const content = encodeChanges(deps, stack, { ...withoutApps(changes, definition.source, forDatabases), fork });
+    return { content, apps: [], inventory: { ...inventoryOf(deps.records, stack), volumes: inventory.volumes } };
   };
   return {
-    plan: { services, seeds: [], fork, notices: [...notices, ...draft.notices] },
+    plan: { apps, seeds: [], fork, notices: [...notices, ...draft.notices] },
     command: () => ({
       kind: 'stack.fork',
       stack,
@@ -246,7 +246,7 @@ export async function forkCommand(
       origin,
       digest,
       content: '',
-      services: [],
+      apps: [],
       inventory: inventoryOf(records, stack),
     };
   const { plan, command } = await planFork(deps, source, options, context);

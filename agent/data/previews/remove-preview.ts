@@ -24,7 +24,7 @@ export async function removePreview(
         if (!(error instanceof ShoalError && tolerated.includes(error.code))) throw error;
       });
   };
-  await send(workloadDeletions(records, stack, records.get(deployStateRecords.key(stack))?.inventory.services));
+  await send(workloadDeletions(records, stack, records.get(deployStateRecords.key(stack))?.inventory.apps));
   const deployState = records.get(deployStateRecords.key(stack));
   const last = deployState && readOperation(records, deployState.operationId);
   if (last?.kind === 'stack-remove') {

@@ -28,7 +28,7 @@ export interface WhatIfModuleDeps
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly view: MeshView;
   readonly meshBlobs: { readonly replication: Pick<Replication, 'locate'> };
-  /** Lists the services that a stack's service names in `depends_on`. */
+  /** Lists the apps that a stack's app names in `depends_on`. */
   readonly dependenciesOfApp: (stack: string, app: string) => readonly string[];
 }
 

@@ -99,7 +99,7 @@ export function findIncidents(sources: IncidentSources, subject: string): FoundI
         id: `${kind}/${stack}`,
         stack,
         kind,
-        // The output of a service follows the first line, and may hold secrets.
+        // The output of an app follows the first line, and may hold secrets.
         message: formatMessage(message).replace(/\n.*/s, ''),
       })),
     );

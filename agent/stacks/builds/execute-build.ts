@@ -94,7 +94,7 @@ export async function executeBuild(
   return buildUpload(deps, build, job, () => deps.uploads.open(source, signal));
 }
 
-/** A stack uploads all its services with each deploy, so those whose inputs are unchanged keep their image. */
+/** A stack uploads all its apps with each deploy, so those whose inputs are unchanged keep their image. */
 async function buildUpload(
   deps: BuildsDeps,
   build: Build,

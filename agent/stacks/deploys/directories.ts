@@ -85,7 +85,7 @@ export async function importSeeds(
   for (const { name, seed, source } of volumes) {
     const items = source && names.includes(name) && read(source.path);
     if (!seed || !items) continue;
-    const users = document.services.flatMap(({ spec }) =>
+    const users = document.apps.flatMap(({ spec }) =>
       fromAllContainers(spec, ({ user = '', volumes: mounts = [] }) =>
         mounts.some((mount) => mount.name === name && !mount.readOnly) ? [user] : [],
       ),

@@ -3,8 +3,8 @@ import type { OperationId } from '../../../protocol/ids.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import {
+  type AppStep,
   isAppOperation,
-  type ServiceStep,
   type StackOperationRecord,
 } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
@@ -80,9 +80,9 @@ export class Execution {
     return running;
   }
 
-  step(name: string): ServiceStep {
-    const step = this.operation.services.find((each) => each.name === name);
-    if (step === undefined) throw new Error(`the operation has no service ${name}`);
+  step(name: string): AppStep {
+    const step = this.operation.apps.find((each) => each.name === name);
+    if (step === undefined) throw new Error(`the operation has no app ${name}`);
     return step;
   }
 
@@ -90,7 +90,7 @@ export class Execution {
     await this.#write(() => [operationWrite({ ...this.operation, ...change(this.operation) })]);
   }
 
-  /** Shows what the operation does apart from its services. Without a message, it shows nothing. */
+  /** Shows what the operation does apart from its apps. Without a message, it shows nothing. */
   async setActivity(message?: Message): Promise<void> {
     const writes = () => {
       const { activity: _, ...operation } = this.operation;
@@ -104,14 +104,14 @@ export class Execution {
     if (cause !== undefined) throw new Interrupted(cause.message, { cause });
   }
 
-  updateStep(name: string, change: Partial<ServiceStep>, detail?: Message): Promise<void> {
-    const changed = ({ detail: _text, codedDetail: _coded, ...step }: ServiceStep) => ({
+  updateStep(name: string, change: Partial<AppStep>, detail?: Message): Promise<void> {
+    const changed = ({ detail: _text, codedDetail: _coded, ...step }: AppStep) => ({
       ...step,
       ...change,
       ...(detail && toDetail(detail, STEP_DETAIL_MAX)),
     });
-    return this.update(({ services }) => ({
-      services: services.map((step) => (step.name === name ? changed(step) : step)),
+    return this.update(({ apps }) => ({
+      apps: apps.map((step) => (step.name === name ? changed(step) : step)),
     }));
   }
 

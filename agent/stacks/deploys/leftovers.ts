@@ -2,25 +2,25 @@ import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { ChangeSet } from './core/change-set.ts';
-import { firstStartOf, hasData, servicesToKeep } from './core/first-starts.ts';
+import { appsToKeep, firstStartOf, hasData } from './core/first-starts.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
 import type { Execution } from './execution.ts';
 
-const startingServices = ({ deps: { records, view }, stack }: Execution, { services }: ChangeSet): string[] =>
-  services.flatMap(({ name }) => (firstStartOf(records, stack, name, view.containersOf(stack, name)) ? name : []));
+const startingApps = ({ deps: { records, view }, stack }: Execution, { apps }: ChangeSet): string[] =>
+  apps.flatMap(({ name }) => (firstStartOf(records, stack, name, view.containersOf(stack, name)) ? name : []));
 
-/** Returns the services that a revert leaves as they are. A user who cancels a deploy wants all of it undone. */
-export function keptServices(run: Execution, changes: ChangeSet): ReadonlySet<string> {
-  const { problem, services: steps } = run.operation;
-  const { services } = changes.document;
+/** Returns the apps that a revert leaves as they are. A user who cancels a deploy wants all of it undone. */
+export function keptApps(run: Execution, changes: ChangeSet): ReadonlySet<string> {
+  const { problem, apps: steps } = run.operation;
+  const { apps } = changes.document;
   if (problem?.code === 'cancelled') return new Set();
-  const withData = services.flatMap((service) => (hasData(run.deps.records, run.stack, service) ? service.name : []));
-  return servicesToKeep(services, steps, startingServices(run, changes), withData);
+  const withData = apps.flatMap((app) => (hasData(run.deps.records, run.stack, app) ? app.name : []));
+  return appsToKeep(apps, steps, startingApps(run, changes), withData);
 }
 
-/** Checks whether a command changes a secret that only kept services use. */
+/** Checks whether a command changes a secret that only kept apps use. */
 export function isOfKeptSecret({ document }: ChangeSet, kept: ReadonlySet<string>, command: Command): boolean {
-  const users = document.services.filter(({ spec }) =>
+  const users = document.apps.filter(({ spec }) =>
     fromAllContainers(spec, ({ secrets }) => secrets).some(
       ({ name }) => 'secret' in command && name === command.secret,
     ),
@@ -35,7 +35,7 @@ export function describeLeftovers(
   kept: ReadonlySet<string> = new Set(),
 ): Message[] {
   const { stack, deps } = run;
-  const names = startingServices(run, changes);
+  const names = startingApps(run, changes);
   const others = [...kept].filter((name) => !names.includes(name) && run.step(name).change !== 'unchanged');
   const volumes = volumesOf(deps.records, stack, inventoryOf(deps.records, stack))
     .filter(({ name }) => changes.existingVolumes?.includes(name) === false)

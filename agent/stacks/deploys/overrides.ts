@@ -112,11 +112,11 @@ export function diffRevision(deps: StacksDeps, stack: string, number: number): R
     if (operationId === undefined)
       throw new ShoalError('not-found', msg('stacks.revision-not-stored', { stack, revision }));
     const changes = readChanges(deps, stack, operationId);
-    const { services } = declaredDocumentOf(changes);
-    return { services, baselines: baselinesOf(deps.records, scope, changes), source: changes.source };
+    const { apps } = declaredDocumentOf(changes);
+    return { apps, baselines: baselinesOf(deps.records, scope, changes), source: changes.source };
   };
   const to = read(number);
-  const from = number === 1 ? { services: [], baselines: [], source: EMPTY_SOURCE } : read(number - 1);
+  const from = number === 1 ? { apps: [], baselines: [], source: EMPTY_SOURCE } : read(number - 1);
   const mask = [from, to].map(({ source }) => maskOf(source)).reduce(joinMasks, scope.mask);
   return {
     ...(number > 1 && { from: number - 1 }),

@@ -7,15 +7,15 @@ import type { StackOperationRecord } from '../../../protocol/schemas/foundation/
 import { changeOperation } from '../../foundation/operations/change-operation.ts';
 import { copiesOf } from '../../storage/volumes/core/copies.ts';
 import { forkOf, readStack } from '../../workloads/apps/core/stacks.ts';
-import type { ChangeSet, ServiceChanges } from './core/change-set.ts';
+import type { AppChanges, ChangeSet } from './core/change-set.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
 import { releaseJobsOf } from './core/release-jobs.ts';
 import { finishWrites } from './core/stacks.ts';
-import { addRoutes, deployService, lateRoutesOf, stopRuns } from './deploy-service.ts';
+import { addRoutes, deployApp, lateRoutesOf, stopRuns } from './deploy-app.ts';
 import { deleteOldSeeds, deleteSeeds } from './directories.ts';
 import { type Execution, failureOf } from './execution.ts';
 import type { ForkSteps } from './fork-steps.ts';
-import { describeLeftovers, isOfKeptSecret, keptServices } from './leftovers.ts';
+import { describeLeftovers, isOfKeptSecret, keptApps } from './leftovers.ts';
 import { deployStateRecords } from './records.ts';
 import { addReleaseSteps, runRelease, stopReleases } from './run-release.ts';
 import { deleteExpiredSnapshots, restoreAdviceOf } from './snapshots/release-snapshot.ts';
@@ -31,15 +31,14 @@ export async function performPhase(run: Execution, forks: ForkSteps): Promise<vo
   return { preparing: prepare, deploying: deploy, removing: prune, reverting: revert }[phase](run, changes);
 }
 
-/** Records the first failure. If the deploy rolls back, this also changes the phase, which interrupts the other services. */
-function fail(run: Execution, rollsBack: boolean, { code, codedMessage }: ShoalError, service?: string): Promise<void> {
-  const releaseOf = service && run.step(service).releaseOf;
-  const failed = releaseOf ? 'release-commands.failed' : 'stacks.service-failed';
-  const message =
-    service === undefined ? codedMessage : msg(failed, { name: releaseOf ?? service, reason: codedMessage });
-  return run.update(({ id, problem = problemOf(code, message, id), services }) => ({
+/** Records the first failure. If the deploy rolls back, this also changes the phase, which interrupts the other apps. */
+function fail(run: Execution, rollsBack: boolean, { code, codedMessage }: ShoalError, app?: string): Promise<void> {
+  const releaseOf = app && run.step(app).releaseOf;
+  const failed = releaseOf ? 'release-commands.failed' : 'stacks.app-failed';
+  const message = app === undefined ? codedMessage : msg(failed, { name: releaseOf ?? app, reason: codedMessage });
+  return run.update(({ id, problem = problemOf(code, message, id), apps }) => ({
     problem,
-    services: services.map((step) => (step.name === service ? { ...step, state: 'failed' } : step)),
+    apps: apps.map((step) => (step.name === app ? { ...step, state: 'failed' } : step)),
     // A user can cancel again, to give up a revert that makes no progress.
     ...(rollsBack && { phase: 'reverting', cancelRequested: false }),
   }));
@@ -76,15 +75,15 @@ async function deploy(run: Execution, changes: ChangeSet): Promise<void> {
       await fail(run, changes.rollsBack, failure, run.operation.cancelRequested ? undefined : name);
   };
   await run.all([
-    ...changes.document.services.flatMap((service, index) => {
-      const planned = changes.services[index];
-      return planned ? performStep(service.name, () => deployService(run, changes, service, planned)) : [];
+    ...changes.document.apps.flatMap((app, index) => {
+      const planned = changes.apps[index];
+      return planned ? performStep(app.name, () => deployApp(run, changes, app, planned)) : [];
     }),
     ...(changes.releases ?? []).map((release) =>
       performStep(release.deploy.app, () => runRelease(run, changes, release)),
     ),
   ]);
-  const routes = changes.services.flatMap(lateRoutesOf);
+  const routes = changes.apps.flatMap(lateRoutesOf);
   const finalize = async () => {
     await addRoutes(run, 'with fallback', routes);
     await run.perform('settings', changes.fork?.settings ?? []);
@@ -92,15 +91,14 @@ async function deploy(run: Execution, changes: ChangeSet): Promise<void> {
   await advance(run, changes, finalize(), 'removing');
 }
 
-/** Deletes the apps of the services to remove. With a stack's dependencies known, those that depend on others go first. */
-function removeServices(run: Execution, order?: ChangeSet): Promise<void> {
+/** Deletes the apps of the apps to remove. With a stack's dependencies known, those that depend on others go first. */
+function removeApps(run: Execution, order?: ChangeSet): Promise<void> {
   const left = () =>
-    run.operation.services.filter(({ change, state }) => change === 'remove' && state !== 'done' && state !== 'failed');
+    run.operation.apps.filter(({ change, state }) => change === 'remove' && state !== 'done' && state !== 'failed');
   return run.all(
     left().map(async ({ name }) => {
       const dependents =
-        order?.document.services.filter(({ dependsOn = [] }) => dependsOn.some(({ service }) => service === name)) ??
-        [];
+        order?.document.apps.filter(({ dependsOn = [] }) => dependsOn.some(({ app }) => app === name)) ?? [];
       await run.until(() => left().every((step) => dependents.every((dependent) => dependent.name !== step.name)));
       await run.updateStep(name, { state: 'running' });
       const failure = await failureOf(
@@ -113,7 +111,7 @@ function removeServices(run: Execution, order?: ChangeSet): Promise<void> {
 
 async function prune(run: Execution, changes: ChangeSet): Promise<void> {
   const { networks = [], secrets = [] } = changes.document;
-  await removeServices(run);
+  await removeApps(run);
   await deleteObjects(run, { networks: networks.map(({ name }) => name), secrets: secrets.map(({ name }) => name) });
   await deleteSeeds(run, changes);
   await finish(run);
@@ -123,14 +121,12 @@ async function prune(run: Execution, changes: ChangeSet): Promise<void> {
 async function removeFailedFork(run: Execution, forks: ForkSteps): Promise<void> {
   const stack = run.stack;
   const { withheldSecrets: names = [] } = forkOf(run.deps.records, stack) ?? {};
-  const hasStarted = run.operation.services.some(({ state }) => state === 'failed');
+  const hasStarted = run.operation.apps.some(({ state }) => state === 'failed');
   const notes = hasStarted && names.length > 0 ? [msg('forks.may-need-secrets', { names })] : [];
   const failure = await failureOf(forks.remove(run));
   if (failure !== undefined) return finish(run, { notes: [...notes, failure.codedMessage] });
-  await run.update(({ services }) => ({
-    services: services.map((step) =>
-      step.attempts === 0 || step.state === 'failed' ? step : { ...step, state: 'reverted' },
-    ),
+  await run.update(({ apps }) => ({
+    apps: apps.map((step) => (step.attempts === 0 || step.state === 'failed' ? step : { ...step, state: 'reverted' })),
   }));
   await finish(run, { revertedTo: [], notes: [...notes, msg('forks.cleaned-up', { stack })] });
 }
@@ -145,7 +141,7 @@ async function removeStack(run: Execution, forks: ForkSteps): Promise<void> {
       order = latest && readChanges(deps, stack, latest.operationId);
     })(),
   );
-  await removeServices(run, order);
+  await removeApps(run, order);
   if (forkOf(deps.records, stack)) {
     const failure = await failureOf(forks.remove(run));
     if (failure !== undefined) await fail(run, false, failure);
@@ -171,24 +167,24 @@ async function revert(run: Execution, changes: ChangeSet): Promise<void> {
     return failure;
   };
   await stopReleases(run, changes);
-  const kept = keptServices(run, changes);
+  const kept = keptApps(run, changes);
   for (const [index, command] of changes.undoFirst.entries())
     if (!isOfKeptSecret(changes, kept, command)) await attempt(`-first ${index}`, [command]);
   await run.all(
-    changes.services.map(async (service) => {
-      const { name, attempts, state } = run.step(service.name);
+    changes.apps.map(async (app) => {
+      const { name, attempts, state } = run.step(app.name);
       if (kept.has(name) && state === 'running')
         await run.updateStep(name, { state: 'waiting' }, msg('stacks.left-running'));
-      if (kept.has(name) || attempts === 0 || service.undo.length === 0 || state === 'reverted') return;
+      if (kept.has(name) || attempts === 0 || app.undo.length === 0 || state === 'reverted') return;
       if (state !== 'failed') await run.updateStep(name, { state: 'reverting' });
-      const [undo] = service.undo;
-      if (service.replacedRuns.length > 0 && undo?.kind === 'app.deploy')
+      const [undo] = app.undo;
+      if (app.replacedRuns.length > 0 && undo?.kind === 'app.deploy')
         await failureOf(
-          stopRuns(run, name, ({ id, version }) => version !== undo.version || service.replacedRuns.includes(id)),
+          stopRuns(run, name, ({ id, version }) => version !== undo.version || app.replacedRuns.includes(id)),
         );
       const failure = await attempt(name, [
-        ...service.undo,
-        ...(state === 'failed' ? restartForSecrets(changes, service) : []),
+        ...app.undo,
+        ...(state === 'failed' ? restartForSecrets(changes, app) : []),
       ]);
       if (state !== 'failed')
         await run.updateStep(name, { state: failure ? 'failed' : 'reverted' }, failure?.codedMessage);
@@ -208,18 +204,17 @@ async function revert(run: Execution, changes: ChangeSet): Promise<void> {
     return finish(run, { code: 'conflict', notes: [msg('stacks.revert-failed', { reason }), ...notes] });
   // A new stack stays, as failed, for the output of its release command.
   const hasOnlyJobs =
-    changes.before.services.length === 0 &&
-    releaseJobsOf(deps.records, stack, inventoryOf(deps.records, stack)).length > 0;
-  await finish(run, { notes, ...(kept.size === 0 && !hasOnlyJobs && { revertedTo: changes.before.services }) });
+    changes.before.apps.length === 0 && releaseJobsOf(deps.records, stack, inventoryOf(deps.records, stack)).length > 0;
+  await finish(run, { notes, ...(kept.size === 0 && !hasOnlyJobs && { revertedTo: changes.before.apps }) });
 }
 
 /** A failed rollout goes back by itself, while the new secrets are still set. Its containers may therefore have the wrong values. */
 function restartForSecrets(
   { document, undoFirst }: ChangeSet,
-  { name, deploy: { stack, cluster, mode }, undo }: ServiceChanges,
+  { name, deploy: { stack, cluster, mode }, undo }: AppChanges,
 ): Command[] {
-  const used = document.services
-    .filter((service) => service.name === name)
+  const used = document.apps
+    .filter((app) => app.name === name)
     .flatMap(({ spec }) => fromAllContainers(spec, ({ secrets }) => secrets));
   const isAffected = undoFirst.some(
     (command) => 'secret' in command && used.some((secret) => secret.name === command.secret),
@@ -249,7 +244,7 @@ async function deleteStackRecord(run: Execution): Promise<void> {
 }
 
 interface Outcome {
-  /** The stack's earlier services, if a failure was fully undone. */
+  /** The stack's earlier apps, if a failure was fully undone. */
   readonly revertedTo?: string[];
   /** Lines to append to the operation's problem. */
   readonly notes?: readonly Message[];

@@ -20,10 +20,10 @@ import { hasReleaseJob, releaseJobOf } from './core/release-jobs.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { deployStateRecords } from './records.ts';
-import { deployedServices } from './stored-changes.ts';
+import { latestStackApps } from './stored-changes.ts';
 
-/** Describes a service as it is in the catalog or in a draft. */
-export function describeService({ platform }: StacksDeps, view: CatalogView, stack: string, name: string) {
+/** Describes an app as it is in the catalog or in a draft. */
+export function describeApp({ platform }: StacksDeps, view: CatalogView, stack: string, name: string) {
   const app = readApp(view, stack, name);
   if (app === undefined) return undefined;
   const { version = app.latestVersion, replicas = 0 } = app.deployments[0] ?? {};
@@ -37,17 +37,12 @@ type Dependencies = ReadonlyMap<string, string[] | undefined>;
 /** Reading a revision means decrypting it, and the console reloads stacks whenever a container changes. */
 const dependencyCache = new WeakMap<DeployState, Dependencies>();
 
-/** Returns the dependencies of each service, or none while this member cannot read the latest revision. */
+/** Returns the dependencies of each app, or none while this member cannot read the latest revision. */
 export function dependenciesOf(deps: StacksDeps, stack: DeployState): Dependencies {
   try {
     const dependencies =
       dependencyCache.get(stack) ??
-      new Map(
-        deployedServices(deps, stack.name).map(({ name, dependsOn }) => [
-          name,
-          dependsOn?.map(({ service }) => service),
-        ]),
-      );
+      new Map(latestStackApps(deps, stack.name).map(({ name, dependsOn }) => [name, dependsOn?.map(({ app }) => app)]));
     dependencyCache.set(stack, dependencies);
     return dependencies;
   } catch (error) {
@@ -60,8 +55,8 @@ export function presentStack(deps: StacksDeps, deployState: DeployState): Stack 
   const { records, view, platform } = deps;
   const { name: stack, revisions, operationId, createdAt, expiresAt } = deployState;
   const dependencies = dependenciesOf(deps, deployState);
-  const services = deployState.inventory.services.flatMap((app) => {
-    const service = describeService(deps, records, stack, app);
+  const apps = deployState.inventory.apps.flatMap((app) => {
+    const described = describeApp(deps, records, stack, app);
     const ready = new Set(
       view
         .containersOf(stack, app)
@@ -74,10 +69,10 @@ export function presentStack(deps: StacksDeps, deployState: DeployState): Stack 
     const finished = countFinished(readApp(records, stack, app) ?? { deployments: [] });
     const sleep = sleepStatusOf(readApp(records, stack, app) ?? {});
     const dependsOn = dependencies.get(app);
-    return service === undefined
+    return described === undefined
       ? []
       : {
-          ...service,
+          ...described,
           ready,
           ...(finished > 0 && { finished }),
           ...(sleep && { sleep }),
@@ -88,11 +83,9 @@ export function presentStack(deps: StacksDeps, deployState: DeployState): Stack 
   });
   const running = runningOperationOf(records, deployState);
   const isDegraded =
-    platform.ingress
-      .routes({ stack, isFailing: true })
-      .some(({ app }) => deployState.inventory.services.includes(app)) ||
-    services.length < deployState.inventory.services.length ||
-    services.some(
+    platform.ingress.routes({ stack, isFailing: true }).some(({ app }) => deployState.inventory.apps.includes(app)) ||
+    apps.length < deployState.inventory.apps.length ||
+    apps.some(
       ({ ready, finished = 0, replicas, runState, sleep }) =>
         (!sleep && ready + finished < replicas) || runState === 'failed',
     );
@@ -105,7 +98,7 @@ export function presentStack(deps: StacksDeps, deployState: DeployState): Stack 
     createdAt,
     ...(expiresAt && { expiresAt }),
     status,
-    services,
+    apps,
     hasSource: deployState.sourceDigest !== undefined,
   };
 }
@@ -126,7 +119,7 @@ function activityOf(child: Operation, view: StacksDeps['view']): Message | undef
 }
 
 export function presentOperation({ platform, view }: StacksDeps, record: StackOperationRecord): StackOperation {
-  const services = record.services.map((step) => {
+  const apps = record.apps.map((step) => {
     const child = record.state === 'running' && step.operationId ? platform.operation(step.operationId) : undefined;
     if (child?.state !== 'running') return step;
     const activity = activityOf(child, view);
@@ -136,8 +129,8 @@ export function presentOperation({ platform, view }: StacksDeps, record: StackOp
   return {
     ...record,
     ...(steward && { steward }),
-    services,
-    done: services.filter(({ state }) => state === 'done').length,
-    total: services.length,
+    apps,
+    done: apps.filter(({ state }) => state === 'done').length,
+    total: apps.length,
   };
 }

@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import type { StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
-import type { StackDocument, StackNotice, StackService } from '../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp, StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
@@ -11,7 +11,7 @@ import { readApp } from '../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
 import { reviewBuiltImage } from './built-images.ts';
-import type { PinnedDocument, PinnedService } from './core/change-set.ts';
+import type { PinnedApp, PinnedDocument } from './core/change-set.ts';
 import { adaptToRelease } from './core/compose-parity.ts';
 import { errorsOf } from './core/draft.ts';
 import { adaptToFork } from './core/fork-document.ts';
@@ -20,15 +20,15 @@ import { adaptToPreview } from './core/preview-document.ts';
 import type { StacksDeps } from './deps.ts';
 import { resolveRoutes } from './resolve-routes.ts';
 import type { LoadedRequest } from './source/plan-request.ts';
-import { deployedServices } from './stored-changes.ts';
+import { latestStackApps } from './stored-changes.ts';
 
-/** Changes with the values of a service's secrets, so that a new value makes a new version. */
+/** Changes with the values of an app's secrets, so that a new value makes a new version. */
 const SECRETS_LABEL = 'stack.shoal.secrets';
-/** Changes with the dependencies that a service must restart with. */
+/** Changes with the dependencies that an app must restart with. */
 const DEPENDENCIES_LABEL = 'stack.shoal.dependencies';
 const RESOLVES_AT_ONCE = 8;
 
-/** Hashes a value with a key, so that users cannot guess a secret in it. A rotated key would redeploy unchanged services. */
+/** Hashes a value with a key, so that users cannot guess a secret in it. A rotated key would redeploy unchanged apps. */
 export const keyedHash = ({ cipher }: StacksDeps, value: unknown): string =>
   createHmac('sha256', cipher.firstKey ?? '')
     .update(canonicalJson(value))
@@ -48,36 +48,31 @@ function versionToKeep(version: Version | undefined) {
   return /^[^/@]*[.:]/.test(version?.resolvedImage ?? '') ? version : undefined;
 }
 
-function withSecretsLabel(
-  deps: StacksDeps,
-  stack: string,
-  service: StackService,
-  { secrets = [] }: StackDocument,
-): StackService {
-  const { spec } = service;
+function withSecretsLabel(deps: StacksDeps, stack: string, app: StackApp, { secrets = [] }: StackDocument): StackApp {
+  const { spec } = app;
   const values = fromAllContainers(spec, (container) => container.secrets).flatMap(
     (used) => secrets.find(({ name }) => name === used.name)?.valueBase64 ?? [],
   );
-  if (values.length === 0) return service;
+  if (values.length === 0) return app;
   return {
-    ...service,
+    ...app,
     spec: { ...spec, labels: { ...spec.labels, [SECRETS_LABEL]: keyedHash(deps, [stack, values]) } },
   };
 }
 
-function withDependencyLabels(deps: StacksDeps, services: readonly PinnedService[]): PinnedService[] {
+function withDependencyLabels(deps: StacksDeps, apps: readonly PinnedApp[]): PinnedApp[] {
   const hashes = new Map(
-    services.map(({ name, spec, images }) => [
+    apps.map(({ name, spec, images }) => [
       name,
       keyedHash(deps, [spec, images.resolvedImage ?? '', images.extraImages ?? {}]),
     ]),
   );
-  return services.map((service) => {
-    const { spec, dependsOn = [] } = service;
-    const followed = dependsOn.flatMap((each) => (each.restart && hashes.get(each.service)) || []);
-    if (followed.length === 0) return service;
+  return apps.map((app) => {
+    const { spec, dependsOn = [] } = app;
+    const followed = dependsOn.flatMap((each) => (each.restart && hashes.get(each.app)) || []);
+    if (followed.length === 0) return app;
     return {
-      ...service,
+      ...app,
       spec: { ...spec, labels: { ...spec.labels, [DEPENDENCIES_LABEL]: keyedHash(deps, followed) } },
     };
   });
@@ -93,37 +88,37 @@ export async function resolveDocument(
   const notices = [...request.notices];
   if (given === undefined) return { notices };
   const forked = adaptToFork(deps.records, stack, given);
-  const confined = adaptToPreview(deps.records, stack, forked.document, (parent) => deployedServices(deps, parent));
+  const confined = adaptToPreview(deps.records, stack, forked.document, (parent) => latestStackApps(deps, parent));
   const { document, notices: ofRelease } = adaptToRelease(deps.records, stack, confined.document);
-  const { services, notices: ofRoutes } = await resolveRoutes(deps, stack, document.services);
+  const { apps, notices: ofRoutes } = await resolveRoutes(deps, stack, document.apps);
   notices.push(...forked.notices, ...confined.notices, ...ofRelease, ...ofRoutes);
-  if (services === undefined) return { notices };
+  if (apps === undefined) return { notices };
   const limiter = new Limiter(RESOLVES_AT_ONCE);
-  const resolve = async (declared: StackService) => {
+  const resolve = async (declared: StackApp) => {
     if (request.withImages) return request.withImages(withSecretsLabel(deps, stack, declared, document));
     const deployed = deployedVersion(deps, stack, declared.name);
     const pinned = applyPins(declared, pins, deployed);
     const built = pinned ? undefined : reviewBuiltImage(deps, stack, declared, deployed);
     if (built) notices.push(built.notice);
-    const service = pinned?.service ?? built?.kept ?? declared;
-    if (fromAllContainers(service.spec, ({ image }) => [image]).some((image) => unbuilt.includes(image)))
-      return { ...withSecretsLabel(deps, stack, service, document), images: {} };
+    const app = pinned?.app ?? built?.kept ?? declared;
+    if (fromAllContainers(app.spec, ({ image }) => [image]).some((image) => unbuilt.includes(image)))
+      return { ...withSecretsLabel(deps, stack, app, document), images: {} };
     // By digest, because a rebuild that was not deployed may have moved the tag.
     const main = built?.kept && deployed?.resolvedImage ? { image: deployed.resolvedImage } : {};
-    const kept = pinned ? deployed : request.pull || service.pull ? undefined : versionToKeep(deployed);
+    const kept = pinned ? deployed : request.pull || app.pull ? undefined : versionToKeep(deployed);
     const images = await limiter
       .run(() =>
-        resolveSpec(deps.platform, { spec: pinned?.lookup ?? service.spec, ...main }, { actor, stack, signal }, kept),
+        resolveSpec(deps.platform, { spec: pinned?.lookup ?? app.spec, ...main }, { actor, stack, signal }, kept),
       )
       .catch((error: unknown) => {
         if (!(error instanceof ShoalError)) throw error;
-        notices.push(...errorsOf(error.codedMessage, error.fieldErrors, service));
+        notices.push(...errorsOf(error.codedMessage, error.fieldErrors, app));
         return {};
       });
-    return { ...withSecretsLabel(deps, stack, service, document), images };
+    return { ...withSecretsLabel(deps, stack, app, document), images };
   };
   return {
-    document: { ...document, services: withDependencyLabels(deps, await Promise.all(services.map(resolve))) },
+    document: { ...document, apps: withDependencyLabels(deps, await Promise.all(apps.map(resolve))) },
     notices,
   };
 }

@@ -116,7 +116,7 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'deployStack',
         description:
-          'Deploys the services of a stack in dependency order. While it runs, the same request joins it and any other fails with 409.',
+          'Deploys the apps of a stack in dependency order. While it runs, the same request joins it and any other fails with 409.',
         tags,
         params,
         body: ref(StackRequest),
@@ -158,7 +158,7 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
         operationId: 'rollbackStack',
         summary: 'Roll back a stack',
         description:
-          'Deploys an earlier revision again, with its images and secrets, and removes the services that were added since.',
+          'Deploys an earlier revision again, with its images and secrets, and removes the apps that were added since.',
         tags,
         params,
         body: ref(StackRollbackRequest),
@@ -197,7 +197,7 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
       config: requires('stack.delete', 'stack'),
       schema: {
         operationId: 'deleteStack',
-        description: "Removes a stack's services, networks and secrets.",
+        description: "Removes a stack's apps, networks and secrets.",
         tags,
         params,
         querystring: query({ volumes: flag('Also delete its volumes. This works even after the stack was removed.') }),

@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { isActive } from '../../../protocol/run-state.ts';
-import type { ServiceStep } from '../../../protocol/schemas/foundation/operation.ts';
+import type { AppStep } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { runsOf } from '../../workloads/apps/core/runs.ts';
@@ -10,7 +10,7 @@ import { HEALTHY_DEADLINE_MS } from '../../workloads/runtime/core/startup.ts';
 import type { ChangeSet, ReleaseChanges } from './core/change-set.ts';
 import { isServing } from './core/dependencies.ts';
 import { RELEASE_LABEL } from './core/release-jobs.ts';
-import { stopRuns } from './deploy-service.ts';
+import { stopRuns } from './deploy-app.ts';
 import { type Execution, failureOf } from './execution.ts';
 import { jobFailure } from './last-output.ts';
 import {
@@ -23,12 +23,12 @@ import {
 /** Adds a step to the operation for each release command, and for each job of one that the stack no longer has. */
 export async function addReleaseSteps(run: Execution, { releases = [], staleJobs = [] }: ChangeSet): Promise<void> {
   const steps = [
-    ...releases.map(({ service, deploy }) => ({ name: deploy.app, change: 'update' as const, releaseOf: service })),
+    ...releases.map(({ app, deploy }) => ({ name: deploy.app, change: 'update' as const, releaseOf: app })),
     ...staleJobs.map((name) => ({ name, change: 'remove' as const })),
   ]
-    .filter(({ name }) => run.operation.services.every((step) => step.name !== name))
-    .map((step): ServiceStep => ({ ...step, state: 'waiting', attempts: 0 }));
-  if (steps.length > 0) await run.update(({ services }) => ({ services: [...services, ...steps] }));
+    .filter(({ name }) => run.operation.apps.every((step) => step.name !== name))
+    .map((step): AppStep => ({ ...step, state: 'waiting', attempts: 0 }));
+  if (steps.length > 0) await run.update(({ apps }) => ({ apps: [...apps, ...steps] }));
 }
 
 /** Runs a release command when its turn comes. It stays waiting if the deploy fails before that. @throws ShoalError its failure */
@@ -37,14 +37,14 @@ export async function runRelease(run: Execution, changes: ChangeSet, release: Re
   if (run.step(app).state === 'waiting') {
     await awaitTurn(run, changes, release);
     await snapshotBeforeRelease(run, changes, release);
-    // In one write, because the services stop waiting for a command that had not begun when the deploy failed.
-    await run.update(({ problem, services }) => ({
-      services: services.map((step) =>
+    // In one write, because the apps stop waiting for a command that had not begun when the deploy failed.
+    await run.update(({ problem, apps }) => ({
+      apps: apps.map((step) =>
         step.name === app && !problem
           ? {
               name: app,
               change: step.change,
-              releaseOf: release.service,
+              releaseOf: release.app,
               state: 'running',
               attempts: 1,
               ...(step.snapshot && { snapshot: step.snapshot }),
@@ -100,7 +100,7 @@ async function awaitTurn(
 ): Promise<void> {
   const { records, view, clock, platform } = run.deps;
   const { stack, app } = release.deploy;
-  const { dependsOn = [], rollout } = document.services.find(({ name }) => name === release.service) ?? {};
+  const { dependsOn = [], rollout } = document.apps.find(({ name }) => name === release.app) ?? {};
   const waitFor = async (pending: () => string[], deadlineMs = Number.POSITIVE_INFINITY) => {
     const dueMs = clock.monotonicMs() + deadlineMs;
     const isOver = () => run.operation.problem !== undefined || pending().length === 0;
@@ -122,20 +122,20 @@ async function awaitTurn(
   await waitFor(() => runningRestoresOf(run));
   const isHealthy = (name: string) => isServing(readApp(records, stack, name), view.containersOf(stack, name));
   await waitFor(
-    () => dependsOn.flatMap(({ service }) => (isHealthy(service) ? [] : service)),
+    () => dependsOn.flatMap(({ app }) => (isHealthy(app) ? [] : app)),
     rollout?.healthyDeadlineMs ?? HEALTHY_DEADLINE_MS,
   );
 }
 
-async function releaseFailure(run: Execution, { service, needs }: ReleaseChanges, job: Run): Promise<ShoalError> {
+async function releaseFailure(run: Execution, { app, needs }: ReleaseChanges, job: Run): Promise<ShoalError> {
   const { code, codedMessage } = await jobFailure(run, job);
-  const names = run.operation.services.flatMap(({ name, change, state }) =>
-    change === 'create' && state === 'waiting' && name !== service ? name : [],
+  const names = run.operation.apps.flatMap(({ name, change, state }) =>
+    change === 'create' && state === 'waiting' && name !== app ? name : [],
   );
   const lines = [codedMessage];
   if (job.state === 'unknown') lines.push(msg('release-commands.unknown'));
   if (job.state === 'timed-out') lines.push(msg('release-commands.timed-out'));
-  if (needs.length === 0 && names.length > 0) lines.push(msg('release-commands.undeclared', { name: service, names }));
+  if (needs.length === 0 && names.length > 0) lines.push(msg('release-commands.undeclared', { name: app, names }));
   if (job.attempts.length > 0)
     lines.push(msg('release-commands.full-output', { job: `${job.stack}/${job.app}`, id: job.id }));
   return new ShoalError(job.attempts.length === 0 ? 'unplaceable' : code, msg('common.lines', { lines }));

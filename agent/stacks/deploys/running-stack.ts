@@ -1,13 +1,13 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { extrasOf, mapExtras } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { StackService } from '../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import type { ExtraSpec, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
 import { readChunks } from '../../workloads/apps/core/file-chunks.ts';
-import { declaredDocumentOf, type PinnedService } from './core/change-set.ts';
+import { declaredDocumentOf, type PinnedApp } from './core/change-set.ts';
 import { findOverrides } from './core/overrides/find-overrides.ts';
-import { mergeService } from './core/overrides/merge-service.ts';
+import { mergeApp } from './core/overrides/merge-app.ts';
 import { restorationOf } from './core/route-changes.ts';
 import type { StacksDeps } from './deps.ts';
 import { reviewInputOf } from './overrides.ts';
@@ -27,8 +27,8 @@ export function readAppFile(
   return Buffer.concat(chunks.map(({ value }) => Buffer.from(value.contentBase64, 'base64'))).toString('base64');
 }
 
-/** Gives a service the mounts that a plan has chosen for it. Which volume holds a nested path depends on the stack's history. */
-function withMountsOf({ localMounts: _, ...service }: StackService, planned: StackService): StackService {
+/** Gives an app the mounts that a plan has chosen for it. Which volume holds a nested path depends on the stack's history. */
+function withMountsOf({ localMounts: _, ...app }: StackApp, planned: StackApp): StackApp {
   const copy = <T extends VersionSpec | ExtraSpec>(container: T, model: VersionSpec | ExtraSpec | undefined): T => ({
     ...container,
     ...(model?.volumes && { volumes: model.volumes }),
@@ -38,15 +38,15 @@ function withMountsOf({ localMounts: _, ...service }: StackService, planned: Sta
   });
   const extras = extrasOf<ExtraSpec>(planned.spec);
   const spec = {
-    ...copy(service.spec, planned.spec),
-    ...mapExtras(service.spec, (extra) =>
+    ...copy(app.spec, planned.spec),
+    ...mapExtras(app.spec, (extra) =>
       copy(
         extra,
         extras.find(({ name }) => name === extra.name),
       ),
     ),
   };
-  return { ...service, spec };
+  return { ...app, spec };
 }
 
 /**
@@ -64,21 +64,21 @@ export function readRunningStack(deps: StacksDeps, stack: string) {
     readFile: (app: string, sha256: string) => readAppFile(deps, stack, app, sha256),
   };
   const drifts = findOverrides(deps.records, input);
-  const storedOf = ({ name }: StackService) => document.services.find((each) => each.name === name);
+  const storedOf = ({ name }: StackApp) => document.apps.find((each) => each.name === name);
   return {
     revision: revision.number,
     source: sourceOf(changes),
     /** As the source had it, without overrides. */
     document,
-    /** Returns a service that was loaded again, with the mounts that it runs with. */
-    withMounts: (service: StackService) => withMountsOf(service, storedOf(service) ?? service),
-    /** Returns a service with the images that it runs. */
-    withImages: (service: StackService): PinnedService =>
-      withImagesOf({ ...service, images: storedOf(service)?.images ?? {} }, drifts.get(service.name)?.live?.version),
-    /** Returns a service with its overrides, and with its routes as they are now. */
-    withOverrides(service: StackService): StackService {
-      const drift = drifts.get(service.name);
-      const { images: _, ...merged } = mergeService(deps.records, input, { ...service, images: {} }, drift);
+    /** Returns an app that was loaded again, with the mounts that it runs with. */
+    withMounts: (app: StackApp) => withMountsOf(app, storedOf(app) ?? app),
+    /** Returns an app with the images that it runs. */
+    withImages: (app: StackApp): PinnedApp =>
+      withImagesOf({ ...app, images: storedOf(app)?.images ?? {} }, drifts.get(app.name)?.live?.version),
+    /** Returns an app with its overrides, and with its routes as they are now. */
+    withOverrides(app: StackApp): StackApp {
+      const drift = drifts.get(app.name);
+      const { images: _, ...merged } = mergeApp(deps.records, input, { ...app, images: {} }, drift);
       const live = drift?.live?.routes;
       // The route of a published port 80 would be a second way in, without the policies of the named one.
       const isOfPort = ({ default: isDefault, host }: RouteRecord) =>

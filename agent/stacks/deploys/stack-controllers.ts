@@ -36,7 +36,7 @@ export function defineStackControllers(deps: StacksDeps, forks: ForkSteps): void
     name: 'stack-operations',
     watches: [stacks, runningOperations.watch(isStackOperation, unlessExecuting)],
     keys: busy,
-    // A phase waits for its services, which must not hold up other stacks.
+    // A phase waits for its apps, which must not hold up other stacks.
     concurrency: limits.stacks,
     retry: { firstMs: RETRY_MS, maxMs: 5 * RETRY_MS },
     async reconcile(name, signal) {
@@ -69,7 +69,7 @@ export function defineStackControllers(deps: StacksDeps, forks: ForkSteps): void
 export const hasHalf = ({ view }: Pick<StacksDeps, 'view'>): boolean =>
   view.aliveIds().length * 2 >= view.memberIds().length;
 
-/** A minority would see services fail, and undo what the majority has deployed. It performs only what began after it lost contact. */
+/** A minority would see apps fail, and undo what the majority has deployed. It performs only what began after it lost contact. */
 export const mayPerform = (deps: Pick<StacksDeps, 'view'>, { createdAt }: { readonly createdAt: string }): boolean =>
   hasHalf(deps) ||
   deps.view.members().every(({ status, sinceMs }) => status !== 'dead' || sinceMs <= Date.parse(createdAt));

@@ -10,11 +10,11 @@ import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
 import { encryptPlugin } from '../../storage/volumes/plugin-options.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
 import { localContext, predictVerdict } from '../../workloads/apps/local-decisions.ts';
-import type { PinnedDocument, PinnedService } from './core/change-set.ts';
+import type { PinnedApp, PinnedDocument } from './core/change-set.ts';
 import { Draft, notice } from './core/draft.ts';
 import { inventoryOf } from './core/inventory.ts';
+import type { CopyInput } from './core/plan-apps.ts';
 import { choicesOf, wantedRoutes } from './core/plan-routes.ts';
-import type { CopyInput } from './core/plan-services.ts';
 import { type PlannedStack, planStack } from './core/plan-stack.ts';
 import { actingFor } from './core/stack-actor.ts';
 import { runningOperationOf } from './core/stacks.ts';
@@ -23,12 +23,12 @@ import { compareDirectories, importSeeds } from './directories.ts';
 import { failureOf } from './execution.ts';
 import { gitStackRecords } from './git-records.ts';
 import { reviewInputOf } from './overrides.ts';
-import { describeService } from './present.ts';
+import { describeApp } from './present.ts';
 import { deployStateRecords } from './records.ts';
 import { keyedHash, resolveDocument } from './resolve-document.ts';
 import type { LoadedRequest, PlanRequest } from './source/plan-request.ts';
 import { readableSource, summaryOf, withoutFiles } from './source/stored-source.ts';
-import { deployedServices, encodeChanges } from './stored-changes.ts';
+import { encodeChanges, latestStackApps } from './stored-changes.ts';
 import { revisionToReset, revisionToRestore } from './stored-revisions.ts';
 
 const ERRORS_LISTED_MAX = 20;
@@ -73,17 +73,17 @@ export class StackPlanner {
     const { stack, document, facts } = resolved;
     const notices = [...resolved.notices];
     if (document === undefined)
-      return { plan: { ...facts, services: [], seeds: [], notices }, command: () => Promise.reject(invalid(notices)) };
+      return { plan: { ...facts, apps: [], seeds: [], notices }, command: () => Promise.reject(invalid(notices)) };
     const planned = await this.draft(resolved, document, context);
     const { draft, steps, seeds } = planned;
-    const services = steps.flatMap(({ name, change }) => {
-      const service = describeService(this.#deps, change === 'remove' ? draft.before : draft.view, stack, name);
-      return service === undefined ? [] : { ...service, change };
+    const apps = steps.flatMap(({ name, change }) => {
+      const app = describeApp(this.#deps, change === 'remove' ? draft.before : draft.view, stack, name);
+      return app === undefined ? [] : { ...app, change };
     });
     const unlisted = isFromDocument ? [] : seeds.filter((name) => !isListed(document, name));
     notices.push(...draft.notices, ...seedErrors(document, unlisted));
     return {
-      plan: { ...facts, services, seeds, notices, ...planned.review },
+      plan: { ...facts, apps, seeds, notices, ...planned.review },
       command: () => this.#command(resolved, context, planned),
     };
   }
@@ -156,7 +156,7 @@ export class StackPlanner {
     };
     // A plan of a half-deployed stack would be wrong. Without content, the steward can only join or refuse the command.
     if (resolved.isBusy || this.#stateOf(stack).isBusy)
-      return { ...command, content: '', services: [], inventory: inventoryOf(records, stack) };
+      return { ...command, content: '', apps: [], inventory: inventoryOf(records, stack) };
     let planned = drafted ?? (await this.draft(resolved, document, context));
     if (read && planned.seeds.length > 0 && !planned.draft.notices.some(isError)) {
       const seeded = await importSeeds(this.#deps, { stack, document, read }, planned.seeds, context);
@@ -174,7 +174,7 @@ export class StackPlanner {
     return {
       ...command,
       content: encodeChanges(this.#deps, stack, { ...changes, ...(source && { source }) }),
-      services: steps,
+      apps: steps,
       inventory,
     };
   }
@@ -186,9 +186,7 @@ export class StackPlanner {
     sender: PlanContext,
   ) {
     const { records, runner, platform, view, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
-    const usedPorts = await findUsedPorts(
-      document.services.flatMap((service) => wantedRoutes(stack, service)).flatMap(choicesOf),
-    );
+    const usedPorts = await findUsedPorts(document.apps.flatMap((app) => wantedRoutes(stack, app)).flatMap(choicesOf));
     const comparisons = await compareDirectories(this.#deps, { ...request, stack, document }, sender.signal);
     const actor = actingFor(records, stack, sender.actor);
     const context = localContext(this.#deps, actor);
@@ -199,7 +197,7 @@ export class StackPlanner {
     const planned = planStack(draft, {
       ...request,
       ...reviewInputOf(this.#deps, stack, source),
-      document: { ...document, services: withDeadline(document.services, request) },
+      document: { ...document, apps: withDeadline(document.apps, request) },
       ...(request.overridden && { overridden: withDeadline(request.overridden, request) }),
       sourceRisks: risks,
       usedPorts,
@@ -211,7 +209,7 @@ export class StackPlanner {
         newMachines: this.#deps.newMachines,
         nowMs: context.nowMs,
       },
-      latestServices: () => deployedServices(this.#deps, stack),
+      latestApps: () => latestStackApps(this.#deps, stack),
       encryptPlugin: (name, plugin) => encryptPlugin(this.#deps.cipher, stack, name, plugin),
       readFile(app, sha256) {
         const content = platform.file(stack, app, sha256);
@@ -219,8 +217,8 @@ export class StackPlanner {
         return Buffer.from(content).toString('base64');
       },
     });
-    // Otherwise a route that not all members support would fail the deploy only after its service has been replaced.
-    for (const [put] of planned.changes.services.flatMap(({ routes }) => routes)) {
+    // Otherwise a route that not all members support would fail the deploy only after its app has been replaced.
+    for (const [put] of planned.changes.apps.flatMap(({ routes }) => routes)) {
       const refusal = await failureOf((async () => put && runner.validate(put))());
       if (put && refusal)
         draft.report('error', msg('common.labelled', { label: formatRoute(put), text: refusal.codedMessage }));
@@ -239,11 +237,11 @@ function checkAccepted({ review }: PlannedStack, { acceptedRisks }: Options): vo
     );
 }
 
-/** Gives the request's health deadline to all services but jobs, which have none. */
-function withDeadline(services: readonly PinnedService[], { healthyDeadlineMs }: StackRequest) {
-  if (healthyDeadlineMs === undefined) return services;
-  return services.map((service) =>
-    isJob(service) || service.schedule ? service : { ...service, rollout: { ...service.rollout, healthyDeadlineMs } },
+/** Gives the request's health deadline to all apps but jobs, which have none. */
+function withDeadline(apps: readonly PinnedApp[], { healthyDeadlineMs }: StackRequest) {
+  if (healthyDeadlineMs === undefined) return apps;
+  return apps.map((app) =>
+    isJob(app) || app.schedule ? app : { ...app, rollout: { ...app.rollout, healthyDeadlineMs } },
   );
 }
 

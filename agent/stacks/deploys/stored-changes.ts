@@ -3,16 +3,14 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { ChangeSet, PinnedService } from './core/change-set.ts';
+import type { ChangeSet, PinnedApp } from './core/change-set.ts';
 import type { StacksDeps } from './deps.ts';
 import { chunkRecords, deployStateRecords } from './records.ts';
 
 type Reader = Pick<StacksDeps, 'cipher' | 'records'>;
 
 const contentsOf = ({ document }: Pick<ChangeSet, 'document'>) =>
-  document.services
-    .flatMap(({ spec }) => fromAllContainers(spec, ({ files }) => files))
-    .map((file) => file.contentBase64);
+  document.apps.flatMap(({ spec }) => fromAllContainers(spec, ({ files }) => files)).map((file) => file.contentBase64);
 
 /** A mounted file is in both the document and the source. The source refers to it by number, so that it counts once towards the limit. */
 function serialize(changes: ChangeSet): string {
@@ -57,6 +55,6 @@ export function latestChanges(deps: Reader, stack: string): ChangeSet | undefine
   return revision && readChanges(deps, stack, revision.operationId);
 }
 
-/** Returns the services of a stack's latest revision, or none if the stack is not a stack. @throws ShoalError not-ready */
-export const deployedServices = (deps: Reader, stack: string): readonly PinnedService[] =>
-  latestChanges(deps, stack)?.document.services ?? [];
+/** Returns the apps of a stack's latest revision, or none if the stack is not a stack. @throws ShoalError not-ready */
+export const latestStackApps = (deps: Reader, stack: string): readonly PinnedApp[] =>
+  latestChanges(deps, stack)?.document.apps ?? [];

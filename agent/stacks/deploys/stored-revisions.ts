@@ -3,8 +3,8 @@ import { extrasOf, mapExtras } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { withoutUndefined } from '../../../protocol/setting-reader.ts';
-import { declaredDocumentOf, type PinnedService } from './core/change-set.ts';
-import { extraImagesOf } from './core/overrides/merge-service.ts';
+import { declaredDocumentOf, type PinnedApp } from './core/change-set.ts';
+import { extraImagesOf } from './core/overrides/merge-app.ts';
 import type { StacksDeps } from './deps.ts';
 import { deployStateRecords } from './records.ts';
 import { deployedVersion } from './resolve-document.ts';
@@ -27,21 +27,21 @@ export function revisionToRestore(deps: StacksDeps, stack: string, to: number | 
   const changes = readChanges(deps, stack, revision.operationId);
   const document = declaredDocumentOf(changes);
   // That revision has run before, so it needs no canary.
-  const services = document.services.map(({ canary: _canary, traffic: _traffic, ...service }) => service);
+  const apps = document.apps.map(({ canary: _canary, traffic: _traffic, ...app }) => app);
   const current = readableSource(deps, stack);
   const source = sourceAfterRollback(changes.source, current);
   return {
-    document: { ...document, services },
+    document: { ...document, apps },
     source,
     facts: { revision: revision.number },
     notices: reportRestored(source, current),
   };
 }
 
-/** Gives a service the images of a version. */
-export function withImagesOf(service: PinnedService, running: Version | undefined): PinnedService {
-  if (running === undefined) return service;
-  const { spec, imageInFile = spec.image } = service;
+/** Gives an app the images of a version. */
+export function withImagesOf(app: PinnedApp, running: Version | undefined): PinnedApp {
+  if (running === undefined) return app;
+  const { spec, imageInFile = spec.image } = app;
   const {
     resolvedImage,
     platforms,
@@ -49,12 +49,12 @@ export function withImagesOf(service: PinnedService, running: Version | undefine
   } = running;
   const twinOf = (name: string) => extrasOf(running.spec).find((extra) => extra.name === name);
   return {
-    ...service,
+    ...app,
     ...(image !== imageInFile && { imageInFile }),
     spec: { ...spec, image, ...mapExtras(spec, (extra) => ({ ...extra, image: (twinOf(extra.name) ?? extra).image })) },
     images: {
       ...withoutUndefined({ resolvedImage, platforms }),
-      ...extraImagesOf(spec, (name) => (twinOf(name) ? running : service.images)),
+      ...extraImagesOf(spec, (name) => (twinOf(name) ? running : app.images)),
     },
   };
 }
@@ -64,6 +64,6 @@ export function revisionToReset(deps: StacksDeps, stack: string) {
   const { revisions, isIncomplete } = existingStack(deps, stack);
   if (isIncomplete) throw new ShoalError('conflict', msg('overrides.incomplete', { stack }));
   const { document, ...rest } = revisionToRestore(deps, stack, revisions.at(-1)?.number);
-  const services = document.services.map((each) => withImagesOf(each, deployedVersion(deps, stack, each.name)));
-  return { ...rest, source: readableSource(deps, stack), document: { ...document, services } };
+  const apps = document.apps.map((each) => withImagesOf(each, deployedVersion(deps, stack, each.name)));
+  return { ...rest, source: readableSource(deps, stack), document: { ...document, apps } };
 }

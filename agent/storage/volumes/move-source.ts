@@ -189,7 +189,7 @@ export class MoveSource {
     try {
       report({ phase: 'starting' });
       const isSwitched = async () => {
-        if (this.#servicesOf(move).length === 0) await this.switchOver(move.id);
+        if (this.#appsOf(move).length === 0) await this.switchOver(move.id);
         if (!this.#switchable.has(move.id)) return true;
         const failure = this.#failureOnTarget(move);
         if (failure !== undefined) throw this.#notStarted(move, failure);
@@ -197,7 +197,7 @@ export class MoveSource {
       };
       if (await waitUntil(isSwitched, START_MS, signal)) return;
       const containers = view.recordOf(move.toHostId)?.containers ?? [];
-      const isCreating = this.#servicesOf(move).some((use) => containers.some((each) => isContainerOf(use, each)));
+      const isCreating = this.#appsOf(move).some((use) => containers.some((each) => isContainerOf(use, each)));
       if (!(isCreating && (await waitUntil(isSwitched, SLOW_HOST_MS, signal))))
         throw this.#notStarted(move, msg('volumes.timed-out'));
     } finally {
@@ -218,7 +218,7 @@ export class MoveSource {
       }
       if (failure !== undefined) throw notHealthy(failure);
       const settled = view.recordOf(move.toHostId)?.containers.filter(isSettled) ?? [];
-      return this.#servicesOf(move).every(
+      return this.#appsOf(move).every(
         (use) => settled.filter((container) => isContainerOf(use, container)).length >= use.numbers.length,
       );
     };
@@ -230,7 +230,7 @@ export class MoveSource {
   }
 
   /** Lists the uses by apps that keep replicas running. */
-  #servicesOf({ stack, volumes }: Move) {
+  #appsOf({ stack, volumes }: Move) {
     return usesOfAll(this.#context.records, stack, volumes).filter(
       ({ app, replicas }) => replicas > 0 && !isAsleep(app) && app.state === 'active',
     );
@@ -239,10 +239,10 @@ export class MoveSource {
   #failureOnTarget(move: Move): Message | undefined {
     const { view, stateOf } = this.#context;
     if (stateOf(move.toHostId) !== 'up') return msg('volumes.host-unavailable', { host: view.nameOf(move.toHostId) });
-    const services = this.#servicesOf(move);
+    const apps = this.#appsOf(move);
     const failed = view
       .recordOf(move.toHostId)
-      ?.containers.find((c) => c.phase === 'failed' && services.some((use) => isContainerOf(use, c)));
+      ?.containers.find((c) => c.phase === 'failed' && apps.some((use) => isContainerOf(use, c)));
     return failed?.reason && fromDetail(failed.reason);
   }
 

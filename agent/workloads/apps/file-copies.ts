@@ -260,7 +260,7 @@ export class FileCopies {
     const [stack = '', app = ''] = name.split('+');
     if (view.isWorker(calls.hostId) && !readApp(records, stack, app) && view.hasRun(calls.hostId, { stack, app }))
       return;
-    // A stack that fails goes back to the old versions, even of the services that it had finished.
+    // A stack that fails goes back to the old versions, even of the apps that it had finished.
     if (this.#deps.runningOperations.list(isStackOperation).some(({ stack }) => name.startsWith(`${stack}+`))) return;
     await mountFiles.removeCopy(name);
     this.#intactAtMs.delete(name);

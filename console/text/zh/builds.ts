@@ -97,7 +97,7 @@ export const zhBuilds: typeof enBuilds = {
   repository: '镜像仓库',
   repositoryHint: '标签格式为 GITTAG-COMMIT-REVISION。',
   deploy: '部署到',
-  deployHint: '本堆栈的应用或堆栈服务。应用不存在时会自动创建。留空则只构建。',
+  deployHint: '本堆栈的应用。应用不存在时会自动创建。留空则只构建。',
   deployAlso: '同时部署到',
   reusedFrom: '沿用的构建',
   noCache: '即使输入没有变化，也重新运行所有步骤',

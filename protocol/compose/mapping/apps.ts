@@ -1,6 +1,6 @@
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
-import type { StackService } from '../../schemas/stacks/stack-document.ts';
+import type { StackApp } from '../../schemas/stacks/stack-document.ts';
 import type { AppMode } from '../../schemas/workloads/app.ts';
 import { compact, isEmpty, uniqueBy } from './compact.ts';
 import { type App, type Context, containersOf, isJob } from './context.ts';
@@ -99,7 +99,7 @@ function modeOf({ services }: Context, service: Field): AppMode {
  *
  * @param isServer whether it has ports, routes or a health check
  */
-export function mapRestartRules(app: App, isServer: boolean): StackService['spec']['restartRules'] {
+export function mapRestartRules(app: App, isServer: boolean): StackApp['spec']['restartRules'] {
   const { field, isOnFailure, attempts } = restartOf(app.main);
   const delay = app.main.get('deploy', 'restart_policy', 'delay');
   const window = app.main.get('deploy', 'restart_policy', 'window');
@@ -127,7 +127,7 @@ export function mapRetries(app: App): number | undefined {
 }
 
 /** Returns what an app and its sidecars wait for. */
-export function mapDependencies(apps: readonly App[], app: App): StackService['dependsOn'] {
+export function mapDependencies(apps: readonly App[], app: App): StackApp['dependsOn'] {
   const entries = containersOf(app).flatMap((service) => service.get('depends_on').entries());
   const dependencies = entries.flatMap((entry) => {
     const target = apps.find((each) => containersOf(each).some(({ key }) => key === entry.key));
@@ -147,7 +147,7 @@ export function mapDependencies(apps: readonly App[], app: App): StackService['d
     if ((condition === 'healthy' && isJob(target)) || (condition === 'completed' && target.mode === 'cron'))
       entry.refuse(msg('mapping.why-job-condition', { service: entry.key }));
     const restart = entry.get('restart').flag() === true && { restart: true };
-    return { service: appNameOf(target.main.key), condition, ...restart, at: entry.at };
+    return { app: appNameOf(target.main.key), condition, ...restart, at: entry.at };
   });
-  return uniqueBy(dependencies, ({ service, condition }) => `${service} ${condition}`);
+  return uniqueBy(dependencies, ({ app, condition }) => `${app} ${condition}`);
 }

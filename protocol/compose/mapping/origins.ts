@@ -79,7 +79,7 @@ export function checkDocument(document: StackDocument, notices: Notices): void {
   if (isValid) return;
   for (const { instancePath, message } of Errors(StackDocument, document)) {
     const [, section, index, ...keys] = instancePath.split('/');
-    const list = (['services', 'networks', 'volumes', 'secrets'] as const).find((name) => name === section);
+    const list = (['apps', 'networks', 'volumes', 'secrets'] as const).find((name) => name === section);
     const item = list && document[list]?.[Number(index)];
     const origins = Object.entries(item && 'origins' in item ? (item.origins ?? {}) : {});
     const origin = origins.find(([pointer]) => `/${keys.join('/')}/`.startsWith(`${pointer}/`))?.[1];

@@ -1,6 +1,6 @@
 import { msg } from '../../messages/message.ts';
 import { formatRoute, isDnsName, isPathPrefix } from '../../route-syntax.ts';
-import type { StackService } from '../../schemas/stacks/stack-document.ts';
+import type { StackApp } from '../../schemas/stacks/stack-document.ts';
 import { hasAccessRule, type RoutePolicy } from '../../schemas/traffic/route-policy.ts';
 import { compact, isEmpty } from './compact.ts';
 import type { Context } from './context.ts';
@@ -13,7 +13,7 @@ import { definitionsOf, type Router, routersOf } from './traefik-routers.ts';
 import type { Match } from './traefik-rule.ts';
 import { isRestrictive, type Target, targetOf, widerThan, withWiderGuards } from './traefik-targets.ts';
 
-export type Route = NonNullable<StackService['routes']>[number];
+export type Route = NonNullable<StackApp['routes']>[number];
 /** Returns the service to which the user has given all requests for a name. */
 export type ProxyFinder = (host: string) => Field | undefined;
 

@@ -33,9 +33,9 @@ export function withBuiltImages(
     ...container,
     image: built.get(container.image)?.image ?? container.image,
   });
-  const services = document.services.map(({ spec, ...service }) => ({
-    ...service,
+  const apps = document.apps.map(({ spec, ...app }) => ({
+    ...app,
     spec: { ...pin(spec), ...mapExtras(spec, pin) },
   }));
-  return { ...document, services };
+  return { ...document, apps };
 }

@@ -37,13 +37,13 @@ function routeOf(text: string): RouteAddress | undefined {
   return parsed.ok ? parsed.route : undefined;
 }
 
-/** A route without a name or a public port belongs to its service alone. */
+/** A route without a name or a public port belongs to its app alone. */
 function addressOfText(text: string): string {
   const route = routeOf(text);
   return route?.host || route?.protocol ? addressOf(route) : text;
 }
 
-/** Checks whether `SERVICE=NAME:PORT` is the route that a user has named, with or without its service and its port. */
+/** Checks whether `APP=NAME:PORT` is the route that a user has named, with or without its app and its port. */
 export function isNamedBy(text: string, name: string): boolean {
   const { host, path = '' } = routeOf(text) ?? {};
   const start = text.indexOf('=') + 1;

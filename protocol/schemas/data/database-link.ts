@@ -26,7 +26,7 @@ const created = { createdAt: Timestamp, createdBy: Type.String({ maxLength: 128 
 /** A link is stored apart from its app or stack, so that no deploy, rollback or promotion changes it. */
 export const DatabaseLinkRecord = Type.Object({
   ...link,
-  /** The job that runs the release command of `app`, if that is or becomes a service of a stack. */
+  /** The job that runs the release command of `app`, if that is or becomes an app of a stack. */
   releaseJob: Type.Optional(AppName),
   ...created,
 });

@@ -17,7 +17,7 @@ const options = {
     }),
   ),
   healthyDeadlineMs: Type.Optional(
-    Type.Integer({ minimum: 1_000, maximum: 3_600_000, description: 'How long a service may take to become healthy.' }),
+    Type.Integer({ minimum: 1_000, maximum: 3_600_000, description: 'How long an app may take to become healthy.' }),
   ),
   allowMissing: Type.Optional(
     Type.Boolean({ description: 'Replace NFS volumes, plugin volumes and host paths with empty volumes.' }),
@@ -45,8 +45,8 @@ export const Drill = Type.Object({
   operationId: Type.Optional(Type.String({ ...OperationIdSchema, description: 'The operation of the fork.' })),
   result: Type.Optional(Type.Enum(['passed', 'failed', 'cancelled'])),
   finishedAt: Type.Optional(Timestamp),
-  restoreMs: Type.Optional(Type.Integer({ minimum: 0, description: 'The time until all services were healthy.' })),
-  failedService: Type.Optional(AppName),
+  restoreMs: Type.Optional(Type.Integer({ minimum: 0, description: 'The time until all apps were healthy.' })),
+  failedApp: Type.Optional(AppName),
   problem: Type.Optional(Detail),
   /** True if a user has turned drills off since it failed. */
   isDismissed: Type.Optional(Type.Boolean()),

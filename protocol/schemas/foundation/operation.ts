@@ -345,7 +345,7 @@ const StackOperationKind = Type.Union([
 ]);
 
 /** `recreate`: the app is deleted first, because its mode or cluster changes. */
-export const ServiceChange = Type.Union([
+export const AppChangeKind = Type.Union([
   Type.Literal('create'),
   Type.Literal('update'),
   Type.Literal('recreate'),
@@ -353,15 +353,15 @@ export const ServiceChange = Type.Union([
   Type.Literal('remove'),
 ]);
 
-/** The progress of one service in a stack operation. */
-export const ServiceStep = Type.Object({
+/** The progress of one app in a stack operation. */
+export const AppStep = Type.Object({
   name: AppName,
-  change: ServiceChange,
-  /** Present if the step is the release command of this service. `name` is then the command's job. */
+  change: AppChangeKind,
+  /** Present if the step is the release command of this app. `name` is then the command's job. */
   releaseOf: Type.Optional(AppName),
   /** The stack snapshot that is taken before the release command. */
   snapshot: Type.Optional(StackSnapshotId),
-  /** `waiting` for its dependencies or a retry. Once the operation has ended, it means that the service was not touched, or was left starting. */
+  /** `waiting` for its dependencies or a retry. Once the operation has ended, it means that the app was not touched, or was left starting. */
   state: Type.Union([
     Type.Literal('waiting'),
     Type.Literal('running'),
@@ -377,14 +377,14 @@ export const ServiceStep = Type.Object({
   detail: Type.Optional(Type.String({ maxLength: 1_024 })),
   codedDetail,
 });
-export type ServiceStep = Type.Static<typeof ServiceStep>;
+export type AppStep = Type.Static<typeof AppStep>;
 
-/** An operation on a stack, which starts one operation per service. Its `problem` is set as soon as it begins to revert. */
+/** An operation on a stack, which starts one operation per app. Its `problem` is set as soon as it begins to revert. */
 export const StackOperationRecord = Type.Object({
   ...common,
   kind: StackOperationKind,
   stack: Name,
-  /** The role of `actor`, on whose behalf the services are deployed. */
+  /** The role of `actor`, on whose behalf the apps are deployed. */
   actorRole: Role,
   phase: Type.Union([
     Type.Literal('preparing'),
@@ -393,8 +393,8 @@ export const StackOperationRecord = Type.Object({
     Type.Literal('reverting'),
     Type.Literal('copying'),
   ]),
-  services: Type.Array(ServiceStep),
-  /** Forks only: what the operation does before it deploys the services, or after it has removed them. */
+  apps: Type.Array(AppStep),
+  /** Forks only: what the operation does before it deploys the apps, or after it has removed them. */
   activity: Type.Optional(detailOf(512)),
   /** A keyed hash of the request. */
   digest: Type.Optional(Type.String({ maxLength: 64 })),
@@ -730,9 +730,9 @@ export const StackOperation = Type.Object(
     ...StackOperationRecord.properties,
     ...apiFields,
     /** `done` and `total` count the steps of the app's own operation while it runs. */
-    services: Type.Array(
+    apps: Type.Array(
       Type.Object({
-        ...ServiceStep.properties,
+        ...AppStep.properties,
         done: Type.Optional(Type.Integer()),
         total: Type.Optional(Type.Integer()),
       }),

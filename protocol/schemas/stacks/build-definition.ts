@@ -179,7 +179,7 @@ export const BuildDefinitionSpec = requestBody('BuildDefinitionSpec', {
       },
       {
         ...strict,
-        description: 'The app or stack service of the stack that gets each image. A missing app is created.',
+        description: 'The app of the stack that gets each image. A missing app is created.',
       },
     ),
   ),

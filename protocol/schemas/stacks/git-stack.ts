@@ -94,7 +94,7 @@ export const Push = Type.Object(
     codedDetail,
     notices: Type.Array(StackNotice, { description: 'The errors and warnings of its plan. Older pushes have none.' }),
     builds: Type.Array(Type.Object({ services: Type.Array(Type.String()), buildId: BuildIdSchema }), {
-      maxItems: limits.stackServices,
+      maxItems: limits.stackApps,
       description: 'A service that keeps its image is not listed.',
     }),
     missingVariables: Type.Optional(

@@ -40,9 +40,9 @@ export type StackNotice = Type.Static<typeof StackNotice>;
 
 const Dependency = Type.Object(
   {
-    service: AppName,
+    app: AppName,
     condition: Type.Union([Type.Literal('started'), Type.Literal('healthy'), Type.Literal('completed')]),
-    /** Replace this service whenever that one changes. */
+    /** Replace this app whenever that one changes. */
     restart: Type.Optional(Type.Boolean()),
     at,
   },
@@ -92,7 +92,7 @@ const LocalMount = Type.Object(
 );
 export type LocalMount = Type.Static<typeof LocalMount>;
 
-/** A command that must succeed in the service's new image before the stack's services are changed. It replaces the entrypoint. */
+/** A command that must succeed in the app's new image before the stack's apps are changed. It replaces the entrypoint. */
 const ReleaseCommand = Type.Object(
   {
     command: Type.Array(VersionSpec.properties.entrypoint.items, { minItems: 1, maxItems: limits.commandArgs }),
@@ -112,7 +112,7 @@ const ReleaseCommand = Type.Object(
 );
 
 /** One app of a stack. */
-export const StackService = Type.Object(
+export const StackApp = Type.Object(
   {
     name: AppName,
     spec: VersionSpec,
@@ -137,7 +137,7 @@ export const StackService = Type.Object(
     ports: list(StackPort, routeLimits.routesPerApp),
     routes: list(StackRoute, routeLimits.routesPerApp),
     localMounts: Type.Optional(Type.Array(LocalMount, { maxItems: limits.stackItems })),
-    /** The host paths among `spec.binds` that hold data. The service is pinned to one host, with all others that use these paths. */
+    /** The host paths among `spec.binds` that hold data. The app is pinned to one host, with all others that use these paths. */
     dataPaths: list(Type.String({ pattern: '^/', maxLength: 1_024 })),
     at,
     /** The origin of fields, by JSON pointer such as `/spec/image`. An error uses the longest matching pointer, or else `at`. */
@@ -145,7 +145,7 @@ export const StackService = Type.Object(
   },
   closed,
 );
-export type StackService = Type.Static<typeof StackService>;
+export type StackApp = Type.Static<typeof StackApp>;
 
 /** An external object must exist already, and is never changed or deleted. */
 const external = Type.Optional(Type.Boolean());
@@ -174,8 +174,8 @@ const StackVolume = Type.Object(
 /** A stack in Shoal's own terms, with all variables and local files resolved. An agent reads no path that is named in it. */
 export const StackDocument = Type.Object(
   {
-    services: Type.Array(StackService, { minItems: 1, maxItems: limits.stackServices }),
-    /** The services of inactive profiles. They are neither deployed nor pruned. */
+    apps: Type.Array(StackApp, { minItems: 1, maxItems: limits.stackApps }),
+    /** The apps of inactive profiles. They are neither deployed nor pruned. */
     inactive: list(AppName),
     /** Named networks, by their mesh-wide names. */
     networks: list(Type.Object({ ...NetworkRequest.properties, name: Name, external, at }, closed)),

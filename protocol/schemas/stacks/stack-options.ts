@@ -17,7 +17,7 @@ const { healthyDeadlineMs } = RolloutPolicy.properties;
 /** The options of one deploy, from files or from git. */
 export const deployOptions = {
   reset: Type.Optional(OverrideSelector),
-  rollback: Type.Optional(Type.Boolean({ description: 'Undo all changes if a service fails. Default: true.' })),
+  rollback: Type.Optional(Type.Boolean({ description: 'Undo all changes if an app fails. Default: true.' })),
   autoPorts: Type.Optional(
     Type.Boolean({ description: 'Use a free port in place of a port or route name that is taken.' }),
   ),

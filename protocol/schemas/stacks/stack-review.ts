@@ -2,11 +2,11 @@ import Type from 'typebox';
 import { AppName, Name } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 
-const service = Type.Optional(Type.String({ ...AppName, description: "Absent for the value of a stack's secret." }));
+const app = Type.Optional(Type.String({ ...AppName, description: "Absent for the value of a stack's secret." }));
 
 /** One difference. The values are text for users, with secrets masked. An absent value is not set on that side. */
 const FieldChange = Type.Object({
-  service,
+  app,
   field: Type.String({ description: 'For example `replicas`, `env.MODE` or `routes.shop.example.com.sticky`.' }),
   from: Type.Optional(Type.String()),
   to: Type.Optional(Type.String()),
@@ -21,7 +21,7 @@ export const StackOverrides = Type.Array(FieldChange, {
 export const StackRisk = Type.Object({
   id: Type.String({ description: 'Pass it in `acceptedRisks`.' }),
   kind: Type.Enum([
-    'service-removed',
+    'app-removed',
     'route-removed',
     'mount-removed',
     'mount-replaced',
@@ -31,7 +31,7 @@ export const StackRisk = Type.Object({
     'files-replaced',
     'secret-replaced',
   ]),
-  service,
+  app,
   hasData: Type.Optional(Type.Boolean({ description: 'Mounts only: whether the volume or host path may hold data.' })),
   needsConfirmation: Type.Boolean({ description: 'A client asks its user before it deploys.' }),
   blocksPush: Type.Boolean({ description: 'A push waits until a member confirms it.' }),
@@ -42,7 +42,7 @@ export type StackRisk = Type.Static<typeof StackRisk>;
 
 /** The parts of a plan that users review. They are absent if the files have errors, or the agent runs 0.2.0. */
 export const StackReview = Type.Object({
-  diff: Type.Optional(Type.Array(FieldChange, { description: 'What changes in the services that exist and stay.' })),
+  diff: Type.Optional(Type.Array(FieldChange, { description: 'What changes in the apps that exist and stay.' })),
   overrides: Type.Optional(
     Type.Array(
       Type.Object({
@@ -66,7 +66,7 @@ export const acceptedRisks = Type.Optional(
 );
 
 export const OverrideSelector = Type.Object(
-  { service, field: Type.Optional(Type.String({ minLength: 1, maxLength: 2_048 })) },
+  { app, field: Type.Optional(Type.String({ minLength: 1, maxLength: 2_048 })) },
   {
     additionalProperties: false,
     description:
@@ -75,7 +75,7 @@ export const OverrideSelector = Type.Object(
 );
 export type OverrideSelector = Type.Static<typeof OverrideSelector>;
 
-/** The differences between what two stacks run. A service that only one has is listed with the field `service`. */
+/** The differences between what two stacks run. An app that only one has is listed with the field `app`. */
 export const StackDiff = Type.Object({ from: Name, to: Name, changes: Type.Array(FieldChange) }, { $id: 'StackDiff' });
 export type StackDiff = Type.Static<typeof StackDiff>;
 

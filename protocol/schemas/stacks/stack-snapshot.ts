@@ -32,7 +32,7 @@ export const StackSnapshotRecord = Type.Object({
   stack: Name,
   createdAt: Timestamp,
   createdBy: Type.String({ maxLength: 128 }),
-  /** Present if it was taken before the release command of this service. */
+  /** Present if it was taken before the release command of this app. */
   releaseOf: Type.Optional(AppName),
   /** The stack's latest successful deploy at that time. */
   revision: Type.Optional(Type.Object({ number: Type.Integer({ minimum: 1 }), operationId: OperationIdSchema })),
@@ -112,7 +112,7 @@ export const stackSnapshotCommands = [
   command('stack-snapshot.create', {
     stack: Name,
     stop,
-    release: Type.Optional(Type.Object({ service: AppName, keep })),
+    release: Type.Optional(Type.Object({ app: AppName, keep })),
   }),
   command('stack-snapshot.restore', {
     stack: Name,

@@ -85,7 +85,7 @@ export const ComposeSource = Type.Object(
     envFiles: texts('Default: the stored ones. If empty: `.env`.', 16),
     variables: values('Like the environment of `docker compose`. Those that the files use are stored.'),
     ...settings,
-    images: Type.Optional(Type.Array(BuiltImage, { maxItems: limits.stackServices })),
+    images: Type.Optional(Type.Array(BuiltImage, { maxItems: limits.stackApps })),
     directories: Type.Optional(
       Type.Array(
         Type.Object(

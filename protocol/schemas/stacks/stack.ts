@@ -2,7 +2,7 @@ import Type from 'typebox';
 import { limits } from '../../limits.ts';
 import { ForkOrigin } from '../data/fork-origin.ts';
 import { AppName, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
-import { ServiceChange } from '../foundation/operation.ts';
+import { AppChangeKind } from '../foundation/operation.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { AppMode } from '../workloads/app.ts';
 import { PreviewOrigin } from '../workloads/stack.ts';
@@ -22,7 +22,7 @@ export const StackRequest = requestBody(
     compose: Type.Optional(ComposeSource),
     promote: Type.Optional(Promotion),
     template: Type.Optional(TemplateChoice),
-    prune: Type.Optional(Type.Boolean({ description: 'Remove the services that are no longer in the stack.' })),
+    prune: Type.Optional(Type.Boolean({ description: 'Remove the apps that are no longer in the stack.' })),
     ...deployOptions,
     acceptedRisks,
   },
@@ -41,10 +41,10 @@ export const StackRollbackRequest = requestBody('StackRollbackRequest', {
 /** What a deploy would do. It can go ahead if no notice is an error. */
 export const StackPlan = Type.Object(
   {
-    services: Type.Array(
+    apps: Type.Array(
       Type.Object({
         name: AppName,
-        change: ServiceChange,
+        change: AppChangeKind,
         mode: AppMode,
         image: Type.String(),
         replicas: Type.Integer(),
@@ -53,12 +53,12 @@ export const StackPlan = Type.Object(
     ),
     /** The volumes whose `seed` needs a snapshot, because they are new or their directory has changed. */
     seeds: Type.Array(AppName),
-    /** The services whose image must be built first. */
+    /** The apps whose image must be built first. */
     builds: Type.Optional(Type.Array(Type.String())),
     /** The variables that the files use, and that have no value. */
     unsetVariables: Type.Optional(Type.Array(Type.String())),
-    /** Present if the stack has no public HTTP route, and a service seems to serve a website. The deploy does not add it. */
-    suggestedRoute: Type.Optional(Type.Object({ service: AppName, port: Type.Integer() })),
+    /** Present if the stack has no public HTTP route, and an app seems to serve a website. The deploy does not add it. */
+    suggestedRoute: Type.Optional(Type.Object({ app: AppName, port: Type.Integer() })),
     /** Send this as `promote` to deploy exactly what was planned. */
     promotion: Type.Optional(Promotion),
     /** Forks only: what the new stack would say about itself. */
@@ -107,7 +107,7 @@ export const Stack = Type.Object(
     hasSource: Type.Optional(Type.Boolean()),
     preview: Type.Optional(PreviewOrigin),
     fork: Type.Optional(ForkOrigin),
-    /** `failed`: the latest operation failed and was not undone. `degraded`: a service lacks ready replicas or has a failing route, or a commit cannot be deployed. */
+    /** `failed`: the latest operation failed and was not undone. `degraded`: an app lacks ready replicas or has a failing route, or a commit cannot be deployed. */
     status: Type.Union([
       Type.Literal('deploying'),
       Type.Literal('removing'),
@@ -115,7 +115,7 @@ export const Stack = Type.Object(
       Type.Literal('degraded'),
       Type.Literal('failed'),
     ]),
-    services: Type.Array(
+    apps: Type.Array(
       Type.Object({
         name: AppName,
         mode: AppMode,
@@ -129,7 +129,7 @@ export const Stack = Type.Object(
         runState: Type.Optional(Type.String()),
         /** The job that has the runs and the output of its release command. */
         releaseJob: Type.Optional(AppName),
-        /** The services that it depends on in the latest revision. */
+        /** The apps that it depends on in the latest revision. */
         dependsOn: Type.Optional(Type.Array(AppName)),
         urls: Type.Array(Type.String()),
       }),
@@ -145,13 +145,13 @@ const names = Type.Array(Type.String({ maxLength: 256 }), { maxItems: 4_096 });
 
 /** What a stack has created, and may therefore delete. */
 export const StackInventory = Type.Object({
-  services: names,
+  apps: names,
   /** As `APP/ID`. */
   routes: names,
   networks: names,
   volumes: names,
   secrets: names,
-  /** The services that have or had a release command. The stack owns the jobs of those commands. */
+  /** The apps that have or had a release command. The stack owns the jobs of those commands. */
   releases: Type.Optional(Type.Array(AppName, { maxItems: 4_096 })),
   /** The name of the host that holds each data path. */
   pins: Type.Record(Type.String({ maxLength: 1_024 }), Name),
@@ -165,7 +165,7 @@ export const DeployState = Type.Object({
   sourceDigest: hash,
   /** The source of the running deploy. */
   nextSource: Type.Optional(SourceSummary),
-  /** A failed deploy that left services or data behind. They depend on its variables, so the next deploy starts from its source. */
+  /** A failed deploy that left apps or data behind. They depend on its variables, so the next deploy starts from its source. */
   attemptId: hash,
   /** When the stack was given a time to live. Older volumes survive its expiry. */
   temporarySince: Type.Optional(Timestamp),
@@ -186,7 +186,7 @@ export const stackDeployFields = {
   content: Type.String(),
   /** Identifies the request, so that a repeated one joins the running operation. */
   digest: Type.String({ maxLength: 64 }),
-  services: Type.Array(Type.Object({ name: AppName, change: ServiceChange })),
+  apps: Type.Array(Type.Object({ name: AppName, change: AppChangeKind })),
   inventory: StackInventory,
   source: Type.Optional(SourceSummary),
   ttlMs,

@@ -85,7 +85,7 @@ it('deploys a private repository from its URL, asks for missing variables, and s
   await field('PASSWORD').fill(PASSWORD);
   await page.getByText('More options').click();
   await button('Add route').click();
-  await page.getByLabel('Service', { exact: true }).fill('web');
+  await page.getByLabel('App', { exact: true }).fill('web');
   await field('Domain').fill('shop.test');
   await page.getByLabel('Container port').fill('80');
   await check('form');
@@ -172,7 +172,7 @@ it('lists pushes and revisions as one history with their changes, and merges the
     .waitFor();
   await check('logs');
   await link('Metrics').click();
-  await page.getByText('Details of a service').waitFor();
+  await page.getByText('Details of an app').waitFor();
   await check('metrics');
 });
 

@@ -7,7 +7,7 @@ import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { ServiceStep, StackOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import type { AppStep, StackOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { brokenRules, editorText, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';
 import { fillRows } from '../../framework/rows.ts';
@@ -29,7 +29,7 @@ let url: string;
 let page: Page;
 let errors: string[];
 
-function report(web: ServiceStep['state'], change: Partial<StackOperationRecord> = {}): void {
+function report(web: AppStep['state'], change: Partial<StackOperationRecord> = {}): void {
   const value: StackOperationRecord = {
     id: stackOperationId,
     kind: 'stack-deploy',
@@ -40,7 +40,7 @@ function report(web: ServiceStep['state'], change: Partial<StackOperationRecord>
     acceptedBy: mesh.hostId,
     stack: 'shop',
     phase: 'deploying',
-    services: [
+    apps: [
       { name: 'db', change: 'unchanged', state: 'done', attempts: 0 },
       { name: 'web', change: 'update', state: web, attempts: 1 },
     ],
@@ -86,7 +86,7 @@ it('deploys a Compose file only after a current plan without errors, and shows t
   const at = { file: 'shop.yml', line: 3, key: 'services.web.image' };
   mesh.stacks.plan = async (_, request) => ({
     seeds: [],
-    services: [{ name: 'web', change: 'update', mode: 'replicated', image: 'shop/web:1', replicas: 3, urls: [] }],
+    apps: [{ name: 'web', change: 'update', mode: 'replicated', image: 'shop/web:1', replicas: 3, urls: [] }],
     notices: request.compose?.set ? [] : [{ level: 'error', at, detail: 'TAG is <b>not</b> set' }],
   });
   const deploy = vi.spyOn(mesh.stacks, 'deployCommand');
@@ -191,15 +191,15 @@ it('shows the services of a stack, rolls it back, and deletes volumes only on re
 });
 
 it('resets an override once its removal is confirmed, and compares stacks', async () => {
-  const reset = { service: 'web', field: 'routes.old.example.com' };
+  const reset = { app: 'web', field: 'routes.old.example.com' };
   const override = { ...reset, to: 'targetPort=80' };
-  const scaled = { service: 'web', field: 'replicas', from: '2', to: '3' };
+  const scaled = { app: 'web', field: 'replicas', from: '2', to: '3' };
   const detail = 'The route old.example.com:80 of web is removed.';
   const deploy = vi.spyOn(mesh.stacks, 'deployCommand');
   vi.spyOn(mesh.stacks, 'overrides').mockReturnValue([override, scaled]);
   vi.spyOn(mesh.stacks, 'compare').mockReturnValue([override, scaled]);
   vi.spyOn(mesh.stacks, 'plan').mockResolvedValue({
-    services: [{ name: 'web', change: 'update', mode: 'replicated', image: 'shop/web:1', replicas: 3, urls: [] }],
+    apps: [{ name: 'web', change: 'update', mode: 'replicated', image: 'shop/web:1', replicas: 3, urls: [] }],
     seeds: [],
     notices: [],
     diff: [{ ...reset, from: override.to }],
@@ -235,7 +235,7 @@ it('explains that a stack of 0.2.0 has no stored source', async () => {
 });
 
 it('finds a template, asks for its host name and variables, and installs it after its plan', async () => {
-  mesh.stacks.plan = async () => ({ seeds: [], services: [], notices: [] });
+  mesh.stacks.plan = async () => ({ seeds: [], apps: [], notices: [] });
   const deploy = vi.spyOn(mesh.stacks, 'deployCommand').mockClear();
   await page.goto(`${url}/#/templates`);
   await field('Search templates').fill('blog');

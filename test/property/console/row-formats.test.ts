@@ -132,7 +132,7 @@ describe('the rows of the deploy form', () => {
 });
 
 it.each([
-  [formats.stackRoute, 'web=shop.example.com/api:80', { service: 'web', host: 'shop.example.com', path: '/api' }],
+  [formats.stackRoute, 'web=shop.example.com/api:80', { app: 'web', host: 'shop.example.com', path: '/api' }],
   [formats.stackRoute, 'web=shop.example.com:', { host: 'shop.example.com', targetPort: '' }],
   [formats.destination, '10.0.0.0/8:80-90/udp', { range: '10.0.0.0/8', ports: '80-90', protocol: 'udp' }],
   [formats.hostAndPath, '[fd00::1]:/a:b', { host: '[fd00::1]', path: '/a:b' }],

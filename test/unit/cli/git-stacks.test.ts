@@ -77,7 +77,7 @@ it('deploys a repository in one step, once its variables are given, and then dep
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line));
-  expect(lines[0]).toMatchObject({ commit: head, plan: { services: [{ change: 'unchanged' }] } });
+  expect(lines[0]).toMatchObject({ commit: head, plan: { apps: [{ change: 'unchanged' }] } });
   expect(lines.findLast(({ trigger }) => trigger)).toMatchObject({ commit: head, state: 'succeeded' });
   expect(lines.at(-1)).toMatchObject({ name: 'shop' });
   expect(served.specOf('shop', 'web')?.env).toMatchObject({ KEY: 'open sesame' });

@@ -44,11 +44,11 @@ it("prints a command that shows the container's lines around a request", async (
   expect((await shoal(api.url, ['logs', 'shop/web', '--around', '5m'])).stderr).toContain('expected a timestamp');
 });
 
-it("orders the lines of a stack's services by time", async () => {
+it("orders the lines of a stack's apps by time", async () => {
   const times = { web: ['00.5', '02'], db: ['00', '01.25'] };
   api.on('GET /v1/stacks/shop', (response) => {
     response.setHeader('content-type', 'application/json');
-    response.end(JSON.stringify({ name: 'shop', services: Object.keys(times).map((name) => ({ name })) }));
+    response.end(JSON.stringify({ name: 'shop', apps: Object.keys(times).map((name) => ({ name })) }));
   });
   for (const [container, seconds] of Object.entries(times)) {
     const lines = seconds.map((text) => ({ type: 'line', container, at: `2026-01-31T12:00:${text}Z`, text }));

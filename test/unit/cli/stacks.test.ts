@@ -15,8 +15,8 @@ const [PLAN, DEPLOY] = [`POST ${PATH}/plan`, `PUT ${PATH}`];
 const DIGEST = `sha256:${'a'.repeat(64)}`;
 const accepted = { location: '/v1/operations/op_1' };
 const web = { name: 'web', mode: 'replicated', image: 'nginx', replicas: 2, urls: ['http://10.0.0.1/'] };
-const plan = { services: [{ ...web, change: 'create' }], seeds: [], notices: [] };
-const stack = { name: 'shop', status: 'running', revisions: [{ number: 3 }], services: [{ ...web, ready: 1 }] };
+const plan = { apps: [{ ...web, change: 'create' }], seeds: [], notices: [] };
+const stack = { name: 'shop', status: 'running', revisions: [{ number: 3 }], apps: [{ ...web, ready: 1 }] };
 const operation = (state: string, step: object) => ({
   id: 'op_1',
   kind: 'stack-deploy',
@@ -24,7 +24,7 @@ const operation = (state: string, step: object) => ({
   state,
   done: 0,
   total: 1,
-  services: [{ name: 'web', change: 'create', ...step }],
+  apps: [{ name: 'web', change: 'create', ...step }],
 });
 
 let api: FakeApi;
@@ -149,7 +149,7 @@ test('a service is built on the mesh and deployed by digest, unless its build fa
     recipe: { dockerfile: '.uploaded.Dockerfile', args: { A: '1' } },
     limits: { memoryBytes: 2 ** 31 },
   });
-  expect(bodies(DEPLOY)).toMatchObject([{ document: { services: [{ spec: { image: `shop/web@${DIGEST}` } }] } }]);
+  expect(bodies(DEPLOY)).toMatchObject([{ document: { apps: [{ spec: { image: `shop/web@${DIGEST}` } }] } }]);
 });
 
 test.each([
@@ -159,10 +159,10 @@ test.each([
   write('compose.yaml', 'services: { web: { build: . } }');
   write('Dockerfile', 'FROM scratch');
   buildsEnd('succeeded');
-  api.json(`GET ${PATH}`, { ...stack, services: [{ ...web, image: 'shop/web@sha256:old' }] });
+  api.json(`GET ${PATH}`, { ...stack, apps: [{ ...web, image: 'shop/web@sha256:old' }] });
   api.list('GET /v1/builds', [{ source: { type: 'upload', contextHash }, result: { digest: 'sha256:old' } }]);
   await compose('up shop');
-  expect(bodies(DEPLOY)).toMatchObject([{ document: { services: [{ spec: { image: `shop/web@${digest}` } }] } }]);
+  expect(bodies(DEPLOY)).toMatchObject([{ document: { apps: [{ spec: { image: `shop/web@${digest}` } }] } }]);
 });
 
 test('services with the same build share one image', async () => {
@@ -170,8 +170,8 @@ test('services with the same build share one image', async () => {
   write('Dockerfile', 'FROM scratch');
   buildsEnd('succeeded');
   await compose('up shop');
-  const services = ['a', 'a', 'c'].map((name) => ({ spec: { image: `shop/${name}@${DIGEST}` } }));
-  expect(bodies(DEPLOY)).toMatchObject([{ document: { services } }]);
+  const apps = ['a', 'a', 'c'].map((name) => ({ spec: { image: `shop/${name}@${DIGEST}` } }));
+  expect(bodies(DEPLOY)).toMatchObject([{ document: { apps } }]);
 });
 
 test('a service with a setting that the mesh lacks is built locally', async () => {
@@ -215,7 +215,7 @@ test('a locally built image is deployed by digest, and build arguments stay off 
   write('Dockerfile', 'FROM scratch');
   write('docker', `#!/bin/sh\necho "$@" >>"$0.log"; echo "got $TOKEN, digest: ${DIGEST}"`);
   expect((await compose('stack deploy shop --registry h1:5443')).stderr).toContain('got hunter2');
-  expect(bodies(DEPLOY)).toMatchObject([{ document: { services: [{ spec: { image: `shop/web@${DIGEST}` } }] } }]);
+  expect(bodies(DEPLOY)).toMatchObject([{ document: { apps: [{ spec: { image: `shop/web@${DIGEST}` } }] } }]);
   const calls = readFileSync(join(directory, 'docker.log'), 'utf8');
   expect(calls).toContain('push -- h1:5443/shop/web:');
   expect(calls).not.toMatch(/hunter2|login/);
@@ -234,7 +234,7 @@ test('stack ls, show, logs and rollback work on a deployed stack', async () => {
   expect((await run('stack ls')).stdout).toMatch(/shop +running +1 +3/);
   expect((await run('stack show shop')).stdout).toMatch(/web +replicated +1\/2 +nginx +http/);
   expect((await run('stack logs shop')).stdout).toBe('shop-web-0 hello\n');
-  expect((await run('stack logs shop db')).stderr).toContain('has no service db');
+  expect((await run('stack logs shop db')).stderr).toContain('has no app db');
   await run('stack rollback shop --to 2');
   expect(bodies(`POST ${PATH}/rollback`)).toEqual([{ to: 2 }]);
 });
@@ -245,7 +245,7 @@ test.each([
   ['stack rollback shop', `POST ${PATH}/rollback`],
 ])('%s prints its differences, and needs --yes for a removal', async (command, route) => {
   const risks = [{ id: 'a', needsConfirmation: true, detail: 'The route a.test:80 of web is removed.' }];
-  const risky = { ...plan, risks, diff: [{ service: 'web', field: 'replicas', from: '3', to: '2' }] };
+  const risky = { ...plan, risks, diff: [{ app: 'web', field: 'replicas', from: '3', to: '2' }] };
   api.json(PLAN, risky).json(`POST ${PATH}/rollback/plan`, risky).json(route, {}, 202, accepted);
   const start = command === 'up' ? compose : run;
   expect(await start(command)).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(/a.test:80.*--yes/s) });
@@ -255,7 +255,7 @@ test.each([
 });
 
 test('stack diff shows what a revision has changed, and needs either that or another stack', async () => {
-  const changes = [{ service: 'web', field: 'replicas', from: '3', to: '2' }];
+  const changes = [{ app: 'web', field: 'replicas', from: '3', to: '2' }];
   api.json(`GET ${PATH}/diff/2`, { from: 1, to: 2, changes, files: [{ path: 'compose.yaml', change: 'changed' }] });
   expect(await run('stack diff shop --revision 2 --exit-code')).toMatchObject({
     exitCode: 1,

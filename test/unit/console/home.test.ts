@@ -64,7 +64,7 @@ const stack = (name: string, fields: object = {}) =>
     name,
     status: 'running',
     revisions: [],
-    services: [{ name: 'web', urls: [`https://${name}.test`], releaseJob: 'web-release' }],
+    apps: [{ name: 'web', urls: [`https://${name}.test`], releaseJob: 'web-release' }],
     ...fields,
   });
 const app = (stack: string, name: string, replicas = 0) => partial<App>({ stack, name, deployments: [{ replicas }] });
@@ -125,7 +125,7 @@ it('links each problem to where it is fixed, and drops failures that are old or 
       operation('fixed', 'succeeded', { stack: 'pay', app: 'api' }),
       operation('replaced', 'failed', { stack: 'pay', app: 'api' }),
       operation('failed', 'failed', { stack: 'pay', app: 'web' }),
-      operation('of-service', 'failed', { stack: 'shop', app: 'web' }),
+      operation('of-app', 'failed', { stack: 'shop', app: 'web' }),
       operation('of-push', 'failed', { kind: 'stack-deploy', stack: 'shop' }),
       operation('old', 'failed', { stack: 'pay', app: 'mail', createdAt: '2030-01-01T11:00:00Z' }),
     ],

@@ -23,10 +23,10 @@ it.each<[Parts[0], Parts[1], string]>([
   [{ state: 'failed', builds }, undefined, 'fetch done, build failed, rollout skipped, live skipped'],
   [{ state: 'waiting', builds }, undefined, 'fetch done, build done, rollout waiting, live waiting'],
   [{ state: 'succeeded', builds: [] }, undefined, 'fetch done, rollout done, live done'],
-  [undefined, { state: 'running', services: release('running') }, 'release running, rollout waiting, live waiting'],
-  [undefined, { state: 'failed', services: release('failed') }, 'release failed, rollout skipped, live skipped'],
-  [undefined, { state: 'failed', services: release('waiting') }, 'release skipped, rollout failed, live skipped'],
-  [undefined, { state: 'cancelled', services: release('done') }, 'release done, rollout skipped, live skipped'],
+  [undefined, { state: 'running', apps: release('running') }, 'release running, rollout waiting, live waiting'],
+  [undefined, { state: 'failed', apps: release('failed') }, 'release failed, rollout skipped, live skipped'],
+  [undefined, { state: 'failed', apps: release('waiting') }, 'release skipped, rollout failed, live skipped'],
+  [undefined, { state: 'cancelled', apps: release('done') }, 'release done, rollout skipped, live skipped'],
 ])('lists the stages of %j and %j', (push, operation, stages) =>
   expect(
     stagesOf(push, operation)

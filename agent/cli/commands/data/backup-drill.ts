@@ -130,7 +130,7 @@ function printHistory(session: Session, status: StackDrills): void {
       { title: 'RESULT', cell: resultOf },
       { title: 'BACKUP', cell: ({ backup }) => backup },
       { title: 'RESTORE', cell: ({ restoreMs }) => (restoreMs === undefined ? undefined : formatDuration(restoreMs)) },
-      { title: 'FAILED SERVICE', cell: ({ failedService }) => failedService },
+      { title: 'FAILED APP', cell: ({ failedApp }) => failedApp },
     ],
     drills,
     ({ number }) => String(number),

@@ -145,7 +145,7 @@ export async function printLogs(session: Session, given: LogFlags, sources: read
         heldChars += ENTRY_CHARS + (entry.type === 'line' ? entry.text.length : 0);
         if (held === undefined || heldChars <= ORDERED_CHARS_MAX) continue;
         await release();
-        session.io.err.write('warning: too many lines to order by time, so the rest is shown service by service\n');
+        session.io.err.write('warning: too many lines to order by time, so the rest is shown app by app\n');
       }
   } finally {
     await release();

@@ -18,10 +18,7 @@ export function addGitCommands(named: (name: string, description: string) => Com
     ),
     webhook,
   );
-  handle(
-    withConfirmFlags(named('disconnect', 'Stop following a git repository; the services keep running')),
-    disconnect,
-  );
+  handle(withConfirmFlags(named('disconnect', 'Stop following a git repository; the apps keep running')), disconnect);
 }
 
 const webhook: Handler<WebhookFlags & { readonly register?: string | true }> = async (session, flags, [name = '']) => {
@@ -53,5 +50,5 @@ const disconnect: Handler<ConfirmFlags> = async (session, flags, [name = '']) =>
     ),
   );
   await api.call('disconnectStack', { params });
-  session.done(`stack ${name} disconnected; its services keep running`);
+  session.done(`stack ${name} disconnected; its apps keep running`);
 };

@@ -33,9 +33,9 @@ export function addStackReview(stack: Command, handle: Handle): void {
   );
   handle(
     planned('reset', "Undo overrides, which are the changes made outside a stack's source")
-      .argument('[service]', "A service, or secret.NAME for a secret's value")
-      .argument('[field]', "As listed by 'shoal stack show' (default: all of the service)")
-      .option('--all', 'Reset the overrides of all services and secrets'),
+      .argument('[app]', "An app, or secret.NAME for a secret's value")
+      .argument('[field]', "As listed by 'shoal stack show' (default: all of the app)")
+      .option('--all', 'Reset the overrides of all apps and secrets'),
     reset,
   );
   handle(
@@ -80,16 +80,12 @@ async function rollBack(
 async function reset(
   session: Session,
   flags: PlanFlags & { readonly all?: boolean },
-  [name = '', service, field]: readonly string[],
+  [name = '', app, field]: readonly string[],
 ): Promise<void> {
   const params = { stack: parseName(name, 'stack') };
-  if (Boolean(service) === Boolean(flags.all))
-    throw usageError('name a service, or give --all', `shoal stack show ${name}`);
+  if (Boolean(app) === Boolean(flags.all)) throw usageError('name an app, or give --all', `shoal stack show ${name}`);
   const body = {
-    reset:
-      service?.startsWith('secret.') && !field
-        ? { field: service }
-        : { ...(service && { service }), ...(field && { field }) },
+    reset: app?.startsWith('secret.') && !field ? { field: app } : { ...(app && { app }), ...(field && { field }) },
   };
   const api = await session.api();
   const plan = await api.call('planStack', { params, body, isSafeToRetry: true });

@@ -18,7 +18,7 @@ import { forkFields } from '../../view/forks.ts';
 import { formatAge } from '../../view/format.ts';
 import { commitColumn, gitColumns, pushLines, repositoryFields } from '../../view/git-stacks.ts';
 import { overrideLines } from '../../view/stack-review.ts';
-import { stackServiceLines } from '../../view/stacks.ts';
+import { stackAppLines } from '../../view/stacks.ts';
 import { fieldLines, tableLines } from '../../view/table.ts';
 import { addForkCommands } from '../data/stack-forks.ts';
 import { addPreviewCommands } from '../data/stack-previews.ts';
@@ -58,10 +58,10 @@ const UP_HELP: ShortHelp = {
   examples: ['shoal up', 'shoal up shop --route web=shop.example.com:8000'],
   flags: {
     file: 'Compose file, instead of compose.yaml',
-    route: "Serve a service's port over HTTPS",
+    route: "Serve an app's port over HTTPS",
     env: 'Store a variable: NAME=VALUE',
     'env-file': 'File of variables, instead of .env',
-    prune: 'Remove services that the files no longer have',
+    prune: 'Remove apps that the files no longer have',
     'dry-run': 'Show the plan without deploying',
   },
 };
@@ -105,17 +105,14 @@ function addStack(program: Command, handle: Handle): void {
     config,
   );
   handle(stack.command('ls').description('List stacks'), listStacks);
-  handle(named('show', "Show a stack's services, URLs, overrides, revisions and pushes"), showStack);
+  handle(named('show', "Show a stack's apps, URLs, overrides, revisions and pushes"), showStack);
   handle(named('ps', "List a stack's containers"), listContainers);
-  handle(
-    withLogFlags(named('logs', "Show the logs of a stack's services").argument('[service...]', 'Default: all')),
-    showLogs,
-  );
+  handle(withLogFlags(named('logs', "Show the logs of a stack's apps").argument('[app...]', 'Default: all')), showLogs);
   addSourceCommands(stack, handle);
   addStackReview(stack, handle);
   addForkCommands(stack, handle);
   addStackSnapshotCommands(named, handle);
-  const remove = named('rm', "Remove a stack's services, networks, secrets and stored variables");
+  const remove = named('rm', "Remove a stack's apps, networks, secrets and stored variables");
   handle(
     withConfirmFlags(
       withDetachFlag(
@@ -140,7 +137,7 @@ async function listStacks(session: Session): Promise<void> {
     [
       { title: 'STACK', cell: ({ name }) => name },
       { title: 'STATUS', cell: ({ status }) => status, isState: true },
-      { title: 'SERVICES', cell: ({ services }) => services.length, isNumber: true },
+      { title: 'APPS', cell: ({ apps }) => apps.length, isNumber: true },
       { title: 'REVISION', cell: ({ revisions }) => revisions.at(-1)?.number, isNumber: true },
       { title: 'AGE', cell: ageOf, isNumber: true },
       { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
@@ -192,7 +189,7 @@ async function showStack(session: Session, _flags: object, args: readonly string
   session.lines([
     ...fieldLines(Object.entries(fields), paint),
     '',
-    ...stackServiceLines(stack, paint),
+    ...stackAppLines(stack, paint),
     ...overrideLines(stack.overrides ?? [], paint),
     '',
     ...revisions,
@@ -200,26 +197,26 @@ async function showStack(session: Session, _flags: object, args: readonly string
   ]);
   if (template?.hasUpdate)
     session.info(`the template has changed; to take it: shoal stack deploy ${stack.name} --template ${template.id}`);
-  if (stack.overrides?.length) session.info(`to undo an override: shoal stack reset ${stack.name} SERVICE FIELD`);
+  if (stack.overrides?.length) session.info(`to undo an override: shoal stack reset ${stack.name} APP FIELD`);
 }
 
 async function listContainers(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const { name: stack, services } = await getStack(session, args);
+  const { name: stack, apps } = await getStack(session, args);
   const containers = await (await session.api()).list('listContainers', { query: { stack } });
-  const own = containers.filter(({ app }) => services.some(({ name }) => name === app));
+  const own = containers.filter(({ app }) => apps.some(({ name }) => name === app));
   containerTable(session, own, `stack ${stack} has no containers`);
 }
 
 async function showLogs(session: Session, flags: LogFlags, args: readonly string[]): Promise<void> {
-  const { name: stack, services } = await getStack(session, args);
+  const { name: stack, apps } = await getStack(session, args);
   const wanted = args.slice(1);
-  const unknown = wanted.find((each) => !services.some(({ name }) => name === each));
-  // The history also has the services that were removed from the stack.
+  const unknown = wanted.find((each) => !apps.some(({ name }) => name === each));
+  // The history also has the apps that were removed from the stack.
   if (unknown !== undefined && !(flags.history ?? (flags.since ?? flags.until) !== undefined))
-    throw new CliError(exitCodes.notFound, `stack ${stack} has no service ${unknown}`, {
+    throw new CliError(exitCodes.notFound, `stack ${stack} has no app ${unknown}`, {
       next: `shoal stack show ${stack}`,
     });
-  const chosen = wanted.length === 0 ? services.map(({ name }) => name) : [...new Set(wanted)];
+  const chosen = wanted.length === 0 ? apps.map(({ name }) => name) : [...new Set(wanted)];
   await printLogs(
     session,
     flags,

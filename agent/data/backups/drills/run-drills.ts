@@ -175,15 +175,15 @@ async function startFork(deps: StackBackupsDeps, drill: Drill, signal: AbortSign
 }
 
 function resultOf({ view, clock }: StackBackupsDeps, drill: Drill, operation: StackOperationRecord): Drill {
-  const { problem, services, state, finishedAt = '' } = operation;
+  const { problem, apps, state, finishedAt = '' } = operation;
   const nowMs = clock.nowMs();
   // A user has cancelled the operation, or removed the copy.
   if (state === 'cancelled') return withResult(drill, 'cancelled', nowMs);
   if (problem !== undefined) {
-    const failedService = services.find((step) => step.state === 'failed')?.name;
-    return { ...withResult(drill, 'failed', nowMs, fromDetail(problem)), ...(failedService && { failedService }) };
+    const failedApp = apps.find((step) => step.state === 'failed')?.name;
+    return { ...withResult(drill, 'failed', nowMs, fromDetail(problem)), ...(failedApp && { failedApp }) };
   }
-  const unchecked = services
+  const unchecked = apps
     .map(({ name }) => name)
     .filter((name) => !view.containersOf(drill.copy, name).some(({ health }) => health === 'healthy'));
   return {

@@ -8,8 +8,8 @@ import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import { Draft } from '../../../stacks/deploys/core/draft.ts';
 import { inventoryOf } from '../../../stacks/deploys/core/inventory.ts';
+import { draftApp, recreation } from '../../../stacks/deploys/core/plan-apps.ts';
 import { currentSecret } from '../../../stacks/deploys/core/plan-objects.ts';
-import { draftService, recreation } from '../../../stacks/deploys/core/plan-services.ts';
 import { withPins } from '../../../stacks/deploys/core/plan-stack.ts';
 import { restorationOf } from '../../../stacks/deploys/core/route-changes.ts';
 import { actingFor } from '../../../stacks/deploys/core/stack-actor.ts';
@@ -43,7 +43,7 @@ import { isUnchanged, planData } from './plan-data.ts';
 const secretsOf = (spec: VersionSpec): string[] =>
   fromAllContainers(spec, ({ secrets }) => secrets).map(({ name }) => name);
 
-/** Drafts what must exist before the services of a removed stack, unless it still does. */
+/** Drafts what must exist before the apps of a removed stack, unless it still does. */
 class Foundation {
   readonly draft: Draft;
   /** The commands that run before the data is restored. */
@@ -99,18 +99,18 @@ class Foundation {
     if (created === undefined) return [];
     const { cluster, resolvedImage, platforms, extraImages } = deploy;
     const images = withoutUndefined({ resolvedImage, platforms, extraImages });
-    const drafted = draftService(draft, stack, { name, spec: withData(deploy.spec, saved, created), images, cluster });
+    const drafted = draftApp(draft, stack, { name, spec: withData(deploy.spec, saved, created), images, cluster });
     return drafted ? { drafted, volume: fullNameOf(created) } : [];
   }
 }
 
-/** Returns the saved document, and its services as they ran: with their overrides, their routes and the hosts of their paths. */
+/** Returns the saved document, and its apps as they ran: with their overrides, their routes and the hosts of their paths. */
 function definitionOf(deps: StackBackupsDeps, { stack, records }: SavedStack) {
   const running = readRunningStack({ ...deps, records }, stack);
-  const services = running.document.services.map(({ canary: _, traffic: __, ...service }) => service);
-  const overridden = services.map((service) => {
-    const { ports: _, ...merged } = running.withImages(running.withOverrides(service));
-    const routes = records.list(routeRecords.prefix(stack, service.name)).map(({ value }) => {
+  const apps = running.document.apps.map(({ canary: _, traffic: __, ...app }) => app);
+  const overridden = apps.map((app) => {
+    const { ports: _, ...merged } = running.withImages(running.withOverrides(app));
+    const routes = records.list(routeRecords.prefix(stack, app.name)).map(({ value }) => {
       const { kind: _kind, stack: _stack, app: _app, ...route } = restorationOf(value, undefined, true);
       return route;
     });
@@ -121,7 +121,7 @@ function definitionOf(deps: StackBackupsDeps, { stack, records }: SavedStack) {
     ...volume,
     ...(source && { source: { path: source.path } }),
   }));
-  const document = { ...running.document, volumes, services: services.map(running.withImages) };
+  const document = { ...running.document, volumes, apps: apps.map(running.withImages) };
   return { source: running.source, document, overridden };
 }
 
@@ -149,7 +149,7 @@ export async function planRemoved(
     record.inventory.secrets,
   );
   const links = linksOf(old, stack)
-    .filter(({ app }) => app === undefined || record.inventory.services.includes(app))
+    .filter(({ app }) => app === undefined || record.inventory.apps.includes(app))
     .filter(({ database }) => readApp(base.draft.view, database.stack, database.name))
     .map(({ app, env, database }): Command => ({ kind: 'database.link', stack, ...(app && { app }), env, database }))
     .filter((command) => base.draft.apply(command));
@@ -167,7 +167,7 @@ export async function planRemoved(
     ),
   );
   const companions = databases.map(({ drafted }) => drafted);
-  // The services have run on this data, so no release command runs. After a failure, the restored data stays.
+  // The apps have run on this data, so no release command runs. After a failure, the restored data stays.
   const options = {
     isRollback: true,
     rollback: false,
@@ -184,7 +184,7 @@ export async function planRemoved(
   const notices = [...base.draft.notices, ...draft.notices];
 
   async function command(): Promise<Command> {
-    const copied = { source: stack, stack, services: overridden, databases: new Map(), dataOf: undefined };
+    const copied = { source: stack, stack, apps: overridden, databases: new Map(), dataOf: undefined };
     const planned = new Map([
       ...placeVolumes(volumesToCopy(old, copied).volumes, hosts).map(({ from, hostId }) => [from, hostId] as const),
       ...databases.map(({ volume, drafted: { app } }) => {
@@ -204,9 +204,12 @@ export async function planRemoved(
       ...(healthyDeadlineMs && { healthyDeadlineMs }),
       objects: base.objects,
       volumes,
-      databases: [...companions.map(({ deploy, service }): Command => ({ ...deploy, spec: service.spec })), ...links],
+      databases: [
+        ...companions.map(({ deploy, definition }): Command => ({ ...deploy, spec: definition.spec })),
+        ...links,
+      ],
       settings: [
-        ...cronSettingsOf(old, stack, stack, inventory.services),
+        ...cronSettingsOf(old, stack, stack, inventory.apps),
         ...volumeSettings.after,
         ...('schedule' in drills ? [{ kind: 'drill.schedule', ...drills } as const] : []),
       ],
@@ -219,7 +222,7 @@ export async function planRemoved(
       stack,
       digest: keyedHash(deps, [stack, saved.backup.id, request]),
       content: encodeChanges(deps, stack, { ...changes, setup, source, fork }),
-      services: steps,
+      apps: steps,
       // What a user had added by hand is not the stack's to delete.
       inventory: { ...inventory, routes: record.inventory.routes, pins: record.inventory.pins },
       ...(basedOn && { basedOn }),

@@ -6,7 +6,7 @@ import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Draft } from '../../../stacks/deploys/core/draft.ts';
 import { withoutHostAccess } from '../../../stacks/deploys/core/fork-document.ts';
-import { type DraftedService, draftService } from '../../../stacks/deploys/core/plan-services.ts';
+import { type DraftedApp, draftApp } from '../../../stacks/deploys/core/plan-apps.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { deployedVersionOf, fullNameOf, passwordSecretOf } from '../../databases/core/databases.ts';
 import { isolated, withData } from '../../databases/core/specs.ts';
@@ -53,7 +53,7 @@ function specOf(
 export function draftDatabases(draft: Draft, links: readonly CopiedLink[], reader: DatabaseReader) {
   const [objects, starts]: [Command[], Command[]] = [[], []];
   /** By the full name of the source's volume. */
-  const copies = new Map<string, { readonly volume: string; readonly drafted: DraftedService }>();
+  const copies = new Map<string, { readonly volume: string; readonly drafted: DraftedApp }>();
   for (const {
     stack,
     database: { name },
@@ -78,7 +78,7 @@ export function draftDatabases(draft: Draft, links: readonly CopiedLink[], reade
     if (copy === undefined) continue;
     const spec = specOf(reader, source, copy, version.spec);
     const images = withoutUndefined({ resolvedImage: version.resolvedImage, platforms: version.platforms });
-    const drafted = draftService(draft, stack, { name, spec, images, cluster: deployment.cluster });
+    const drafted = draftApp(draft, stack, { name, spec, images, cluster: deployment.cluster });
     if (drafted === undefined) continue;
     objects.push(create);
     starts.push({ ...drafted.deploy, spec });

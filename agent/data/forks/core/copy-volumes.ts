@@ -1,6 +1,6 @@
 import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
-import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { ExtraSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { ForkVolume, StoredData } from '../../../stacks/deploys/core/fork-changes.ts';
@@ -11,8 +11,8 @@ import { baseName, replicaMounts } from '../../../storage/volumes/core/mounts.ts
 interface Copied {
   readonly source: string;
   readonly stack: string;
-  /** The source's services, as they run. */
-  readonly services: readonly StackService[];
+  /** The source's apps, as they run. */
+  readonly apps: readonly StackApp[];
   /** The fork's databases and their volumes, by the full name of the source's volume. */
   readonly databases: ReadonlyMap<string, { readonly name: string; readonly volume: string }>;
   /** Absent if the data comes from the running stack. */
@@ -26,22 +26,22 @@ interface Copied {
  *
  * @param view the catalog that has the source
  */
-export function volumesToCopy(view: CatalogView, { source, stack, services, databases, dataOf }: Copied) {
+export function volumesToCopy(view: CatalogView, { source, stack, apps, databases, dataOf }: Copied) {
   const { volumes: all, leftOut } = stackDataOf(view, source);
-  const users = services.map((service) => ({
-    service,
-    names: replicaMounts(view, { stack: source, name: service.name }, service.spec).map(({ name }) => name),
+  const users = apps.map((app) => ({
+    app,
+    names: replicaMounts(view, { stack: source, name: app.name }, app.spec).map(({ name }) => name),
   }));
   const uncopied = [
     ...leftOut.flatMap(({ type, name }) => (type === 'host-path' ? [] : name)),
-    ...services.flatMap(({ spec }) => fromAllContainers<VersionSpec, ExtraSpec, string>(spec, hostPathsOf)),
+    ...apps.flatMap(({ spec }) => fromAllContainers<VersionSpec, ExtraSpec, string>(spec, hostPathsOf)),
   ];
   const volumes = all.flatMap(({ volume: { name, sharing, multiWriter, image }, copy }) => {
     const from = fullNameOf(copy);
     const database = databases.get(from);
-    const user = users.find(({ names }) => copy.stack === source && names.includes(baseName(name)))?.service;
+    const user = users.find(({ names }) => copy.stack === source && names.includes(baseName(name)))?.app;
     const app = database?.name ?? user?.name;
-    // The stack keeps the volumes of services that it no longer has.
+    // The stack keeps the volumes of apps that it no longer has.
     if (app === undefined) return [];
     const data = dataOf?.(copy);
     if (dataOf && data === undefined) {

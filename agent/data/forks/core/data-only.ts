@@ -2,15 +2,15 @@ import { EMPTY_SOURCE } from '../../../../protocol/compose/source/stack-source.t
 import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import type { ChangeSet, PinnedDocument, StoredSource } from '../../../stacks/deploys/core/change-set.ts';
 
-/** Lists the volumes that only hold files of the stack's source, because no service can write to them. */
-export function readOnlyDirectoriesOf({ volumes = [], services }: PinnedDocument): string[] {
-  const mounts = services.flatMap(({ spec }) => fromAllContainers(spec, (container) => container.volumes));
+/** Lists the volumes that only hold files of the stack's source, because no app can write to them. */
+export function readOnlyDirectoriesOf({ volumes = [], apps }: PinnedDocument): string[] {
+  const mounts = apps.flatMap(({ spec }) => fromAllContainers(spec, (container) => container.volumes));
   const isWritten = (volume: string) => mounts.some(({ name, readOnly }) => name === volume && !readOnly);
   return volumes.flatMap(({ name, seed }) => (seed && !isWritten(name) ? name : []));
 }
 
 /** Reduces the first deploy of a fork to nothing but the variables that open its databases. Other files are deployed on its data later. */
-export function withoutServices(changes: ChangeSet, { variables }: StoredSource, kept: ReadonlySet<string>): ChangeSet {
+export function withoutApps(changes: ChangeSet, { variables }: StoredSource, kept: ReadonlySet<string>): ChangeSet {
   const source: StoredSource = {
     ...EMPTY_SOURCE,
     variables: variables.flatMap(({ fileValue: _, ...variable }) =>
@@ -19,10 +19,10 @@ export function withoutServices(changes: ChangeSet, { variables }: StoredSource,
   };
   const { before, rollsBack } = changes;
   return {
-    document: { services: [] },
+    document: { apps: [] },
     source,
     setup: [],
-    services: [],
+    apps: [],
     baselines: [],
     undoFirst: [],
     undoLast: [],

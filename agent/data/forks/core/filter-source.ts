@@ -1,7 +1,7 @@
 import { rawEntriesOf } from '../../../../protocol/compose/loader/read-env-files.ts';
 import type { StoredFile } from '../../../../protocol/compose/source/stack-source.ts';
 import { mapExtras } from '../../../../protocol/extra-containers.ts';
-import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { ExtraSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { mainSitesOf } from '../../../../protocol/templates/main-sites.ts';
 import type { StoredSource } from '../../../stacks/deploys/core/change-set.ts';
@@ -64,7 +64,7 @@ export function filterSource(
       return { ...file, contentBase64: filterBase64(secretNameOf(content) ?? path, content, filter) };
     return { ...file, contentBase64: Buffer.from(filterEnvFile(decode(content), source, filter)).toString('base64') };
   });
-  // A build argument may have been withheld, and the image must still count as that of its service.
+  // A build argument may have been withheld, and the image must still count as that of its app.
   return { ...source, variables, files, images: source.images.map(({ settingsHash: _, ...image }) => image) };
 }
 
@@ -82,15 +82,11 @@ export function withOwnSites(source: StoredSource, stack: string, domain: string
 }
 
 /**
- * Passes the environment, commands and request headers of a service through a filter.
+ * Passes the environment, commands and request headers of an app through a filter.
  *
- * @param declared the service in the filtered files. What it has as well has passed the filter already
+ * @param declared the app in the filtered files. What it has as well has passed the filter already
  */
-export function filterService<S extends StackService>(
-  service: S,
-  declared: StackService | undefined,
-  filter: Filter,
-): S {
+export function filterApp<S extends StackApp>(app: S, declared: StackApp | undefined, filter: Filter): S {
   const done = declared
     ? [declared.spec, ...(declared.spec.initContainers ?? []), ...(declared.spec.sidecars ?? [])]
     : [];
@@ -111,13 +107,13 @@ export function filterService<S extends StackService>(
     };
   };
   const stated = JSON.stringify(declared?.routes ?? []);
-  const routes = service.routes?.map((route) => {
+  const routes = app.routes?.map((route) => {
     const policies = route.options?.policies?.map(({ requestHeaders: headers, ...rules }) => {
       const isDone = Object.values(headers ?? {}).every((value) => stated.includes(JSON.stringify(value)));
       return { ...rules, ...(headers && { requestHeaders: isDone ? headers : filterAll(headers) }) };
     });
     return policies ? { ...route, options: { ...route.options, policies } } : route;
   });
-  const spec = { ...filterContainer(service.spec), ...mapExtras(service.spec, filterContainer) };
-  return { ...service, spec, ...(routes && { routes }) };
+  const spec = { ...filterContainer(app.spec), ...mapExtras(app.spec, filterContainer) };
+  return { ...app, spec, ...(routes && { routes }) };
 }

@@ -22,8 +22,8 @@ export const isBusy = (view: CatalogView, stack: string): boolean =>
   valuesOf(view, databaseRecords.prefix(stack)).length > 0 ||
   valuesOf(view, buildRecords.prefix(stack)).some(({ finishedAt }) => finishedAt === undefined);
 
-/** Returns the commands that remove the builds, links, databases and apps of a stack, except for some services. */
-export function workloadDeletions(view: CatalogView, stack: string, services: readonly string[] = []): Command[] {
+/** Returns the commands that remove the builds, links, databases and apps of a stack, except for some apps. */
+export function workloadDeletions(view: CatalogView, stack: string, apps: readonly string[] = []): Command[] {
   return [
     ...valuesOf(view, definitionRecords.prefix(stack)).map(
       ({ name }): Command => ({ kind: 'build-definition.delete', stack, name }),
@@ -35,7 +35,7 @@ export function workloadDeletions(view: CatalogView, stack: string, services: re
       .filter((database) => databaseOperationOf(view, database) === undefined)
       .map(({ name: database }): Command => ({ kind: 'database.delete', stack, database, volumes: true })),
     ...valuesOf(view, appRecords.prefix(stack))
-      .filter(({ name, state }) => state === 'active' && !services.includes(name) && !readDatabase(view, stack, name))
+      .filter(({ name, state }) => state === 'active' && !apps.includes(name) && !readDatabase(view, stack, name))
       .map(({ name: app }): Command => ({ kind: 'app.delete', stack, app })),
   ];
 }

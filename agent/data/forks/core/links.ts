@@ -11,7 +11,7 @@ export type CopiedLink = Pick<DatabaseLink, 'stack' | 'app' | 'env' | 'database'
 /** Leaves room for a suffix in a database's name. */
 const NAME_LENGTH_MAX = 40;
 
-/** Returns the links that a copy of a stack needs. A database from another stack gets a suffix, because a service may have its name. */
+/** Returns the links that a copy of a stack needs. A database from another stack gets a suffix, because an app may have its name. */
 export const copiedLinksOf = (view: CatalogView, parent: string, stack: string): CopiedLink[] =>
   linksOf(view, parent).map((link) => {
     const { app, env, database: source } = link;

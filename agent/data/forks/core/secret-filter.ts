@@ -49,7 +49,7 @@ function placeholderOf(value: string, randomBytes: SecretRules['randomBytes']): 
   return (/^[\da-f]+$/i.test(value) ? hex : `Wx0${hex}`).slice(0, length);
 }
 
-/** Decides which values of the source a fork gets. Equal values get equal placeholders, so services that share a key still agree. */
+/** Decides which values of the source a fork gets. Equal values get equal placeholders, so apps that share a key still agree. */
 export class SecretFilter {
   readonly withheld = new Set<string>();
   /** The names that were not listed, and that keep their values because they open a database. */

@@ -52,7 +52,7 @@ export const operationKindName = (kind: (AppOperationRecord | BackupOperationRec
 export function operationName(record: Exclude<OperationRecord, { kind: 'mesh-upgrade' }>): Message {
   if ('database' in record) return msg(nameCodes[record.kind], { database: `${record.stack}/${record.database}` });
   if ('volumes' in record) return msg(nameCodes[record.kind], { volume: `${record.stack}/${record.volumes[0]}` });
-  if ('services' in record || 'parts' in record) return msg(nameCodes[record.kind], { stack: record.stack });
+  if ('apps' in record || 'parts' in record) return msg(nameCodes[record.kind], { stack: record.stack });
   if (record.kind === 'preheat') return msg('images.operation-preheat', { image: record.image?.reference ?? '' });
   const kind = msg(nameCodes[record.kind]);
   const subject = 'app' in record ? `${record.stack}/${record.app}` : isMoveOperation(record) && record.hostName;

@@ -57,11 +57,11 @@ export function failureOf(event: Event, operation: OperationRecord | undefined):
 }
 
 function kindOf(operation: OperationRecord): string | undefined {
-  // A run and a stack's service report their own failures.
+  // A run and a stack's app report their own failures.
   if (operation.problem?.code === 'superseded' || 'runId' in operation) return undefined;
   if (
-    'services' in operation &&
-    operation.services.some(({ state, operationId }) => state === 'failed' && operationId !== undefined)
+    'apps' in operation &&
+    operation.apps.some(({ state, operationId }) => state === 'failed' && operationId !== undefined)
   )
     return undefined;
   if (operation.kind === 'snapshot-stack' || (operation.kind === 'volume-snapshot' && !operation.parentId))

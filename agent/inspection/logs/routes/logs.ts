@@ -101,13 +101,13 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
       config: requires('read', 'stack'),
       schema: {
         operationId: 'readStackLogs',
-        description: `${description} The logs of several apps, such as the services of a stack, are merged by time.`,
+        description: `${description} The logs of several apps, such as the apps of a stack, are merged by time.`,
         tags,
         params: Type.Object({ stack: Name }),
         querystring: query({
           ...stackLogQuery,
           apps: Type.String({
-            pattern: `^[^,]{1,64}(,[^,]{1,64}){0,${limits.stackServices - 1}}$`,
+            pattern: `^[^,]{1,64}(,[^,]{1,64}){0,${limits.stackApps - 1}}$`,
             description: 'The names of the apps, separated by commas.',
           }),
         }),

@@ -176,7 +176,7 @@ export function uploadBuild(command: CommandOf<'build.upload'>, view: CatalogVie
   return enqueue({ ...ownedNow(view, stack), trigger: 'manual', source, ...(tag && { tag }) }, command, view, context);
 }
 
-/** Queues a build of a commit that has no definition, such as that of a stack's service. */
+/** Queues a build of a commit that has no definition, such as that of a stack's app. */
 export function buildCommit(command: CommandOf<'build.commit'>, view: CatalogView, context: DecideContext): Verdict {
   const { stack, trigger, tag, noCache } = command;
   const origin = { ...ownedNow(view, stack), trigger, ...(tag && { tag }), ...(noCache && { noCache }) };

@@ -76,7 +76,7 @@ const withComposeFile = (tree: FileTree, text: string): FileTree => ({
 function checkReach(logins: readonly (string | undefined)[], { document, project }: LoadedStack): StackNotice[] {
   if (document === undefined || project === undefined) return [];
   const isOutside = (path: string) => !`${posix.resolve(project.directory, path)}/`.startsWith(`${DEFAULT_ROOT}/`);
-  return document.services.flatMap(({ spec, localMounts = [], at }) => [
+  return document.apps.flatMap(({ spec, localMounts = [], at }) => [
     ...localMounts.flatMap(({ path, ...mount }) =>
       isOutside(path) ? notice('error', msg('pushes.mount-outside', { path }), mount.at) : [],
     ),

@@ -64,7 +64,7 @@ export async function planCommit(
   const { skippedSubmodules: paths } = commit;
   const ofTree = paths.length > 0 ? [notice('warning', msg('build-source.submodules-skipped', { paths }))] : [];
   const invalid = (...notices: StackNotice[]) => ({
-    shown: { ...facts, builds: [], plan: { services: [], seeds: [], notices: [...ofTree, ...notices] } },
+    shown: { ...facts, builds: [], plan: { apps: [], seeds: [], notices: [...ofTree, ...notices] } },
   });
   if (document === undefined || loaded.notices.some(isError)) return invalid(...loaded.notices);
   const { choices, notices } = await chooseImages(deps, gitStack, push, commit, loaded, signal);
@@ -130,7 +130,7 @@ export async function planCommit(
 /** A user who deploys a commit by hand accepts all its risks, so they are asked about what a push would prune or wait for. */
 const confirmedByHand = (risk: StackRisk): StackRisk => ({
   ...risk,
-  needsConfirmation: risk.needsConfirmation || risk.blocksPush || risk.kind === 'service-removed',
+  needsConfirmation: risk.needsConfirmation || risk.blocksPush || risk.kind === 'app-removed',
 });
 
 async function chooseImages(

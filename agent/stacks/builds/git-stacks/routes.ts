@@ -96,7 +96,7 @@ export const gitStackRoutes: Routes<GitStacksApi & CatalogApi> = (app, { platfor
       schema: {
         operationId: 'disconnectStack',
         summary: 'Stop following a repository',
-        description: 'The services keep running.',
+        description: 'The apps keep running.',
         tags,
         params,
         response: empty,

@@ -12,7 +12,7 @@ import { appRecords } from '../../../workloads/apps/records.ts';
 import { resolveSpec } from '../../../workloads/apps/routes/resolve-image.ts';
 import { runningOperationOf } from '../../deploys/core/stacks.ts';
 import { deployStateRecords } from '../../deploys/records.ts';
-import { deployedServices } from '../../deploys/stored-changes.ts';
+import { latestStackApps } from '../../deploys/stored-changes.ts';
 import { withDeploys } from '../core/progress.ts';
 import { buildRecords } from '../records.ts';
 import { type GitBuild, overtakingBuild } from './core/build-history.ts';
@@ -151,10 +151,10 @@ async function isOlder(task: TriggerTask, built: BuiltCommit, deployed: BuiltCom
     : task.deps.git.isAncestor(remote, built.commit, deployed.commit, task.signal);
 }
 
-/** Adds the canary of the definition, and the rollout options of a stack's service, which the app itself does not store. */
+/** Adds the canary of the definition, and the rollout options of a stack's app, which the app itself does not store. */
 function withRolloutOptions({ deps, definition, actor }: TriggerTask, command: CommandOf<'app.deploy'>) {
-  const service = deployedServices(deps, command.stack).find(({ name }) => name === command.app);
-  const { rollout, canary, traffic } = { ...service, ...definition.spec.deploy };
+  const app = latestStackApps(deps, command.stack).find(({ name }) => name === command.app);
+  const { rollout, canary, traffic } = { ...app, ...definition.spec.deploy };
   const plain = { ...command, ...(rollout && { rollout }) };
   if (canary === undefined) return plain;
   const withCanary = { ...plain, canary, ...(traffic && { traffic }) };

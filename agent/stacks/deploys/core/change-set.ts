@@ -1,7 +1,7 @@
 import type { StackSource } from '../../../../protocol/compose/source/stack-source.ts';
 import type { Command, CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { StackInventory } from '../../../../protocol/schemas/stacks/stack.ts';
-import type { StackDocument, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { ForkChanges } from './fork-changes.ts';
 import type { Change, Fields } from './overrides/fields.ts';
 import type { Promoted } from './promoted.ts';
@@ -12,8 +12,8 @@ export type Deploy = CommandOf<'app.deploy'>;
 type PinnedImages = Pick<Deploy, 'resolvedImage' | 'platforms' | 'extraImages' | 'extraPlatforms'>;
 
 /** A document whose images are resolved to digests. */
-export type PinnedDocument = Omit<StackDocument, 'services'> & { readonly services: readonly PinnedService[] };
-export type PinnedService = StackService & {
+export type PinnedDocument = Omit<StackDocument, 'apps'> & { readonly apps: readonly PinnedApp[] };
+export type PinnedApp = StackApp & {
   readonly images: PinnedImages;
   /** Present if the spec has the image of a build in place of this one. */
   readonly imageInFile?: string;
@@ -21,7 +21,7 @@ export type PinnedService = StackService & {
 
 export type Put = CommandOf<'route.put'>;
 
-/** What a deploy knew about one service. The next deploy finds the overrides with it. */
+/** What a deploy knew about one app. The next deploy finds the overrides with it. */
 export interface Baseline {
   readonly name: string;
   /** What the source said. */
@@ -41,7 +41,7 @@ export interface Baseline {
 /** The alternatives for one route, best first. A later one is used if another stack has taken the address since the plan. */
 export type RouteChoices = readonly Put[];
 
-export interface ServiceChanges {
+export interface AppChanges {
   readonly name: string;
   /** The deploy command without its spec, which is in the document. */
   readonly deploy: Omit<Deploy, 'spec'>;
@@ -58,7 +58,7 @@ export interface ReleaseChanges extends ReleaseTurn {
   readonly snapshotsKept?: number;
 }
 
-type Objects = Pick<StackInventory, 'services' | 'networks' | 'secrets'>;
+type Objects = Pick<StackInventory, 'apps' | 'networks' | 'secrets'>;
 
 export type StoredSource = StackSource & {
   readonly promoted?: Promoted | undefined;
@@ -72,21 +72,21 @@ export interface ChangeSet {
   readonly source?: StoredSource;
   /** Present in the first deploy of a fork. */
   readonly fork?: ForkChanges;
-  /** Runs in order, before any service is deployed. */
+  /** Runs in order, before any app is deployed. */
   readonly setup: readonly Command[];
-  readonly services: readonly ServiceChanges[];
+  readonly apps: readonly AppChanges[];
   /** The release commands to run, in order. */
   readonly releases?: readonly ReleaseChanges[];
   /** The jobs of release commands that the stack no longer has. */
   readonly staleJobs?: readonly string[];
-  /** The services that have overrides in `document`, as their source has them. */
-  readonly declared?: readonly PinnedService[];
+  /** The apps that have overrides in `document`, as their source has them. */
+  readonly declared?: readonly PinnedApp[];
   /** Absent in the revisions of 0.2.0. */
   readonly baselines?: readonly Baseline[];
   /** The digests of `editableStateOf` when the deploy was planned. Absent in the revisions of 0.2.0. */
   readonly plannedOn?: Readonly<Record<string, string>>;
   readonly rollsBack: boolean;
-  /** Run before and after the services are reverted. */
+  /** Run before and after the apps are reverted. */
   readonly undoFirst: readonly Command[];
   readonly undoLast: readonly Command[];
   /** What the stack consisted of before. */
@@ -101,5 +101,5 @@ export const declaredDocumentOf = ({
   declared = [],
 }: Pick<ChangeSet, 'document' | 'declared'>): PinnedDocument => ({
   ...document,
-  services: document.services.map((service) => declared.find(({ name }) => name === service.name) ?? service),
+  apps: document.apps.map((app) => declared.find(({ name }) => name === app.name) ?? app),
 });

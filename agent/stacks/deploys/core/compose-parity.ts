@@ -24,7 +24,7 @@ export function adaptToRelease(
     const notices = [notice('warning', msg('stacks.parity-needs-upgrade'))];
     return { document: withoutFeature(StackDocument, document, COMPOSE_PARITY), notices };
   }
-  const switched = document.services.flatMap(({ name, spec }) => {
+  const switched = document.apps.flatMap(({ name, spec }) => {
     const app = readApp(view, stack, name);
     const deployed = app?.deployments[0] && readVersion(view, app, app.deployments[0].version)?.spec;
     return deployed !== undefined && deployed.compose !== spec.compose ? { name, deployed } : [];

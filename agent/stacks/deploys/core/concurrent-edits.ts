@@ -4,24 +4,24 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { routeIdOf } from '../../../traffic/ingress/core/route-decisions.ts';
 import type { ChangeSet } from './change-set.ts';
 import { union } from './inventory.ts';
+import { readLiveApp } from './overrides/app-fields.ts';
 import { filterFields } from './overrides/fields.ts';
-import { readService } from './overrides/service-fields.ts';
 import { currentSecret } from './plan-objects.ts';
 
 /** Returns a digest of what users can edit, by the name of the app or secret. The autoscaler's changes do not affect it. */
 export function editableStateOf(
   view: CatalogView,
   stack: string,
-  { before, services, setup }: ChangeSet,
+  { before, apps, setup }: ChangeSet,
   hash: (value: unknown) => string,
 ): Record<string, string> {
   const names = union(
-    before.services,
-    services.map(({ name }) => name),
+    before.apps,
+    apps.map(({ name }) => name),
   );
-  const ofServices = names.map((name) => {
-    const { fields = {} } = readService(view, stack, name) ?? {};
-    const keepsCount = services.some((each) => each.name === name && each.deploy.replicas === undefined);
+  const ofApps = names.map((name) => {
+    const { fields = {} } = readLiveApp(view, stack, name) ?? {};
+    const keepsCount = apps.some((each) => each.name === name && each.deploy.replicas === undefined);
     const isCountIgnored = keepsCount || (fields.autoscale !== undefined && fields.replicas !== '0');
     const isCount = (key: string) => key.startsWith('clusters.') || (key === 'replicas' && isCountIgnored);
     return [`${stack}/${name}`, hash(filterFields(fields, (key) => !isCount(key)))];
@@ -29,7 +29,7 @@ export function editableStateOf(
   const ofSecrets = setup.flatMap((command) =>
     command.kind === 'secret.set' ? [[command.secret, hash(currentSecret(view, stack, command.secret) ?? '')]] : [],
   );
-  return Object.fromEntries([...ofServices, ...ofSecrets]);
+  return Object.fromEntries([...ofApps, ...ofSecrets]);
 }
 
 /** Lists what a command sets, as paths. A path includes everything below it. */
@@ -75,25 +75,25 @@ const givenOf = (settings: object, parent: string): string[] =>
   Object.entries(settings).flatMap(([name, value]) => (value === undefined ? [] : `${parent}/${name}/`));
 
 /** Lists the commands that a running deploy may still send, including those that undo it after a failure. */
-function pendingCommands({ stack, phase, services: steps }: StackOperationRecord, changes: ChangeSet): Command[] {
-  const stepOf = (service: string) => steps.find(({ name }) => name === service);
+function pendingCommands({ stack, phase, apps: steps }: StackOperationRecord, changes: ChangeSet): Command[] {
+  const stepOf = (app: string) => steps.find(({ name }) => name === app);
   const deletionOf = (app: string): Command => ({ kind: 'app.delete', stack, app });
   const removals = steps.flatMap(({ name, change }) => (change === 'remove' ? deletionOf(name) : []));
   if (phase === 'removing') return removals;
   const undo = [
     ...changes.undoFirst,
-    ...changes.services.flatMap(({ name, undo }) => (stepOf(name)?.state === 'reverted' ? [] : undo)),
+    ...changes.apps.flatMap(({ name, undo }) => (stepOf(name)?.state === 'reverted' ? [] : undo)),
     ...changes.undoLast,
   ];
   if (phase === 'reverting') return undo;
-  const ofServices = changes.services.flatMap(({ name, deploy, routes }): Command[] => {
+  const ofApps = changes.apps.flatMap(({ name, deploy, routes }): Command[] => {
     const { state, change } = stepOf(name) ?? {};
     const own = change === 'recreate' ? deletionOf(name) : deploy;
     return [...(state === 'done' || state === 'failed' ? [] : [own]), ...routes.flat()];
   });
   return [
     ...(phase === 'preparing' || phase === 'copying' ? changes.setup : []),
-    ...ofServices,
+    ...ofApps,
     ...removals,
     ...(changes.rollsBack ? undo : []),
   ];

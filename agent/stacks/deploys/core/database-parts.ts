@@ -22,13 +22,13 @@ function databaseOf(view: CatalogView, stack: string, part: Part, name: string):
   return found && `${stack}/${found.value.name}`;
 }
 
-/** Drops the names that a database has taken since a user deleted the stack's own service, volume or secret. */
+/** Drops the names that a database has taken since a user deleted the stack's own app, volume or secret. */
 export function withoutDatabases(view: CatalogView, stack: string, inventory: StackInventory): StackInventory {
   const own = (part: Part, names: readonly string[]) => names.filter((name) => !databaseOf(view, stack, part, name));
-  const { services, volumes, secrets } = inventory;
+  const { apps, volumes, secrets } = inventory;
   return {
     ...inventory,
-    services: own('app', services),
+    apps: own('app', apps),
     volumes: own('volume', volumes),
     secrets: own('secret', secrets),
   };
@@ -38,15 +38,15 @@ export function withoutDatabases(view: CatalogView, stack: string, inventory: St
 export function checkDatabaseNames(
   view: CatalogView,
   stack: string,
-  { services, volumes = [], secrets = [] }: PinnedDocument,
+  { apps, volumes = [], secrets = [] }: PinnedDocument,
 ): StackNotice[] {
   const check = (part: Part, { name, at }: { readonly name: string; readonly at?: StackNotice['at'] }) => {
     const database = databaseOf(view, stack, part, name);
     return database ? notice('error', msg('links.name-of-database', { name, database, stack }), at) : [];
   };
   return [
-    ...services.flatMap((service) => check('app', service)),
-    ...services.flatMap(({ name, release, at }) => (release ? check('app', { name: releaseJobOf(name), at }) : [])),
+    ...apps.flatMap((app) => check('app', app)),
+    ...apps.flatMap(({ name, release, at }) => (release ? check('app', { name: releaseJobOf(name), at }) : [])),
     ...volumes.flatMap((volume) => (volume.external && !volume.seed ? [] : check('volume', volume))),
     ...secrets.flatMap((secret) => (secret.valueBase64 === undefined ? [] : check('secret', secret))),
   ];

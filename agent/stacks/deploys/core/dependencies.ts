@@ -1,58 +1,50 @@
 import { countFinished } from '../../../../protocol/ended-replicas.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
-import type { ServiceStep } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { StackNotice, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { AppStep } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { StackApp, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { isReachable, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import { notice } from './draft.ts';
 
-type Dependency = NonNullable<StackService['dependsOn']>[number];
+type Dependency = NonNullable<StackApp['dependsOn']>[number];
 
-/** Reports duplicate services, dependencies that can never be met, and cycles. */
-export function checkDependencies(services: readonly StackService[]): StackNotice[] {
-  const byName = new Map(services.map((service) => [service.name, service]));
-  const errors = services
-    .filter((service) => byName.get(service.name) !== service)
+/** Reports duplicate apps, dependencies that can never be met, and cycles. */
+export function checkDependencies(apps: readonly StackApp[]): StackNotice[] {
+  const byName = new Map(apps.map((app) => [app.name, app]));
+  const errors = apps
+    .filter((app) => byName.get(app.name) !== app)
     .map(({ name, at }) => notice('error', msg('stacks.duplicate', { name }), at));
   const visited = new Set<string>();
-  const visit = ({ name, dependsOn = [] }: StackService, parents: readonly string[]): void => {
+  const visit = ({ name, dependsOn = [] }: StackApp, parents: readonly string[]): void => {
     if (visited.has(name)) return;
     visited.add(name);
     const path = [...parents, name];
-    for (const { service, condition, at } of dependsOn) {
-      const other = byName.get(service);
-      if (other === undefined) errors.push(notice('error', msg('stacks.unknown-dependency', { name, service }), at));
-      else if (path.includes(service))
-        errors.push(
-          notice('error', msg('stacks.cycle', { services: [...path.slice(path.indexOf(service)), service] }), at),
-        );
+    for (const { app, condition, at } of dependsOn) {
+      const other = byName.get(app);
+      if (other === undefined) errors.push(notice('error', msg('stacks.unknown-dependency', { name, app }), at));
+      else if (path.includes(app))
+        errors.push(notice('error', msg('stacks.cycle', { apps: [...path.slice(path.indexOf(app)), app] }), at));
       else if (condition === 'completed' && other.mode !== 'job')
-        errors.push(notice('error', msg('stacks.never-completes', { name, service }), at));
+        errors.push(notice('error', msg('stacks.never-completes', { name, app }), at));
       else visit(other, path);
     }
   };
-  for (const service of services) visit(service, []);
+  for (const app of apps) visit(app, []);
   return errors;
 }
 
-/** Checks whether any service waits for this one to reach a condition. */
-export const isAwaited = (
-  services: readonly StackService[],
-  name: string,
-  condition: Dependency['condition'],
-): boolean =>
-  services.some(({ dependsOn = [] }) =>
-    dependsOn.some((each) => each.service === name && each.condition === condition),
-  );
+/** Checks whether any app waits for this one to reach a condition. */
+export const isAwaited = (apps: readonly StackApp[], name: string, condition: Dependency['condition']): boolean =>
+  apps.some(({ dependsOn = [] }) => dependsOn.some((each) => each.app === name && each.condition === condition));
 
 /**
- * Checks a dependency against the progress of its service. A new service counts as started as soon as a container runs.
+ * Checks a dependency against the progress of its app. A new app counts as started as soon as a container runs.
  * In an update, one without a health check must be ready, a second later, because the name may lead to the old one until then.
  */
 export function isMet(
   { condition }: Dependency,
-  step: ServiceStep | undefined,
+  step: AppStep | undefined,
   containers: readonly ContainerState[],
 ): boolean {
   if (step?.state === 'done') return true;
@@ -77,8 +69,8 @@ export const isServing = (
 /** Docker Compose restarts a container until its database is up, and many files rely on that in place of a health check. */
 const RETRY_DELAYS_MS = [3_000, 10_000, 20_000];
 
-/** Returns how long to wait before a new service whose containers exited is deployed again, or undefined if it has failed. */
-export function retryDelayMs(step: ServiceStep, steps: readonly ServiceStep[]): number | undefined {
+/** Returns how long to wait before a new app whose containers exited is deployed again, or undefined if it has failed. */
+export function retryDelayMs(step: AppStep, steps: readonly AppStep[]): number | undefined {
   const areOthersNew = steps.some(
     ({ name, change, attempts }) => name !== step.name && change === 'create' && attempts > 0,
   );

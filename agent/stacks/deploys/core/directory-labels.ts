@@ -3,10 +3,10 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
-import type { PinnedDocument, PinnedService } from './change-set.ts';
+import type { PinnedApp, PinnedDocument } from './change-set.ts';
 import { contains } from './nest-mounts.ts';
 
-/** Changes with the directories that a service mounts, because most programs read their files only when they start. */
+/** Changes with the directories that an app mounts, because most programs read their files only when they start. */
 const DIRECTORIES_LABEL = 'stack.shoal.directories';
 
 interface Directories {
@@ -18,14 +18,14 @@ interface Directories {
   readonly outdated: ReadonlySet<string>;
 }
 
-/** Labels a service with a digest of the files that it sees. Each volume of which it sees only parts has its own label. */
+/** Labels an app with a digest of the files that it sees. Each volume of which it sees only parts has its own label. */
 export function withDirectoryLabels(
   view: CatalogView,
   { stack, document, volumes, outdated }: Directories,
-  service: PinnedService,
-): PinnedService {
-  const { spec } = service;
-  const app = readApp(view, stack, service.name);
+  definition: PinnedApp,
+): PinnedApp {
+  const { spec } = definition;
+  const app = readApp(view, stack, definition.name);
   const deployed = app?.deployments[0] && readVersion(view, app, app.deployments[0].version)?.spec;
   const labels: Record<string, string> = {};
   const whole: string[] = [];
@@ -46,6 +46,6 @@ export function withDirectoryLabels(
   }
   if (whole.length > 0) labels[DIRECTORIES_LABEL] = hashHex(whole.join());
   return Object.keys(labels).length === 0
-    ? service
-    : { ...service, spec: { ...spec, labels: { ...spec.labels, ...labels } } };
+    ? definition
+    : { ...definition, spec: { ...spec, labels: { ...spec.labels, ...labels } } };
 }

@@ -1,7 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { describeRemovedRules } from '../../../../protocol/route-policies.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
-import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import { ROUTE_POLICIES, type RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import { hasAccessRule } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
@@ -38,16 +38,16 @@ export interface RoutesInput {
 
 const idOf = ({ app, id }: RouteRecord): string => `${app}/${id}`;
 
-/** Checks whether a new route gets the requests of an old one, as after a service was renamed or its port has changed. */
+/** Checks whether a new route gets the requests of an old one, as after an app was renamed or its port has changed. */
 function replaces(put: Put, old: RouteRecord): boolean {
   const { protocol, host, path, internal } = normalizeAddress(put);
   const isSameKind = protocol === old.protocol && host === old.host && path === old.path && internal === old.internal;
   return isSameKind && (host !== undefined || put.app === old.app || (put.default === true && old.default === true));
 }
 
-/** Lists the routes of a service's source, without those that stay removed. */
-function routesOf(stack: string, service: StackService, drifts: Drifts): WantedRoute[] {
-  const [all, drift] = [wantedRoutes(stack, service), drifts.get(service.name)];
+/** Lists the routes of an app's source, without those that stay removed. */
+function routesOf(stack: string, app: StackApp, drifts: Drifts): WantedRoute[] {
+  const [all, drift] = [wantedRoutes(stack, app), drifts.get(app.name)];
   // A port extends the route of `x-shoal` with the same address. Alone, that route would turn off what the port has set.
   const complete = (put: Put) =>
     valueAt(drift?.baseline.declared ?? {}, [routeKeyOf(put), 'default']) === undefined
@@ -116,13 +116,13 @@ function reportAccess(draft: Draft, stack: string, old: readonly RouteRecord[], 
 export function draftRoutes(
   draft: Draft,
   { stack, usedPorts, autoPorts = false, drifts }: RoutesInput & { readonly drifts: Drifts },
-  services: readonly StackService[],
+  apps: readonly StackApp[],
   owned: readonly string[],
   pruned: readonly string[],
 ) {
-  const inFile = services.flatMap((service) => routesOf(stack, service, drifts));
+  const inFile = apps.flatMap((app) => routesOf(stack, app, drifts));
   const possible = new Set(inFile.flatMap(choicesOf).map(inventoryIdOf));
-  const managed = [...pruned, ...services.map(({ name }) => name)];
+  const managed = [...pruned, ...apps.map(({ name }) => name)];
   const old = draft.before
     .list(routeRecords.prefix(stack))
     .map(({ value }) => value)

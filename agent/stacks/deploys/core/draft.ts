@@ -2,13 +2,13 @@ import { notice } from '../../../../protocol/compose/notices.ts';
 import { type FieldError, ShoalError } from '../../../../protocol/errors.ts';
 import type { Message } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { SourceLocation, StackNotice, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { SourceLocation, StackApp, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import type { Accepted, CatalogView, Verdict, Write } from '../../../foundation/catalog/core/verdict.ts';
 
 export type Decide = (command: Command, view: CatalogView) => Verdict;
 /** Where something was written in a Compose file. */
-export type Origin = { readonly at?: SourceLocation | undefined } & Pick<StackService, 'origins'>;
+export type Origin = { readonly at?: SourceLocation | undefined } & Pick<StackApp, 'origins'>;
 
 export { notice };
 

@@ -1,14 +1,14 @@
 import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
-import type { ServiceStep } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { AppStep } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { firstStarts, type Reported } from '../../../workloads/apps/core/deploy/lifecycle.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 
-/** Returns a container of a service that is still in its first start, if there is one. */
+/** Returns a container of an app that is still in its first start, if there is one. */
 export function firstStartOf(
   view: CatalogView,
   stack: string,
@@ -22,19 +22,19 @@ export function firstStartOf(
   return firstStarts({ deployment, version: readVersion(view, app, deployment.version), containers })[0];
 }
 
-/** Checks whether a service can write to storage that outlives its containers. */
-export const hasData = (view: CatalogView, stack: string, { name, spec, dataPaths = [] }: StackService): boolean =>
+/** Checks whether an app can write to storage that outlives its containers. */
+export const hasData = (view: CatalogView, stack: string, { name, spec, dataPaths = [] }: StackApp): boolean =>
   dataPaths.length > 0 ||
   fromAllContainers(spec, ({ volumes }) => volumes).some(({ readOnly }) => readOnly !== true) ||
   view.list(volumeRecords.prefix(stack)).some(({ value }) => value.image?.app === name);
 
 /**
- * Returns the services that a failed deploy does not undo. A first start is kept if it has data or has passed its deadline. So is
- * what it may need: its dependencies, and the other new services that work, because many files do not declare all dependencies.
+ * Returns the apps that a failed deploy does not undo. A first start is kept if it has data or has passed its deadline. So is
+ * what it may need: its dependencies, and the other new apps that work, because many files do not declare all dependencies.
  */
-export function servicesToKeep(
-  services: readonly StackService[],
-  steps: readonly ServiceStep[],
+export function appsToKeep(
+  apps: readonly StackApp[],
+  steps: readonly AppStep[],
   starting: readonly string[],
   withData: readonly string[],
 ): ReadonlySet<string> {
@@ -43,7 +43,7 @@ export function servicesToKeep(
   const created = steps.flatMap(({ name, state, change }) => (change === 'create' && state === 'done' ? name : []));
   const needed = new Set(starting);
   for (const name of needed)
-    for (const { service } of services.find((each) => each.name === name)?.dependsOn ?? [])
-      if (!failed.includes(service)) needed.add(service);
+    for (const { app } of apps.find((each) => each.name === name)?.dependsOn ?? [])
+      if (!failed.includes(app)) needed.add(app);
   return new Set([...needed, ...created]);
 }

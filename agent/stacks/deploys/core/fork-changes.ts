@@ -12,7 +12,7 @@ export interface ForkVolume extends Pick<RestoreTarget, 'stack' | 'volume' | 'ho
   readonly data?: StoredData;
 }
 
-/** What the first deploy of a fork does besides deploying its services, in this order. */
+/** What the first deploy of a fork does besides deploying its apps, in this order. */
 export interface ForkChanges {
   /** Creates the secrets that no file defines, and the records of databases. */
   readonly objects: readonly Command[];
@@ -21,6 +21,6 @@ export interface ForkChanges {
   readonly databases: readonly Command[];
   /** Without it, a database may take any time to start. */
   readonly healthyDeadlineMs?: number;
-  /** Runs after the services are deployed. */
+  /** Runs after the apps are deployed. */
   readonly settings: readonly Command[];
 }

@@ -1,6 +1,6 @@
 import { fromAllContainers, mapExtras } from '../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { StackDocument, StackNotice, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import type { ExtraSpec, VersionSpec, VolumeSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
@@ -59,18 +59,18 @@ function ownPolicyOf({ forwardAuth, ...rules }: RoutePolicy, stacks: readonly st
     : { ...rules, teamOnly: true };
 }
 
-function confine({ dataPaths: _, ...service }: StackService, stack: string, source: string): StackService {
-  const { affinity, networks, ...spec } = withoutHostAccess(service.spec);
+function confine({ dataPaths: _, ...app }: StackApp, stack: string, source: string): StackApp {
+  const { affinity, networks, ...spec } = withoutHostAccess(app.spec);
   // A rule about an app of another stack would also restrict where that app may run.
   const rules = affinity
     ?.map((rule) => ({ ...rule, app: rule.app.replace(new RegExp(`^(${source}|${stack})/`), '') }))
     .filter(({ app }) => !app.includes('/'));
-  const routes = service.routes?.map((route) => {
+  const routes = app.routes?.map((route) => {
     const policies = route.options?.policies?.map((policy) => ownPolicyOf(policy, [stack, source]));
     return policies ? { ...route, options: { ...route.options, policies } } : route;
   });
   return {
-    ...service,
+    ...app,
     ...(routes && { routes }),
     spec: {
       ...spec,
@@ -81,7 +81,7 @@ function confine({ dataPaths: _, ...service }: StackService, stack: string, sour
   };
 }
 
-function reportLeftOut({ name, spec, ports = [], at }: StackService): StackNotice[] {
+function reportLeftOut({ name, spec, ports = [], at }: StackApp): StackNotice[] {
   const [fields, paths] = [accessFieldsOf, hostPathsOf].map((select) => [
     ...new Set(fromAllContainers<VersionSpec, ExtraSpec, string>(spec, select)),
   ]);
@@ -103,20 +103,20 @@ export function adaptToFork(
 ): { document: StackDocument; notices: StackNotice[] } {
   const { fork, preview } = readStack(view, stack) ?? {};
   if (fork === undefined) return { document, notices: [] };
-  const notices = document.services.flatMap(reportLeftOut);
-  const confined = document.services.map((service) => confine(withoutCritical(service, notices), stack, fork.source));
+  const notices = document.apps.flatMap(reportLeftOut);
+  const confined = document.apps.map((app) => confine(withoutCritical(app, notices), stack, fork.source));
   // A preview that started as a fork gets its names, networks and volumes as any other preview does.
-  if (preview !== undefined) return { document: { ...document, services: confined }, notices };
+  if (preview !== undefined) return { document: { ...document, apps: confined }, notices };
   const domain = view.get(ingressSettingsRecord.key())?.domain;
   const { routesOf, notices: ofRoutes } = previewRoutes(confined, [], { stack, domain: domain ?? '', isFork: true });
   const isServed = ({ internal }: { readonly internal?: boolean }) => domain !== undefined || internal === true;
-  const services = confined.map(({ ports: _, spec: { ports: __, ...spec }, ...service }) => ({
-    ...service,
+  const apps = confined.map(({ ports: _, spec: { ports: __, ...spec }, ...app }) => ({
+    ...app,
     spec,
-    routes: routesOf(service.name).filter(isServed),
+    routes: routesOf(app.name).filter(isServed),
   }));
   if (confined.some(({ name }) => !routesOf(name).every(isServed)))
     notices.push(notice('warning', msg('forks.no-domain')));
   const { notices: ofObjects, ...objects } = ownObjectsOf(document, stack, 'forks.own-copy');
-  return { document: { ...document, ...objects, services }, notices: [...notices, ...ofRoutes, ...ofObjects] };
+  return { document: { ...document, ...objects, apps }, notices: [...notices, ...ofRoutes, ...ofObjects] };
 }

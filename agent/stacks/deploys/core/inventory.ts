@@ -18,7 +18,7 @@ export const inventoryOf = (view: CatalogView, stack: string): StackInventory =>
     view,
     stack,
     view.get(deployStateRecords.key(stack))?.inventory ?? {
-      services: [],
+      apps: [],
       routes: [],
       networks: [],
       volumes: [],
@@ -27,11 +27,11 @@ export const inventoryOf = (view: CatalogView, stack: string): StackInventory =>
     },
   );
 
-/** Lists the volumes that a stack's files declare, and those that the images of its services declare. */
+/** Lists the volumes that a stack's files declare, and those that the images of its apps declare. */
 export const volumesOf = (
   view: CatalogView,
   stack: string,
-  { volumes, services, releases = [] }: StackInventory,
+  { volumes, apps, releases = [] }: StackInventory,
 ): VolumeRecord[] =>
   view
     .list(volumeRecords.prefix(stack))
@@ -39,23 +39,23 @@ export const volumesOf = (
     .filter(
       ({ name, image }) =>
         volumes.includes(baseName(name)) ||
-        (image !== undefined && [...services, ...releases.map(releaseJobOf)].includes(image.app)),
+        (image !== undefined && [...apps, ...releases.map(releaseJobOf)].includes(image.app)),
     );
 
 /** Drops what no longer exists, so that the stack never deletes something that a user creates later under the same name. */
 export function remainingOf(view: CatalogView, stack: string, stored: StackInventory): StackInventory {
   const inventory = withoutDatabases(view, stack, stored);
   const routes = new Set(view.list(routeRecords.prefix(stack)).map(({ value }) => `${value.app}/${value.id}`));
-  const services = inventory.services.filter((name) => readApp(view, stack, name)?.state === 'active');
-  const releases = inventory.releases?.filter((name) => services.includes(name) || hasReleaseJob(view, stack, name));
+  const apps = inventory.apps.filter((name) => readApp(view, stack, name)?.state === 'active');
+  const releases = inventory.releases?.filter((name) => apps.includes(name) || hasReleaseJob(view, stack, name));
   return {
-    services,
+    apps,
     ...(releases && { releases }),
     routes: inventory.routes.filter((id) => routes.has(id)),
     networks: inventory.networks.filter((name) => view.get(networkRecords.key(name)) !== undefined),
     // A cron job creates its volumes only when it first runs.
     volumes: union(
-      services.length > 0 ? inventory.volumes : [],
+      apps.length > 0 ? inventory.volumes : [],
       volumesOf(view, stack, inventory).map(({ name }) => baseName(name)),
     ),
     secrets: inventory.secrets.filter((name) => liveSecret(view, stack, name) !== undefined),

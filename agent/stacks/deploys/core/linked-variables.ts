@@ -3,7 +3,7 @@ import type { LoadedSource } from '../../../../protocol/compose/source/load-sour
 import { fromAllContainers, mapExtras } from '../../../../protocol/extra-containers.ts';
 import { linkPlaceholderOf, placeholdersIn } from '../../../../protocol/link-variables.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { StackDocument, StackNotice, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { covers, databaseKeyOf, linksOf } from '../../../traffic/network/core/database-links.ts';
@@ -31,7 +31,7 @@ export function checkLinkedSource(
   return noticeOf('warning', hidden, (names) => msg('links.variable-hidden', { names, stack }));
 }
 
-const misplaced = (text: string, at?: StackService['at']): StackNotice[] =>
+const misplaced = (text: string, at?: StackApp['at']): StackNotice[] =>
   [...new Set(placeholdersIn(text))].map((env) => notice('error', msg('links.only-in-environment', { env }), at));
 
 /** Refuses a linked variable in a build, which would put it in the image. */
@@ -39,26 +39,26 @@ export const checkLinkedBuilds = (builds: LoadedSource['builds']): StackNotice[]
 
 const decode = (base64 = ''): string => Buffer.from(base64, 'base64').toString();
 
-/** Returns the text of a service in which no host replaces a placeholder. */
-function otherTextOf({ spec, ...service }: StackService): string {
+/** Returns the text of an app in which no host replaces a placeholder. */
+function otherTextOf({ spec, ...app }: StackApp): string {
   const withoutEnv = <T extends Container>({ env: _, ...rest }: T) => rest;
   const files = fromAllContainers(spec, ({ files }) => files).map(({ contentBase64 }) => decode(contentBase64));
-  return JSON.stringify([service, { ...withoutEnv(spec), ...mapExtras(spec, withoutEnv) }, files]);
+  return JSON.stringify([app, { ...withoutEnv(spec), ...mapExtras(spec, withoutEnv) }, files]);
 }
 
-/** Reports the services whose own value a link replaces, and the uses of linked variables that would get no value. */
+/** Reports the apps whose own value a link replaces, and the uses of linked variables that would get no value. */
 export function checkLinkedDocument(
   view: CatalogView,
   { stack, isRollback }: { readonly stack: string; readonly isRollback?: boolean },
-  { services, secrets = [] }: { readonly services: readonly StackService[] } & Pick<StackDocument, 'secrets'>,
+  { apps, secrets = [] }: { readonly apps: readonly StackApp[] } & Pick<StackDocument, 'secrets'>,
 ): StackNotice[] {
   const all = linksOf(view, stack);
-  const ofServices = services.flatMap((service) => {
-    const { name, spec, at } = service;
+  const ofApps = apps.flatMap((app) => {
+    const { name, spec, at } = app;
     const links = all.filter((link) => covers(link, name));
     const used = fromAllContainers(spec, ({ env = {} }) => Object.values(env)).flatMap(placeholdersIn);
     return [
-      ...(all.length > 0 ? misplaced(otherTextOf(service), at) : []),
+      ...(all.length > 0 ? misplaced(otherTextOf(app), at) : []),
       ...links
         .filter(({ env }) => ownValuesOf(spec, env).length > 0)
         .map((link) =>
@@ -70,5 +70,5 @@ export function checkLinkedDocument(
         .map((env) => notice(isRollback ? 'warning' : 'error', msg('links.not-linked', { name, env, stack }), at)),
     ];
   });
-  return [...ofServices, ...secrets.flatMap(({ valueBase64, at }) => misplaced(decode(valueBase64), at))];
+  return [...ofApps, ...secrets.flatMap(({ valueBase64, at }) => misplaced(decode(valueBase64), at))];
 }

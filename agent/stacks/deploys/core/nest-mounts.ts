@@ -4,7 +4,7 @@ import type { LocalMount } from '../../../../protocol/schemas/stacks/stack-docum
 import type { VersionSpec, VolumeSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import { workloadsOf } from '../../../storage/volumes/core/mounts.ts';
-import type { PinnedDocument, PinnedService } from './change-set.ts';
+import type { PinnedApp, PinnedDocument } from './change-set.ts';
 import type { Draft } from './draft.ts';
 import type { WrittenFiles } from './written-files.ts';
 
@@ -21,14 +21,11 @@ interface Nesting {
 }
 
 export const contains = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
-const mountsOf = ({ spec }: PinnedService) => fromAllContainers(spec, ({ volumes }) => volumes);
+const mountsOf = ({ spec }: PinnedApp) => fromAllContainers(spec, ({ volumes }) => volumes);
 
-function mapContainers(
-  service: PinnedService,
-  change: <T extends Mounts>(container: T, sidecar?: string) => T,
-): PinnedService {
-  const sidecars = service.spec.sidecars?.map((sidecar) => change(sidecar, sidecar.name));
-  return { ...service, spec: { ...change(service.spec), ...(sidecars && { sidecars }) } };
+function mapContainers(app: PinnedApp, change: <T extends Mounts>(container: T, sidecar?: string) => T): PinnedApp {
+  const sidecars = app.spec.sidecars?.map((sidecar) => change(sidecar, sidecar.name));
+  return { ...app, spec: { ...change(app.spec), ...(sidecars && { sidecars }) } };
 }
 
 /**
@@ -48,15 +45,12 @@ export function nestMounts(
   const isWritten = (name: string, { sidecar, target, isFile, isReadOnly }: LocalMount) =>
     isFile &&
     !isReadOnly &&
-    written.some(({ service, extra, file }) => service === name && extra === sidecar && file.path === target);
-  const nested = document.services.map(({ localMounts = [], ...service }) =>
-    mapContainers(service, (container, sidecar) =>
+    written.some(({ app, extra, file }) => app === name && extra === sidecar && file.path === target);
+  const nested = document.apps.map(({ localMounts = [], ...app }) =>
+    mapContainers(app, (container, sidecar) =>
       localMounts
         .filter((mount) => mount.sidecar === sidecar)
-        .reduce(
-          (spec, mount) => nest(nesting, spec, { ...mount, isWritten: isWritten(service.name, mount) }),
-          container,
-        ),
+        .reduce((spec, mount) => nest(nesting, spec, { ...mount, isWritten: isWritten(app.name, mount) }), container),
     ),
   );
   const mounts = nested.flatMap(mountsOf);
@@ -68,8 +62,8 @@ export function nestMounts(
   return {
     ...document,
     ...(volumes && { volumes }),
-    services: nested.map((service) =>
-      mapContainers(service, (spec) => (spec.volumes ? { ...spec, volumes: spec.volumes.map(share) } : spec)),
+    apps: nested.map((app) =>
+      mapContainers(app, (spec) => (spec.volumes ? { ...spec, volumes: spec.volumes.map(share) } : spec)),
     ),
   };
 }

@@ -116,10 +116,8 @@ export function draftDirectories(draft: Draft, input: DirectoriesInput, written:
       draft.report('error', msg('stacks.directory-unknown', { path }));
   }
   const volumes = nested.volumes?.map((volume) => resultOf(draft.view, input, volume, outdated.has(volume.name)));
-  const services = nested.services.map((service) =>
-    withDirectoryLabels(draft.before, { ...input, volumes, outdated }, service),
-  );
-  return { document: { ...nested, services, ...(volumes && { volumes }) }, commands, undo, seeds, outdated };
+  const apps = nested.apps.map((app) => withDirectoryLabels(draft.before, { ...input, volumes, outdated }, app));
+  return { document: { ...nested, apps, ...(volumes && { volumes }) }, commands, undo, seeds, outdated };
 }
 
 function resultOf(

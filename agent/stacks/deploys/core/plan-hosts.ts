@@ -17,7 +17,7 @@ import { outrankedAmong } from '../../../workloads/placement/core/preemption.ts'
 import { requirementOf } from '../../../workloads/placement/core/requirement.ts';
 import type { Requirement } from '../../../workloads/placement/core/types.ts';
 import type { Draft } from './draft.ts';
-import type { DraftedService } from './plan-services.ts';
+import type { DraftedApp } from './plan-apps.ts';
 
 const HOSTS_NAMED_MAX = 8;
 
@@ -32,7 +32,7 @@ export interface Fleet {
 }
 
 interface Replica extends ReplicaVolumes {
-  readonly of: DraftedService;
+  readonly of: DraftedApp;
   readonly number: number;
   readonly requirement: Requirement;
   readonly selector: HostLimits['selector'];
@@ -50,22 +50,22 @@ interface Free<H extends HostView = Host> {
 /** Checks whether one path is, or contains, the other. */
 export const overlaps = (a: string, b: string): boolean => `${a}/`.startsWith(`${b}/`) || `${b}/`.startsWith(`${a}/`);
 
-/** Lists the local volumes that all replicas of a service share. */
-export const sharedVolumesOf = ({ view }: Draft, { app, service }: DraftedService): string[] =>
-  fromAllContainers(service.spec, ({ volumes }) => volumes)
+/** Lists the local volumes that all replicas of an app share. */
+export const sharedVolumesOf = ({ view }: Draft, { app, definition }: DraftedApp): string[] =>
+  fromAllContainers(definition.spec, ({ volumes }) => volumes)
     .filter(({ name, sharing }) => sharing !== 'per-replica' && !isRemote(readVolume(view, app.stack, name)))
     .map(({ name }) => name);
 
-/** Groups the replicas that must run on one host, because they share a volume or a path, directly or through other services. */
-function unitsOf(draft: Draft, services: readonly DraftedService[], { volumesOf }: Fleet): Replica[][] {
+/** Groups the replicas that must run on one host, because they share a volume or a path, directly or through other apps. */
+function unitsOf(draft: Draft, apps: readonly DraftedApp[], { volumesOf }: Fleet): Replica[][] {
   const single: Replica[][] = [];
   let linked: { links: string[]; replicas: Replica[] }[] = [];
-  for (const of of services) {
-    const { app, deployment, version, service } = of;
+  for (const of of apps) {
+    const { app, deployment, version, definition } = of;
     const selector = readCluster(draft.view, deployment.cluster)?.selector ?? [];
     const requirement = requirementOf(app, deployment, version, selector, pluginsOf(draft.view, app, version));
     const volumes = volumesOf(app, deployment.cluster, version);
-    const links = app.mode === 'global' ? [] : [...sharedVolumesOf(draft, of), ...(service.dataPaths ?? [])];
+    const links = app.mode === 'global' ? [] : [...sharedVolumesOf(draft, of), ...(definition.dataPaths ?? [])];
     const length = app.mode === undefined ? Math.max(deployment.replicas, Math.min(1, links.length)) : 1;
     const replicas = Array.from({ length }, (_, number) => ({
       of,
@@ -185,20 +185,21 @@ function newMachineTaker(
   draft: Draft,
   fleet: Fleet,
   seeded: readonly string[],
-): (of: DraftedService, unit: readonly Replica[]) => boolean {
+): (of: DraftedApp, unit: readonly Replica[]) => boolean {
   let machines: Free<HostView>[] | undefined;
-  const reported = new Set<DraftedService>();
+  const reported = new Set<DraftedApp>();
   return (of, unit) => {
-    const { app, service } = of;
+    const { app, definition } = of;
     const isFixed = unit.some(({ volumeHost, volumeRefusal }) => (volumeHost ?? volumeRefusal) !== undefined);
     const isSeeded = sharedVolumesOf(draft, of).some((name) => seeded.includes(name));
-    if (app.mode === 'global' || unit.length > 1 || isFixed || isSeeded || service.dataPaths?.length) return false;
+    if (app.mode === 'global' || unit.length > 1 || isFixed || isSeeded || definition.dataPaths?.length) return false;
     machines ??= (fleet.newMachines?.() ?? []).map((host) => freeOn(host, [], () => false));
     for (const [index, machine] of machines.entries()) {
       const left = take(machine, unit);
       if ('reason' in left) continue;
       machines[index] = left;
-      if (!reported.has(of)) draft.report('warning', msg('machine-pools.plan-waits', { name: app.name }), service.at);
+      if (!reported.has(of))
+        draft.report('warning', msg('machine-pools.plan-waits', { name: app.name }), definition.at);
       reported.add(of);
       return true;
     }
@@ -207,16 +208,16 @@ function newMachineTaker(
 }
 
 /**
- * Checks that all services fit at once, and reports those that do not. The most restricted and the largest go first, each to the
- * host with the most free memory. Auctions make the real choice, except for services with shared data.
+ * Checks that all apps fit at once, and reports those that do not. The most restricted and the largest go first, each to the
+ * host with the most free memory. Auctions make the real choice, except for apps with shared data.
  *
  * @param isLeaving whether a container is replaced or removed, so that its resources count as free
- * @param seeded the volumes that are filled before their service starts
- * @returns a host for each service, and for each replica as `SERVICE@NUMBER`. One that is not in the stack of the first is `STACK/APP`
+ * @param seeded the volumes that are filled before their app starts
+ * @returns a host for each app, and for each replica as `APP@NUMBER`. One that is not in the stack of the first is `STACK/APP`
  */
 export function planHosts(
   draft: Draft,
-  services: readonly DraftedService[],
+  apps: readonly DraftedApp[],
   fleet: Fleet,
   isLeaving: (container: Container) => boolean,
   seeded: readonly string[] = [],
@@ -234,13 +235,12 @@ export function planHosts(
           volumeHost !== undefined || requirement.constraints.length > 0 || requirement.volumePlugins !== undefined,
       ),
     );
-  const nameOf = ({ app }: DraftedService) =>
-    app.stack === services[0]?.app.stack ? app.name : `${app.stack}/${app.name}`;
+  const nameOf = ({ app }: DraftedApp) => (app.stack === apps[0]?.app.stack ? app.name : `${app.stack}/${app.name}`);
   const chosen = new Map<string, Host>();
-  const reported = new Set<DraftedService>();
-  const displacing = new Set<DraftedService>();
+  const reported = new Set<DraftedApp>();
+  const displacing = new Set<DraftedApp>();
   const takeNewMachine = newMachineTaker(draft, fleet, seeded);
-  for (const unit of unitsOf(draft, services, fleet).sort(
+  for (const unit of unitsOf(draft, apps, fleet).sort(
     (a, b) => isRestricted(b) - isRestricted(a) || sizeOf(b) - sizeOf(a),
   )) {
     const changed = unit.find(({ of }) => of.change !== 'unchanged')?.of;
@@ -259,7 +259,7 @@ export function planHosts(
     }
     if (displaces && fits.length > 0 && changed !== undefined && !displacing.has(changed)) {
       displacing.add(changed);
-      draft.report('warning', msg('priorities.plan-displaces', { name: changed.app.name }), changed.service.at);
+      draft.report('warning', msg('priorities.plan-displaces', { name: changed.app.name }), changed.definition.at);
     }
     if (fits.length > 0 || changed === undefined || takeNewMachine(changed, unit)) continue;
     reported.add(changed);
@@ -271,7 +271,7 @@ export function planHosts(
     draft.report(
       'error',
       lost[0] ?? msg('stacks.no-fit', { names, reasons: reasons.slice(0, HOSTS_NAMED_MAX) }),
-      changed.service.at,
+      changed.definition.at,
     );
   }
   return chosen;

@@ -11,8 +11,8 @@ import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { secretVersionRecords } from '../../../workloads/secrets/records.ts';
 import type { PinnedDocument } from './change-set.ts';
 import type { Draft, Origin } from './draft.ts';
+import type { DraftedApp } from './plan-apps.ts';
 import { sharedVolumesOf } from './plan-hosts.ts';
-import type { DraftedService } from './plan-services.ts';
 
 /** Encrypts and decrypts the base64 values of the stack's secrets. */
 export interface SecretCodec {
@@ -81,24 +81,24 @@ export function draftSecrets(draft: Draft, stack: string, { secrets = [] }: Pinn
   return { commands, undo };
 }
 
-/** Puts new volumes on the hosts of their services, if they are seeded or shared. Also lists the seeds that are still needed. */
+/** Puts new volumes on the hosts of their apps, if they are seeded or shared. Also lists the seeds that are still needed. */
 export function draftVolumes(
   draft: Draft,
   stack: string,
   { volumes = [] }: PinnedDocument,
-  services: readonly DraftedService[],
+  apps: readonly DraftedApp[],
   hosts: ReadonlyMap<string, Host>,
 ) {
   const [commands, seeds]: [Command[], string[]] = [[], []];
-  const mounts = services.flatMap((service) =>
-    [...new Set(sharedVolumesOf(draft, service))].map((name) => ({ name, service })),
+  const mounts = apps.flatMap((drafted) =>
+    [...new Set(sharedVolumesOf(draft, drafted))].map((name) => ({ ...drafted, name })),
   );
   const byVolume = Map.groupBy(mounts, ({ name }) => name);
   for (const { name, seed, at } of volumes)
     if (seed && !byVolume.has(name)) draft.report('error', msg('stacks.seed-not-shared', { name }), at);
   for (const [volume, users] of byVolume) {
     const { seed, source, at } = volumes.find(({ name }) => name === volume) ?? {};
-    const names = users.map(({ service }) => service.app.name);
+    const names = users.map(({ app }) => app.name);
     const host = hosts.get(names[0] ?? '');
     if (host === undefined) continue;
     if (names.length > 1) draft.report('note', msg('stacks.together', { names, host: host.name, volume }), at);
@@ -115,7 +115,7 @@ export function draftVolumes(
     } else if (seed) seeds.push(volume);
     else if (
       readVolume(draft.view, stack, volume) === undefined &&
-      (names.length > 1 || users.some(({ service }) => service.deployment.replicas > 1))
+      (names.length > 1 || users.some(({ deployment }) => deployment.replicas > 1))
     )
       commands.push(...applied(draft, { kind: 'volume.create', stack, volume, plannedHostId: host.id }, { at }));
   }

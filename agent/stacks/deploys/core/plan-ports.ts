@@ -1,19 +1,15 @@
 import { awaitedPortsField, portsToAwait, routesOfApp } from '../../../traffic/ingress/core/awaited-ports.ts';
 import { routeIdOf } from '../../../traffic/ingress/core/route-decisions.ts';
-import type { PinnedService, ServiceChanges } from './change-set.ts';
+import type { AppChanges, PinnedApp } from './change-set.ts';
 import type { Draft } from './draft.ts';
 
 /**
- * Makes the deploy of a service wait for the ports of the routes that it will have, because they are changed only afterwards. Its
+ * Makes the deploy of an app wait for the ports of the routes that it will have, because they are changed only afterwards. Its
  * undo waits for none: the routes are still the new ones then.
  */
-export function withAwaitedPorts(
-  { before, view }: Draft,
-  service: PinnedService,
-  changes: ServiceChanges,
-): ServiceChanges {
+export function withAwaitedPorts({ before, view }: Draft, definition: PinnedApp, changes: AppChanges): AppChanges {
   const { stack, app } = changes.deploy;
-  const namedIds = (service.routes ?? []).map((route) => routeIdOf({ stack, app }, route));
+  const namedIds = (definition.routes ?? []).map((route) => routeIdOf({ stack, app }, route));
   const ports = portsToAwait(routesOfApp(view, stack, app), namedIds);
   const field = awaitedPortsField(before, routesOfApp(before, stack, app), ports);
   if (!('awaitedPorts' in field)) return changes;

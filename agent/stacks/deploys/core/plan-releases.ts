@@ -10,35 +10,35 @@ import { containerMounts } from '../../../storage/volumes/core/mounts.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { previewParentOf } from '../../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
-import type { Deploy, PinnedService } from './change-set.ts';
+import type { Deploy, PinnedApp } from './change-set.ts';
 import { isServing } from './dependencies.ts';
 import type { Draft } from './draft.ts';
 import { inventoryOf, union } from './inventory.ts';
+import type { DraftedApp, FileReader } from './plan-apps.ts';
 import type { Fleet } from './plan-hosts.ts';
-import type { DraftedService, FileReader } from './plan-services.ts';
 import { hasReleaseJob, releaseJobOf, releaseJobsOf, releaseSpecOf } from './release-jobs.ts';
 import { orderReleases } from './release-order.ts';
 
 export interface ReleasesInput {
   readonly stack: string;
   readonly isRollback?: boolean;
-  /** Reads the services of the latest revision. */
-  readonly latestServices: () => readonly PinnedService[];
+  /** Reads the apps of the latest revision. */
+  readonly latestApps: () => readonly PinnedApp[];
   readonly fleet: Fleet;
   readonly readFile: FileReader;
 }
 
-/** Plans the release commands of the drafted services. Returns what to add to the change set and to the inventory. */
+/** Plans the release commands of the drafted apps. Returns what to add to the change set and to the inventory. */
 export function draftReleases(
   draft: Draft,
   input: ReleasesInput,
-  services: readonly DraftedService[],
+  apps: readonly DraftedApp[],
   pruned: readonly string[],
 ) {
   const { stack } = input;
   const before = inventoryOf(draft.before, stack);
-  const byName = new Map(services.map((each) => [each.app.name, each]));
-  const declared = services.filter(({ service }) => service.release && checkRelease(draft, stack, service));
+  const byName = new Map(apps.map((each) => [each.app.name, each]));
+  const declared = apps.filter(({ definition }) => definition.release && checkRelease(draft, stack, definition));
   const known = union(
     before.releases ?? [],
     declared.map(({ app }) => app.name),
@@ -52,16 +52,16 @@ export function draftReleases(
     return isOptional && isServing(readApp(draft.before, stack, name), input.fleet.containers);
   };
   const releases = orderReleases(
-    services.map(({ service }) => service),
+    apps.map(({ definition }) => definition),
     due,
     canStay,
   ).flatMap((turn) => {
-    const owner = byName.get(turn.service);
-    const release = owner?.service.release;
+    const owner = byName.get(turn.app);
+    const release = owner?.definition.release;
     if (owner === undefined || release === undefined) return [];
     const deploy = draftJob(draft, owner, releaseSpecOf(borrowedSpec(draft, input, owner), release));
     const names = turn.needs.filter((name) => byName.get(name)?.change !== 'unchanged');
-    const params = { name: turn.service, job: deploy.app };
+    const params = { name: turn.app, job: deploy.app };
     draft.report(
       'note',
       names.length === 0
@@ -74,18 +74,18 @@ export function draftReleases(
     if (snapshotsKept && !isFeatureUsable(draft.view, POINT_IN_TIME))
       draft.report('error', msg('release-commands.snapshot-needs-upgrade'), release.at);
     else if (snapshotsKept)
-      draft.report('note', msg('release-commands.snapshot-planned', { name: turn.service }), release.at);
+      draft.report('note', msg('release-commands.snapshot-planned', { name: turn.app }), release.at);
     return { ...turn, deploy, ...(snapshotsKept && { snapshotsKept }) };
   });
-  // An orphan, or a service of an inactive profile, keeps its job.
+  // An orphan, or an app of an inactive profile, keeps its job.
   const stale = known.filter((name) =>
-    byName.has(name) ? !byName.get(name)?.service.release : pruned.includes(name) || !before.services.includes(name),
+    byName.has(name) ? !byName.get(name)?.definition.release : pruned.includes(name) || !before.apps.includes(name),
   );
   const staleJobs = releaseJobsOf(draft.before, stack, { releases: stale }).filter((job) => !byName.has(job));
   return { changes: { releases, staleJobs }, inventory: { releases: known } };
 }
 
-function checkRelease(draft: Draft, stack: string, { name, release }: PinnedService): boolean {
+function checkRelease(draft: Draft, stack: string, { name, release }: PinnedApp): boolean {
   const job = releaseJobOf(name);
   const isTaken = readApp(draft.view, stack, job) !== undefined && !hasReleaseJob(draft.view, stack, name);
   const error = isFeatureUsable(draft.view, STACK_SOURCES)
@@ -97,40 +97,37 @@ function checkRelease(draft: Draft, stack: string, { name, release }: PinnedServ
 
 const imageOf = ({ resolvedImage, spec }: Version): string => resolvedImage ?? spec.image;
 
-function deployedVersionOf(
-  { before }: Draft,
-  { app: { stack, name }, deployment }: DraftedService,
-): Version | undefined {
+function deployedVersionOf({ before }: Draft, { app: { stack, name }, deployment }: DraftedApp): Version | undefined {
   const app = readApp(before, stack, name);
   const old = app?.deployments.find(({ cluster }) => cluster === deployment.cluster);
   return app && old && readVersion(before, app, old.version);
 }
 
-/** A command runs if its service gets new containers, or if the latest revision had another command or image. */
-function isDue(draft: Draft, { latestServices }: ReleasesInput, drafted: DraftedService): boolean {
-  const { service, version } = drafted;
-  const last = latestServices().find(({ name }) => name === service.name);
-  const keyOf = ({ release, images, spec }: PinnedService) =>
+/** A command runs if its app gets new containers, or if the latest revision had another command or image. */
+function isDue(draft: Draft, { latestApps }: ReleasesInput, drafted: DraftedApp): boolean {
+  const { definition, version } = drafted;
+  const last = latestApps().find(({ name }) => name === definition.name);
+  const keyOf = ({ release, images, spec }: PinnedApp) =>
     canonicalJson([release?.command ?? [], images.resolvedImage ?? spec.image]);
   return (
     deployedVersionOf(draft, drafted)?.specHash !== version.specHash ||
     last === undefined ||
-    keyOf(last) !== keyOf(service)
+    keyOf(last) !== keyOf(definition)
   );
 }
 
-/** Checks whether a service gets a new image of the user's own code: one in the mesh's registry, or from the repository of `owner`. */
-function isRebuilt(draft: Draft, service: DraftedService, owner: DraftedService | undefined): boolean {
-  const { version } = service;
-  const old = deployedVersionOf(draft, service);
+/** Checks whether an app gets a new image of the user's own code: one in the mesh's registry, or from the repository of `owner`. */
+function isRebuilt(draft: Draft, drafted: DraftedApp, owner: DraftedApp | undefined): boolean {
+  const { version } = drafted;
+  const old = deployedVersionOf(draft, drafted);
   if (old === undefined || owner === undefined || imageOf(old) === imageOf(version)) return false;
   const [repository = '', other] = [version, owner.version].map((each) => parseImageReference(imageOf(each))?.name);
   return repository === other || (version.resolvedImage !== undefined && upstreamOf(repository) === undefined);
 }
 
-/** Returns a service's spec with the files and volumes that belong to its app made explicit, so that another app can use them. */
-function borrowedSpec(draft: Draft, { readFile }: ReleasesInput, { app, service }: DraftedService): VersionSpec {
-  const { name, spec, release } = service;
+/** Returns an app's spec with the files and volumes that belong to its app made explicit, so that another app can use them. */
+function borrowedSpec(draft: Draft, { readFile }: ReleasesInput, { app, definition }: DraftedApp): VersionSpec {
+  const { name, spec, release } = definition;
   const { volumes = [], perHost = [] } = Object.groupBy(
     containerMounts(draft.view, app, spec, undefined).map(({ isFromImage: _, ...mount }) => mount),
     ({ sharing }) => (app.mode === 'global' && sharing === 'per-replica' ? 'perHost' : 'volumes'),
@@ -144,17 +141,13 @@ function borrowedSpec(draft: Draft, { readFile }: ReleasesInput, { app, service 
 }
 
 /** Checks the job's deploy on a fork of the draft, because the job needs its share of a quota only while it runs. */
-function draftJob(
-  draft: Draft,
-  { service, deploy }: DraftedService,
-  spec: VersionSpec,
-): Deploy & { spec: VersionSpec } {
+function draftJob(draft: Draft, { definition, deploy }: DraftedApp, spec: VersionSpec): Deploy & { spec: VersionSpec } {
   const { stack, cluster, resolvedImage, platforms } = deploy;
   const images = { ...(resolvedImage && { resolvedImage }), ...(platforms && { platforms }) };
   const job = {
     kind: 'app.deploy',
     stack,
-    app: releaseJobOf(service.name),
+    app: releaseJobOf(definition.name),
     cluster,
     mode: 'job',
     spec,
@@ -165,8 +158,8 @@ function draftJob(
   for (const refusal of trial.notices)
     draft.report(
       'error',
-      msg('release-commands.refused', { name: service.name, reason: fromDetail(refusal) }),
-      service.release?.at,
+      msg('release-commands.refused', { name: definition.name, reason: fromDetail(refusal) }),
+      definition.release?.at,
     );
   return job;
 }

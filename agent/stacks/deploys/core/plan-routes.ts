@@ -1,6 +1,6 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { SourceLocation, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { SourceLocation, StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import { NO_TIMEOUT_MS, type RouteRequest, routeLimits } from '../../../../protocol/schemas/traffic/route.ts';
 import { hasAccessRule } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
@@ -13,7 +13,7 @@ import type { Draft } from './draft.ts';
 
 const FREE_PORTS_TRIED = 6;
 
-/** A route or port of a service. */
+/** A route or port of an app. */
 export interface WantedRoute {
   /** What the file asks for. Absent if it leaves the port to Shoal. */
   readonly first: Put | undefined;
@@ -28,7 +28,7 @@ export interface WantedRoute {
   readonly at: SourceLocation | undefined;
 }
 
-export function wantedRoutes(stack: string, { name, routes = [], ports = [] }: StackService): WantedRoute[] {
+export function wantedRoutes(stack: string, { name, routes = [], ports = [] }: StackApp): WantedRoute[] {
   const put = (route: RouteRequest): Put => ({ kind: 'route.put', stack, app: name, ...route });
   const hasTlsRoute = routes.some(({ protocol }) => protocol === 'tls');
   const onFreePorts = (protocol: 'tcp' | 'udp', targetPort: number, published = 0, role?: string | null) =>

@@ -2,14 +2,14 @@ import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
-import type { ServiceStep } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { AppStep } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { StackInventory, StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackReview } from '../../../../protocol/schemas/stacks/stack-review.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
-import { type ChangeSet, declaredDocumentOf, type PinnedDocument, type PinnedService } from './change-set.ts';
+import { type ChangeSet, declaredDocumentOf, type PinnedApp, type PinnedDocument } from './change-set.ts';
 import { editableStateOf } from './concurrent-edits.ts';
 import { checkDatabaseNames } from './database-parts.ts';
 import { checkDependencies } from './dependencies.ts';
@@ -21,23 +21,23 @@ import { checkLinkedDocument } from './linked-variables.ts';
 import { STACK } from './overrides/baselines.ts';
 import { fieldNameOf } from './overrides/fields.ts';
 import { type Drifts, findOverrides } from './overrides/find-overrides.ts';
-import { draftAppSettings, mergeService, secretsToSet } from './overrides/merge-service.ts';
-import { type DirectoriesInput, draftDirectories } from './plan-directories.ts';
-import { type Fleet, overlaps, planHosts } from './plan-hosts.ts';
-import { draftObjects, draftSecrets, draftVolumes, type PluginEncryptor } from './plan-objects.ts';
-import { withAwaitedPorts } from './plan-ports.ts';
-import { draftReleases, type ReleasesInput } from './plan-releases.ts';
+import { draftAppSettings, mergeApp, secretsToSet } from './overrides/merge-app.ts';
 import {
   type CopyInput,
-  type DraftedService,
-  draftService,
+  type DraftedApp,
+  draftApp,
   dropApp,
   type FileReader,
   recreation,
   replacedRunsOf,
   undoOf,
   withoutKeptScaling,
-} from './plan-services.ts';
+} from './plan-apps.ts';
+import { type DirectoriesInput, draftDirectories } from './plan-directories.ts';
+import { type Fleet, overlaps, planHosts } from './plan-hosts.ts';
+import { draftObjects, draftSecrets, draftVolumes, type PluginEncryptor } from './plan-objects.ts';
+import { withAwaitedPorts } from './plan-ports.ts';
+import { draftReleases, type ReleasesInput } from './plan-releases.ts';
 import { reportDifferences } from './report-differences.ts';
 import { reportFailing } from './report-failing.ts';
 import { type ReviewInput, reviewPlan } from './review/review-plan.ts';
@@ -59,7 +59,7 @@ export interface PlanInput
 export interface PlannedStack {
   readonly changes: ChangeSet;
   readonly review: Required<StackReview>;
-  readonly steps: Pick<ServiceStep, 'name' | 'change'>[];
+  readonly steps: Pick<AppStep, 'name' | 'change'>[];
   /** Everything that the stack has, or may have once the deploy has begun. */
   readonly inventory: StackInventory;
   readonly seeds: string[];
@@ -77,7 +77,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
   const input = { ...given, document: directories.document, drifts };
   const { stack, document, readFile } = input;
   const before = inventoryOf(draft.before, stack);
-  draft.notices.push(...checkDependencies(document.services), ...checkDatabaseNames(draft.before, stack, document));
+  draft.notices.push(...checkDependencies(document.apps), ...checkDatabaseNames(draft.before, stack, document));
   const objects = draftObjects(draft, stack, document, input.encryptPlugin);
   const secrets = draftSecrets(
     draft,
@@ -86,25 +86,25 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     input.secrets,
   );
   const { pruned, blocking } = draftOrphans(draft, input, before);
-  const { services, declared, hosts, pins } = draftServices(draft, input, before.pins, blocking);
-  const settings = services.flatMap((each) => draftAppSettings(draft, each, drifts.get(each.app.name)));
-  const volumes = draftVolumes(draft, stack, document, services, hosts);
+  const { apps, declared, hosts, pins } = draftApps(draft, input, before.pins, blocking);
+  const settings = apps.flatMap((each) => draftAppSettings(draft, each, drifts.get(each.app.name)));
+  const volumes = draftVolumes(draft, stack, document, apps, hosts);
   const routes = draftRoutes(
     draft,
     input,
-    services.map(({ service }) => service),
+    apps.map(({ definition }) => definition),
     before.routes,
     pruned,
   );
-  const releases = draftReleases(draft, input, services, pruned);
+  const releases = draftReleases(draft, input, apps, pruned);
   draft.notices.push(
-    ...checkLinkedDocument(draft.before, input, { ...document, services: services.map(({ service }) => service) }),
+    ...checkLinkedDocument(draft.before, input, { ...document, apps: apps.map(({ definition }) => definition) }),
   );
-  reportDifferences(draft, services);
-  reportFailing(draft, services, input.fleet);
-  reportDiscardedWrites(draft, given, services, written);
+  reportDifferences(draft, apps);
+  reportFailing(draft, apps, input.fleet);
+  reportDiscardedWrites(draft, given, apps, written);
   const routesOf = (name: string) => routes.changed.filter(([put]) => put?.app === name);
-  const merged = { document: { ...document, services: services.map(({ service }) => service) }, declared };
+  const merged = { document: { ...document, apps: apps.map(({ definition }) => definition) }, declared };
   const { review, baselines, restated } = reviewPlan(draft, input, {
     document: declaredDocumentOf(merged),
     drifts,
@@ -125,8 +125,8 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
       ...routes.deletions,
       ...blocking.map((app): Command => ({ kind: 'app.delete', stack, app })),
     ],
-    services: services.map((each) =>
-      withAwaitedPorts(draft, each.service, {
+    apps: apps.map((each) =>
+      withAwaitedPorts(draft, each.definition, {
         name: each.app.name,
         deploy: withoutKeptScaling(draft.before, each, each.deploy),
         replacedRuns: replacedRunsOf(draft.before, each),
@@ -142,9 +142,9 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     before,
     existingVolumes: draft.before.list(volumeRecords.prefix(stack)).map(({ value }) => value.name),
   };
-  warnOfInterruptions(draft, input, services);
+  warnOfInterruptions(draft, input, apps);
   const steps = [
-    ...services.map(({ app: { name }, change }) => ({
+    ...apps.map(({ app: { name }, change }) => ({
       name,
       change: change === 'unchanged' && isUpdated(name) ? ('update' as const) : change,
     })),
@@ -166,11 +166,11 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
   };
 }
 
-function warnOfInterruptions(draft: Draft, { stack, fleet }: PlanInput, services: readonly DraftedService[]): void {
-  for (const { service, version } of services) {
-    const starting = firstStartOf(draft.before, stack, service.name, fleet.containers);
-    if (starting !== undefined && starting.specHash !== version.specHash && hasData(draft.before, stack, service))
-      draft.report('warning', msg('stacks.interrupts-first-start', { name: service.name }), service.at);
+function warnOfInterruptions(draft: Draft, { stack, fleet }: PlanInput, apps: readonly DraftedApp[]): void {
+  for (const { definition, version } of apps) {
+    const starting = firstStartOf(draft.before, stack, definition.name, fleet.containers);
+    if (starting !== undefined && starting.specHash !== version.specHash && hasData(draft.before, stack, definition))
+      draft.report('warning', msg('stacks.interrupts-first-start', { name: definition.name }), definition.at);
   }
 }
 
@@ -180,16 +180,16 @@ const volumeNamesOf = (spec: VersionSpec): string[] =>
 /** Adds what a document declares to an inventory. A network that existed before belongs to its creator. */
 function withDocument(
   before: StackInventory,
-  { services, networks = [], volumes = [], secrets = [] }: PinnedDocument,
+  { apps, networks = [], volumes = [], secrets = [] }: PinnedDocument,
   objects: readonly Command[],
 ) {
   const without = (names: string[], external: readonly { name: string }[]) =>
     names.filter((name) => external.every((each) => each.name !== name));
   const created = objects.flatMap((command) => (command.kind === 'network.create' ? command.network : []));
   return {
-    services: union(
-      before.services,
-      services.map(({ name }) => name),
+    apps: union(
+      before.apps,
+      apps.map(({ name }) => name),
     ),
     networks: without(
       union(before.networks, created),
@@ -198,7 +198,7 @@ function withDocument(
     volumes: without(
       union(
         before.volumes,
-        services.flatMap(({ spec }) => volumeNamesOf(spec)),
+        apps.flatMap(({ spec }) => volumeNamesOf(spec)),
       ),
       volumes.filter(({ external }) => external),
     ),
@@ -212,15 +212,13 @@ function withDocument(
   };
 }
 
-/** Finds the services to prune. They go last, unless they hold a volume or host port that the stack needs, as after a rename. */
+/** Finds the apps to prune. They go last, unless they hold a volume or host port that the stack needs, as after a rename. */
 function draftOrphans(draft: Draft, { stack, document, prune }: PlanInput, before: StackInventory) {
-  const kept = [...document.services.map(({ name }) => name), ...(document.inactive ?? [])];
-  const orphans = before.services.flatMap((name) =>
-    kept.includes(name) ? [] : (readApp(draft.view, stack, name) ?? []),
-  );
+  const kept = [...document.apps.map(({ name }) => name), ...(document.inactive ?? [])];
+  const orphans = before.apps.flatMap((name) => (kept.includes(name) ? [] : (readApp(draft.view, stack, name) ?? [])));
   const names = orphans.map(({ name }) => name);
   const stale = (document.inactive ?? []).filter((name) => {
-    const app = before.services.includes(name) ? readApp(draft.view, stack, name) : undefined;
+    const app = before.apps.includes(name) ? readApp(draft.view, stack, name) : undefined;
     return app !== undefined && app.mode !== 'job';
   });
   if (stale.length > 0) draft.report('warning', msg('stacks.inactive', { names: stale, stack }));
@@ -231,7 +229,7 @@ function draftOrphans(draft: Draft, { stack, document, prune }: PlanInput, befor
     ...(spec.ports ?? []).flatMap(({ host }) => host ?? []),
     ...(spec.binds ?? []).map((bind) => bind.split(':')[0] ?? '').filter((path) => Object.hasOwn(before.pins, path)),
   ];
-  const needed = new Set(document.services.flatMap(({ spec }) => exclusiveResourcesOf(spec)));
+  const needed = new Set(document.apps.flatMap(({ spec }) => exclusiveResourcesOf(spec)));
   const blocking = orphans
     .filter((app) =>
       app.deployments
@@ -244,21 +242,21 @@ function draftOrphans(draft: Draft, { stack, document, prune }: PlanInput, befor
   return { pruned: names, blocking };
 }
 
-/** Restricts a service to the hosts that hold its data paths. If those are several, it fits nowhere. */
-export function withPins(service: PinnedService, pins: StackInventory['pins']): PinnedService {
-  const { spec, dataPaths = [] } = service;
+/** Restricts an app to the hosts that hold its data paths. If those are several, it fits nowhere. */
+export function withPins(app: PinnedApp, pins: StackInventory['pins']): PinnedApp {
+  const { spec, dataPaths = [] } = app;
   const { constraints = [] } = spec;
   // A user who has copied the data to another host says so with a constraint.
-  if (constraints.some(({ label, op }) => label === 'host' && op === '==')) return service;
+  if (constraints.some(({ label, op }) => label === 'host' && op === '==')) return app;
   const hosts = union(
     Object.entries(pins).flatMap(([path, host]) => (dataPaths.some((own) => overlaps(own, path)) ? host : [])),
   );
   const added = hosts.map((host) => ({ label: 'host', op: '==' as const, values: [host] }));
-  return added.length === 0 ? service : { ...service, spec: { ...spec, constraints: [...constraints, ...added] } };
+  return added.length === 0 ? app : { ...app, spec: { ...spec, constraints: [...constraints, ...added] } };
 }
 
-/** Drafts the services twice: choosing their hosts needs their versions, and a pin to a host becomes part of a version. */
-function draftServices(
+/** Drafts the apps twice: choosing their hosts needs their versions, and a pin to a host becomes part of a version. */
+function draftApps(
   draft: Draft,
   input: PlanInput & { readonly drifts: Drifts },
   known: StackInventory['pins'],
@@ -267,13 +265,13 @@ function draftServices(
   const { stack, document, fleet, drifts } = input;
   const pins = { ...known };
   const draftAll = (into: Draft) =>
-    document.services.flatMap((service) => {
-      const { name, at } = service;
-      const declared = withPins(service, pins);
+    document.apps.flatMap((app) => {
+      const { name, at } = app;
+      const declared = withPins(app, pins);
       const merged =
         input.overridden?.find((each) => each.name === name) ??
-        mergeService(draft.before, input, declared, drifts.get(name));
-      const drafted = draftService(into, stack, merged);
+        mergeApp(draft.before, input, declared, drifts.get(name));
+      const drafted = draftApp(into, stack, merged);
       const fields = drifts.get(name)?.wanted.map(fieldNameOf) ?? [];
       if (!drafted && merged !== declared && !input.overridden)
         into.report('error', msg('overrides.may-conflict', { stack, name, fields }), at);
@@ -288,13 +286,13 @@ function draftServices(
     (container) => container.stack === stack && leaving.includes(container.app),
     (document.volumes ?? []).flatMap(({ name, seed, source }) => (seed || source ? name : [])),
   );
-  for (const { name, dataPaths: paths = [], mode, at } of document.services) {
+  for (const { name, dataPaths: paths = [], mode, at } of document.apps) {
     const host = hosts.get(name)?.name;
     if (host === undefined || paths.length === 0 || mode === 'global') continue;
     for (const path of paths) pins[path] = host;
     draft.report('note', msg('stacks.pinned', { name, host, paths }), at);
   }
-  const services = draftAll(draft);
-  const declared = services.flatMap((each) => (each.declared === each.service ? [] : each.declared));
-  return { services, declared, hosts, pins };
+  const apps = draftAll(draft);
+  const declared = apps.flatMap((each) => (each.declared === each.definition ? [] : each.declared));
+  return { apps, declared, hosts, pins };
 }

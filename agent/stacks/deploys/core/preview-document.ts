@@ -1,6 +1,6 @@
 import { SCALE_TO_ZERO } from '../../../../protocol/features.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { StackDocument, StackNotice, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import { SLEEP_AFTER_MS } from '../../../../protocol/sleep.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
@@ -34,54 +34,54 @@ export function ownObjectsOf(
   };
 }
 
-/** Lowers the priority of a critical service in a preview or a fork, which must not displace production. */
-export function withoutCritical(service: StackService, notices: StackNotice[]): StackService {
-  const { priority, ...spec } = service.spec;
-  if (priority !== 'critical') return service;
-  notices.push(notice('note', msg('priorities.not-critical', { name: service.name }), service.at));
-  return { ...service, spec };
+/** Lowers the priority of a critical app in a preview or a fork, which must not displace production. */
+export function withoutCritical(app: StackApp, notices: StackNotice[]): StackApp {
+  const { priority, ...spec } = app.spec;
+  if (priority !== 'critical') return app;
+  notices.push(notice('note', msg('priorities.not-critical', { name: app.name }), app.at));
+  return { ...app, spec };
 }
 
 /**
  * Adapts a document that was written for production to a preview. Any other stack's document is returned as it is.
  * This only makes ordinary files work: the guard of the `teams` module is what keeps a preview from production.
  *
- * @param servicesOf returns the services of a stack's latest revision
+ * @param appsOf returns the apps of a stack's latest revision
  */
 export function adaptToPreview(
   view: CatalogView,
   stack: string,
   document: StackDocument,
-  servicesOf: (stack: string) => readonly StackService[],
+  appsOf: (stack: string) => readonly StackApp[],
 ): { document: StackDocument; notices: StackNotice[] } {
   const origin = readStack(view, stack)?.preview;
   if (origin === undefined) return { document, notices: [] };
   const { parent, number } = origin;
   const domain = view.get(ingressSettingsRecord.key())?.domain;
   if (domain === undefined) return { document, notices: [notice('error', msg('previews.no-domain'))] };
-  const declared = servicesOf(parent)
-    .flatMap((service) => wantedRoutes(parent, service))
+  const declared = appsOf(parent)
+    .flatMap((app) => wantedRoutes(parent, app))
     .flatMap(({ first, at }) => (first && at ? inventoryIdOf(first) : []));
   const ofParent = view.list(routeRecords.prefix(parent)).map(({ value }) => value);
   const added = ofParent.filter(({ app, id }) => !declared.includes(`${app}/${id}`));
-  const { routesOf, notices } = previewRoutes(document.services, added, { stack, domain });
+  const { routesOf, notices } = previewRoutes(document.apps, added, { stack, domain });
   if (ofParent.length === 0) notices.push(notice('warning', msg('previews.parent-has-no-route', { parent })));
-  const lowered = document.services.map((service) => withoutCritical(service, notices));
+  const lowered = document.apps.map((app) => withoutCritical(app, notices));
   // A preview deploys unattended, so a canary would never be promoted.
-  const services = lowered.map(({ canary: _, traffic: __, ports = [], ...service }): StackService => {
-    const { ports: onHost = [], ...spec } = service.spec;
+  const apps = lowered.map(({ canary: _, traffic: __, ports = [], ...app }): StackApp => {
+    const { ports: onHost = [], ...spec } = app.spec;
     if (ports.length + onHost.length > 0)
-      notices.push(notice('note', msg('previews.ports-left-out', { name: service.name }), ports[0]?.at ?? service.at));
+      notices.push(notice('note', msg('previews.ports-left-out', { name: app.name }), ports[0]?.at ?? app.at));
     const networks = spec.networks?.map((each) => ({ ...each, name: previewNetworkOf(stack, each.name) }));
     const env = { ...previewVariablesOf(stack, number, domain), ...spec.env };
-    const routes = routesOf(service.name);
-    const isSite = routes.length > 0 && (service.mode ?? 'replicated') === 'replicated' && !service.schedule;
+    const routes = routesOf(app.name);
+    const isSite = routes.length > 0 && (app.mode ?? 'replicated') === 'replicated' && !app.schedule;
     const sleep = isSite && isFeatureUsable(view, SCALE_TO_ZERO) && { sleepAfterMs: SLEEP_AFTER_MS.ofPreviews };
-    return { ...sleep, ...service, spec: { ...spec, env, ...(networks && { networks }) }, routes };
+    return { ...sleep, ...app, spec: { ...spec, env, ...(networks && { networks }) }, routes };
   });
   for (const { name, valueBase64, at } of document.secrets ?? [])
     if (valueBase64 === undefined && !liveSecret(view, stack, name) && liveSecret(view, parent, name))
       notices.push(notice('error', msg('previews.secret-missing', { name, parent }), at));
   const { notices: ofObjects, ...objects } = ownObjectsOf(document, stack, 'previews.own-copy');
-  return { document: { ...document, ...objects, services }, notices: [...notices, ...ofObjects] };
+  return { document: { ...document, ...objects, apps }, notices: [...notices, ...ofObjects] };
 }

@@ -2,7 +2,7 @@ import { toDnsLabel } from '../../../../protocol/names.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 
 const LABEL_LENGTH_MAX = 63;
-/** Leaves room for the number, a suffix, and the name of a service or network. */
+/** Leaves room for the number, a suffix, and the name of an app or network. */
 const PARENT_LENGTH_MAX = 30;
 
 const cut = (text: string, length: number): string => text.slice(0, length).replace(/-+$/, '');
@@ -15,18 +15,18 @@ export const previewNameOf = (parent: string, number: number, suffix?: string): 
 export const isPreviewName = (stack: string): boolean => /-pr-\d+(-[0-9a-f]{5})?$/.test(stack);
 
 /** Returns a DNS label for a further site of a preview. `count` tells apart those that would get the same one. */
-export function siteLabelOf(stack: string, service: string, count: number): string {
+export function siteLabelOf(stack: string, app: string, count: number): string {
   const end = `${count > 1 ? `-${count}` : ''}-${stack}`;
-  return `${cut(toDnsLabel(service), LABEL_LENGTH_MAX - end.length)}${end}`;
+  return `${cut(toDnsLabel(app), LABEL_LENGTH_MAX - end.length)}${end}`;
 }
 
-/** Checks whether a host name is STACK.DOMAIN or SERVICE-STACK.DOMAIN. */
+/** Checks whether a host name is STACK.DOMAIN or APP-STACK.DOMAIN. */
 export function isPreviewHost(stack: string, domain: string | undefined, host = ''): boolean {
   const [label = '', ...rest] = host.split('.');
   return rest.join('.') === domain && (label === stack || label.endsWith(`-${stack}`));
 }
 
-/** Checks whether a host name is SERVICE-STACK.DOMAIN. Users choose the names of forks, so they do not get STACK.DOMAIN, which could be `www`. */
+/** Checks whether a host name is APP-STACK.DOMAIN. Users choose the names of forks, so they do not get STACK.DOMAIN, which could be `www`. */
 export const isForkHost = (stack: string, domain: string | undefined, host = ''): boolean =>
   isPreviewHost(stack, domain, host) && host !== `${stack}.${domain}`;
 

@@ -2,7 +2,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { effectiveOptions } from '../../../../protocol/route-options.ts';
 import { ruleNamesOf } from '../../../../protocol/route-policies.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
-import type { StackNotice, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { isRedirectOnly } from '../../../traffic/ingress/core/inherited-policies.ts';
@@ -10,7 +10,7 @@ import { normalizeAddress } from '../../../traffic/ingress/core/route-validation
 import { notice } from './draft.ts';
 import { isForkHost, isPreviewHost, siteLabelOf } from './preview-names.ts';
 
-type Route = NonNullable<StackService['routes']>[number];
+type Route = NonNullable<StackApp['routes']>[number];
 interface Entry {
   readonly app: string;
   readonly route: Route;
@@ -25,7 +25,7 @@ interface Target {
 
 /** SSH, SMTP, DNS, TLS, and the usual databases and brokers. */
 const NON_HTTP_PORTS = [22, 25, 53, 443, 1025, 1433, 1883, 3306, 4222, 5432, 5672, 6379, 9092, 11211, 27017];
-const MAIN_SERVICES = ['web', 'www', 'frontend', 'app'];
+const MAIN_APPS = ['web', 'www', 'frontend', 'app'];
 
 const isHttp = ({ protocol = 'http' }: Pick<Route, 'protocol'>): boolean => protocol === 'http';
 const isSite = (route: Route): boolean => isHttp(route) && !route.internal && !isRedirectOnly(route.options?.policies);
@@ -44,7 +44,7 @@ function copyOf(record: RouteRecord): Route {
 }
 
 /** Returns the route that stands in for a published port. Any port but 80 becomes public only if the preview would have no URL. */
-function portEntryOf({ name: app, ports = [] }: StackService, routed: readonly Entry[]): Entry[] {
+function portEntryOf({ name: app, ports = [] }: StackApp, routed: readonly Entry[]): Entry[] {
   const usable = ports.filter(({ protocol, target }) => protocol === 'tcp' && !NON_HTTP_PORTS.includes(target));
   const port = usable.find(({ published }) => published === 80) ?? (routed.length === 0 ? usable[0] : undefined);
   if (port === undefined || routed.some((entry) => entry.app === app)) return [];
@@ -58,7 +58,7 @@ function hostsOf(entries: readonly Entry[], { stack, domain, isFork }: Target): 
   if (isFork) taken.add(`${stack}.${domain}`);
   const rankOf = ({ app, route }: Entry) =>
     (normalizeAddress(route).path ? 1_000 : 0) +
-    (MAIN_SERVICES.includes(app) ? 0 : 200) +
+    (MAIN_APPS.includes(app) ? 0 : 200) +
     (route.host?.split('.').length ?? 128);
   for (const entry of entries.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     if (hosts.has(siteOf(entry))) continue;
@@ -87,32 +87,32 @@ function confined({ default: _, ...route }: Route, stack: string): Route {
 }
 
 /**
- * Returns the routes of each service of a preview or a fork: only HTTP, and only under its own names.
+ * Returns the routes of each app of a preview or a fork: only HTTP, and only under its own names.
  *
  * @param added the parent's routes that its files do not declare
  */
 export function previewRoutes(
-  services: readonly StackService[],
+  apps: readonly StackApp[],
   added: readonly RouteRecord[],
   target: Target,
-): { routesOf(service: string): Route[]; notices: StackNotice[] } {
+): { routesOf(app: string): Route[]; notices: StackNotice[] } {
   const { stack, isFork } = target;
-  const inFile = services.flatMap(({ name: app, routes = [] }) => routes.map((route) => ({ app, route })));
+  const inFile = apps.flatMap(({ name: app, routes = [] }) => routes.map((route) => ({ app, route })));
   const copied = added
-    .filter((route) => isSite(route) && services.some(({ name }) => name === route.app))
+    .filter((route) => isSite(route) && apps.some(({ name }) => name === route.app))
     .map((route) => ({ app: route.app, route: copyOf(route) }));
   const addressOf = (entry: Entry) => `${siteOf(entry)}${normalizeAddress(entry.route).path ?? ''}`;
   const declared = inFile.filter(({ route }) => isSite(route));
   const addresses = new Set(declared.map(addressOf));
   const routed = [...declared, ...copied.filter((entry) => !addresses.has(addressOf(entry)))];
-  const sites = [...routed, ...services.flatMap((service) => portEntryOf(service, routed))];
+  const sites = [...routed, ...apps.flatMap((app) => portEntryOf(app, routed))];
   const hosts = hostsOf(sites, target);
   const entries = [
     ...sites.map((entry) => ({ ...entry, route: { ...entry.route, host: hosts.get(siteOf(entry)) ?? '' } })),
     ...inFile.filter(({ route }) => route.internal),
   ];
   return {
-    routesOf: (service) => entries.flatMap(({ app, route }) => (app === service ? confined(route, stack) : [])),
+    routesOf: (appName) => entries.flatMap(({ app, route }) => (app === appName ? confined(route, stack) : [])),
     notices: [
       ...inFile
         .filter(({ route }) => !route.internal && !isSite(route))

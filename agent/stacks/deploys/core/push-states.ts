@@ -63,7 +63,7 @@ function withGit(view: CatalogView, stack: Stack): Stack {
   if (push?.state === 'queued' || push?.state === 'building' || push?.state === 'deploying')
     return { ...stack, git, status: 'deploying' };
   if (stack.status !== 'running') return { ...stack, git };
-  const isEmpty = stack.services.length === 0;
+  const isEmpty = stack.apps.length === 0;
   if (isEmpty && push?.state === 'failed') return { ...stack, git, status: 'failed' };
   const isBehind = isEmpty || problem !== undefined || push?.state === 'failed' || push?.state === 'waiting';
   return { ...stack, git, status: isBehind ? 'degraded' : 'running' };
@@ -80,7 +80,7 @@ export function withGitStacks(view: CatalogView, deployed: readonly Stack[]): St
         name,
         createdAt,
         revisions: [],
-        services: [],
+        apps: [],
         status: 'running',
       }),
     );

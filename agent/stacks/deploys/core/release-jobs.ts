@@ -1,5 +1,5 @@
 import type { StackInventory } from '../../../../protocol/schemas/stacks/stack.ts';
-import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
@@ -10,12 +10,12 @@ import { latestVersion } from '../../../workloads/apps/core/versions.ts';
 export const RELEASE_LABEL = 'stack.shoal.release';
 const DEFAULT_TIMEOUT_MS = 30 * 60_000;
 
-/** Returns the name of the job that runs a service's release command. Like any app's name, it has at most 63 characters. */
-export const releaseJobOf = (service: string): string =>
-  `${service.length <= 55 ? service : `${service.slice(0, 47)}${hashHex(service).slice(0, 8)}`}-release`;
+/** Returns the name of the job that runs an app's release command. Like any app's name, it has at most 63 characters. */
+export const releaseJobOf = (app: string): string =>
+  `${app.length <= 55 ? app : `${app.slice(0, 47)}${hashHex(app).slice(0, 8)}`}-release`;
 
-export function hasReleaseJob(view: CatalogView, stack: string, service: string): boolean {
-  const job = readApp(view, stack, releaseJobOf(service));
+export function hasReleaseJob(view: CatalogView, stack: string, app: string): boolean {
+  const job = readApp(view, stack, releaseJobOf(app));
   return job?.mode === 'job' && latestVersion(view, job)?.spec.labels?.[RELEASE_LABEL] !== undefined;
 }
 
@@ -24,10 +24,10 @@ export const releaseJobsOf = (
   view: CatalogView,
   stack: string,
   { releases = [] }: Pick<StackInventory, 'releases'>,
-): string[] => releases.filter((service) => hasReleaseJob(view, stack, service)).map(releaseJobOf);
+): string[] => releases.filter((app) => hasReleaseJob(view, stack, app)).map(releaseJobOf);
 
-/** The settings that would give the job the service's traffic, or that only a server needs. */
-const SERVICE_FIELDS = [
+/** The settings that would give the job the app's traffic, or that only a server needs. */
+const APP_FIELDS = [
   'command',
   'ports',
   'hostname',
@@ -48,17 +48,17 @@ const SERVICE_FIELDS = [
 
 /** Returns the spec of a release command. It replaces the entrypoint, which might ignore its arguments and start the server. */
 export function releaseSpecOf(
-  service: VersionSpec,
-  { command, timeoutMs = DEFAULT_TIMEOUT_MS }: NonNullable<StackService['release']>,
+  app: VersionSpec,
+  { command, timeoutMs = DEFAULT_TIMEOUT_MS }: NonNullable<StackApp['release']>,
 ): VersionSpec {
   const spec: VersionSpec = {
-    ...service,
+    ...app,
     entrypoint: command,
     restart: 'never',
     timeoutMs,
     labels: { [RELEASE_LABEL]: '' },
   };
-  for (const field of SERVICE_FIELDS) delete spec[field];
+  for (const field of APP_FIELDS) delete spec[field];
   if (spec.networks) spec.networks = spec.networks.map(({ name }) => ({ name }));
   // The old replicas still have the volumes, as with `docker compose run`.
   if (spec.volumes)

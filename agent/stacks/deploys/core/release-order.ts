@@ -1,39 +1,39 @@
-import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 
-type Service = Pick<StackService, 'name' | 'dependsOn'>;
+type Dependent = Pick<StackApp, 'name' | 'dependsOn'>;
 
 /** The place of one release command in a deploy. */
 export interface ReleaseTurn {
-  readonly service: string;
-  /** The services that are deployed before it runs. */
+  readonly app: string;
+  /** The apps that are deployed before it runs. */
   readonly needs: readonly string[];
 }
 
 /**
- * Orders release commands, which run one at a time: that of a dependency comes first. A command needs only services that its own
- * service depends on. Their commands are earlier, so nothing waits in a circle.
+ * Orders release commands, which run one at a time: that of a dependency comes first. A command needs only apps that its own
+ * app depends on. Their commands are earlier, so nothing waits in a circle.
  *
- * @param canStay whether the current replicas of a dependency can serve a service's command
+ * @param canStay whether the current replicas of a dependency can serve an app's command
  */
 export function orderReleases(
-  services: readonly Service[],
+  apps: readonly Dependent[],
   due: readonly string[],
-  canStay: (dependency: string, service: string) => boolean,
+  canStay: (dependency: string, app: string) => boolean,
 ): ReleaseTurn[] {
-  const direct = new Map(services.map(({ name, dependsOn = [] }) => [name, dependsOn.map(({ service }) => service)]));
+  const direct = new Map(apps.map(({ name, dependsOn = [] }) => [name, dependsOn.map(({ app }) => app)]));
   const withDependencies = (names: readonly string[] = []): string[] => {
     const all = new Set(names);
     for (const name of all) for (const next of direct.get(name) ?? []) all.add(next);
     return [...all];
   };
   return due
-    .map((service) => ({ service, all: withDependencies(direct.get(service)) }))
+    .map((app) => ({ app, all: withDependencies(direct.get(app)) }))
     .sort((a, b) => a.all.length - b.all.length)
-    .map(({ service, all }) => ({ service, needs: withDependencies(all.filter((name) => !canStay(name, service))) }));
+    .map(({ app, all }) => ({ app, needs: withDependencies(all.filter((name) => !canStay(name, app))) }));
 }
 
-/** Returns the release commands that must succeed before a service changes: all that come before the first one that needs it. */
-export function releasesBefore<Turn extends ReleaseTurn>(turns: readonly Turn[], service: string): readonly Turn[] {
-  const first = turns.findIndex(({ needs }) => needs.includes(service));
+/** Returns the release commands that must succeed before an app changes: all that come before the first one that needs it. */
+export function releasesBefore<Turn extends ReleaseTurn>(turns: readonly Turn[], app: string): readonly Turn[] {
+  const first = turns.findIndex(({ needs }) => needs.includes(app));
   return first < 0 ? turns : turns.slice(0, first);
 }

@@ -5,20 +5,20 @@ import { isJob } from '../../../../protocol/run-state.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { Draft } from './draft.ts';
 import { firstStartOf } from './first-starts.ts';
+import type { DraftedApp } from './plan-apps.ts';
 import type { Fleet } from './plan-hosts.ts';
-import type { DraftedService } from './plan-services.ts';
 
-/** Warns of the unchanged services that do not work, because a deploy succeeds without waiting for them. */
-export function reportFailing(draft: Draft, services: readonly DraftedService[], { containers, nowMs }: Fleet): void {
+/** Warns of the unchanged apps that do not work, because a deploy succeeds without waiting for them. */
+export function reportFailing(draft: Draft, apps: readonly DraftedApp[], { containers, nowMs }: Fleet): void {
   const byApp = Map.groupBy(containers, ({ appUid }) => appUid);
-  for (const { app, deployment, service, change } of services) {
+  for (const { app, deployment, definition, change } of apps) {
     if (change !== 'unchanged' || isJob(app)) continue;
     const own = byApp.get(app.uid) ?? [];
     if (firstStartOf(draft.before, app.stack, app.name, own) !== undefined) continue;
     const [reason] = own.flatMap((container) => failureOf(container, nowMs) ?? []);
-    if (endedOf(deployment).failed.length > 0) draft.report('warning', msg('stacks.started-again'), service.at);
+    if (endedOf(deployment).failed.length > 0) draft.report('warning', msg('stacks.started-again'), definition.at);
     else if (reason)
-      draft.report('warning', msg('stacks.still-failing', { app: `${app.stack}/${app.name}`, reason }), service.at);
+      draft.report('warning', msg('stacks.still-failing', { app: `${app.stack}/${app.name}`, reason }), definition.at);
   }
 }
 

@@ -41,14 +41,14 @@ export function runningOperationOf(
 
 function newOperation(
   fields: Pick<StackOperationRecord, 'kind' | 'stack' | 'phase' | 'digest' | 'volumesSince'>,
-  steps: CommandOf<'stack.deploy'>['services'],
+  steps: CommandOf<'stack.deploy'>['apps'],
   context: DecideContext,
 ): StackOperationRecord {
   return {
     ...fields,
     ...beginOperation(context),
     actorRole: context.actor.role,
-    services: steps.map((step) => ({ ...step, state: 'waiting', attempts: 0 })),
+    apps: steps.map((step) => ({ ...step, state: 'waiting', attempts: 0 })),
   };
 }
 
@@ -80,7 +80,7 @@ export function deployStack(
   const lacksSettings = (source?.settingsId ?? savedId) !== savedId;
   if (before?.operationId !== command.basedOn || content === '' || lacksSettings)
     return refuse('conflict', msg('stacks.changed', { stack }));
-  const operation = newOperation({ ...start, stack, digest }, command.services, context);
+  const operation = newOperation({ ...start, stack, digest }, command.apps, context);
   const pushed = command.pushId === undefined ? [] : startPush(view, command.pushId, operation);
   if ('ok' in pushed) return pushed;
   const expiresAt =
@@ -132,7 +132,7 @@ export function deleteStack(
   const volumesSince = isExpiry ? temporarySince : volumes ? EPOCH : undefined;
   const running = runningOperationOf(view, gitStack);
   if (running?.kind === 'stack-remove' && running.volumesSince === volumesSince) return accepted(running, []);
-  const apps = [...inventoryOf(view, stack).services, ...releaseJobsOf(view, stack, gitStack.inventory)];
+  const apps = [...inventoryOf(view, stack).apps, ...releaseJobsOf(view, stack, gitStack.inventory)];
   const steps = apps.map((name) => ({ name, change: 'remove' as const }));
   const operation = newOperation(
     { kind: 'stack-remove', stack, phase: 'removing', ...(volumesSince && { volumesSince }) },
@@ -204,7 +204,7 @@ function withSourceAfter(
 /**
  * Returns the writes that end an operation: its result, the stack's new revision, and the deletion of unneeded change sets.
  *
- * @param revertedTo the stack's earlier services, if a failure was fully undone
+ * @param revertedTo the stack's earlier apps, if a failure was fully undone
  */
 export function finishWrites(
   view: CatalogView,
@@ -214,17 +214,17 @@ export function finishWrites(
   nowMs: number,
 ): Write[] {
   const { id: operationId, kind, problem, stack, createdAt, actor: createdBy } = operation;
-  const inventory = { ...remainingOf(view, stack, deployState.inventory), ...(revertedTo && { services: revertedTo }) };
+  const inventory = { ...remainingOf(view, stack, deployState.inventory), ...(revertedTo && { apps: revertedTo }) };
   // A fork whose removal has failed stays, so that a user can remove it again.
   const isDone = kind === 'stack-remove' && !(problem && forkOf(view, stack));
-  const isRemoved = inventory.services.length === 0 && (isDone || revertedTo !== undefined);
+  const isRemoved = inventory.apps.length === 0 && (isDone || revertedTo !== undefined);
   const last = deployState.revisions.at(-1);
   const { sourceDigest, commit, settingsId } = deployState.nextSource ?? {};
   const isNew =
     last === undefined ||
     deployState.isIncomplete === true ||
     (sourceDigest !== undefined && sourceDigest !== deployState.sourceDigest) ||
-    operation.services.some(({ change }) => change !== 'unchanged');
+    operation.apps.some(({ change }) => change !== 'unchanged');
   const added =
     problem === undefined && isNew
       ? [{ number: (last?.number ?? 0) + 1, operationId, createdAt, createdBy, ...(commit && { commit }) }]

@@ -3,7 +3,7 @@ import type { Project } from '../../../../protocol/compose/project.ts';
 import { exposedPort } from '../../../../protocol/detect/exposed-port.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
-import type { StackDocument, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 
 /** The registered ports of mail, SSH, DNS, TLS, databases, brokers, FastCGI and debuggers. */
 const NOT_HTTP = new Set([
@@ -20,7 +20,7 @@ interface Loaded {
 const isHttpPort = (port: number | undefined): port is number =>
   port !== undefined && Number.isInteger(port) && port > 0 && port < 65_536 && !NOT_HTTP.has(port);
 
-const servesWeb = ({ routes = [], ports = [] }: StackService): boolean =>
+const servesWeb = ({ routes = [], ports = [] }: StackApp): boolean =>
   routes.some(({ protocol = 'http', internal }) => !internal && (protocol === 'http' || protocol === 'tls')) ||
   ports.some(({ published }) => published === 443);
 
@@ -31,8 +31,8 @@ function exposedIn(project: Loaded['project'], app: string): number[] {
 }
 
 /**
- * Finds the service and port that most likely serve a stack's website, unless the stack has a public HTTP route already.
- * A service without a published port is chosen only if it is built from the repository or is named like a website.
+ * Finds the app and port that most likely serve a stack's website, unless the stack has a public HTTP route already.
+ * An app without a published port is chosen only if it is built from the repository or is named like a website.
  *
  * @param dockerfiles the Dockerfile of each built service, by its key in the Compose file
  */
@@ -40,22 +40,22 @@ export function suggestRoute(
   { document, project }: Loaded,
   dockerfiles: ReadonlyMap<string, string> = new Map(),
 ): Pick<StackPlan, 'suggestedRoute'> {
-  const { services = [] } = document ?? {};
-  if (services.some(servesWeb)) return {};
+  const { apps = [] } = document ?? {};
+  if (apps.some(servesWeb)) return {};
   const built = new Map([...dockerfiles].map(([key, text]) => [appNameOf(key), text]));
-  const candidates = services.flatMap((service) => {
-    const { name, spec, ports = [], schedule } = service;
-    if (isJob(service) || schedule) return [];
+  const candidates = apps.flatMap((app) => {
+    const { name, spec, ports = [], schedule } = app;
+    if (isJob(app) || schedule) return [];
     const isNamed = WEB_NAME.test(name);
     const published = ports.flatMap(({ protocol, target }) => (protocol === 'tcp' ? target : [])).find(isHttpPort);
-    if (published !== undefined) return { service: name, port: published, rank: isNamed ? 0 : 1 };
+    if (published !== undefined) return { app: name, port: published, rank: isNamed ? 0 : 1 };
     // A port on one address, such as 127.0.0.1, is meant to be private.
     if (spec.ports?.length || !(isNamed || built.has(name))) return [];
     const dockerfile = built.get(name) ?? `FROM ${spec.image}`;
     const port = [...exposedIn(project, name), Number(spec.env?.PORT), exposedPort(dockerfile)].find(isHttpPort);
     // PHP-FPM speaks FastCGI on this port.
-    return port === undefined || port === 9_000 ? [] : { service: name, port, rank: isNamed ? 2 : 3 };
+    return port === undefined || port === 9_000 ? [] : { app: name, port, rank: isNamed ? 2 : 3 };
   });
   const [best] = candidates.toSorted((a, b) => a.rank - b.rank);
-  return best ? { suggestedRoute: { service: best.service, port: best.port } } : {};
+  return best ? { suggestedRoute: { app: best.app, port: best.port } } : {};
 }

@@ -6,16 +6,16 @@ import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { changedFilesOf, writableFilesOf } from '../../../workloads/runtime/core/changed-files.ts';
 import type { PinnedDocument } from './change-set.ts';
 import type { Draft } from './draft.ts';
-import type { DraftedService } from './plan-services.ts';
+import type { DraftedApp } from './plan-apps.ts';
 
-/** Lists the writable files of a stack that hold an app's changes, once for each service. */
+/** Lists the writable files of a stack that hold an app's changes, once for each app. */
 export function writtenFilesOf(view: CatalogView, stack: string, containers: readonly Container[]) {
   const all = containers.flatMap((container) => {
     const app = container.changedFiles && container.stack === stack ? readApp(view, stack, container.app) : undefined;
     const spec = app?.uid === container.appUid ? readVersion(view, app, container.version)?.spec : undefined;
-    return spec ? changedFilesOf(spec, container).map((each) => ({ ...each, service: container.app })) : [];
+    return spec ? changedFilesOf(spec, container).map((each) => ({ ...each, app: container.app })) : [];
   });
-  return [...new Map(all.map((each) => [`${each.service} ${each.id} ${each.file.sha256}`, each])).values()];
+  return [...new Map(all.map((each) => [`${each.app} ${each.id} ${each.file.sha256}`, each])).values()];
 }
 export type WrittenFiles = ReturnType<typeof writtenFilesOf>;
 
@@ -23,20 +23,20 @@ export type WrittenFiles = ReturnType<typeof writtenFilesOf>;
 export function reportDiscardedWrites(
   draft: Draft,
   { document, isRollback }: { readonly document: PinnedDocument; readonly isRollback?: boolean },
-  services: readonly DraftedService[],
+  apps: readonly DraftedApp[],
   written: WrittenFiles,
 ): void {
-  for (const { service: name, id, file, extra } of written) {
-    const drafted = services.find(({ service }) => service.name === name);
+  for (const { app: name, id, file, extra } of written) {
+    const drafted = apps.find(({ app }) => app.name === name);
     if (drafted === undefined) continue;
     const { spec } = drafted.version;
     if (writableFilesOf(spec).some((next) => next.id === id && next.file.sha256 === file.sha256)) continue;
-    const directory = document.services
-      .find((service) => service.name === name)
+    const directory = document.apps
+      .find((app) => app.name === name)
       ?.localMounts?.find(({ sidecar, target, isFile }) => sidecar === extra && target === file.path && !isFile);
     const params = { name, target: file.path };
     if (directory && !isRollback)
       draft.report('error', msg('stacks.written-file-missing', { ...params, path: directory.path }), directory.at);
-    else draft.report('warning', msg('stacks.written-file-discarded', params), drafted.service.at);
+    else draft.report('warning', msg('stacks.written-file-discarded', params), drafted.definition.at);
   }
 }

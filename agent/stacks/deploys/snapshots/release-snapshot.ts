@@ -33,7 +33,7 @@ export async function snapshotBeforeRelease(
 async function take(
   run: Execution,
   { existingVolumes }: ChangeSet,
-  { service, deploy }: ReleaseChanges,
+  { app: owner, deploy }: ReleaseChanges,
   keep: number,
 ): Promise<void> {
   const { stack, deps } = run;
@@ -42,7 +42,7 @@ async function take(
     stackDataOf(deps.records, stack).volumes.some(
       ({ volume, database }) => database ?? existingVolumes?.includes(volume.name),
     );
-  const command = { kind: 'stack-snapshot.create', stack, release: { service, keep } } as const;
+  const command = { kind: 'stack-snapshot.create', stack, release: { app: owner, keep } } as const;
   const dueMs = deps.clock.monotonicMs() + BUSY_MS;
   const mustWait = (refusal?: ShoalError) => refusal?.code === 'in-progress' && deps.clock.monotonicMs() < dueMs;
   const start = async () => {
@@ -92,8 +92,8 @@ export const runningRestoresOf = ({ deps, stack }: Execution): string[] =>
     .flatMap((each) => (each.kind === 'restore-stack' && each.stack === stack ? each.id : []));
 
 /** Names the command that undoes each release command that has begun. Reverting a deploy does not undo them. */
-export const restoreAdviceOf = ({ stack, services }: StackOperationRecord): Message[] =>
-  services.flatMap(({ snapshot: id, releaseOf: name, attempts }) =>
+export const restoreAdviceOf = ({ stack, apps }: StackOperationRecord): Message[] =>
+  apps.flatMap(({ snapshot: id, releaseOf: name, attempts }) =>
     id && name && attempts > 0 ? msg('release-commands.restore', { name, stack, id }) : [],
   );
 

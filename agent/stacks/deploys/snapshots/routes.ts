@@ -78,7 +78,7 @@ export const stackSnapshotRoutes: Routes<StackSnapshotsPlatform> = (app, { platf
       config: requires('snapshot.restore', 'stack'),
       schema: {
         operationId: 'restoreStackSnapshot',
-        description: 'Replaces the data of all volumes in the snapshot, or of none. It does not change the services.',
+        description: 'Replaces the data of all volumes in the snapshot, or of none. It does not change the apps.',
         tags,
         params: StackSnapshotParams,
         body: ref(StackRestoreRequest),

@@ -76,7 +76,7 @@ function installRisks(loader: StackLoader, id: string, { document }: LoadedStack
   const { changes, stack } = loader;
   const { source } = changes ?? {};
   const previous = changes && declaredDocumentOf(changes);
-  const earlier = previous ? needsOf(loader, { ...previous, services: [...previous.services] }) : [];
+  const earlier = previous ? needsOf(loader, { ...previous, apps: [...previous.apps] }) : [];
   const needs = document ? needsOf(loader, document).filter((need) => !earlier.includes(need)) : [];
   const isUnedited = source?.template?.id === id && source.template.filesDigest === filesDigestOf(source);
   return [

@@ -58,7 +58,7 @@ function runningImagesOf(
   const isEdit = Object.keys(set).length + unset.length > 0 || setFromText;
   const isSettled = deps.records.get(deployStateRecords.key(stack))?.attemptId === undefined;
   if (!isEdit || !isSettled || promote || pull || template || replacesFiles({ ...compose, tree })) return [];
-  return (changes?.document.services ?? []).flatMap(({ name, spec, imageInFile: image = spec.image }) => {
+  return (changes?.document.apps ?? []).flatMap(({ name, spec, imageInFile: image = spec.image }) => {
     const version = deployedVersion(deps, stack, name);
     return version ? pinsOf([{ name, spec: { ...spec, image } }], containerImagesOf(name, version)) : [];
   });

@@ -1,8 +1,8 @@
 import type { ProjectFiles } from '../../../../protocol/compose/project.ts';
 import type { StackPlan, StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
-import type { StackDocument, StackNotice, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { SeedItem } from '../../../../protocol/seed-archive.ts';
-import type { PinnedService, StoredSource } from '../core/change-set.ts';
+import type { PinnedApp, StoredSource } from '../core/change-set.ts';
 import type { ImagePin } from '../core/image-pins.ts';
 import type { Risk } from '../core/review/risk.ts';
 
@@ -32,8 +32,8 @@ export interface LoadedRequest {
   readonly settingsId?: string | undefined;
   /** The first one that fits a container applies. */
   readonly pins?: readonly ImagePin[];
-  /** Gives a service images that are resolved already, so that none is looked up. */
-  readonly withImages?: (service: StackService) => PinnedService;
+  /** Gives an app images that are resolved already, so that none is looked up. */
+  readonly withImages?: (app: StackApp) => PinnedApp;
   /** The repositories of the images that have not been built. */
   readonly unbuilt?: readonly string[];
   /** Reads directories by the path that the document has for them. */

@@ -30,7 +30,7 @@ export function readOrigin(deps: StacksDeps, { from, revision: wanted, fingerpri
   const isUnsettled =
     stack.isIncomplete ||
     runningOperationOf(deps.records, stack) ||
-    stack.inventory.services.some((app) => isRollingOut(deps, from, app));
+    stack.inventory.apps.some((app) => isRollingOut(deps, from, app));
   if (wanted === undefined && isUnsettled) throw new ShoalError('conflict', msg('sources.origin-unsettled', { from }));
   const revision = stack.revisions.findLast(({ number }) => number === (wanted ?? number));
   if (revision === undefined) throw new ShoalError('not-found', msg('stacks.no-revision', { stack: from }));
@@ -38,7 +38,7 @@ export function readOrigin(deps: StacksDeps, { from, revision: wanted, fingerpri
   const [{ source }, document] = [changes, declaredDocumentOf(changes)];
   if (source === undefined || !hasFiles(source)) throw new ShoalError('conflict', msg('sources.none', { stack: from }));
 
-  const services = document.services.map(({ name, spec, images }) => {
+  const apps = document.apps.map(({ name, spec, images }) => {
     const recorded = containerImagesOf(name, { spec, ...images });
     const version = revision === stack.revisions.at(-1) ? deployedVersion(deps, from, name) : undefined;
     const live = version ? containerImagesOf(name, version) : recorded;
@@ -48,11 +48,11 @@ export function readOrigin(deps: StacksDeps, { from, revision: wanted, fingerpri
       isChanged: canonicalJson(live) !== canonicalJson(recorded),
     };
   });
-  const images = services.flatMap((service) => service.images);
+  const images = apps.flatMap((app) => app.images);
   const fingerprint = keyedHash(deps, [revision.operationId, images]);
   if ((planned ?? fingerprint) !== fingerprint)
     throw new ShoalError('conflict', msg('stacks.changed', { stack: from }));
-  const changed = services.flatMap(({ name, isChanged }) => (isChanged ? name : []));
+  const changed = apps.flatMap(({ name, isChanged }) => (isChanged ? name : []));
   const local = images.flatMap(({ image, digest }) => (digest ? [] : image));
   const notices = [
     notice('note', msg('sources.promoting', { from, revision: revision.number })),

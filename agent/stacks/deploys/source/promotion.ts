@@ -184,19 +184,17 @@ export function loadPromotion(loader: StackLoader, promotion: Promotion, compose
     ...withStandIns(stored, origin, loader.check(compose)),
     ...(!changes && stored.profiles.length === 0 && { profiles }),
   });
-  const services = {
-    loaded: loaded.document?.services ?? [],
-    origin: origin.document.services,
-    previous: changes ? declaredDocumentOf(changes).services : [],
+  const apps = {
+    loaded: loaded.document?.apps ?? [],
+    origin: origin.document.apps,
+    previous: changes ? declaredDocumentOf(changes).apps : [],
   };
-  const promoted = withoutRoutes(planPromoted(services, origin.images), compose);
-  const untested = services.loaded.flatMap(({ name }) =>
-    origin.images.some(({ service }) => service === name) ? [] : name,
-  );
+  const promoted = withoutRoutes(planPromoted(apps, origin.images), compose);
+  const untested = apps.loaded.flatMap(({ name }) => (origin.images.some(({ app }) => app === name) ? [] : name));
   const otherArguments = loaded.source.images.flatMap(({ service, settingsHash }) =>
     images.some((each) => each.service === service && each.settingsHash !== settingsHash) ? service : [],
   );
-  const scaled = promoted.services.flatMap(({ name, scale }) => (scale ? name : []));
+  const scaled = promoted.apps.flatMap(({ name, scale }) => (scale ? name : []));
   const notices = [
     ...origin.notices,
     ...loaded.notices,

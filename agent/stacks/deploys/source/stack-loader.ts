@@ -133,7 +133,7 @@ export class StackLoader {
       stored.files.flatMap((file) => (file.holds === 'secret' && file.contentBase64) || []),
     );
     const files = stored.files.map((each) => {
-      const { contentBase64, isSealed: _sealed, isOfService: _ofService, ...file } = withoutVariables(each, secrets);
+      const { contentBase64, isSealed: _sealed, isOfService: _ofApp, ...file } = withoutVariables(each, secrets);
       const isShown = file.holds === undefined ? level !== 'names' : file.holds === level;
       // A comment can repeat a secret, and a link can give its file another name.
       const isCopy = file.holds
@@ -162,16 +162,16 @@ export class StackLoader {
   }
 }
 
-/** Lists the routes that a stack has kept from its files before a promotion, as `SERVICE=NAME:PORT`. */
+/** Lists the routes that a stack has kept from its files before a promotion, as `APP=NAME:PORT`. */
 export const keptRoutesOf = (promoted: Promoted | undefined): string[] =>
-  promoted?.services.flatMap(({ name, routes }) => routes.map((route) => `${name}=${formatRoute(route)}`)) ?? [];
+  promoted?.apps.flatMap(({ name, routes }) => routes.map((route) => `${name}=${formatRoute(route)}`)) ?? [];
 
 export const withoutRoutes = (promoted: Promoted, { removeRoutes = [] }: StackSettings): Promoted => ({
   ...promoted,
-  services: promoted.services.map((service) => ({
-    ...service,
-    routes: service.routes.filter(
-      (route) => !removeRoutes.some((name) => isNamedBy(`${service.name}=${formatRoute(route)}`, name)),
+  apps: promoted.apps.map((app) => ({
+    ...app,
+    routes: app.routes.filter(
+      (route) => !removeRoutes.some((name) => isNamedBy(`${app.name}=${formatRoute(route)}`, name)),
     ),
   })),
 });

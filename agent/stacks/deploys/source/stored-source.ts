@@ -23,7 +23,7 @@ export function currentChanges(deps: Reader, stack: string): ChangeSet | undefin
 export function sourceOf(changes: ChangeSet | undefined): StoredSource {
   const source = changes?.source ?? EMPTY_SOURCE;
   if (changes === undefined || hasFiles(source)) return source;
-  const routes = changes.document.services.flatMap(({ name, routes: own = [] }) =>
+  const routes = changes.document.apps.flatMap(({ name, routes: own = [] }) =>
     own.flatMap((route) => (route.at || route.internal ? [] : `${name}=${formatRoute(route)}`)),
   );
   return { ...source, routes };

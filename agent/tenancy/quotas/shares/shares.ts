@@ -101,7 +101,7 @@ export class Shares implements ShareGuard, EventShares {
 
   /** Leaves out the change set of an unchanged stack, which is deleted when the deploy ends, unless it outgrows the stored ones. */
   #lasting(command: AnyCommand, writes: readonly Write[]): readonly Write[] {
-    if (command.kind !== 'stack.deploy' || command.services.some(({ change }) => change !== 'unchanged')) return writes;
+    if (command.kind !== 'stack.deploy' || command.apps.some(({ change }) => change !== 'unchanged')) return writes;
     const { catalog } = this.#deps;
     const stack = catalog.get(deployStateRecords.key(command.stack))?.value;
     const chunks = catalog.list(chunkRecords.prefix(command.stack));

@@ -90,7 +90,7 @@ export const isolationGuard: CommandGuard = {
         return [ownerWrite({ kind: 'stack', name: command.stack, team, createdAt: timestamp(context) })];
     }
     if (command.kind !== 'network.create' || ownerOf(view, 'network', command.network) !== undefined) return [];
-    // Only the plan of a stack gets here, because a real command has acquired the name. Its services must be able to join.
+    // Only the plan of a stack gets here, because a real command has acquired the name. Its apps must be able to join.
     const [team] = candidateTeamsOf(context.actor, 'network');
     return team === undefined
       ? []

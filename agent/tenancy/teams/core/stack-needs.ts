@@ -1,4 +1,4 @@
-import type { StackDocument, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { wildcardOf } from '../../../traffic/certificates/core/names.ts';
@@ -15,22 +15,22 @@ import { domainOf } from './names.ts';
  * stacks and domains of others. The isolation guard checks none of this for a mesh admin.
  */
 export function needsOfStack(view: CatalogView, stack: string, document: StackDocument): string[] {
-  const { services, networks = [], volumes = [] } = document;
+  const { apps, networks = [], volumes = [] } = document;
   const own = view.get(deployStateRecords.key(stack))?.inventory.networks ?? [];
   const isForeign = (name: string) =>
     !own.includes(name) && (!name.startsWith(`${stack}-`) || view.get(networkRecords.key(name)) !== undefined);
   const needs = [
-    ...services.flatMap((service) => needsOfService(view, stack, service)),
+    ...apps.flatMap((app) => needsOfApp(view, stack, app)),
     ...networks.flatMap(({ macvlan }) => (macvlan ? 'macvlan' : [])),
     ...networks.flatMap(({ name }) => (isForeign(name) ? `network:${name}` : [])),
     ...volumes.flatMap(({ nfs }) => (nfs ? 'nfs' : [])),
     ...volumes.flatMap(({ plugin }) => (Object.keys(plugin?.options ?? {}).length > 0 ? 'driver-options' : [])),
-    ...foreignDomains(view, stack, services).map((name) => `domain:${name}`),
+    ...foreignDomains(view, stack, apps).map((name) => `domain:${name}`),
   ];
   return [...new Set(needs)].sort();
 }
 
-function needsOfService(view: CatalogView, stack: string, { spec, routes = [], ports = [] }: StackService): string[] {
+function needsOfApp(view: CatalogView, stack: string, { spec, routes = [], ports = [] }: StackApp): string[] {
   // Published ports 80 and 443 go through the HTTP proxy, or get a free port.
   const opened = [
     ...ports.flatMap(({ published }) => (published === 80 || published === 443 ? [] : (published ?? []))),
@@ -52,10 +52,10 @@ function needsOfService(view: CatalogView, stack: string, { spec, routes = [], p
 }
 
 /** Returns the names in the files that could get requests meant for others. A route that a user has given has no place in a file. */
-function foreignDomains(view: CatalogView, stack: string, services: readonly StackService[]): string[] {
+function foreignDomains(view: CatalogView, stack: string, apps: readonly StackApp[]): string[] {
   const { all, settings } = readRouteTable(view);
   const taken = new Set(all.flatMap((route) => (route.stack === stack ? [] : (nameOf(route, settings.domain) ?? []))));
-  return services
+  return apps
     .flatMap(({ routes = [] }) => routes)
     .flatMap((route) => (route.at && !route.internal && normalizeAddress(route).host) || [])
     .filter(

@@ -64,7 +64,7 @@ export function DatabaseLinksPanel({ database }: { readonly database: Database }
   );
 }
 
-/** Lists the databases that are linked to a stack or its services. It is hidden if the stack has none. */
+/** Lists the databases that are linked to a stack or its apps. It is hidden if the stack has none. */
 export function StackDatabasesPanel({ stack, isPreview }: { readonly stack: string; readonly isPreview: boolean }) {
   const { value: links = [] } = useLinks(stack);
   return links.length === 0 ? null : <LinkedDatabases stack={stack} isPreview={isPreview} links={links} />;

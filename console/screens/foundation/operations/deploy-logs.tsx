@@ -17,7 +17,7 @@ import '../../../style/logs.css';
 const RELEASE_LINES_MAX = 500;
 
 /** Shows one build of a push, with its log. */
-export function ServiceBuild({ stack, buildId, services }: Push['builds'][number] & { readonly stack: string }) {
+export function ImageBuild({ stack, buildId, services }: Push['builds'][number] & { readonly stack: string }) {
   const { value: build } = useItem('getBuild', { params: { stack, build: buildId }, topics: ['builds'] });
   if (build === undefined) return null;
   const title = sourceText('buildOf', { services: services.join(', ') });
@@ -37,14 +37,14 @@ export function ServiceBuild({ stack, buildId, services }: Push['builds'][number
   );
 }
 
-/** Shows the output of a service's release command. `operationId` is the operation that started its job. */
-export function ReleaseOutput({ service, operationId }: { readonly service: string; readonly operationId: string }) {
+/** Shows the output of an app's release command. `operationId` is the operation that started its job. */
+export function ReleaseOutput({ app, operationId }: { readonly app: string; readonly operationId: string }) {
   const { value: operation } = useOperation(operationId);
   if (operation === undefined || !isAppOperation(operation) || operation.runId === undefined) return null;
-  return <RunOutput stack={operation.stack} app={operation.app} run={operation.runId} service={service} />;
+  return <RunOutput stack={operation.stack} app={operation.app} run={operation.runId} releaseOf={app} />;
 }
 
-function RunOutput({ service, ...source }: Readonly<Record<'stack' | 'app' | 'run' | 'service', string>>) {
+function RunOutput({ releaseOf, ...source }: Readonly<Record<'stack' | 'app' | 'run' | 'releaseOf', string>>) {
   const [stream, setStream] = useState<LogStream>();
   useEffect(() => {
     const opened = new LogStream(source, { tail: RELEASE_LINES_MAX });
@@ -56,7 +56,7 @@ function RunOutput({ service, ...source }: Readonly<Record<'stack' | 'app' | 'ru
   const text = rows.flatMap((row) => ('entry' in row ? ('text' in row.entry ? row.entry.text : row.entry.detail) : []));
   // A failed first deploy removes the job. Its error then has the last output.
   if (problem?.code === 'not-found' && text.length === 0) return null;
-  const title = newText('releaseOf', { service });
+  const title = newText('releaseOf', { app: releaseOf });
   const details = <a href={linkTo(['apps', source.stack, source.app], { run: source.run })}>{t('column.detail')}</a>;
   return (
     <Panel title={title} actions={details} isFlush>

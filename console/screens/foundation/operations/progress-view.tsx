@@ -18,7 +18,7 @@ import { StackPlanView } from '../../stacks/deploys/stack-plan-view.tsx';
 import { ImageVolumesPanel } from '../../storage/volumes/related-volumes.tsx';
 import { SkippedHosts } from '../../workloads/apps/skipped-hosts.tsx';
 import { Decisions } from './decisions.tsx';
-import { ReleaseOutput, ServiceBuild } from './deploy-logs.tsx';
+import { ImageBuild, ReleaseOutput } from './deploy-logs.tsx';
 import { DeployResult } from './deploy-result.tsx';
 import { DeployWarnings } from './deploy-warnings.tsx';
 import { RolloutPanel } from './rollout-panel.tsx';
@@ -38,7 +38,7 @@ const DEPLOYS: readonly Operation['kind'][] = [
 ];
 /** For these errors the failed containers are already removed, so the screen links to their last logs. */
 const EXITS: readonly string[] = ['container-exited', 'container-unhealthy'];
-const SERVICES_EXPLAINED_MAX = 32;
+const APPS_EXPLAINED_MAX = 32;
 const tones = { waiting: 'idle', running: 'busy', done: 'ok', failed: 'bad', skipped: 'idle' } as const;
 
 interface Props {
@@ -52,11 +52,11 @@ interface Props {
 export function ProgressView({ children, ...props }: Props & { readonly children: ComponentChildren }) {
   const { stack, push, operation } = props;
   const ofApp = operation && isAppOperation(operation) ? operation : undefined;
-  const services = operation && isStackOperation(operation) ? operation.services : [];
+  const apps = operation && isStackOperation(operation) ? operation.apps : [];
   const isDeploy = operation === undefined || DEPLOYS.includes(operation.kind);
   const { notices = push?.notices ?? [], retryLink, linking } = startedDeploys.find(linkTo(route.value.parts)) ?? {};
   const state = push?.state ?? operation?.state;
-  const placed = services.flatMap(({ operationId, change }) => (operationId && change !== 'remove' ? operationId : []));
+  const placed = apps.flatMap(({ operationId, change }) => (operationId && change !== 'remove' ? operationId : []));
   return (
     <div class="column progress-view">
       <div>{children}</div>
@@ -94,12 +94,12 @@ export function ProgressView({ children, ...props }: Props & { readonly children
           <Steps operation={operation} />
         </Panel>
       )}
-      {services.map(
+      {apps.map(
         ({ name, releaseOf, operationId }) =>
-          releaseOf && operationId && <ReleaseOutput key={name} service={releaseOf} operationId={operationId} />,
+          releaseOf && operationId && <ReleaseOutput key={name} app={releaseOf} operationId={operationId} />,
       )}
       {push?.builds.map((each) => (
-        <ServiceBuild key={each.buildId} stack={stack} {...each} />
+        <ImageBuild key={each.buildId} stack={stack} {...each} />
       ))}
       {ofApp && (ofApp.kind === 'deploy' || ofApp.kind === 'upgrade') && (
         <ImageVolumesPanel stack={stack} app={ofApp.app} />
@@ -108,7 +108,7 @@ export function ProgressView({ children, ...props }: Props & { readonly children
       {ofApp && <SkippedHosts skipped={ofApp.skipped} />}
       {(ofApp?.decisions ?? (isDeploy ? placed : [])).length > 0 && (
         <Collapsible title={newText('why')} summary={newText('whyHint')} isLazy>
-          <div class="column">{ofApp ? <Decisions operation={ofApp} /> : <ServiceDecisions ids={placed} />}</div>
+          <div class="column">{ofApp ? <Decisions operation={ofApp} /> : <AppDecisions ids={placed} />}</div>
         </Collapsible>
       )}
     </div>
@@ -118,7 +118,7 @@ export function ProgressView({ children, ...props }: Props & { readonly children
 const PlanNotices = ({ title, of }: { readonly title: string; readonly of: Push['notices'] }) =>
   of.length > 0 && (
     <Panel title={title}>
-      <StackPlanView plan={{ notices: of, services: [], seeds: [] }} />
+      <StackPlanView plan={{ notices: of, apps: [], seeds: [] }} />
     </Panel>
   );
 
@@ -166,8 +166,8 @@ function formLinkOf({ stack, push, operation }: Props): string | undefined {
   return linkTo(['deploy'], { stack, app, cluster, ...from, after: id });
 }
 
-function ServiceDecisions({ ids }: { readonly ids: readonly string[] }) {
-  const requests = ids.slice(0, SERVICES_EXPLAINED_MAX).map((operation) => ({ params: { operation } }));
+function AppDecisions({ ids }: { readonly ids: readonly string[] }) {
+  const requests = ids.slice(0, APPS_EXPLAINED_MAX).map((operation) => ({ params: { operation } }));
   return (
     <ResourceView of={useEach('getOperation', requests, { topics: ['operations'] })}>
       {(all) => {

@@ -1,4 +1,4 @@
-import type { Operation, ServiceStep } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { AppStep, Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 
 export interface Stage {
@@ -6,7 +6,7 @@ export interface Stage {
   readonly state: 'waiting' | 'running' | 'done' | 'failed' | 'skipped';
 }
 
-type Deploy = Pick<Operation, 'state'> & { readonly services?: readonly Pick<ServiceStep, 'releaseOf' | 'state'>[] };
+type Deploy = Pick<Operation, 'state'> & { readonly apps?: readonly Pick<AppStep, 'releaseOf' | 'state'>[] };
 
 /** Lists the stages of a deploy. The first one that is not done has the state of the whole deploy. */
 export function stagesOf(
@@ -14,7 +14,7 @@ export function stagesOf(
   operation: Deploy | undefined,
 ): Stage[] {
   const state = push?.state ?? operation?.state;
-  const releases = operation?.services?.filter(({ releaseOf }) => releaseOf !== undefined) ?? [];
+  const releases = operation?.apps?.filter(({ releaseOf }) => releaseOf !== undefined) ?? [];
   const builds = push?.builds.length ?? 0;
   const isBuilt = push?.operationId !== undefined || state === 'waiting' || state === 'deploying';
   const isReleasing = releases.some((step) => step.state === 'running' || step.state === 'failed');
@@ -27,7 +27,7 @@ export function stagesOf(
     { name: 'live', isShown: true, isDone: false },
   ] as const;
   const shown = all.filter(({ isShown }) => isShown);
-  // The services that a release command depends on roll out before it.
+  // The apps that a release command depends on roll out before it.
   const current = shown.find(({ name, isDone }) => !isDone && (name !== 'release' || isReleasing));
   const hasEnded = state === 'failed' || state === 'cancelled' || state === 'superseded';
   return shown.map((stage) => {

@@ -22,7 +22,7 @@ import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { BackupStep } from '../../data/backups/backup-step.tsx';
 import { DatabaseStep } from '../../data/databases/database-step.tsx';
-import { ServiceSteps } from '../../stacks/deploys/service-steps.tsx';
+import { AppSteps } from '../../stacks/deploys/app-steps.tsx';
 import { RebootSteps } from './reboot-steps.tsx';
 import {
   isBackupOperation,
@@ -57,13 +57,13 @@ const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] 
   stayed: 'idle',
 };
 
-/** Lists an operation's steps per service, replica, container or host. For a drain, it also shows the image data left to hand off. */
+/** Lists an operation's steps per app, replica, container or host. For a drain, it also shows the image data left to hand off. */
 export function Steps({ operation }: { readonly operation: Operation }) {
   if (operation.kind === 'mesh-upgrade') return <UpgradeSteps operation={operation} />;
   if (operation.kind === 'reboot') return <RebootSteps operation={operation} />;
   if (isBackupOperation(operation)) return <BackupStep operation={operation} />;
   if (isDatabaseOperation(operation)) return <DatabaseStep operation={operation} />;
-  if (isStackOperation(operation)) return <ServiceSteps operation={operation} />;
+  if (isStackOperation(operation)) return <AppSteps operation={operation} />;
   if (isStackDataOperation(operation))
     return (
       <>

@@ -67,14 +67,14 @@ function contentOf(workload: Workload): CardContent {
   const address = <MainUrl urls={workload.urls} />;
   if (workload.kind === 'stack') {
     const { stack } = workload;
-    const count = stack.services.length;
+    const count = stack.apps.length;
     return {
       icon: 'stacks',
       href: linkTo(['stacks', stack.name]),
       status: <StackStatus stack={stack} />,
       address,
       source: <StackSource stack={stack} />,
-      summary: homeText(count === 1 ? 'service' : 'services', { count }),
+      summary: homeText(count === 1 ? 'app' : 'apps', { count }),
       changedAt: stack.revisions.at(-1)?.createdAt ?? stack.createdAt,
     };
   }

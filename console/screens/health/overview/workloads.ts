@@ -42,9 +42,9 @@ function severity(workload: Workload): number {
   return severityOf(workload.database.status === 'unavailable' ? 'bad' : 'ok');
 }
 
-/** Returns the main URL of each service of a stack, those that a browser can open first. */
-export const urlsOfStack = ({ services }: Stack): string[] =>
-  [...new Set(services.flatMap((service) => urlToOpen(service) ?? []))].sort(
+/** Returns the main URL of each app of a stack, those that a browser can open first. */
+export const urlsOfStack = ({ apps }: Stack): string[] =>
+  [...new Set(apps.flatMap((app) => urlToOpen(app) ?? []))].sort(
     (a, b) => Number(isHttp(b)) - Number(isHttp(a)) || a.length - b.length,
   );
 
@@ -52,7 +52,7 @@ export const stackWorkload = (stack: Stack, previews: readonly Stack[] = []): Wo
   kind: 'stack',
   name: stack.name,
   urls: urlsOfStack(stack),
-  servingApps: stack.services.filter(({ urls }) => urls.some(isHttp)).map(({ name }) => `${stack.name}/${name}`),
+  servingApps: stack.apps.filter(({ urls }) => urls.some(isHttp)).map(({ name }) => `${stack.name}/${name}`),
   stack,
   previews: previews.toSorted((a, b) => (b.preview?.number ?? 0) - (a.preview?.number ?? 0)),
 });
@@ -66,8 +66,8 @@ export function workloadsOf({ stacks, apps, databases, routes }: Inventory, stat
   const byParent = Map.groupBy(stacks, ({ preview }) => (preview && names.has(preview.parent) ? preview.parent : ''));
   const previews = new Set(stacks.flatMap(({ name, preview }) => (preview ? name : [])));
   const covered = new Set([
-    ...stacks.flatMap(({ name, services }) =>
-      services.flatMap((service) => [service.name, service.releaseJob].flatMap((app) => (app ? `${name}/${app}` : []))),
+    ...stacks.flatMap(({ name, apps }) =>
+      apps.flatMap((app) => [app.name, app.releaseJob].flatMap((app) => (app ? `${name}/${app}` : []))),
     ),
     ...databases.map(fullName),
   ]);
@@ -93,9 +93,9 @@ export function workloadsOf({ stacks, apps, databases, routes }: Inventory, stat
   ].sort((a, b) => severity(b) - severity(a));
 }
 
-/** Checks whether the text is in a workload's name or URLs, or in the name of one of its services or previews. */
+/** Checks whether the text is in a workload's name or URLs, or in the name of one of its apps or previews. */
 export function matches(workload: Workload, text: string): boolean {
-  const parts = workload.kind === 'stack' ? [...workload.stack.services, ...workload.previews] : [];
+  const parts = workload.kind === 'stack' ? [...workload.stack.apps, ...workload.previews] : [];
   const wanted = text.trim().toLowerCase();
   return [workload.name, ...workload.urls, ...parts.map(({ name }) => name)].some((one) => one.includes(wanted));
 }

@@ -17,14 +17,14 @@ import { type History, summaryOf } from './series-of.ts';
 
 /** A chart has this many colours. */
 const LINES_MAX = 6;
-/** Each service needs its own requests. */
-const SERVICES_MAX = 24;
+/** Each app needs its own requests. */
+const APPS_MAX = 24;
 
-/** Shows the requests and the usage of a stack, with one line for each service and a mark for each revision. */
-export function StackMetrics({ stack: { name: stack, services, revisions } }: { readonly stack: Stack }) {
+/** Shows the requests and the usage of a stack, with one line for each app and a mark for each revision. */
+export function StackMetrics({ stack: { name: stack, apps, revisions } }: { readonly stack: Stack }) {
   const range = chosenRange();
-  const running = services.filter((service) => !isJob(service));
-  const all = running.slice(0, SERVICES_MAX).map(({ name }) => name);
+  const running = apps.filter((app) => !isJob(app));
+  const all = running.slice(0, APPS_MAX).map(({ name }) => name);
   const routed = all.filter((_, index) => running[index]?.urls.some((url) => url.startsWith('http')));
   const requestsOf = (apps: readonly string[]) => apps.map((app) => ({ params: { stack, app }, query: range.query }));
   const polling = { pollMs: range.pollMs * Math.max(1, Math.ceil(all.length / LINES_MAX)) };
@@ -49,11 +49,11 @@ export function StackMetrics({ stack: { name: stack, services, revisions } }: { 
         {() =>
           hasData ? (
             <div class="chart-grid stack-charts">
-              <ByService {...ofTraffic} title={chartText('rate')} measure="requestsPerS" format={formatRate} />
-              <ByService {...ofTraffic} title={text('errorRate')} measure="errorsPerS" format={formatRate} />
-              <ByService {...ofTraffic} title={text('latency')} measure="p95Ms" format={formatLatency} />
-              <ByService {...ofUsage} title={t('capacity.cpu')} measure="cpuMilli" format={formatCores} />
-              <ByService {...ofUsage} title={t('capacity.memory')} measure="memoryBytes" format={formatMemory} />
+              <ByApp {...ofTraffic} title={chartText('rate')} measure="requestsPerS" format={formatRate} />
+              <ByApp {...ofTraffic} title={text('errorRate')} measure="errorsPerS" format={formatRate} />
+              <ByApp {...ofTraffic} title={text('latency')} measure="p95Ms" format={formatLatency} />
+              <ByApp {...ofUsage} title={t('capacity.cpu')} measure="cpuMilli" format={formatCores} />
+              <ByApp {...ofUsage} title={t('capacity.memory')} measure="memoryBytes" format={formatMemory} />
             </div>
           ) : (
             <Empty icon="chart" title={t('metrics.none')}>
@@ -63,10 +63,10 @@ export function StackMetrics({ stack: { name: stack, services, revisions } }: { 
         }
       </ResourceView>
       <p class="row small muted">
-        {all.length > LINES_MAX && `${text('topServices', { count: LINES_MAX })} `}
-        {running.length > SERVICES_MAX && `${text('firstServices', { count: SERVICES_MAX })} `}
-        {services.length > 0 && text('serviceMetrics')}
-        {services.map(({ name }) => (
+        {all.length > LINES_MAX && `${text('topApps', { count: LINES_MAX })} `}
+        {running.length > APPS_MAX && `${text('firstApps', { count: APPS_MAX })} `}
+        {apps.length > 0 && text('appMetrics')}
+        {apps.map(({ name }) => (
           <a key={name} class="button compact" href={linkTo(['apps', stack, name, 'metrics'])}>
             {name}
           </a>
@@ -78,14 +78,14 @@ export function StackMetrics({ stack: { name: stack, services, revisions } }: { 
 
 const formatMemory = (value: number): string => formatBytes(Math.round(value));
 
-interface ByServiceProps<Name extends string> extends Pick<ChartProps, 'format' | 'range' | 'marks'> {
+interface ByAppProps<Name extends string> extends Pick<ChartProps, 'format' | 'range' | 'marks'> {
   readonly title: string;
   readonly measure: Name;
   readonly names: readonly string[];
   readonly histories: readonly (History<NoInfer<Name>> | undefined)[];
 }
 
-function ByService<Name extends string>({ title, measure, names, histories, ...chart }: ByServiceProps<Name>) {
+function ByApp<Name extends string>({ title, measure, names, histories, ...chart }: ByAppProps<Name>) {
   const all = names.flatMap((name, index) => {
     const history = histories[index];
     const values: readonly (number | null)[] = history?.[measure] ?? [];

@@ -6,7 +6,7 @@ import { t } from '../../../text/text.ts';
 import { closeDialog } from '../../../ui/dialog.tsx';
 import { Field } from '../../../ui/field.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
-import { ChangesByService } from './field-changes.tsx';
+import { ChangesByApp } from './field-changes.tsx';
 
 /** Compares a stack with another one. */
 export function CompareDialog({ name }: { readonly name: string }) {
@@ -46,9 +46,7 @@ export function CompareDialog({ name }: { readonly name: string }) {
 function Differences({ stack, to }: { readonly stack: string; readonly to: string }) {
   return (
     <ResourceView of={useItem('diffStacks', { params: { stack }, query: { to }, topics: ['apps'] })}>
-      {({ changes }) =>
-        changes.length === 0 ? <p>{stackText('compareSame')}</p> : <ChangesByService changes={changes} />
-      }
+      {({ changes }) => (changes.length === 0 ? <p>{stackText('compareSame')}</p> : <ChangesByApp changes={changes} />)}
     </ResourceView>
   );
 }

@@ -1,12 +1,12 @@
 import type { FieldChange } from '../../../../protocol/schemas/stacks/stack-review.ts';
 import { stackText } from '../../../text/stack-text.ts';
 
-/** Lists changes under the names of their services. */
-export const ChangesByService = ({ changes }: { readonly changes: readonly FieldChange[] }) => (
+/** Lists changes under the names of their apps. */
+export const ChangesByApp = ({ changes }: { readonly changes: readonly FieldChange[] }) => (
   <>
-    {[...Map.groupBy(changes, ({ service }) => service)].map(([service, own]) => (
-      <div key={service}>
-        <strong>{service ?? stackText('one')}</strong>
+    {[...Map.groupBy(changes, ({ app }) => app)].map(([app, own]) => (
+      <div key={app}>
+        <strong>{app ?? stackText('one')}</strong>
         <FieldChanges changes={own} />
       </div>
     ))}

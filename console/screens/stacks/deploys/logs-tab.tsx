@@ -6,14 +6,14 @@ import { Empty } from '../../../ui/panel.tsx';
 import { LazyAccessLog } from '../../inspection/logs/lazy-access-log.tsx';
 import { LazyLogs } from '../../inspection/logs/lazy-logs.tsx';
 
-/** Shows the output of all services or of one, or the requests to a service. The choices are stored in the URL. */
-export function LogsTab({ stack: { name: stack, services } }: { readonly stack: Stack }) {
+/** Shows the output of all apps or of one, or the requests to an app. The choices are stored in the URL. */
+export function LogsTab({ stack: { name: stack, apps } }: { readonly stack: Stack }) {
   const { query } = route.value;
-  const routed = services.filter(({ urls }) => urls.some((url) => url.startsWith('http')));
+  const routed = apps.filter(({ urls }) => urls.some((url) => url.startsWith('http')));
   const view = query.get('view') === 'requests' && routed.length > 0 ? 'requests' : 'output';
-  const names = (view === 'requests' ? routed : services).map(({ name }) => name);
-  const app = names.find((name) => name === query.get('service')) ?? (view === 'requests' ? names[0] : undefined);
-  if (services.length === 0) return <Empty icon="events" title={stackText('noServices')} />;
+  const names = (view === 'requests' ? routed : apps).map(({ name }) => name);
+  const app = names.find((name) => name === query.get('app')) ?? (view === 'requests' ? names[0] : undefined);
+  if (apps.length === 0) return <Empty icon="events" title={stackText('noApps')} />;
   return (
     <>
       <div class="row">
@@ -27,12 +27,12 @@ export function LogsTab({ stack: { name: stack, services } }: { readonly stack: 
           </div>
         )}
         <select
-          class="service-choice"
-          aria-label={stackText('service')}
+          class="app-choice"
+          aria-label={stackText('app')}
           value={app ?? ''}
-          onChange={({ currentTarget }) => setQuery({ service: currentTarget.value, previous: '' })}
+          onChange={({ currentTarget }) => setQuery({ app: currentTarget.value, previous: '' })}
         >
-          {view === 'output' && <option value="">{text('allServices')}</option>}
+          {view === 'output' && <option value="">{text('allApps')}</option>}
           {names.map((name) => (
             <option key={name}>{name}</option>
           ))}

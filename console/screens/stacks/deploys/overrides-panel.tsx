@@ -16,14 +16,14 @@ const textOf = (value: string | undefined) =>
 export function OverridesPanel({ stack: { name, overrides = [] } }: { readonly stack: Stack }) {
   if (overrides.length === 0) return null;
   const columns: readonly Column<FieldChange>[] = [
-    { label: stackText('service'), cell: ({ service }) => service },
+    { label: stackText('app'), cell: ({ app }) => app },
     { label: stackText('field'), cell: ({ field }) => textOf(field) },
     { label: stackText('sourceValue'), cell: ({ from }) => textOf(from) },
     { label: stackText('liveValue'), cell: ({ to }) => textOf(to) },
     {
       label: t('column.actions'),
       isActions: true,
-      cell: ({ service, field }) => <ResetButton name={name} reset={{ ...(service && { service }), field }} />,
+      cell: ({ app, field }) => <ResetButton name={name} reset={{ ...(app && { app }), field }} />,
     },
   ];
   return (
@@ -32,7 +32,7 @@ export function OverridesPanel({ stack: { name, overrides = [] } }: { readonly s
         caption={stackText('overrides')}
         columns={columns}
         items={overrides}
-        keyOf={({ service, field }) => `${service} ${field}`}
+        keyOf={({ app, field }) => `${app} ${field}`}
       />
     </Panel>
   );

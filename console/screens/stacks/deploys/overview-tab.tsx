@@ -13,15 +13,15 @@ import { LatestDeploy } from './deploys/deploys-tab.tsx';
 import { DrillProblems } from './drills-panel.tsx';
 import { StackGraph } from './stack-graph.tsx';
 
-/** Each explanation needs its own requests. The graph shows the state of the other services. */
+/** Each explanation needs its own requests. The graph shows the state of the other apps. */
 const PROBLEMS_MAX = 3;
 
-/** Shows what is wrong with a stack, its latest deploy, and the graph of its services. */
+/** Shows what is wrong with a stack, its latest deploy, and the graph of its apps. */
 export function OverviewTab({ stack }: { readonly stack: Stack }) {
-  const { name: stackName, git, services, overrides = [] } = stack;
+  const { name: stackName, git, apps: stackApps, overrides = [] } = stack;
   const apps = useList('listApps', { query: { stack: stackName }, topics: ['apps'], keyOf: ({ name }) => name });
   const containers = useContainersOf({ stack: stackName });
-  const own = apps.value?.filter((app) => services.some(({ name }) => name === app.name));
+  const own = apps.value?.filter((app) => stackApps.some(({ name }) => name === app.name));
   const trees = own && containers.value && treeOf(own, containers.value, '');
   const failingRoutes = useFailingRoutes();
   const isFailing = ({ app, containers: of }: AppNode) =>

@@ -94,7 +94,7 @@ async function reviewDraft(draft: StackDraft): Promise<Review> {
     });
   const review = await plan(draft);
   const route = wantsUrl && review.plan.suggestedRoute;
-  return route ? plan({ ...draft, routes: `${routes}\n${route.service}=${route.port}` }) : review;
+  return route ? plan({ ...draft, routes: `${routes}\n${route.app}=${route.port}` }) : review;
 }
 
 const isRefusal = (error: unknown): boolean => JSON.stringify(problemOf(error)).includes('"build-source.denied"');
@@ -156,7 +156,7 @@ function Form({ initial, suggest }: { readonly initial: StackDraft; readonly sug
       )}
       <RouteRows
         label={stackText('routes')}
-        services={review?.plan.services.map((each) => each.name) ?? []}
+        apps={review?.plan.apps.map((each) => each.name) ?? []}
         value={draft.routes}
         onText={(routes) => onChange({ routes })}
       />

@@ -43,7 +43,7 @@ const GRAPH_WIDTH_MIN = 600;
 /** This matches `.graph-links`. */
 const LINKS_HEIGHT = 32;
 
-/** Draws the services of a stack and its linked databases, with the boxes and the layout of the topology. */
+/** Draws the apps of a stack and its linked databases, with the boxes and the layout of the topology. */
 export function StackGraph({ stack, trees }: { readonly stack: Stack; readonly trees: readonly AppNode[] }) {
   const { name: stackName } = stack;
   const routes = useList('listRoutes', {
@@ -83,7 +83,7 @@ export function StackGraph({ stack, trees }: { readonly stack: Stack; readonly t
           {!isList && <Dependencies layout={layout} id={stackName} />}
           {cards.map((card, index) => (
             <section key={card.name} class="graph-node graph-app" aria-label={card.name} style={place(index)}>
-              <Service stack={stack} card={card} volumes={volumesOf(card)} onStarted={setOperationId} />
+              <AppCard stack={stack} card={card} volumes={volumesOf(card)} onStarted={setOperationId} />
             </section>
           ))}
           {databases.map((own, index) => (
@@ -97,7 +97,7 @@ export function StackGraph({ stack, trees }: { readonly stack: Stack; readonly t
   );
 }
 
-/** A link of the whole stack gets arrows only from the services that no other one depends on, which keeps the graph readable. */
+/** A link of the whole stack gets arrows only from the apps that no other one depends on, which keeps the graph readable. */
 function edgesOf(cards: readonly Card[], databases: readonly (readonly DatabaseLink[])[]): Edge[] {
   const edges = dependencyEdges(cards);
   const uses = (from: number, { app }: DatabaseLink) =>
@@ -108,18 +108,18 @@ function edgesOf(cards: readonly Card[], databases: readonly (readonly DatabaseL
   return [...edges, ...toDatabases];
 }
 
-interface ServiceProps {
+interface AppCardProps {
   readonly stack: Stack;
   readonly card: Card;
   readonly volumes: readonly Volume[];
   readonly onStarted: (operationId: string) => void;
 }
 
-function Service({ stack: { name: stack, services, revisions }, card, volumes, onStarted }: ServiceProps) {
+function AppCard({ stack: { name: stack, apps, revisions }, card, volumes, onStarted }: AppCardProps) {
   const { app, containers } = card.tree;
   const { name } = app;
-  const service = services.find((each) => each.name === name);
-  const { image = '' } = service ?? {};
+  const described = apps.find((each) => each.name === name);
+  const { image = '' } = described ?? {};
   const commit = image.startsWith(`${stack}/`) && image.includes('@') ? revisions.at(-1)?.commit : undefined;
   const running = containers.find(({ phase, hostStatus }) => phase === 'running' && hostStatus === 'alive');
   const origin = (
@@ -130,7 +130,7 @@ function Service({ stack: { name: stack, services, revisions }, card, volumes, o
   return (
     <AppBox
       card={card}
-      state={service && isJob(service) ? <JobState runState={service.runState} /> : undefined}
+      state={described && isJob(described) ? <JobState runState={described.runState} /> : undefined}
       detail={origin}
       onStarted={onStarted}
     >
@@ -149,7 +149,7 @@ function Service({ stack: { name: stack, services, revisions }, card, volumes, o
         {/* The page of a job shows the output of its latest run. */}
         <a
           class="graph-row"
-          href={isJob(app) ? linkTo(['apps', stack, name]) : linkTo(['stacks', stack, 'logs'], { service: name })}
+          href={isJob(app) ? linkTo(['apps', stack, name]) : linkTo(['stacks', stack, 'logs'], { app: name })}
           aria-label={text('logsOf', { name })}
         >
           <Icon name="events" size={14} />

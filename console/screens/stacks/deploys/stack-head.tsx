@@ -21,10 +21,10 @@ const hasPath = (url: string): boolean => /\/\/[^/]+\/./.test(url);
 
 /** Shows a stack's state, its main URL, the revision that runs, and its one primary action. */
 export function StackHead({ stack }: Props) {
-  const { name, status, git, preview, fork, services, revisions, expiresAt } = stack;
+  const { name, status, git, preview, fork, apps, revisions, expiresAt } = stack;
   // A whole site comes before a path of it, such as that of an API.
-  const urls = services
-    .flatMap((service) => service.urls)
+  const urls = apps
+    .flatMap((app) => app.urls)
     .filter((url) => canOpen({}, url))
     .sort((a, b) => Number(hasPath(a)) - Number(hasPath(b)));
   const url = urls.find((each) => each.startsWith('https:')) ?? urls[0];

@@ -9,9 +9,9 @@ import { FieldChanges } from './field-changes.tsx';
 const levels = ['error', 'warning', 'note'] as const;
 const tones = { error: 'bad', warning: 'warn', note: 'idle' } as const;
 
-/** Shows the notices of a plan, errors first, and what happens to each service. */
+/** Shows the notices of a plan, errors first, and what happens to each app. */
 export function StackPlanView({ plan }: { readonly plan: StackPlan }) {
-  const { services, diff = [], overrides = [], risks = [] } = plan;
+  const { apps, diff = [], overrides = [], risks = [] } = plan;
   const unreported = risks.filter(({ detail }) => plan.notices.every((notice) => notice.detail !== detail));
   const notices: StackPlan['notices'] = [
     ...unreported.map((risk) => ({ ...risk, level: 'warning' as const })),
@@ -19,9 +19,9 @@ export function StackPlanView({ plan }: { readonly plan: StackPlan }) {
   ];
   const changesOf = (name: string | undefined) => (
     <>
-      <FieldChanges changes={diff.filter(({ service }) => service === name)} />
+      <FieldChanges changes={diff.filter(({ app }) => app === name)} />
       {overrides
-        .filter(({ service }) => service === name)
+        .filter(({ app }) => app === name)
         .map(({ field, outcome }) => (
           <p key={field} class="muted small">
             {stackText(`override.${outcome}`, { field })}
@@ -43,7 +43,7 @@ export function StackPlanView({ plan }: { readonly plan: StackPlan }) {
           </div>
         </li>
       ))}
-      {services.map(({ name, change, mode, image, replicas, urls }) => (
+      {apps.map(({ name, change, mode, image, replicas, urls }) => (
         <li key={name}>
           <span class={change === 'unchanged' ? 'muted' : undefined}>{stackText(`change.${change}`)}</span>
           <div class="wrap">
@@ -60,7 +60,7 @@ export function StackPlanView({ plan }: { readonly plan: StackPlan }) {
           </div>
         </li>
       ))}
-      {[...diff, ...overrides].some(({ service }) => service === undefined) && (
+      {[...diff, ...overrides].some(({ app }) => app === undefined) && (
         <li>
           <span>{stackText('one')}</span>
           <div class="wrap">{changesOf(undefined)}</div>

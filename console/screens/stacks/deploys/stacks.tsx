@@ -76,7 +76,7 @@ export function StacksScreen() {
         </span>
       ),
     },
-    { label: stackText('services'), cell: ({ services }) => services.length, isNumber: true },
+    { label: stackText('apps'), cell: ({ apps }) => apps.length, isNumber: true },
     {
       label: t('column.changed'),
       cell: ({ revisions, createdAt }) => <Age at={revisions.at(-1)?.createdAt ?? createdAt} />,

@@ -34,8 +34,7 @@ interface LaunchOptions {
 const hasNotice = (plan: StackPlan | undefined, code: string): boolean =>
   plan?.notices.some(({ codedDetail }) => codedDetail?.code === code) ?? false;
 
-const existingApps = ({ services }: StackPlan) =>
-  services.flatMap(({ name, change }) => (change === 'create' ? [] : name));
+const existingApps = ({ apps }: StackPlan) => apps.flatMap(({ name, change }) => (change === 'create' ? [] : name));
 
 const needsReview = (review: Review): boolean =>
   !isDeployable(review) ||

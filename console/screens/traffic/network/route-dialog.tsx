@@ -25,7 +25,7 @@ import {
   redirectModes,
   routeKinds,
 } from './route-draft.ts';
-import { AppField, PortField, useLikeliestService } from './route-target.tsx';
+import { AppField, PortField, useLikeliestApp } from './route-target.tsx';
 import { currentRoute, putRoute } from './save-route.ts';
 import { type Form, useForm } from './use-form.ts';
 
@@ -44,7 +44,7 @@ export function RouteDialog({ stack, app: name, route }: RouteDialogProps) {
   const [initial] = useState(() => draftOf(route));
   const form = useForm<RouteDraft>(initial);
   const [chosen, setApp] = useState<AppName>();
-  const likeliest = useLikeliestService(stack);
+  const likeliest = useLikeliestApp(stack);
   const app = stack !== undefined && name !== undefined ? { stack, app: name } : (chosen ?? likeliest);
   const { draft, errors } = form;
   const isNew = route === undefined;

@@ -13,21 +13,21 @@ import type { Form } from './use-form.ts';
 /** The ports that most often serve HTTP, for an app that listens on several. */
 const USUAL_PORTS = [80, 8080, 3000, 8000];
 
-const isService = (app: App, stack: string | undefined): boolean =>
+const isServerOf = (app: App, stack: string | undefined): boolean =>
   app.stack === stack && app.mode !== 'job' && app.mode !== 'cron';
 
-/** Returns the service of a stack that already has an HTTP route, or else its only service. */
-export function useLikeliestService(stack: string | undefined): AppName | undefined {
+/** Returns the app of a stack that already has an HTTP route, or else its only app. */
+export function useLikeliestApp(stack: string | undefined): AppName | undefined {
   const routed = useRoutes().value?.find(
     (route) => route.stack === stack && route.protocol === 'http' && !route.internal,
   );
-  const [only, other] = useApps().value?.filter((app) => isService(app, stack)) ?? [];
+  const [only, other] = useApps().value?.filter((app) => isServerOf(app, stack)) ?? [];
   const app = routed?.app ?? (other === undefined ? only?.name : undefined);
   return stack === undefined || app === undefined ? undefined : { stack, app };
 }
 
 interface AppFieldProps {
-  /** Limits the choice to the services of one stack. */
+  /** Limits the choice to the apps of one stack. */
   readonly stack: string | undefined;
   readonly app: AppName | undefined;
   readonly onApp: (app?: AppName) => void;
@@ -36,14 +36,14 @@ interface AppFieldProps {
 /** Selects the app of a new route. */
 export function AppField({ stack, app, onApp }: AppFieldProps) {
   const { value: apps = [] } = useApps();
-  const offered = apps.filter((each) => stack === undefined || isService(each, stack));
+  const offered = apps.filter((each) => stack === undefined || isServerOf(each, stack));
   const labelOf = (each: AppName) => (stack === undefined ? `${each.stack}/${each.app}` : each.app);
   const known = new Map(
     offered.map((each) => ({ stack: each.stack, app: each.name })).map((each) => [labelOf(each), each]),
   );
   return (
     <ChoiceField
-      label={stack === undefined ? t('app.one') : fieldText('service')}
+      label={stack === undefined ? t('app.one') : fieldText('app')}
       value={app === undefined ? '' : labelOf(app)}
       choices={[
         { value: '', label: fieldText('select') },

@@ -5,7 +5,7 @@ import type { AppOperation, Decision } from '../../../../protocol/schemas/founda
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { containerState } from '../../../format/state.ts';
 
-/** Lists the failing containers of a service. A crash loop also counts between its crashes. */
+/** Lists the failing containers of an app. A crash loop also counts between its crashes. */
 export function failingContainers(app: App, containers: readonly Container[], nowMs: number): readonly Container[] {
   if (isJob(app) || app.state === 'deleting') return [];
   const isServing = (one: Container): boolean => containerState(one).tone === 'ok' && !isCrashLooping(one, nowMs);

@@ -13,7 +13,7 @@ import { formatLatency, formatRate, POLL_MS } from '../../traffic/network/displa
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
-/** Shows a service's health, traffic and usage. */
+/** Shows an app's health, traffic and usage. */
 export function AppTiles({ app, containers }: { readonly app: App; readonly containers: readonly Container[] }) {
   const name = { stack: app.stack, app: app.name };
   const { ready, wanted } = appState(app, containers);

@@ -14,14 +14,14 @@ const checkPath = (text: string): string | undefined =>
 
 interface RouteRowsProps extends LinesProps {
   /** For the routes of a stack. The names are suggestions, so the list may be empty. */
-  readonly services?: readonly string[];
-  /** The ports that the app, or a service, is known to listen on. */
-  readonly portsOf?: (service: string) => readonly number[];
+  readonly apps?: readonly string[];
+  /** The ports that the app, or an app, is known to listen on. */
+  readonly portsOf?: (app: string) => readonly number[];
 }
 
-/** Edits the routes of an app, or with `services` those of a stack. The value has the short form of each route on a line. */
-export function RouteRows({ services, portsOf = () => [], ...props }: RouteRowsProps) {
-  const columns = ({ protocol = '', service = '' }: Cells): RowColumn[] => {
+/** Edits the routes of an app, or with `apps` those of a stack. The value has the short form of each route on a line. */
+export function RouteRows({ apps, portsOf = () => [], ...props }: RouteRowsProps) {
+  const columns = ({ protocol = '', app = '' }: Cells): RowColumn[] => {
     const domain = { key: 'host', label: fieldText('domain'), check: checkDomain };
     const address: Readonly<Record<string, RowColumn[]>> = {
       '': [
@@ -31,12 +31,12 @@ export function RouteRows({ services, portsOf = () => [], ...props }: RouteRowsP
       tls: [{ ...domain, isRequired: true }],
     };
     return [
-      ...(services ? [{ key: 'service', label: fieldText('service'), suggestions: services, isRequired: true }] : []),
+      ...(apps ? [{ key: 'app', label: fieldText('app'), suggestions: apps, isRequired: true }] : []),
       ...(address[protocol] ?? [{ key: 'port', label: fieldText('publicPort'), check: checkPort }]),
       {
         key: 'targetPort',
         label: fieldText('containerPort'),
-        suggestions: portsOf(service).map(String),
+        suggestions: portsOf(app).map(String),
         check: checkPort,
         isRequired: true,
         isNarrow: true,
@@ -49,5 +49,5 @@ export function RouteRows({ services, portsOf = () => [], ...props }: RouteRowsP
       },
     ];
   };
-  return <LineRows {...props} format={services ? stackRoute : route} columns={columns} add={fieldText('addRoute')} />;
+  return <LineRows {...props} format={apps ? stackRoute : route} columns={columns} add={fieldText('addRoute')} />;
 }

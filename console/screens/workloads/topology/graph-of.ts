@@ -34,7 +34,7 @@ export interface Card {
   readonly name: string;
   readonly tree: AppNode;
   readonly routes: readonly Route[];
-  /** The services of its stack that it depends on. */
+  /** The apps of its stack that it depends on. */
   readonly dependsOn: readonly string[];
   readonly isInStack: boolean;
   /** Whether its clusters, versions and containers are nodes below its box. */
@@ -83,8 +83,8 @@ export function graphOf(
 export function cardsOf(trees: readonly AppNode[], routes: readonly Route[], stacks: readonly Stack[]): Card[] {
   const routesByApp = Map.groupBy(routes, ({ stack, app }) => `${stack}/${app}`);
   const dependencies = new Map<string, readonly string[]>();
-  for (const { name: stack, services } of stacks)
-    for (const { name, dependsOn = [], releaseJob } of services) {
+  for (const { name: stack, apps } of stacks)
+    for (const { name, dependsOn = [], releaseJob } of apps) {
       dependencies.set(`${stack}/${name}`, dependsOn);
       if (releaseJob) dependencies.set(`${stack}/${releaseJob}`, []);
     }

@@ -7,7 +7,7 @@ export const drills = {
     '演练无法恢复这些 NFS 卷、插件卷或主机路径：{names}。要改用空卷，请运行 shoal backup drill --allow-missing。',
   'drills.no-data': '备份中没有此堆栈或其某个数据库的数据，演练无法证明任何事。请检查：shoal backup show {backup}',
   'drills.not-started': '无法创建副本：{reason}',
-  'drills.unchecked': '这些服务没有通过任何健康检查，因此演练对它们几乎没有证明作用：{names}。',
+  'drills.unchecked': '这些应用没有通过任何健康检查，因此演练对它们几乎没有证明作用：{names}。',
   'drills.too-slow': '演练未在 {hours} 小时内结束。请尝试用 shoal stack restore --backup --as 恢复。',
   'drills.failed': '堆栈 {stack} 的上一次演练失败：{reason}',
   'drills.missed': '堆栈 {stack} 应在 {at} 进行的演练未按时开始。请检查：shoal backup drill {stack} --history',

@@ -10,7 +10,7 @@ export const overrides = {
   'overrides.secret-reset': '运行中的容器会保留密钥的旧值，直到用 shoal restart 重启。',
   'overrides.unknown': '无法读取之前的部署，在源之外所做的更改可能丢失。请检查计划中的差异。',
   'overrides.not-accepted': '已确认的计划中没有以下内容，因此未部署。请重新查看计划。',
-  'overrides.service-removed': '服务 {name} 将被移除。',
+  'overrides.app-removed': '应用 {name} 将被移除。',
   'overrides.route-removed': '{name} 的路由 {route} 将被移除。',
   'overrides.port-removed': '{name} 不再发布端口 {port}。',
   'overrides.mount-removed': '{name} 不再将 {source} 挂载到 {target}。数据不会被删除。',
@@ -25,5 +25,5 @@ export const overrides = {
   'overrides.being-deployed':
     '堆栈“{stack}”正在进行的部署可能覆盖此更改，因此未做任何更改。请在部署结束后重试。要立即结束部署，请运行：shoal op cancel {id}',
   'overrides.being-removed':
-    '操作 {id} 正在从堆栈“{stack}”中移除此服务，因此未做任何更改。要保留该服务，请将其加入 Compose 文件并重新部署。',
+    '操作 {id} 正在从堆栈“{stack}”中移除此应用，因此未做任何更改。要保留该应用，请将其加入 Compose 文件并重新部署。',
 } as const;

@@ -7,9 +7,9 @@ export const previews = {
   'previews.own-names': '预览只能使用 {host} 和 NAME-{host} 这些名称。请使用其中之一。',
   'previews.managed-stack': '该堆栈属于一个预览，由其父堆栈管理。要移除它，请关闭拉取请求或运行：shoal stack rm NAME',
   'previews.own-copy': '预览不与其他堆栈共享任何资源，因此会得到一个新的空“{name}”。',
-  'previews.route-left-out': '已省略路由 {route}，因为预览只有指向自身服务的 HTTP 路由。',
+  'previews.route-left-out': '已省略路由 {route}，因为预览只有指向自身应用的 HTTP 路由。',
   'previews.ports-left-out': '“{name}”的端口不会发布，因为预览只能通过 HTTP 路由访问。',
-  'previews.no-route': '此预览没有 URL，因为没有服务具有 HTTP 路由。请在 x-shoal.routes 下添加。',
+  'previews.no-route': '此预览没有 URL，因为没有应用具有 HTTP 路由。请在 x-shoal.routes 下添加。',
   'previews.parent-has-no-route': '预览的访问策略来自“{parent}”的路由。在该堆栈拥有路由之前，预览会拒绝所有请求。',
   'previews.secret-missing':
     '预览不会获得“{parent}”的密钥“{name}”。请为预览单独设置：shoal stack preview set {parent} --env {name}=VALUE',

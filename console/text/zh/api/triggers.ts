@@ -14,8 +14,8 @@ export const triggers = {
   'triggers.no-deployment':
     '应用“{app}”没有可更新的部署。请先使用镜像 {image} 部署一次。如果它运行在多个集群中，请在构建定义中设置 deploy.cluster。',
   'triggers.older-commit': '较新的构建（提交 {commit}）优先。如需回退，请回滚应用或手动部署此镜像。',
-  'triggers.stack-keeps-image': '服务“{name}”保留来自构建定义的镜像 {image}。如需替换，请修改文件中的镜像。',
-  'triggers.stack-replaces-image': '文件中的镜像将替换服务“{name}”来自构建定义的镜像 {image}。',
+  'triggers.stack-keeps-image': '应用“{name}”保留来自构建定义的镜像 {image}。如需替换，请修改文件中的镜像。',
+  'triggers.stack-replaces-image': '文件中的镜像将替换应用“{name}”来自构建定义的镜像 {image}。',
   'triggers.event-set': '已为 {definition} 生成 Webhook 密钥',
   'triggers.event-deleted': '已停用 {definition} 的 Webhook',
   'triggers.event-delivered': '已收到 {definition} 的 Webhook',

@@ -97,7 +97,7 @@ export const acceptedDifferences: readonly Difference[] = [
   {
     topic: 'Completed services',
     stack: 'order',
-    notice: 'services.seed: This service has finished',
+    notice: 'services.seed: This app has finished',
     observed: { 'seed.2 started': undefined },
   },
   {
@@ -155,7 +155,7 @@ export const acceptedDifferences: readonly Difference[] = [
   {
     topic: 'Restarts for edits',
     stack: 'mounts',
-    notice: 'the services that mount it restart',
+    notice: 'the apps that mount it restart',
     observed: { 'watcher.1 is restarted for an edit': 'yes' },
   },
 ];

@@ -5,29 +5,23 @@ import { orderReleases, releasesBefore } from '../../../../agent/stacks/deploys/
 const names = [...'abcdefg'];
 const subsets = fc.array(fc.subarray(names), { minLength: names.length, maxLength: names.length });
 
-test('release commands and services never wait in a circle, and each service waits for its own command', () => {
+test('release commands and apps never wait in a circle, and each app waits for its own command', () => {
   fc.assert(
     fc.property(subsets, subsets, fc.shuffledSubarray(names), (edges, staying, due) => {
-      const services = names.map((name, index) => ({
+      const apps = names.map((name, index) => ({
         name,
         dependsOn: (edges[index] ?? [])
           .filter((other) => other < name)
-          .map((service) => ({ service, condition: 'healthy' as const })),
+          .map((app) => ({ app, condition: 'healthy' as const })),
       }));
-      const turns = orderReleases(
-        services,
-        due,
-        (name, owner) => staying[names.indexOf(owner)]?.includes(name) === true,
-      );
+      const turns = orderReleases(apps, due, (name, owner) => staying[names.indexOf(owner)]?.includes(name) === true);
       const done = new Set<unknown>();
       for (const turn of [...turns, undefined]) {
-        for (const { name, dependsOn } of services)
-          if (
-            [...dependsOn.map(({ service }) => service), ...releasesBefore(turns, name)].every((each) => done.has(each))
-          )
+        for (const { name, dependsOn } of apps)
+          if ([...dependsOn.map(({ app }) => app), ...releasesBefore(turns, name)].every((each) => done.has(each)))
             done.add(name);
         expect((turn?.needs ?? names).filter((name) => !done.has(name))).toEqual([]);
-        expect(done.has(turn?.service)).toBe(false);
+        expect(done.has(turn?.app)).toBe(false);
         done.add(turn);
       }
     }),

@@ -123,7 +123,7 @@ it('names the service that is unhealthy, and removes only what it has created', 
     expect((await site.drill({ healthyDeadlineMs: 5_000 })).problem?.detail).toMatch(/db-.*health/);
     breakApp(/-drill-.*-web-/);
     const { copy, ...failed } = await site.drill({ healthyDeadlineMs: 5_000 });
-    expect(failed).toMatchObject({ result: 'failed', failedService: 'web' });
+    expect(failed).toMatchObject({ result: 'failed', failedApp: 'web' });
     engine.setHealth = setHealth;
     expect(await site.drill()).toMatchObject({ result: 'passed', notices: [] });
 

@@ -138,8 +138,8 @@ it('gives a template its own URL and new keys', async () => {
 });
 
 it('copies a stack that has no stored files', async () => {
-  const services = [{ name: 'web', spec: { image: 'test:1', env: { API_TOKEN: 'live-token', MODE: 'fast' } } }];
-  const { operationId = '' } = await mesh.run(1, await commandOf('plain', { document: { services } }));
+  const apps = [{ name: 'web', spec: { image: 'test:1', env: { API_TOKEN: 'live-token', MODE: 'fast' } } }];
+  const { operationId = '' } = await mesh.run(1, await commandOf('plain', { document: { apps } }));
   await mesh.finished(1, operationId);
   await cli('stack fork plain again');
   expect(envOf('again')).toEqual({ API_TOKEN: expect.stringMatching(/^\w{32}$/), MODE: 'fast' });

@@ -290,6 +290,6 @@ it('copies a stack as it was stored, with data from elsewhere', () =>
         .find(({ name }) => name === 'copy'),
     ).toMatchObject({
       fork: { source: 'shop', revision: 1, dataAt: takenAt },
-      services: [{ image: 'test:1' }, { image: 'test:1' }],
+      apps: [{ image: 'test:1' }, { image: 'test:1' }],
     });
   }));

@@ -32,7 +32,7 @@ async function startPool(size: number, spareCount = 0) {
 it("keeps a machine with a stack's data directory while its service is scaled to zero", async () => {
   const { mesh, self, cloud, put, up, succeeds, keptFor } = await startPool(1);
   const spec = { image: 'test:1', allowWorkers: true as const, binds: ['/srv/web:/data'], ...inPool };
-  await succeeds(await up({ document: { services: [{ name: 'web', spec, dataPaths: ['/srv/web'] }] } }));
+  await succeeds(await up({ document: { apps: [{ name: 'web', spec, dataPaths: ['/srv/web'] }] } }));
   await mesh.run(self, { kind: 'app.scale', ...web, replicas: 0 });
   await put({});
   await mesh.advance(3 * MINUTE_MS);
@@ -43,7 +43,7 @@ it('lets the service of a stack wait for a machine, and keeps its volume even af
   const { mesh, self, cloud, worker, put, boot, up, succeeds, problems } = await startPool(0, 1);
   await put({});
   const spec = { image: 'test:1', allowWorkers: true as const, volumes, ...inPool };
-  const id = await up({ document: { services: [{ name: 'web', spec }], volumes: [{ name: 'data' }] } });
+  const id = await up({ document: { apps: [{ name: 'web', spec }], volumes: [{ name: 'data' }] } });
   await boot(1);
   await succeeds(id);
   await mesh.run(self, { kind: 'app.scale', ...web, replicas: 0 });

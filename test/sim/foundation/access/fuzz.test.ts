@@ -40,10 +40,7 @@ const operations = Object.entries(openApi.paths as unknown as Record<string, Rec
 
 /** Bodies to start from, where the documented example would be refused, or excludes other fields. */
 const BODIES: { readonly [N in RouteName]?: readonly object[] } = {
-  deployStack: [
-    { ...exampleBodies.deployStack },
-    { document: { services: [{ name: 'web', spec: { image: 'test:1' } }] } },
-  ],
+  deployStack: [{ ...exampleBodies.deployStack }, { document: { apps: [{ name: 'web', spec: { image: 'test:1' } }] } }],
   addSshKey: [
     { name: 'laptop', publicKey: 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEx2xjtmGdYpUiglBpJwVyNQIeSAE1xjAXdq0GYwI+J3' },
   ],

@@ -126,7 +126,7 @@ it(
     await stack.up({ web: 'x-shoal: { metrics: 9090 }' });
     expect(endpoints()).toEqual([{ address, port: 9_090, path: '/metrics' }]);
     expect(await stack.plan({ web: 'x-shoal: { metrics: 9090 }' })).toMatchObject({
-      services: [{ change: 'unchanged' }],
+      apps: [{ change: 'unchanged' }],
     });
     await stack.up({ web: '' });
     expect(endpoints()).toEqual([undefined]);

@@ -4,7 +4,7 @@ import { triggerRecords, webhookRecords } from '../../../../agent/stacks/builds/
 import { deploysOf } from '../../../../protocol/build-summary.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { BuildDefinitionSpec } from '../../../../protocol/schemas/stacks/build-definition.ts';
-import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, deployOf, onEngines, onMesh } from '../../framework/agent-scenario.ts';
 import { asAdmin, push, putUpstream, testImage } from '../../images/registry/image-scenario.ts';
@@ -307,11 +307,11 @@ describe('deploy on success', () => {
   it(
     "uses a stack's canary, lets a newer commit replace it, and reports an abort",
     scenario(async ({ mesh, via, platform, define, ship, builds, image, repository, first }) => {
-      const services = [{ name: 'web', spec: { image: 'test:1' }, replicas: 2, canary: { count: 1 } }];
+      const apps = [{ name: 'web', spec: { image: 'test:1' }, replicas: 2, canary: { count: 1 } }];
       await deployed(
         mesh,
         via,
-        await mesh.settle(platform.stacks.deployCommand('team', { document: { services } }, asAdmin)),
+        await mesh.settle(platform.stacks.deployCommand('team', { document: { apps } }, asAdmin)),
       );
       await define({ deploy: { app: 'web' } });
       await ship(first, {}, ['pending']);
@@ -327,11 +327,11 @@ describe('deploy on success', () => {
   it(
     'outlasts stack deploys until the image in the file changes',
     scenario(async ({ mesh, via, platform, define, ship, image, first }) => {
-      async function up(spec: StackService['spec']) {
-        const request = { document: { services: [{ name: 'web', spec }] } };
-        const { notices, services } = await mesh.settle(platform.stacks.plan('team', request, asAdmin));
+      async function up(spec: StackApp['spec']) {
+        const request = { document: { apps: [{ name: 'web', spec }] } };
+        const { notices, apps } = await mesh.settle(platform.stacks.plan('team', request, asAdmin));
         await deployed(mesh, via, await mesh.settle(platform.stacks.deployCommand('team', request, asAdmin)));
-        return [services[0]?.change, image(), ...notices.map(({ codedDetail }) => codedDetail?.code)];
+        return [apps[0]?.change, image(), ...notices.map(({ codedDetail }) => codedDetail?.code)];
       }
       await up({ image: 'test:1' });
       await define({ deploy: { app: 'web' } });

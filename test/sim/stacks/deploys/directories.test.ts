@@ -38,9 +38,9 @@ function stackOn(mesh: MemoryMesh) {
     rollBack: async (to?: number) => deployed(mesh, 1, await mesh.settle(stacks.rollbackCommand('shop', to, context))),
     /** Deploys, and returns the plan as text. */
     async up(...args: Args) {
-      const { services, notices } = await mesh.settle(stacks.plan('shop', request(...args), context));
+      const { apps, notices } = await mesh.settle(stacks.plan('shop', request(...args), context));
       await deployed(mesh, 1, await command(...args));
-      return [services[0]?.change, ...notices.map(({ detail }) => detail)].join('\n');
+      return [apps[0]?.change, ...notices.map(({ detail }) => detail)].join('\n');
     },
     /** Fills a volume as 0.2.0 did. */
     async seedUntracked(path: string, texts: Texts) {

@@ -197,7 +197,7 @@ describe('a push waits for a member', () => {
       const { risks = [] } = (await mesh.settle(platform.gitStacks.plan('shop', {}, asAdmin))).plan;
       expect(await shop.connect({ acceptedRisks: risks.map(({ id }) => id) })).toMatchObject(succeeded);
       expect(await shop.push(composeWith({ worker: null }))).toMatchObject(succeeded);
-      expect(shop.stack()?.services.map(({ name }) => name)).toEqual(['api', 'web']);
+      expect(shop.stack()?.apps.map(({ name }) => name)).toEqual(['api', 'web']);
       expect((await shop.push({ 'compose.yaml': null, Dockerfile: 'FROM scratch' })).state).toBe('waiting');
     }));
 });

@@ -14,7 +14,7 @@ describe('connecting a repository', () => {
       const first = repository.commit(composeWith({ web: { ports: ['8080:80'] } }), { branch: 'trunk', subject: 'Go' });
       const { builds, plan } = await mesh.settle(platform.gitStacks.plan('shop', { url }, asAdmin));
       expect(builds.map(({ services }) => services).sort()).toEqual([['api'], ['web', 'worker']]);
-      expect(plan.services.map(({ change }) => change)).toEqual(['create', 'create', 'create']);
+      expect(plan.apps.map(({ change }) => change)).toEqual(['create', 'create', 'create']);
       expect([shop.stack(), shop.builds()]).toEqual([undefined, []]);
 
       const release = shop.holdBuilds();
@@ -24,7 +24,7 @@ describe('connecting a repository', () => {
       release();
       expect(await shop.reached()).toMatchObject({ ...succeeded, subject: 'Go' });
       expect(shop.stack()?.git?.subject).toBe('Go');
-      expect(shop.stack()?.services.flatMap(({ urls }) => urls)[0]).toContain(':8080');
+      expect(shop.stack()?.apps.flatMap(({ urls }) => urls)[0]).toContain(':8080');
 
       const second = repository.commit({ 'api/code': '2' }, { branch: 'trunk' });
       expect(await shop.reached(second)).toMatchObject({ ...succeeded, trigger: 'poll' });
@@ -44,7 +44,7 @@ describe('connecting a repository', () => {
       expect(await shop.push({ 'deploy/site.conf': 'two' })).toMatchObject({ ...succeeded, builds: [] });
       expect(shop.spec('web')?.files).not.toEqual(before);
       expect(shop.spec('web')?.env).toEqual({ KEY: 'k' });
-      expect(shop.stack()?.services[0]?.urls[0]).toContain('shop.test');
+      expect(shop.stack()?.apps[0]?.urls[0]).toContain('shop.test');
     }));
 
   it('generates the files that it lacks, and uses an edited Dockerfile until the repository has one', () =>
@@ -56,7 +56,7 @@ describe('connecting a repository', () => {
       });
       expect(await shop.connect({ url, dockerfiles: { web: Dockerfile } })).toMatchObject(succeeded);
       expect(shop.builds()[0]?.recipe).toMatchObject({ dockerfileInline: Dockerfile });
-      expect(shop.stack()?.services[0]?.urls).not.toEqual([]);
+      expect(shop.stack()?.apps[0]?.urls).not.toEqual([]);
       const { notices } = await shop.push({ Dockerfile: `${Dockerfile}ENV A=b\n` });
       expect(notices.map(({ codedDetail }) => codedDetail?.code)).toContain('pushes.dockerfile-unused');
     }));

@@ -4,7 +4,7 @@ import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts'
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, onMesh } from '../../framework/agent-scenario.ts';
 
-type Services = Record<string, object>;
+type Apps = Record<string, object>;
 
 const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal };
 const scenario = (play: (mesh: MemoryMesh) => Promise<void>) => () =>
@@ -18,8 +18,8 @@ const sh = (script: string) => ({ command: ['sh', '-c', script] });
 const checked = { healthcheck: { test: 'check', interval: '1h' } };
 const stacksOf = (mesh: MemoryMesh) => mesh.host(1).platform.stacks;
 
-function requestOf(services: Services, options: StackRequest = {}): StackRequest {
-  const withImages = Object.entries(services).map(([name, service]) => [name, { image: 'test:1', ...service }]);
+function requestOf(apps: Apps, options: StackRequest = {}): StackRequest {
+  const withImages = Object.entries(apps).map(([name, app]) => [name, { image: 'test:1', ...app }]);
   const file = { services: Object.fromEntries(withImages), volumes: { data: {} }, secrets: { key: { file: './key' } } };
   return {
     compose: { files: { 'compose.yaml': JSON.stringify(file), key: 'secret' } },
@@ -27,8 +27,8 @@ function requestOf(services: Services, options: StackRequest = {}): StackRequest
     ...options,
   };
 }
-const start = async (mesh: MemoryMesh, services: Services, options?: StackRequest) =>
-  begin(mesh, 1, await mesh.settle(stacksOf(mesh).deployCommand('shop', requestOf(services, options), context)));
+const start = async (mesh: MemoryMesh, apps: Apps, options?: StackRequest) =>
+  begin(mesh, 1, await mesh.settle(stacksOf(mesh).deployCommand('shop', requestOf(apps, options), context)));
 /** Deploys, and returns the problem if there is one. */
 const up = async (...args: Parameters<typeof start>) =>
   (await args[0].finished(1, await start(...args), 240_000)).problem?.detail;
@@ -75,7 +75,7 @@ describe('a Compose service that exits with 0', () => {
       expect(await starts(mesh)).toBe(1);
       expect(await up(mesh, { task: sh('exit 0') })).toBeUndefined();
       expect(await starts(mesh)).toBe(1);
-      expect(stacksOf(mesh).list()).toMatchObject([{ status: 'running', services: [{ ready: 0, finished: 1 }] }]);
+      expect(stacksOf(mesh).list()).toMatchObject([{ status: 'running', apps: [{ ready: 0, finished: 1 }] }]);
       expect(await up(mesh, { task: sh('sleep 2') })).toBeUndefined();
       expect(await starts(mesh)).toBe(2);
     })(),
@@ -126,8 +126,8 @@ describe('a restart policy', () => {
   it(
     'gives up at its limit, even across an agent restart, until the next deploy',
     scenario(async (mesh) => {
-      const services = { worker: { ...sh('sleep 2; exit 3'), restart: 'on-failure:9' } };
-      await up(mesh, services);
+      const apps = { worker: { ...sh('sleep 2; exit 3'), restart: 'on-failure:9' } };
+      await up(mesh, apps);
       await mesh.advance(8_000);
       const { host } = await find(mesh, 'worker');
       await mesh.advance(500);
@@ -136,7 +136,7 @@ describe('a restart policy', () => {
       await mesh.advance(60_000);
       expect(await starts(mesh)).toBe(10);
       expect(stacksOf(mesh).list()).toMatchObject([{ status: 'degraded' }]);
-      await up(mesh, services);
+      await up(mesh, apps);
       expect(await starts(mesh)).toBeGreaterThan(10);
     }),
   );
@@ -192,12 +192,12 @@ describe('a slow first start', () => {
   it(
     'outlives all deadlines with what it needs, and the next deploy waits for it',
     scenario(async (mesh) => {
-      const services = {
+      const apps = {
         cache: {},
         db: { ...db, depends_on: ['cache'] },
         web: { depends_on: { db: { condition: 'service_healthy' } } },
       };
-      const first = await start(mesh, services);
+      const first = await start(mesh, apps);
       const { engine, engineId } = await find(mesh, 'db');
       engine.change(engineId, 'exec_die', { failedCheck: { exitCode: 1, output: 'importing\n' } });
       await mesh.until(
@@ -212,7 +212,7 @@ describe('a slow first start', () => {
         stacksOf(mesh).plan('shop', requestOf({ db: { ...db, image: 'test:2' } }), context),
       );
       expect(JSON.stringify(plan.notices)).toContain('db is still in its first start');
-      const second = await start(mesh, services, { healthyDeadlineMs: 3_600_000 });
+      const second = await start(mesh, apps, { healthyDeadlineMs: 3_600_000 });
       await mesh.advance(16 * 60_000);
       expect(containers(mesh, 'web')).toEqual([]);
       engine.setHealth(engineId, 'healthy');
@@ -223,7 +223,7 @@ describe('a slow first start', () => {
   );
 
   it(
-    'outlives the failure of another service',
+    'outlives the failure of another app',
     scenario(async (mesh) => {
       const bad = { ...sh('exit 1'), restart: 'on-failure:1', depends_on: ['db'] };
       expect(await up(mesh, { db, bad })).toMatch(/"bad" failed.*left running to finish: db/s);
@@ -234,13 +234,13 @@ describe('a slow first start', () => {
 });
 
 describe('the plan of an unchanged stack', () => {
-  const warnings = async (mesh: MemoryMesh, services: Services) =>
-    (await mesh.settle(stacksOf(mesh).plan('shop', requestOf(services), context))).notices
+  const warnings = async (mesh: MemoryMesh, apps: Apps) =>
+    (await mesh.settle(stacksOf(mesh).plan('shop', requestOf(apps), context))).notices
       .flatMap(({ level, detail }) => (level === 'warning' ? detail : []))
       .join();
 
   it(
-    'warns of a service that has turned unhealthy',
+    'warns of an app that has turned unhealthy',
     scenario(async (mesh) => {
       const { engine, engineId } = await upHealthy(mesh, {});
       expect(await warnings(mesh, { db: checked })).toBe('');
@@ -253,10 +253,10 @@ describe('the plan of an unchanged stack', () => {
   it(
     'warns of a task that fails again and again after it has started',
     scenario(async (mesh) => {
-      const services = { task: sh('sleep 6; exit 1') };
-      expect(await up(mesh, services)).toBeUndefined();
+      const apps = { task: sh('sleep 6; exit 1') };
+      expect(await up(mesh, apps)).toBeUndefined();
       await mesh.advance(20_000);
-      expect(await warnings(mesh, services)).toMatch(/is failing.*code 1/s);
+      expect(await warnings(mesh, apps)).toMatch(/is failing.*code 1/s);
     }),
   );
 });
@@ -272,15 +272,15 @@ it(
   }),
 );
 
-it('a shutdown stops services in reverse dependency order, but does not let a slow client hold up its server', () =>
+it('a shutdown stops apps in reverse dependency order, but does not let a slow client hold up its server', () =>
   onMesh({ hosts: 1, latencyMs: 2 }, async (mesh) => {
     const slow = (stop_grace_period: string) => ({ ...sh('trap "" TERM; sleep 9999'), stop_grace_period });
-    const services = {
+    const apps = {
       db: {},
       api: { ...slow('5m'), depends_on: ['db'] },
       web: { ...slow('10s'), depends_on: ['api'] },
     };
-    expect(await up(mesh, services)).toBeUndefined();
+    expect(await up(mesh, apps)).toBeUndefined();
     const { dataplane, services: agent } = mesh.host(1);
     const done = agent.shutDown();
     for (const [delayMs, reachable] of [

@@ -18,7 +18,7 @@ const edit = (mesh: MemoryMesh, change: Partial<VersionSpec>) =>
   deployed(mesh, 1, { kind: 'app.deploy', ...web, spec: { image: 'test:1', ...specOf(mesh), ...change } });
 const fails = async (mesh: MemoryMesh, command: Command) =>
   expect(await mesh.finished(1, await begin(mesh, 1, command), 240_000)).toMatchObject({ state: 'failed' });
-const unchanged = { services: [{ change: 'unchanged' }], diff: [], risks: [] };
+const unchanged = { apps: [{ change: 'unchanged' }], diff: [], risks: [] };
 
 describe('overrides', () => {
   it(
@@ -43,15 +43,15 @@ describe('overrides', () => {
       expect([stack.overrides(), specOf(mesh)?.env]).toEqual([all, { A: '7', C: 'hunter2', Z: '2' }]);
 
       const plan = await stack.plan(source(2, 2));
-      expect(plan.diff).toEqual([{ service: 'web', field: 'env.A', from: '7', to: '2' }]);
+      expect(plan.diff).toEqual([{ app: 'web', field: 'env.A', from: '7', to: '2' }]);
       expect(plan.overrides?.filter(({ outcome }) => outcome !== 'kept')).toMatchObject([
         { field: 'env.A', outcome: 'replaced' },
       ]);
       expect(JSON.stringify(plan)).not.toMatch(/hunter2|private|[0-9a-f]{64}/);
       await stack.up(source(2, 2));
-      await stack.reset({ service: 'web', field: 'env.B' });
+      await stack.reset({ app: 'web', field: 'env.B' });
       expect(specOf(mesh)?.env).toEqual({ A: '2', B: '1', C: 'hunter2', Z: '2' });
-      await expect(stack.reset({ service: 'web', field: 'env.B' })).rejects.toThrow('no such override');
+      await expect(stack.reset({ app: 'web', field: 'env.B' })).rejects.toThrow('no such override');
       await stack.reset({});
       await stack.rollBack();
       expect([stack.overrides(), appOf(mesh)?.deployments[0]?.replicas]).toEqual([[], 1]);
@@ -218,10 +218,10 @@ it(
     await stack.up({ web: 'environment: [MODE=fast, TOKEN=a]', db: '' });
     await stackOn(mesh, 'copy').up({ web: 'environment: [MODE=slow, TOKEN=b], mem_limit: 64m' });
     expect(mesh.host(1).platform.stacks.compare('shop', 'copy')).toEqual([
-      { service: 'db', field: 'service', from: 'test:1' },
-      { service: 'web', field: 'env.MODE', from: 'fast', to: 'slow' },
-      { service: 'web', field: 'env.TOKEN', from: '(hidden)', to: '(hidden)' },
-      { service: 'web', field: 'memory', to: '64m' },
+      { app: 'db', field: 'app', from: 'test:1' },
+      { app: 'web', field: 'env.MODE', from: 'fast', to: 'slow' },
+      { app: 'web', field: 'env.TOKEN', from: '(hidden)', to: '(hidden)' },
+      { app: 'web', field: 'memory', to: '64m' },
     ]);
   }),
 );
@@ -243,10 +243,10 @@ it(
     const hidden = { from: '(hidden)', to: '(hidden)' };
     const { changes, files } = platform.stacks.diffRevision('shop', 2);
     expect(changes).toEqual([
-      { service: 'db', field: 'service', to: 'test:1' },
-      { service: 'web', field: 'contents.secrets', ...hidden },
-      { service: 'web', field: 'env.COLOUR', ...hidden },
-      { service: 'web', field: 'memory', to: '64m' },
+      { app: 'db', field: 'app', to: 'test:1' },
+      { app: 'web', field: 'contents.secrets', ...hidden },
+      { app: 'web', field: 'env.COLOUR', ...hidden },
+      { app: 'web', field: 'memory', to: '64m' },
       { field: 'secret.key', ...hidden },
       { field: 'variable.COLOUR', ...hidden },
     ]);
@@ -256,8 +256,8 @@ it(
       { path: 'key', change: 'changed' },
     ]);
     expect(platform.stacks.diffRevision('shop', 1).changes).toContainEqual({
-      service: 'web',
-      field: 'service',
+      app: 'web',
+      field: 'app',
       to: 'test:1',
     });
     expect(() => platform.stacks.diffRevision('shop', 3)).toThrow('Revision 3 of stack "shop" is not stored');

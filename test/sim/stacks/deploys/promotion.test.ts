@@ -148,7 +148,7 @@ it('promotes the commit of a stack that follows git, without a build', () =>
     await shop.connect();
     const { stacks, builds } = shop.platform;
     await shop.perform(await shop.mesh.settle(stacks.deployCommand('prod', { promote: { from: 'shop' } }, asAdmin)));
-    const services = shop.stack()?.services.map(({ image }) => ({ image }));
-    expect(stacks.list().find(({ name }) => name === 'prod')).toMatchObject({ services, revisions: [{ commit }] });
+    const apps = shop.stack()?.apps.map(({ image }) => ({ image }));
+    expect(stacks.list().find(({ name }) => name === 'prod')).toMatchObject({ apps, revisions: [{ commit }] });
     expect(builds.list('prod')).toEqual([]);
   }));

@@ -248,7 +248,7 @@ it.for(faults)('runs once if the steward of $key dies when it is $moment (seed $
       const id = await stack.start(shop(1));
       const isDue = () =>
         /"releaseOf":"web","state":"running"/.test(
-          JSON.stringify(stack.platform().operation(id), ['services', 'releaseOf', 'state']),
+          JSON.stringify(stack.platform().operation(id), ['apps', 'releaseOf', 'state']),
         );
       while (!(moment === 'due' ? isDue() : moment === 'recorded' ? runs().length > 0 : running('web-release')))
         await mesh.advance(2);

@@ -24,7 +24,7 @@ describe('the routes of a stack', () => {
       await stackOn(mesh, 'first').up(proxyFor('a.test'));
       await stack.up(proxyFor('b.test'));
       expect(stack.routes()).toMatchObject([{ host: 'b.test' }, { host: 'b.test' }]);
-      expect((await stack.plan(proxyFor('b.test'))).services).toMatchObject([{ change: 'unchanged' }]);
+      expect((await stack.plan(proxyFor('b.test'))).apps).toMatchObject([{ change: 'unchanged' }]);
     }),
   );
 
@@ -53,7 +53,7 @@ describe('the routes of a stack', () => {
       await stack.up(first);
       const basicAuth = [{ name: 'al' }, { name: 'bo', password: 'other' }];
       await stack.put({ ...named, options: { maxBodyBytes: 5, policies: [{ basicAuth, deny: ['::1'] }] } });
-      expect((await stack.plan(first)).services).toMatchObject([{ change: 'unchanged' }]);
+      expect((await stack.plan(first)).apps).toMatchObject([{ change: 'unchanged' }]);
       await stack.up({ web: routed() });
       expect(stack.options()).toMatchObject({ sticky: false, autoRedirectHttps: true, maxBodyBytes: 5 });
       expect(stack.options()?.policies).toEqual([{ basicAuth: [{ name: 'bo' }], deny: ['::1'] }]);
@@ -187,7 +187,7 @@ describe('the routes of a stack', () => {
         });
 
       await write(supported, { features: ['route-policies'] });
-      expect((await stack.plan(old)).services).toMatchObject([{ change: 'unchanged' }, { change: 'unchanged' }]);
+      expect((await stack.plan(old)).apps).toMatchObject([{ change: 'unchanged' }, { change: 'unchanged' }]);
       await stack.up({ web: routed('fallbackStatus: 502') });
       expect(stack.options()).toMatchObject({ redirectHttps: false, maxBodyBytes: 0, breakerStatuses: ['5xx'] });
       expect(stack.options()?.autoRedirectHttps).toBeUndefined();
@@ -234,7 +234,7 @@ it(
     const { stacks } = mesh.host(1).platform;
     const files = { 'compose.yaml': 'services: { web: { image: "test:1", volumes: ["./a:/a"] } }', a: 'text' };
     await deployed(mesh, 1, await mesh.settle(stacks.deployCommand('shop', { compose: { files } }, context)));
-    const document = { services: [{ name: 'web', spec: { image: 'test:1' } }] };
+    const document = { apps: [{ name: 'web', spec: { image: 'test:1' } }] };
     await expect(mesh.settle(stacks.deployCommand('shop', { document }, context))).rejects.toThrow('Upgrade the CLI');
   }),
 );

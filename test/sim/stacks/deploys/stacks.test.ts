@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
-import type { StackDocument, StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, MiB, onEngines, onMesh } from '../../framework/agent-scenario.ts';
 import { putUpstream, testImage } from '../../images/registry/image-scenario.ts';
@@ -10,13 +10,13 @@ import { putUpstream, testImage } from '../../images/registry/image-scenario.ts'
 const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal };
 const scenario = (play: (mesh: MemoryMesh) => Promise<void>) => () => onMesh({ hosts: 3, latencyMs: 2 }, play);
 const sh = (script: string) => ({ command: ['sh', '-c', script] });
-const service = (
-  name: string,
-  spec: Partial<StackService['spec']> = {},
-  more: Partial<StackService> = {},
-): StackService => ({ name, spec: { image: 'test:1', ...spec }, ...more });
+const app = (name: string, spec: Partial<StackApp['spec']> = {}, more: Partial<StackApp> = {}): StackApp => ({
+  name,
+  spec: { image: 'test:1', ...spec },
+  ...more,
+});
 const needs = (name: string, condition: 'started' | 'healthy' | 'completed' = 'healthy') => ({
-  dependsOn: [{ service: name, condition }],
+  dependsOn: [{ app: name, condition }],
 });
 const publishes = (...ports: number[]) => ({
   ports: ports.map((published) => ({ published, target: published, protocol: 'tcp' as const })),
@@ -29,10 +29,9 @@ type Options = StackRequest & Partial<StackDocument> & { name?: string };
 const stacksOf = (mesh: MemoryMesh) => mesh.host(1).platform.stacks;
 const commandOf = (
   mesh: MemoryMesh,
-  services: StackService[],
+  apps: StackApp[],
   { name = 'shop', secrets = [], networks = [], ...options }: Options = {},
-) =>
-  mesh.settle(stacksOf(mesh).deployCommand(name, { document: { services, secrets, networks }, ...options }, context));
+) => mesh.settle(stacksOf(mesh).deployCommand(name, { document: { apps, secrets, networks }, ...options }, context));
 const tryUp = async (...args: Parameters<typeof commandOf>) =>
   args[0].finished(1, await begin(args[0], 1, await commandOf(...args)), 240_000);
 const up = async (...args: Parameters<typeof commandOf>) => deployed(args[0], 1, await commandOf(...args));
@@ -54,27 +53,27 @@ const ports = (mesh: MemoryMesh, stack = 'shop') =>
     .sort();
 
 const stages = [
-  service('compile', sh('sleep 5'), { mode: 'job' }),
-  service('db', {}, needs('compile', 'completed')),
-  service('web', {}, { ...needs('db', 'started'), ...publishes(8080) }),
-  service('cache'),
+  app('compile', sh('sleep 5'), { mode: 'job' }),
+  app('db', {}, needs('compile', 'completed')),
+  app('web', {}, { ...needs('db', 'started'), ...publishes(8080) }),
+  app('cache'),
 ];
 
 describe('a stack', () => {
   it(
     'follows an upstream tag only on request, and then restarts the dependents that ask for it',
     scenario(async (mesh) => {
-      const services = [
-        service('db', { image: 'registry.test/library/db:1' }, { replicas: 0 }),
-        service('web', {}, needs('db')),
-        service('api', {}, { dependsOn: [{ service: 'db', condition: 'healthy', restart: true }] }),
+      const apps = [
+        app('db', { image: 'registry.test/library/db:1' }, { replicas: 0 }),
+        app('web', {}, needs('db')),
+        app('api', {}, { dependsOn: [{ app: 'db', condition: 'healthy', restart: true }] }),
       ];
       const changes = async (pull: boolean) =>
-        (await mesh.settle(stacksOf(mesh).plan('shop', { document: { services }, pull }, context))).services.map(
+        (await mesh.settle(stacksOf(mesh).plan('shop', { document: { apps }, pull }, context))).apps.map(
           ({ change }) => change,
         );
       putUpstream(mesh, testImage('old', 100), 'library/db', '1');
-      await up(mesh, services);
+      await up(mesh, apps);
       putUpstream(mesh, testImage('new', 100), 'library/db', '1');
       await mesh.advance(70_000);
       expect(await changes(false)).toEqual(['unchanged', 'unchanged', 'unchanged']);
@@ -94,12 +93,12 @@ describe('a stack', () => {
       expect(
         stacksOf(mesh)
           .list()[0]
-          ?.services.find(({ name }) => name === 'web')?.dependsOn,
+          ?.apps.find(({ name }) => name === 'web')?.dependsOn,
       ).toEqual(['db']);
       const before = ids(mesh);
       expect(await tryUp(mesh, stages)).toMatchObject({
         state: 'succeeded',
-        services: Array(4).fill({ change: 'unchanged' }),
+        apps: Array(4).fill({ change: 'unchanged' }),
       });
       expect(ids(mesh)).toEqual(before);
       expect(stacksOf(mesh).list()).toMatchObject([{ status: 'running', revisions: [{ number: 1 }] }]);
@@ -109,13 +108,12 @@ describe('a stack', () => {
   it(
     'replaces a job that is still running, and brings it back if the deploy fails',
     scenario(async (mesh) => {
-      const server = (image: string) =>
-        service('db', { image, ...shares('data') }, { mode: 'job', ...publishes(8080) });
+      const server = (image: string) => app('db', { image, ...shares('data') }, { mode: 'job', ...publishes(8080) });
       const running = () => containers(mesh, 'db').flatMap(({ image, finishedAt }) => (finishedAt ? [] : image));
       await up(mesh, [server('test:1')]);
       await up(mesh, [server('test:2')]);
       expect(running()).toEqual(['test:2']);
-      const { problem } = await tryUp(mesh, [server('test:1'), service('bad', sh('exit 1'), needs('db', 'started'))]);
+      const { problem } = await tryUp(mesh, [server('test:1'), app('bad', sh('exit 1'), needs('db', 'started'))]);
       expect(problem?.detail).toContain('"bad" failed');
       expect(running()).toEqual(['test:2']);
     }),
@@ -138,7 +136,7 @@ describe('a stack', () => {
   it(
     'joins a repeated deploy, refuses another one, and undoes a cancelled one',
     scenario(async (mesh) => {
-      const other = await commandOf(mesh, [service('other')]);
+      const other = await commandOf(mesh, [app('other')]);
       const id = await begin(mesh, 1, await commandOf(mesh, stages));
       await expect(mesh.run(2, other)).rejects.toThrow('is still running');
       expect(await begin(mesh, 1, await commandOf(mesh, stages))).toBe(id);
@@ -150,31 +148,27 @@ describe('a stack', () => {
   );
 
   it(
-    'undoes versions, modes, routes and secrets if a service fails, and shows its output',
+    'undoes versions, modes, routes and secrets if an app fails, and shows its output',
     scenario(async (mesh) => {
       const uses = { secrets: [{ name: 'key' }] };
       const secrets = (value: string) => ({ secrets: [{ name: 'key', valueBase64: btoa(value) }] });
       await up(
         mesh,
-        [
-          service('web', uses, publishes(8080)),
-          service('agent', { files: [{ path: '/a', content: 'b' }] }),
-          service('old'),
-        ],
+        [app('web', uses, publishes(8080)), app('agent', { files: [{ path: '/a', content: 'b' }] }), app('old')],
         secrets('one'),
       );
       const next = [
-        service('web', { ...uses, image: 'test:2' }, publishes(9090)),
-        service('agent', {}, { mode: 'global' }),
-        service('check', sh('echo no table; exit 3'), { mode: 'job', ...needs('web') }),
+        app('web', { ...uses, image: 'test:2' }, publishes(9090)),
+        app('agent', {}, { mode: 'global' }),
+        app('check', sh('echo no table; exit 3'), { mode: 'job', ...needs('web') }),
       ];
       const { problem } = await tryUp(mesh, next, { ...secrets('two'), prune: true });
-      expect(problem?.detail).toMatch(/Service "check" failed.*no table$/s);
+      expect(problem?.detail).toMatch(/App "check" failed.*no table$/s);
       expect(images(mesh)).toEqual(['agent test:1', 'old test:1', 'web test:1']);
       expect(ports(mesh)).toEqual([8080]);
       expect(mesh.hosts.flatMap(({ secretFiles }) => [...secretFiles.files.values()].map(String))).toEqual(['one']);
       const before = ids(mesh, 'web');
-      await up(mesh, [service('web', uses, publishes(8080))], secrets('three'));
+      await up(mesh, [app('web', uses, publishes(8080))], secrets('three'));
       expect(ids(mesh, 'web')).not.toEqual(before);
     }),
   );
@@ -184,16 +178,16 @@ describe('a stack', () => {
     scenario(async (mesh) => {
       const rollBack = async () =>
         deployed(mesh, 1, await mesh.settle(stacksOf(mesh).rollbackCommand('shop', undefined, context)));
-      await up(mesh, [service('web')]);
+      await up(mesh, [app('web')]);
       const next = [
-        service('web', { image: 'test:2' }),
-        service('bad', sh('echo oops; exit 1')),
-        service('last', {}, needs('bad')),
+        app('web', { image: 'test:2' }),
+        app('bad', sh('echo oops; exit 1')),
+        app('last', {}, needs('bad')),
       ];
       expect((await tryUp(mesh, next, { rollback: false })).problem?.detail).toContain('oops');
       expect(images(mesh)).toEqual(['web test:2']);
       await rollBack();
-      await up(mesh, [service('api')], { prune: true });
+      await up(mesh, [app('api')], { prune: true });
       expect(images(mesh)).toEqual(['api test:1']);
       await rollBack();
       expect(images(mesh)).toEqual(['web test:1']);
@@ -201,7 +195,7 @@ describe('a stack', () => {
   );
 
   it(
-    'gives a service that exits until its database is up more tries',
+    'gives an app that exits until its database is up more tries',
     scenario(async (mesh) => {
       const stop = mesh.clock.every(100, () => {
         for (const { engine } of mesh.hosts)
@@ -209,7 +203,7 @@ describe('a stack', () => {
             if (c.state === 'running' && c.labels[labelKeys.app] === 'web') engine.exit(c.engineId, 1);
       });
       mesh.clock.after(15_000, stop);
-      await up(mesh, [service('db'), service('web', {}, needs('db', 'started'))]);
+      await up(mesh, [app('db'), app('web', {}, needs('db', 'started'))]);
       expect(onEngines(mesh, 'web')).toHaveLength(1);
     }),
   );
@@ -220,12 +214,12 @@ describe('a stack', () => {
       const at = { file: 'compose.yaml', line: 7, key: 'services.b' };
       const large = { memoryBytes: 600 * MiB };
       await expect(
-        commandOf(mesh, [service('a', large, { replicas: 2 }), service('b', large, { replicas: 2, at })]),
+        commandOf(mesh, [app('a', large, { replicas: 2 }), app('b', large, { replicas: 2, at })]),
       ).rejects.toThrow(/^compose.yaml:7: services.b: No host can take b\. h1: b needs/);
-      await expect(commandOf(mesh, [service('a', {}, needs('b')), service('b', {}, needs('a'))])).rejects.toThrow(
+      await expect(commandOf(mesh, [app('a', {}, needs('b')), app('b', {}, needs('a'))])).rejects.toThrow(
         'a -> b -> a',
       );
-      await expect(commandOf(mesh, [service('a')], { networks: [{ name: 'proxy', external: true }] })).rejects.toThrow(
+      await expect(commandOf(mesh, [app('a')], { networks: [{ name: 'proxy', external: true }] })).rejects.toThrow(
         'network create proxy',
       );
       const compose = {
@@ -241,38 +235,38 @@ describe('a stack', () => {
   it(
     'runs beside a copy of itself on other ports, which then stay the same',
     scenario(async (mesh) => {
-      const services = [service('web', {}, publishes(80, 8080))];
-      await up(mesh, services);
-      await expect(commandOf(mesh, services, { name: 'copy' })).rejects.toThrow(/8080.*--auto-ports/s);
-      await up(mesh, services, { name: 'copy', autoPorts: true });
+      const apps = [app('web', {}, publishes(80, 8080))];
+      await up(mesh, apps);
+      await expect(commandOf(mesh, apps, { name: 'copy' })).rejects.toThrow(/8080.*--auto-ports/s);
+      await up(mesh, apps, { name: 'copy', autoPorts: true });
       const assigned = ports(mesh, 'copy');
       expect([ports(mesh), assigned.map((port = 0) => port >= 30_000)]).toEqual([
         [80, 8080],
         [true, true],
       ]);
       await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop' });
-      await up(mesh, services, { name: 'copy' });
+      await up(mesh, apps, { name: 'copy' });
       expect(ports(mesh, 'copy')).toEqual(assigned);
     }),
   );
 
   it(
-    'places services with shared data together, and finds the data again after a removal',
+    'places apps with shared data together, and finds the data again after a removal',
     scenario(async (mesh) => {
-      const services = [
-        service('a', shares('x')),
-        service('b', shares('y')),
-        service('c', shares('x', 'y'), needs('a')),
-        service('d', {}, { dataPaths: ['/srv'] }),
-        service('e', {}, { dataPaths: ['/srv/e'] }),
+      const apps = [
+        app('a', shares('x')),
+        app('b', shares('y')),
+        app('c', shares('x', 'y'), needs('a')),
+        app('d', {}, { dataPaths: ['/srv'] }),
+        app('e', {}, { dataPaths: ['/srv/e'] }),
       ];
-      const hosts = () => services.map(({ name }) => containers(mesh, name)[0]?.host);
-      await up(mesh, services);
+      const hosts = () => apps.map(({ name }) => containers(mesh, name)[0]?.host);
+      await up(mesh, apps);
       const [a, , , d] = hosts();
       expect(hosts()).toEqual([a, a, a, d, d]);
       await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop' });
-      await up(mesh, services.slice(4));
-      await up(mesh, services);
+      await up(mesh, apps.slice(4));
+      await up(mesh, apps);
       expect(hosts()).toEqual([a, a, a, d, d]);
       for (const volumes of [false, true]) await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop', volumes });
       expect(mesh.host(1).platform.stack('shop')).toBeUndefined();
@@ -280,11 +274,11 @@ describe('a stack', () => {
   );
 
   it(
-    'hands a volume to a renamed service, and expires without deleting older volumes',
+    'hands a volume to a renamed app, and expires without deleting older volumes',
     scenario(async (mesh) => {
       const volumes = [{ name: 'data', target: '/data' }];
-      await up(mesh, [service('db', { volumes })]);
-      await up(mesh, [service('postgres', { volumes }), service('cache', shares('new'))], {
+      await up(mesh, [app('db', { volumes })]);
+      await up(mesh, [app('postgres', { volumes }), app('cache', shares('new'))], {
         prune: true,
         ttlMs: 20_000,
       });

@@ -52,7 +52,7 @@ it.for(['snapshot', 'command'] as const)(
       const id = await shop.begin(deploy);
       const step = () => {
         const operation = shop.via.platform.operation(id);
-        return operation && 'services' in operation ? operation.services.find(({ releaseOf }) => releaseOf) : undefined;
+        return operation && 'apps' in operation ? operation.apps.find(({ releaseOf }) => releaseOf) : undefined;
       };
       await mesh.until('the wait', () => step()?.detail?.startsWith('waiting to take a snapshot') === true);
       await mesh.until(moment, () =>

@@ -183,10 +183,10 @@ describe('a quota', () => {
   it(
     'refuses a stack as a whole, and a transfer',
     under({ containers: 1 }, async (mesh) => {
-      const services = ['a', 'b'].map((name) => ({ name, spec: bare.spec }));
+      const apps = ['a', 'b'].map((name) => ({ name, spec: bare.spec }));
       const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal };
       await expect(
-        mesh.settle(mesh.host(1).platform.stacks.deployCommand('team', { document: { services } }, context)),
+        mesh.settle(mesh.host(1).platform.stacks.deployCommand('team', { document: { apps } }, context)),
       ).rejects.toThrow('would run 2 containers');
       await deployed(mesh, 1, { ...deployOf('web', 2), stack: 'other' });
       await refused(mesh.run(2, give('stack', 'other')));
@@ -216,7 +216,7 @@ describe('a quota', () => {
       const { platform } = mesh.host(2);
       const deploy = { ...deployOf('web', 2), stack: 'fresh' };
       await push(mesh, 2, testImage('web', 100), 'red/web', '1');
-      const document = { services: [{ name: 'web', spec: { image: 'red/web:1' }, replicas: 2 }] };
+      const document = { apps: [{ name: 'web', spec: { image: 'red/web:1' }, replicas: 2 }] };
       await refused(mesh.settle(platform.plan(deploy, context)));
       await expect(mesh.settle(platform.stacks.deployCommand('fresh', { document }, context))).rejects.toThrow(
         'quota is 1',

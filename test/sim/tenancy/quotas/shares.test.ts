@@ -80,7 +80,7 @@ let requestCount = 0;
 const asClient = () => ({ ...red, idempotencyKey: `client ${requestCount++}`, signal: new AbortController().signal });
 
 async function deployStack(mesh: MemoryMesh, release: string): Promise<void> {
-  const document = { services: [{ name: 'api', spec: { image: 'red/api:1', env: { RELEASE: release } } }] };
+  const document = { apps: [{ name: 'api', spec: { image: 'red/api:1', env: { RELEASE: release } } }] };
   const command = await mesh.settle(mesh.host(1).platform.stacks.deployCommand('red', { document }, asClient()));
   await finish(mesh, command, asClient());
 }

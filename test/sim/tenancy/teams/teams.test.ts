@@ -154,7 +154,7 @@ it(
     const spec = { image: 'registry.test/library/db:1', networks: [{ name: 'shop-back' }] };
     const document: StackDocument = {
       networks: [{ name: 'shop-back' }],
-      services: [{ name: 'web', replicas: 0, spec, ports: [{ published: 80, target: 80, protocol: 'tcp' }] }],
+      apps: [{ name: 'web', replicas: 0, spec, ports: [{ published: 80, target: 80, protocol: 'tcp' }] }],
     };
     const up = () => mesh.settle(platform.stacks.deployCommand('shop', { document }, bob));
     await succeeds(mesh, await up(), bob);

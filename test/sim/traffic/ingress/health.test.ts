@@ -4,7 +4,7 @@ import { assemble, type Services } from '../../../../agent/daemon/assemble.ts';
 import { supportedFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { x509Signer } from '../../../../agent/traffic/certificates/x509-signer.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { RouteRecord, RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import { chainWith } from '../../../framework/certificate-chain.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -140,14 +140,14 @@ describe('a deploy', () => {
     'of a stack waits for the routes of its file, not for those that they replace',
     withApp(async (mesh) => {
       const up = async (version: string, targetPort: number) => {
-        const web: StackService = {
+        const web: StackApp = {
           name: 'web',
           spec: { image: 'test:1', env: { version } },
           rollout,
           routes: [{ host: 'stack.test', targetPort }],
           ports: [{ published: 80, target: 99, protocol: 'tcp' }],
         };
-        const command = mesh.host(1).platform.stacks.deployCommand('shop', { document: { services: [web] } }, context);
+        const command = mesh.host(1).platform.stacks.deployCommand('shop', { document: { apps: [web] } }, context);
         const { state } = await outcomeOf(mesh, await mesh.settle(command));
         return [state, routesOf(mesh).find(({ host }) => host === 'stack.test')?.targetPort];
       };

@@ -296,7 +296,7 @@ describe('a route with a role', () => {
       const withRole = service('{ route: tcp/5432, role: primary }');
       await stack.up(withRole);
       expect(stack.routes()).toMatchObject([{ port: 5432, role: 'primary' }]);
-      expect((await stack.plan(withRole)).services).toMatchObject([{ change: 'unchanged' }]);
+      expect((await stack.plan(withRole)).apps).toMatchObject([{ change: 'unchanged' }]);
       await stack.up(service(''));
       expect(stack.routes().map(({ role }) => role)).toEqual([undefined]);
     }),

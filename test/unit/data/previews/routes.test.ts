@@ -3,7 +3,7 @@ import { previewNameOf, previewNetworkOf } from '../../../../agent/stacks/deploy
 import { previewRoutes } from '../../../../agent/stacks/deploys/core/preview-routes.ts';
 import { inheritedPolicies, withInherited } from '../../../../agent/traffic/ingress/core/inherited-policies.ts';
 import { isName } from '../../../../protocol/names.ts';
-import type { StackService } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import { defaultRouteOptions, type RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 
@@ -28,8 +28,8 @@ describe("the policies of a preview's route", () => {
   const forwardAuth = { app: 'auth', port: 80 };
   it.each<[string, RouteRecord, RouteRecord[], RoutePolicy[]]>([
     ['the same route', route(), [route({}, [admin])], [admin]],
-    ['a public service beside a protected one', route(), [route(), panel], []],
-    ['a renamed service', route({ app: 'new' }), [route(), panel], [password]],
+    ['a public app beside a protected one', route(), [route(), panel], []],
+    ['a renamed app', route({ app: 'new' }), [route(), panel], [password]],
     ['another port', route({ targetPort: 81 }), [route({}, [password])], [password]],
     ['a dropped route for a path', route(), [route(), route({ path: '/admin' }, [password])], [admin]],
     [
@@ -60,10 +60,10 @@ describe("the policies of a preview's route", () => {
 });
 
 describe('the names of a preview', () => {
-  function urlsOf(given: Record<string, Partial<StackService>>, added: RouteRecord[] = [], stack = 'shop-pr-7') {
-    const services = Object.entries(given).map(([name, fields]) => ({ name, spec: { image: 'a' }, ...fields }));
-    const { routesOf } = previewRoutes(services, added, { stack, domain: 'd' });
-    return services.flatMap(({ name }) => routesOf(name).map(({ host, path = '' }) => `${host}${path}`));
+  function urlsOf(given: Record<string, Partial<StackApp>>, added: RouteRecord[] = [], stack = 'shop-pr-7') {
+    const apps = Object.entries(given).map(([name, fields]) => ({ name, spec: { image: 'a' }, ...fields }));
+    const { routesOf } = previewRoutes(apps, added, { stack, domain: 'd' });
+    return apps.flatMap(({ name }) => routesOf(name).map(({ host, path = '' }) => `${host}${path}`));
   }
   const at = (host: string, path = '') => ({ routes: [{ host, path, targetPort: 80 }] });
   const port = (target: number) => ({ ports: [{ target, published: 9_000, protocol: 'tcp' as const }] });
@@ -85,8 +85,8 @@ describe('the names of a preview', () => {
 
   it('are distinct DNS labels, however long their parts are', () => {
     const stack = previewNameOf('s'.repeat(63), 999_999_999, 'abcde');
-    const services = Object.fromEntries([1, 2, 3].map((n) => [`${'A_'.repeat(31)}${n}`, at(`${n}.test`)]));
-    const names = [...urlsOf(services, [], stack).map((url) => url.slice(0, -2)), previewNetworkOf(stack, 'other')];
+    const apps = Object.fromEntries([1, 2, 3].map((n) => [`${'A_'.repeat(31)}${n}`, at(`${n}.test`)]));
+    const names = [...urlsOf(apps, [], stack).map((url) => url.slice(0, -2)), previewNetworkOf(stack, 'other')];
     expect(new Set(names.filter(isName)).size).toBe(4);
   });
 });

@@ -6,8 +6,8 @@ import { mapCompose } from '../../stacks/compose/map-compose.ts';
 const settings = { logFiles: ['/log/*.log'], devLog: true as const };
 
 it('maps log files and /dev/log from x-shoal, and names an invalid path', () => {
-  const { services } = mapCompose({ web: 'x-shoal: { logFiles: [/log/*.log], devLog: true }' });
-  expect(services.web?.spec).toMatchObject(settings);
+  const { apps } = mapCompose({ web: 'x-shoal: { logFiles: [/log/*.log], devLog: true }' });
+  expect(apps.web?.spec).toMatchObject(settings);
   expect(mapCompose({ web: 'x-shoal: { logFiles: [app.log] }' }).text).toMatch(/^error .*logFiles/m);
 });
 

@@ -20,9 +20,9 @@ export function mapCompose(services: Readonly<Record<string, string>>, { top = '
   const { project, notices } = loadProject({ files, workingDirectory: '/project', composeFiles: [], variables: {} });
   assert(project, JSON.stringify(notices));
   const mapped = mapProject(project, { stack: 'shop', files, routes });
-  const all = mapped.document?.services ?? [];
+  const all = mapped.document?.apps ?? [];
   expect(all.flatMap(({ spec }) => validateSpec(spec, undefined))).toEqual([]);
   expect(all.flatMap((service) => service.routes ?? []).flatMap((route) => validateRoute(route) ?? [])).toEqual([]);
   const text = mapped.notices.map(({ level, at, detail }) => `${level} ${at?.key}: ${detail}`).join('\n');
-  return { ...mapped, project, files, text, services: Object.fromEntries(all.map((each) => [each.name, each])) };
+  return { ...mapped, project, files, text, apps: Object.fromEntries(all.map((each) => [each.name, each])) };
 }

@@ -24,7 +24,7 @@ it.each([
 });
 
 it('gives the check of an image as long to pass as its new timing needs', () => {
-  const { web } = mapCompose({ web: 'healthcheck: { start_period: 10m }' }).services;
+  const { web } = mapCompose({ web: 'healthcheck: { start_period: 10m }' }).apps;
   expect(web?.spec.imageHealth).toEqual({ startPeriodMs: 600_000 });
   expect(web?.spec.health).toBeUndefined();
   expect(web?.rollout?.healthyDeadlineMs).toBeGreaterThan(600_000);

@@ -5,10 +5,10 @@ const withRoles = (roles: string) => mapCompose({ db: `x-shoal: { roles: ${roles
 
 describe('x-shoal.roles', () => {
   it('declares role checks', () => {
-    const { services } = withRoles(
+    const { apps } = withRoles(
       '{ primary: { http: 8008/primary, interval: 500ms }, replica: { command: [is, 1], shared: true } }',
     );
-    expect(services.db?.spec.roles).toEqual([
+    expect(apps.db?.spec.roles).toEqual([
       { name: 'primary', http: { port: 8008, path: '/primary' }, intervalMs: 500 },
       { name: 'replica', command: ['is', '1'], shared: true },
     ]);

@@ -17,7 +17,7 @@ describe('Traefik labels', () => {
     [[open, 'http.routers.b.rule=Host(`a.test`)', 'http.routers.b.tls=true'], ['a.test:80']],
     [[open, 'enable=false'], undefined],
   ])('%j give %j', (labels, routes) => {
-    expect(mapCompose({ web: labelled(labels) }).services.web?.routes?.map(formatRoute)).toEqual(routes);
+    expect(mapCompose({ web: labelled(labels) }).apps.web?.routes?.map(formatRoute)).toEqual(routes);
   });
 
   it('strip a prefix', () => {
@@ -26,7 +26,7 @@ describe('Traefik labels', () => {
       'http.routers.a.middlewares=s@docker',
       'http.middlewares.s.stripprefix.prefixes=/x',
     ]);
-    expect(mapCompose({ web }).services.web?.routes).toMatchObject([{ path: '/x', options: { stripPrefix: true } }]);
+    expect(mapCompose({ web }).apps.web?.routes).toMatchObject([{ path: '/x', options: { stripPrefix: true } }]);
   });
 
   it.each([
@@ -45,8 +45,8 @@ describe('Traefik labels', () => {
     ],
     [['ui.frontend.rule=Host:a.test', 'frontend.auth.basic=u']],
   ])('%j do not expose the service', (labels) => {
-    const { services, text } = mapCompose({ web: labelled(labels) });
-    expect(services.web?.routes).toBeUndefined();
+    const { apps, text } = mapCompose({ web: labelled(labels) });
+    expect(apps.web?.routes).toBeUndefined();
     expect(text).toMatch(/^warning .* No route is created/);
   });
 
@@ -68,7 +68,7 @@ describe('Traefik middleware', () => {
   ];
   const policiesOf = (labels: readonly string[]) =>
     Object.fromEntries(
-      mapped(labels).services.web?.routes?.map((route) => [formatRoute(route), route.options?.policies]) ?? [],
+      mapped(labels).apps.web?.routes?.map((route) => [formatRoute(route), route.options?.policies]) ?? [],
     );
 
   it.each([
@@ -125,7 +125,7 @@ describe('Traefik middleware', () => {
     const options = [`regex=${regex}`, `replacement=${replacement}`].map(
       (text) => `redirectregex.${text.replaceAll('$', '$$$$')}`,
     );
-    const { routes = [] } = mapped(using(options, `${open} || Host(\`www.a.test\`)`)).services.web ?? {};
+    const { routes = [] } = mapped(using(options, `${open} || Host(\`www.a.test\`)`)).apps.web ?? {};
     expect(routes).toHaveLength(2);
     for (const { host, options: { policies } = {} } of routes) {
       const to = policies?.[0]?.redirect?.to ?? host;
@@ -163,7 +163,7 @@ describe('Traefik middleware', () => {
       ...second('', 'middlewares=https'),
       'http.middlewares.https.redirectscheme.scheme=https',
     ];
-    expect(mapped(labels).services.web?.routes).toMatchObject([
+    expect(mapped(labels).apps.web?.routes).toMatchObject([
       { options: { redirectHttps: true, maxBodyBytes: 1_000, policies: [{ basicAuth }] } },
     ]);
   });
@@ -205,8 +205,8 @@ describe('policies in x-shoal', () => {
   const web = (policy: string) => ({ web: `x-shoal: { routes: [{ route: "a.test:1", policies: [{ ${policy} }] }] }` });
 
   it('stay when --route names the same address', () => {
-    const { services } = mapCompose(web('teamOnly: true'), { routes: ['web=a.test:2'] });
-    expect(services.web?.routes).toMatchObject([{ targetPort: 2, options: { policies: [{ teamOnly: true }] } }]);
+    const { apps } = mapCompose(web('teamOnly: true'), { routes: ['web=a.test:2'] });
+    expect(apps.web?.routes).toMatchObject([{ targetPort: 2, options: { policies: [{ teamOnly: true }] } }]);
   });
 
   it.each([
@@ -227,8 +227,8 @@ describe('policies in x-shoal', () => {
 
 describe('--route', () => {
   it('wins over x-shoal', () => {
-    const { services } = mapCompose({ web: 'x-shoal: { routes: [a.test:1, tcp/99] }' }, { routes: ['web=a.test:2'] });
-    expect(services.web?.routes?.map(formatRoute)).toEqual(['a.test:2', 'tcp/99:99']);
+    const { apps } = mapCompose({ web: 'x-shoal: { routes: [a.test:1, tcp/99] }' }, { routes: ['web=a.test:2'] });
+    expect(apps.web?.routes?.map(formatRoute)).toEqual(['a.test:2', 'tcp/99:99']);
   });
 
   it.each(['wbe=a.test:80', 'web=a.test'])('refuses %s', (route) => {
@@ -255,7 +255,7 @@ describe('an open Traefik router gets no route', () => {
       { web: labels(open), proxy: 'entrypoint: [traefik, --entrypoints.web.http.tls.options=m@file]' },
     ],
   ])('if %s', (_why, services) => {
-    expect(mapCompose({ web: labels(open) }).services.web?.routes).toHaveLength(1);
-    expect(mapCompose(services).services.web?.routes ?? []).toEqual([]);
+    expect(mapCompose({ web: labels(open) }).apps.web?.routes).toHaveLength(1);
+    expect(mapCompose(services).apps.web?.routes ?? []).toEqual([]);
   });
 });

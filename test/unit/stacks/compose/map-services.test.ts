@@ -39,7 +39,7 @@ describe('a service', () => {
     ],
     ['network_mode: host, ports: [80]', { networkMode: 'host', maxPerHost: 1 }],
   ])('with %s gets a spec', (keys, spec) => {
-    expect(mapCompose({ web: keys }).services.web?.spec).toMatchObject(spec);
+    expect(mapCompose({ web: keys }).apps.web?.spec).toMatchObject(spec);
   });
 
   it.each([
@@ -62,7 +62,7 @@ describe('a service', () => {
     ],
     ['ports: [80, "9000-9099:9000-9099/udp"]', { ports: [{ target: 80 }], spec: { ports: { length: 100 } } }],
   ])('with %s gets a deployment', (keys, service) => {
-    expect(mapCompose({ web: keys }).services.web).toMatchObject(service);
+    expect(mapCompose({ web: keys }).apps.web).toMatchObject(service);
   });
 
   it.each([
@@ -74,57 +74,57 @@ describe('a service', () => {
     ['restart: unless-stopped', undefined],
     ['deploy: { restart_policy: { delay: 5s } }', { delayMs: 5_000 }],
   ])('with "%s" has the restart rules %j', (keys, rules) => {
-    expect(mapCompose({ web: keys }).services.web).toMatchObject({ mode: 'replicated' });
-    expect(mapCompose({ web: keys }).services.web?.spec.restartRules).toEqual(rules);
+    expect(mapCompose({ web: keys }).apps.web).toMatchObject({ mode: 'replicated' });
+    expect(mapCompose({ web: keys }).apps.web?.spec.restartRules).toEqual(rules);
   });
 
   it('is a job if another waits for it, and is skipped with 0 replicas', () => {
     const done = '{ condition: service_completed_successfully }';
-    const { services, document } = mapCompose({
+    const { apps, document } = mapCompose({
       web: `depends_on: { a: ${done}, b: ${done} }`,
       a: 'restart: "on-failure:2"',
       b: 'scale: 0',
     });
-    expect(services).toMatchObject({
-      web: { dependsOn: [{ service: 'a', condition: 'completed' }] },
+    expect(apps).toMatchObject({
+      web: { dependsOn: [{ app: 'a', condition: 'completed' }] },
       a: { mode: 'job', spec: { retries: 2 } },
     });
     expect(document?.inactive).toEqual(['b']);
   });
 
   it("becomes a sidecar if it shares another's network", () => {
-    const { services } = mapCompose({
+    const { apps } = mapCompose({
       vpn: '',
       app: 'network_mode: "service:vpn", depends_on: [db]',
       db: '',
       ui: 'depends_on: [app]',
     });
-    expect(services.app).toBeUndefined();
-    expect(services.vpn).toMatchObject({ spec: { sidecars: [{ name: 'app' }] }, dependsOn: [{ service: 'db' }] });
-    expect(services.ui?.dependsOn).toMatchObject([{ service: 'vpn' }]);
+    expect(apps.app).toBeUndefined();
+    expect(apps.vpn).toMatchObject({ spec: { sidecars: [{ name: 'app' }] }, dependsOn: [{ app: 'db' }] });
+    expect(apps.ui?.dependsOn).toMatchObject([{ app: 'vpn' }]);
   });
 
   it('uses the image that another service builds', () => {
-    const { services, builds } = mapCompose({ web: 'build: { context: ./web, args: [A=1] }', worker: '' });
+    const { apps, builds } = mapCompose({ web: 'build: { context: ./web, args: [A=1] }', worker: '' });
     expect(builds).toMatchObject([{ image: 'shop/web', context: '/project/web', args: { A: '1' } }]);
-    expect(services.worker?.spec.image).toBe('shop/web');
+    expect(apps.worker?.spec.image).toBe('shop/web');
   });
 
   it('has its aliases on its own and external networks', () => {
     const top = 'networks: { other: { external: true, name: blog_default } }';
-    const { services } = mapCompose(
+    const { apps } = mapCompose(
       { db: 'container_name: pg, networks: [default, other]', web: 'links: ["db:sql"]' },
       { top },
     );
     const aliases = ['pg', 'shop_db', 'sql'];
-    expect(services.db?.spec.networks).toEqual(
+    expect(apps.db?.spec.networks).toEqual(
       ['default', 'shop--default', 'blog--default'].map((name) => ({ name, aliases })),
     );
   });
 
   it("stays off the stack's network if the default network is internal", () => {
-    const { services } = mapCompose({ db: '' }, { top: 'networks: { default: { internal: true } }' });
-    expect(services.db?.spec.networks).toMatchObject([{ name: 'shop--default' }]);
+    const { apps } = mapCompose({ db: '' }, { top: 'networks: { default: { internal: true } }' });
+    expect(apps.db?.spec.networks).toMatchObject([{ name: 'shop--default' }]);
   });
 });
 

@@ -12,9 +12,9 @@ describe('volumes', () => {
     [{ a: 'volumes: ["v:/v"], deploy: { mode: global }' }, 'per-replica'],
     [{ a: 'volumes: [/v], scale: 2' }, 'per-replica'],
   ])('of %j have the sharing %s', (given, sharing) => {
-    expect(mapCompose(given, { top: 'volumes: { v: }' }).services.a?.spec.volumes?.map((each) => each.sharing)).toEqual(
-      [sharing],
-    );
+    expect(mapCompose(given, { top: 'volumes: { v: }' }).apps.a?.spec.volumes?.map((each) => each.sharing)).toEqual([
+      sharing,
+    ]);
   });
 
   it('read NFS shares and binds from the driver options, and refuse others', () => {
@@ -23,7 +23,7 @@ describe('volumes', () => {
     expect(map('type: nfs, o: "addr=nas,soft", device: ":/x"').document?.volumes).toMatchObject([
       { nfs: { server: 'nas', path: '/x', options: ['soft'] } },
     ]);
-    expect(map('type: none, o: bind, device: /srv').services.a?.dataPaths).toEqual(['/srv']);
+    expect(map('type: none, o: bind, device: /srv').apps.a?.dataPaths).toEqual(['/srv']);
     expect(map('type: cifs, device: //nas/x').text).toContain('error volumes.v.driver_opts');
   });
 });
@@ -35,26 +35,26 @@ describe('bind mounts', () => {
     ['', 0],
     [', user: "70:70"', 70],
   ])('make a file writable for its owner%s', (user, id) => {
-    expect(mapCompose({ a: `volumes: [./conf/a:/a]${user}` }, { files }).services.a?.spec.files).toMatchObject([
+    expect(mapCompose({ a: `volumes: [./conf/a:/a]${user}` }, { files }).apps.a?.spec.files).toMatchObject([
       { writable: { mode: '0644', uid: id, gid: id } },
     ]);
   });
 
   it('ship a read-only directory', () => {
-    expect(map('./conf:/c:ro').services.a?.spec.files).toEqual([
+    expect(map('./conf:/c:ro').apps.a?.spec.files).toEqual([
       { path: '/c/a', directory: '/c', contentBase64: btoa('A') },
       { path: '/c/sub/b', directory: '/c', contentBase64: btoa('B') },
     ]);
   });
 
   it.each(['./conf:/c:ro, /c/sub', '/c, ./conf/a:/c/a:ro'])('can be nested: %s', (mounts) => {
-    expect(map(mounts).services.a?.spec.files).toEqual([{ path: '/c/a', contentBase64: btoa('A') }]);
+    expect(map(mounts).apps.a?.spec.files).toEqual([{ path: '/c/a', contentBase64: btoa('A') }]);
   });
 
   it('share one seeded volume if any service writes, whatever the place of the checkout', () => {
-    const { document, services } = mapCompose({ a: 'volumes: [./conf:/c:ro]', b: 'volumes: [./conf/:/c]' }, { files });
+    const { document, apps } = mapCompose({ a: 'volumes: [./conf:/c:ro]', b: 'volumes: [./conf/:/c]' }, { files });
     expect(document?.volumes).toMatchObject([{ name: 'conf-d4622f6b', seed: { directory: './conf' } }]);
-    expect(services.a?.spec.volumes).toMatchObject([{ readOnly: true, sharing: 'shared' }]);
+    expect(apps.a?.spec.volumes).toMatchObject([{ readOnly: true, sharing: 'shared' }]);
     expect(JSON.stringify(document)).not.toContain('/project');
   });
 
@@ -71,20 +71,20 @@ describe('bind mounts', () => {
   });
 
   it('stop the old writer of a data path before its replacement starts', () => {
-    expect(map('/srv/db:/db').services.a?.rollout).toEqual({ maxSurge: 0, maxUnavailable: 1 });
-    expect(map('/srv/db:/db:ro, /var/run/docker.sock:/s').services.a?.rollout?.maxSurge).toBeUndefined();
+    expect(map('/srv/db:/db').apps.a?.rollout).toEqual({ maxSurge: 0, maxUnavailable: 1 });
+    expect(map('/srv/db:/db:ro, /var/run/docker.sock:/s').apps.a?.rollout?.maxSurge).toBeUndefined();
   });
 
   it('pin a service only by its data paths', () => {
-    expect(
-      map('/srv/db/:/db, /var/run/docker.sock:/s, /etc/localtime:/t:ro, /:/host:ro').services.a?.dataPaths,
-    ).toEqual(['/srv/db']);
+    expect(map('/srv/db/:/db, /var/run/docker.sock:/s, /etc/localtime:/t:ro, /:/host:ro').apps.a?.dataPaths).toEqual([
+      '/srv/db',
+    ]);
   });
 });
 
 it('maps secrets and configs', () => {
   const top = 'secrets: { key: { file: conf/a }, old: { external: true } }\nconfigs: { motd: { content: hi } }';
-  const { document, services } = mapCompose(
+  const { document, apps } = mapCompose(
     { a: 'secrets: [{ source: key, mode: 0440, uid: "7" }, old], configs: [motd]' },
     { top, files },
   );
@@ -92,7 +92,7 @@ it('maps secrets and configs', () => {
     ['key', btoa('A')],
     ['old', undefined],
   ]);
-  expect(services.a?.spec).toMatchObject({
+  expect(apps.a?.spec).toMatchObject({
     secrets: [{ target: '/run/secrets/key', mode: '0440', uid: 7 }, { name: 'old' }],
     files: [{ path: '/motd', contentBase64: btoa('hi') }],
   });

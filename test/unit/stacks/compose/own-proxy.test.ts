@@ -6,8 +6,7 @@ const ports = 'ports: ["80:8080", "443:8443"]';
 const socket = 'volumes: ["/var/run/docker.sock:/var/run/docker.sock:ro"]';
 const labelled = (...hosts: string[]) =>
   `expose: [80], labels: ["traefik.http.routers.a.rule=${hosts.map((host) => `Host(\`${host}\`)`).join(' || ')}"]`;
-const routesOf = ({ services }: ReturnType<typeof mapCompose>, name = 'proxy') =>
-  services[name]?.routes?.map(formatRoute);
+const routesOf = ({ apps }: ReturnType<typeof mapCompose>, name = 'proxy') => apps[name]?.routes?.map(formatRoute);
 
 describe("a stack's own proxy", () => {
   it.each([
@@ -18,7 +17,7 @@ describe("a stack's own proxy", () => {
   ])('gets both ports for a name from %j and %j', (keys, routes) => {
     const mapped = mapCompose({ proxy: `${ports}, ${keys}` }, { routes });
     expect(routesOf(mapped)).toEqual(['a.test:8080', 'tls/a.test:8443']);
-    expect(mapped.services.proxy?.ports).toMatchObject([{ published: 80 }]);
+    expect(mapped.apps.proxy?.ports).toMatchObject([{ published: 80 }]);
     expect(mapped.text).not.toContain('--route');
   });
 
@@ -33,7 +32,7 @@ describe("a stack's own proxy", () => {
     const onHost = [80, 443].map((port) => `{ target: ${port}, published: ${port}, mode: host }`);
     const mapped = mapCompose({ proxy: `ports: [${onHost}, "443:443/udp"]` }, { routes: ['proxy=tls/a.test:443'] });
     expect(routesOf(mapped)).toEqual(['a.test:80', 'tls/a.test:443']);
-    expect([mapped.services.proxy?.ports, mapped.services.proxy?.spec.ports]).toEqual([undefined, undefined]);
+    expect([mapped.apps.proxy?.ports, mapped.apps.proxy?.spec.ports]).toEqual([undefined, undefined]);
     expect(mapped.text).toMatch(/^warning.*HTTP\/3/m);
   });
 
@@ -55,7 +54,7 @@ describe("a stack's own proxy", () => {
 
   it('is stopped and replaced when it gets a name, if it orders its own certificates', () => {
     const map = (name: string, ...hosts: string[]) =>
-      mapCompose({ [name]: ports }, { routes: hosts.map((host) => `${name}=tls/${host}:8443`) }).services[name];
+      mapCompose({ [name]: ports }, { routes: hosts.map((host) => `${name}=tls/${host}:8443`) }).apps[name];
     const traefik = map('traefik', 'a.test', 'b.test');
     expect(traefik?.rollout).toMatchObject({ maxSurge: 0 });
     expect(traefik?.spec).not.toEqual(map('traefik', 'a.test')?.spec);

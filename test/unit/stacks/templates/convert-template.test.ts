@@ -20,7 +20,7 @@ function converted(text: string) {
 
 function specOf(text: string, service = 'web') {
   const { document, notices } = checkTemplate(text, 'shop');
-  return document?.services.find(({ name }) => name === service)?.spec ?? expect.unreachable(JSON.stringify(notices));
+  return document?.apps.find(({ name }) => name === service)?.spec ?? expect.unreachable(JSON.stringify(notices));
 }
 
 it.each(Object.entries(builtInTemplates))('loads the built-in template %s without a warning', (name, text) => {

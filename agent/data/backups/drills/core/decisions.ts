@@ -133,7 +133,7 @@ export function isNext(view: CatalogView, { stack }: Drill): boolean {
   return restoring.length < DRILLS_AT_ONCE && first?.stack === stack;
 }
 
-/** Returns why healthy services would not prove a backup. Most of them start happily on an empty volume. */
+/** Returns why healthy apps would not prove a backup. Most of them start happily on an empty volume. */
 export function whyUnprovable(saved: SavedStack, { allowMissing }: DrillRequest): Message | undefined {
   const { backup, volumes, external, optedOut } = saved;
   const images = backup.failed.flatMap(({ kind }) => (kind === 'images' && saved.usesOwnImages ? kind : []));

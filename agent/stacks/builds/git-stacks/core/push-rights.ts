@@ -15,7 +15,7 @@ export function pushActor(view: CatalogView, stack: Pick<GitStackRecord, 'stack'
 interface Review {
   /** Present if a user has confirmed a dry run. */
   readonly acceptedRisks: readonly string[] | undefined;
-  /** Whether the services and routes that the push removes were not defined by an earlier commit. */
+  /** Whether the apps and routes that the push removes were not defined by an earlier commit. */
   readonly isTakeover: boolean;
 }
 
@@ -23,6 +23,6 @@ interface Review {
 export const blockingRisks = (risks: readonly StackRisk[], { acceptedRisks, isTakeover }: Review): StackRisk[] =>
   risks.filter(({ id, kind, blocksPush, needsConfirmation }) => {
     if (acceptedRisks?.includes(id)) return false;
-    const isRemoval = needsConfirmation || kind === 'service-removed';
+    const isRemoval = needsConfirmation || kind === 'app-removed';
     return blocksPush || (isRemoval && (isTakeover || acceptedRisks !== undefined));
   });

@@ -1,4 +1,4 @@
-import type { StackDocument, StackService } from '../../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp, StackDocument } from '../../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StoredSpec } from '../../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView, DecideContext } from '../../../../foundation/catalog/core/verdict.ts';
 import { storeSpec } from '../../../../workloads/apps/core/extra-containers.ts';
@@ -6,12 +6,12 @@ import { readStack } from '../../../../workloads/apps/core/stacks.ts';
 import { quotaOfOwner, withQuotaLimits } from '../../../../workloads/apps/core/team-quota.ts';
 import type { Baseline, ChangeSet, Put } from '../change-set.ts';
 import { choicesOf, readRoute, wantedRoutes } from '../plan-routes.ts';
+import { declaredFields } from './app-fields.ts';
 import { type Change, changesBetween, type Fields, fieldsOf } from './fields.ts';
 import { routeFields, routeKeyOf } from './route-fields.ts';
-import { declaredFields } from './service-fields.ts';
 import { specFields } from './spec-fields.ts';
 
-/** Stands in for the name of a service where a setting belongs to the whole stack: the values of its secrets. */
+/** Stands in for the name of an app where a setting belongs to the whole stack: the values of its secrets. */
 export const STACK = '';
 
 export interface Scope {
@@ -19,7 +19,7 @@ export interface Scope {
   readonly context: DecideContext;
 }
 
-export const storedSpecOf = (view: CatalogView, { stack, context }: Scope, { name, spec }: StackService): StoredSpec =>
+export const storedSpecOf = (view: CatalogView, { stack, context }: Scope, { name, spec }: StackApp): StoredSpec =>
   storeSpec(view, { stack, name }, spec, context).stored;
 
 /** Lists the limits that the team's quota adds to a spec. */
@@ -29,27 +29,22 @@ export function quotaChanges(view: CatalogView, stack: string, spec: StoredSpec)
 }
 
 /**
- * Records what a source says about a service.
+ * Records what a source says about an app.
  *
  * @param isChosen says which of a route's possible addresses it has got
  */
-export function baselineOf(
-  view: CatalogView,
-  scope: Scope,
-  service: StackService,
-  isChosen: (put: Put) => boolean,
-): Baseline {
-  const spec = storedSpecOf(view, scope, service);
-  const routes = wantedRoutes(scope.stack, service).flatMap((wanted) => {
+export function baselineOf(view: CatalogView, scope: Scope, app: StackApp, isChosen: (put: Put) => boolean): Baseline {
+  const spec = storedSpecOf(view, scope, app);
+  const routes = wantedRoutes(scope.stack, app).flatMap((wanted) => {
     const choices = choicesOf(wanted);
     // A port shares its first choice with a route of `x-shoal`, and names share their free ports.
     const chosen = wanted.first?.host ? choices.find(isChosen) : choices.findLast(isChosen);
     return chosen ?? (wanted.isOptional ? [] : choices.slice(0, 1));
   });
   return {
-    ...emptyBaseline(service.name),
+    ...emptyBaseline(app.name),
     declared: {
-      ...declaredFields(service, spec),
+      ...declaredFields(app, spec),
       ...Object.fromEntries(routes.map((put) => [routeKeyOf(put), routeFields(put)])),
     },
     implied: quotaChanges(view, scope.stack, spec),
@@ -76,13 +71,13 @@ export const secretFields = ({ context }: Scope, secrets: StackDocument['secrets
 export function baselinesOf(
   view: CatalogView,
   scope: Scope,
-  { baselines, document, services }: ChangeSet,
+  { baselines, document, apps }: ChangeSet,
 ): readonly Baseline[] {
   if (baselines !== undefined) return baselines;
-  const ofServices = document.services.map((service, index) => {
-    const [undo] = services[index]?.undo ?? [];
+  const ofApps = document.apps.map((app, index) => {
+    const [undo] = apps[index]?.undo ?? [];
     const version = 1 + ((undo?.kind === 'app.deploy' && undo.version) || 0);
-    return { ...baselineOf(view, scope, service, (put) => readRoute(view, put) !== undefined), version };
+    return { ...baselineOf(view, scope, app, (put) => readRoute(view, put) !== undefined), version };
   });
-  return [...ofServices, { ...emptyBaseline(STACK), declared: secretFields(scope, document.secrets) }];
+  return [...ofApps, { ...emptyBaseline(STACK), declared: secretFields(scope, document.secrets) }];
 }

@@ -4,10 +4,10 @@ import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts
 import type { Baseline } from '../change-set.ts';
 import { inventoryOf } from '../inventory.ts';
 import { currentSecret, type SecretCodec } from '../plan-objects.ts';
+import { type LiveApp, readLiveApp } from './app-fields.ts';
 import { quotaChanges, type Scope, STACK, secretFields } from './baselines.ts';
 import { type Change, changesBetween, type Fields, fieldNameOf, isSame, splitKey, valueAt } from './fields.ts';
 import { isRouteKey, isUserWithoutPassword } from './route-fields.ts';
-import { type LiveService, readService } from './service-fields.ts';
 import { isSpecKey, specOf } from './spec-fields.ts';
 
 /** What earlier deploys have set. */
@@ -28,18 +28,18 @@ export interface OverridesInput extends Scope {
   readonly reset?: OverrideSelector;
 }
 
-/** How a service differs from its previous source. */
+/** How an app differs from its previous source. */
 export interface Drift {
   readonly baseline: Baseline;
   /** Absent for the stack's secrets. */
-  readonly live: LiveService | undefined;
+  readonly live: LiveApp | undefined;
   readonly overrides: readonly Change[];
   /** The overrides that the request does not reset. */
   readonly wanted: readonly Change[];
   /** What failed deploys have left behind. */
   readonly leftovers: readonly Change[];
 }
-/** By service. */
+/** By app. */
 export type Drifts = ReadonlyMap<string, Drift>;
 
 const NEVER_OVERRIDDEN = /^(image|mode|compose|description|labels\.stack\.shoal\..*)$/;
@@ -53,7 +53,7 @@ function isByUser(change: Change, fields: Fields, pinnedHosts: readonly string[]
   const key = path.at(-1) ?? '';
   if (key === 'replicas') return fields.autoscale === undefined || to === '0' || from === '0';
   if (key === 'cluster' || key === 'stopFirst' || key.startsWith('secret.')) return to !== undefined;
-  // Without its pin, a service could start on a host that lacks its data.
+  // Without its pin, an app could start on a host that lacks its data.
   if (key === 'constraints.host' && to === undefined)
     return !pinnedHosts.some((host) => String(from).includes(`"${host}"`));
   if (isUserWithoutPassword(key, from)) return to === undefined;
@@ -69,7 +69,7 @@ const isExplained = ({ path, to }: Change, causes: readonly Change[]): boolean =
   );
 
 /** A rollback of one app brings back an earlier source's settings with its image. Like the image, they hold until the next deploy. */
-const isRolledBack = ({ app, version }: LiveService, baseline: Baseline): boolean =>
+const isRolledBack = ({ app, version }: LiveApp, baseline: Baseline): boolean =>
   (version.restartOf ?? version.number) < baseline.version && baseline.version <= app.latestVersion;
 
 /** Returns the current values of the secrets that a source declares. */
@@ -88,7 +88,7 @@ function driftOf(view: CatalogView, input: OverridesInput, name: string): Drift 
     all.find((each) => each.name === name),
   );
   const baseline = deployed ?? (history.isUndone || name === STACK ? undefined : attempted);
-  const live = name === STACK ? undefined : readService(view, stack, name, baseline);
+  const live = name === STACK ? undefined : readLiveApp(view, stack, name, baseline);
   if (baseline === undefined || (name !== STACK && live === undefined)) return undefined;
   // The failed deploy did not get as far as this app, which existed before.
   if (deployed === undefined && (live?.app.latestVersion ?? 0) < baseline.version) return undefined;
@@ -110,15 +110,15 @@ function driftOf(view: CatalogView, input: OverridesInput, name: string): Drift 
   });
   const isReset = (change: Change) =>
     reset !== undefined &&
-    (reset.service ?? name) === name &&
+    (reset.app ?? name) === name &&
     [undefined, fieldNameOf(change), fieldNameOf({ path: change.path.slice(0, 1) })].includes(reset.field);
   return { baseline, live, overrides, wanted: overrides.filter((change) => !isReset(change)), leftovers };
 }
 
-/** Compares each service of a stack, and its secrets, with the source that was deployed last. */
+/** Compares each app of a stack, and its secrets, with the source that was deployed last. */
 export const findOverrides = (view: CatalogView, input: OverridesInput): Drifts =>
   new Map(
-    [...inventoryOf(view, input.stack).services, STACK].flatMap((name) => {
+    [...inventoryOf(view, input.stack).apps, STACK].flatMap((name) => {
       const drift = driftOf(view, input, name);
       return drift === undefined ? [] : [[name, drift] as const];
     }),

@@ -3,6 +3,7 @@ import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.
 import type { RoutePolicy } from '../../../../../protocol/schemas/traffic/route-policy.ts';
 import { withoutUndefined } from '../../../../../protocol/setting-reader.ts';
 import type { Put } from '../change-set.ts';
+import { hasAutoRedirect } from './app-fields.ts';
 import {
   type Change,
   changesBetween,
@@ -23,7 +24,6 @@ import {
   routeFields,
   routeKeyOf,
 } from './route-fields.ts';
-import { hasAutoRedirect } from './service-fields.ts';
 
 /** Checks whether a route was removed by hand, and its source has not changed since. */
 export const staysRemoved = (put: Put, drift: Drift | undefined): boolean =>
@@ -65,7 +65,7 @@ function policiesFor(put: Put, old: RouteRecord, merged: Fields, live: Fields): 
  * Returns the command for a route of the source, with its overrides. It turns off what the route should no longer have.
  *
  * @param old the stored route, or the one whose requests it takes over
- * @param drift that of the old route's service
+ * @param drift that of the old route's app
  */
 export function mergeRoute(put: Put, old: RouteRecord, drift: Drift | undefined): Put {
   const base = partOf(drift?.baseline.declared[routeKeyOf(old)]);

@@ -31,7 +31,7 @@ const POLICY_KEY = /^policy(?:\[([^\]]*)\])?\.(\w+)(?:\.(.+))?$/;
 export const routeDefaults = (hasAutoRedirect: boolean): Fields =>
   fieldsOf({ ...RESETS, default: false, proxyProtocol: false, role: null, redirectHttps: hasAutoRedirect && 'auto' });
 
-/** Identifies a route among the fields of its service, as `routeIdOf` does in the catalog. */
+/** Identifies a route among the fields of its app, as `routeIdOf` does in the catalog. */
 export function routeKeyOf(route: RouteRequest): string {
   const { protocol, host, path = '', port, targetPort } = normalizeAddress(route);
   if (protocol !== 'http') return `routes.${protocol}/${host ?? port}`;

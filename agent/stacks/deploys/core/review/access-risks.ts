@@ -11,20 +11,20 @@ import { ingressSettingsRecord } from '../../../../traffic/ingress/records.ts';
 import { networkRecords } from '../../../../traffic/network/records.ts';
 import type { Draft } from '../draft.ts';
 import { containerImagesOf } from '../image-pins.ts';
+import type { LiveApp } from '../overrides/app-fields.ts';
 import { isSame, parseValue } from '../overrides/fields.ts';
 import type { Drifts } from '../overrides/find-overrides.ts';
-import type { LiveService } from '../overrides/service-fields.ts';
 import type { Risk, Sides } from './risk.ts';
 import { weakenedRules } from './weakened-rules.ts';
 
 const loosened = { kind: 'access-loosened', needsConfirmation: false, blocksPush: true } as const;
 
 const policiesOf = (route: RouteRecord): readonly RoutePolicy[] => route.options?.policies ?? [];
-const routesOf = (services: Sides['before']) => [...services.values()].flatMap(({ routes }) => routes);
+const routesOf = (apps: Sides['before']) => [...apps.values()].flatMap(({ routes }) => routes);
 const covering = (policies: readonly RoutePolicy[], path: string) =>
   policies.filter((policy) => isWithin(path.toLowerCase(), policyPathOf(policy)));
 
-/** Finds the URLs that are served with weaker rules than before, by whichever route and service. */
+/** Finds the URLs that are served with weaker rules than before, by whichever route and app. */
 function* openedUrls(sides: Sides, domain: string): Generator<Risk> {
   const siteOf = (route: RouteRecord) =>
     route.internal ? `${route.app}:${route.port}` : (nameOf(route, domain) ?? '');
@@ -56,12 +56,12 @@ function* openedUrls(sides: Sides, domain: string): Generator<Risk> {
       const rules = weakenedRules(covering(policiesOf(old), path), terms);
       const params = { route: formatRoute(old), path: path || '/', rules };
       if (rules.length > 0)
-        yield { ...loosened, service: old.app, terms, message: msg('overrides.access-loosened', params) };
+        yield { ...loosened, app: old.app, terms, message: msg('overrides.access-loosened', params) };
     }
   }
 }
 
-/** A way from outside the mesh to a service. Its paths are those that the app sees. */
+/** A way from outside the mesh to an app. Its paths are those that the app sees. */
 interface Entrance {
   readonly app: string;
   readonly address: string;
@@ -70,7 +70,7 @@ interface Entrance {
   readonly policies: readonly RoutePolicy[];
 }
 
-function entrancesOf(view: CatalogView, { app: { name: app }, routes, version }: LiveService): Entrance[] {
+function entrancesOf(view: CatalogView, { app: { name: app }, routes, version }: LiveApp): Entrance[] {
   const { ports = [], networkMode, networks = [] } = version.spec;
   const direct = [
     ...ports
@@ -112,8 +112,8 @@ function avoids(next: Entrance, policy: RoutePolicy, earlier: readonly Entrance[
 
 type Entrances = Readonly<Record<keyof Sides, readonly Entrance[]>>;
 
-/** Finds the new ways to a protected service. If it loses its route, every new service may be the same one under another name. */
-function* openedServices(sides: Sides, { before, after }: Entrances): Generator<Risk> {
+/** Finds the new ways to a protected app. If it loses its route, every new app may be the same one under another name. */
+function* openedApps(sides: Sides, { before, after }: Entrances): Generator<Risk> {
   for (const [app, own] of Map.groupBy(before, (entrance) => entrance.app)) {
     const guarded = own.filter(({ policies }) => policies.some(hasAccessRule));
     const remaining = after.filter((next) => next.app === app);
@@ -125,29 +125,29 @@ function* openedServices(sides: Sides, { before, after }: Entrances): Generator<
       const avoided = guarded.find(({ policies }) => policies.some((policy) => avoids(next, policy, earlier)));
       if (avoided === undefined) continue;
       const params = { way: next.address, name: next.app, route: avoided.address };
-      yield { ...loosened, service: app, terms: next.policies, message: msg('overrides.access-bypassed', params) };
+      yield { ...loosened, app, terms: next.policies, message: msg('overrides.access-bypassed', params) };
     }
     // Otherwise one push could remove a protected route, and the next one add it without its policy.
     for (const { address: route, policies } of sides.after.has(app) ? gone : []) {
       const livesOn = (policy: RoutePolicy) =>
         remaining.some((next) => !admitsMore(next, policyPathOf(policy), [policy]));
       if (!policies.every(livesOn))
-        yield { ...loosened, service: app, message: msg('stacks.protected-route-removed', { route, app }) };
+        yield { ...loosened, app, message: msg('stacks.protected-route-removed', { route, app }) };
     }
   }
 }
 
-/** Returns the names and digests of a service's main image, and optionally those of its sidecars. */
-function imagesOf(service: LiveService | undefined, withSidecars = false): string[] {
-  if (service === undefined) return [];
-  const { app, version } = service;
+/** Returns the names and digests of an app's main image, and optionally those of its sidecars. */
+function imagesOf(live: LiveApp | undefined, withSidecars = false): string[] {
+  if (live === undefined) return [];
+  const { app, version } = live;
   const sidecars = (withSidecars && version.spec.sidecars) || [];
   return containerImagesOf(app.name, version)
     .filter(({ container }) => container === MAIN || sidecars.some(({ name }) => name === container))
     .flatMap(({ image, digest }) => [image, digest ?? image]);
 }
 
-/** Finds the new ways to other services that run the image of a protected one. A copy that was as open before is not new. */
+/** Finds the new ways to other apps that run the image of a protected one. A copy that was as open before is not new. */
 function* openedCopies(sides: Sides, { before, after }: Entrances, drifts: Drifts): Generator<Risk> {
   // With the image of the previous source, because an upgrade or a rollback of one app holds only until this deploy.
   const declaredImageOf = (app: string) => [drifts.get(app)?.baseline.declared.image ?? []].flat().map(parseValue);
@@ -169,7 +169,7 @@ function* openedCopies(sides: Sides, { before, after }: Entrances, drifts: Drift
       const avoided = guarded.find(({ policies }) => policies.some((policy) => avoids(next, policy, earlier)));
       if (avoided === undefined) continue;
       const params = { way: next.address, name: next.app, original, route: avoided.address };
-      yield { ...loosened, service: next.app, terms: next.policies, message: msg('overrides.access-copied', params) };
+      yield { ...loosened, app: next.app, terms: next.policies, message: msg('overrides.access-copied', params) };
     }
   }
 }
@@ -180,12 +180,12 @@ export function accessRisks(draft: Draft, sides: Sides, drifts: Drifts): Risk[] 
   const isRepeated = ({ message: { params } }: Risk) =>
     params.way === params.route && ofUrls.some(({ message }) => message.params.route === params.route);
   const entrances = {
-    before: [...sides.before.values()].flatMap((service) => entrancesOf(draft.before, service)),
-    after: [...sides.after.values()].flatMap((service) => entrancesOf(draft.view, service)),
+    before: [...sides.before.values()].flatMap((app) => entrancesOf(draft.before, app)),
+    after: [...sides.after.values()].flatMap((app) => entrancesOf(draft.view, app)),
   };
-  const ofServices = [...openedServices(sides, entrances)];
+  const ofApps = [...openedApps(sides, entrances)];
   const ofCopies = [...openedCopies(sides, entrances, drifts)].filter(({ message: { params } }) =>
-    ofServices.every(({ message }) => message.params.way !== params.way || message.params.name !== params.name),
+    ofApps.every(({ message }) => message.params.way !== params.way || message.params.name !== params.name),
   );
-  return [...ofUrls, ...[...ofServices, ...ofCopies].filter((risk) => !isRepeated(risk))];
+  return [...ofUrls, ...[...ofApps, ...ofCopies].filter((risk) => !isRepeated(risk))];
 }

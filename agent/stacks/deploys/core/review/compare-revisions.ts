@@ -1,7 +1,7 @@
 import type { StackSource } from '../../../../../protocol/compose/source/stack-source.ts';
 import type { FieldChange, FileChange } from '../../../../../protocol/schemas/stacks/stack-review.ts';
 import { HIDDEN } from '../../../../foundation/access/core/hide-config.ts';
-import type { Baseline, PinnedService } from '../change-set.ts';
+import type { Baseline, PinnedApp } from '../change-set.ts';
 import { union } from '../inventory.ts';
 import { STACK } from '../overrides/baselines.ts';
 import { changesBetween } from '../overrides/fields.ts';
@@ -10,7 +10,7 @@ import type { Mask } from './mask.ts';
 
 /** What a revision's source says, without the overrides of that time. */
 export interface Revision {
-  readonly services: readonly PinnedService[];
+  readonly apps: readonly PinnedApp[];
   readonly baselines: readonly Baseline[];
   /** Absent in the revisions of 0.2.0. */
   readonly source?: StackSource | undefined;
@@ -19,18 +19,18 @@ export interface Revision {
 const declaredIn = ({ baselines }: Revision, name: string) =>
   baselines.find((each) => each.name === name)?.declared ?? {};
 
-function serviceIn(revision: Revision, name: string) {
-  const service = revision.services.find((each) => each.name === name);
-  return service && { fields: declaredIn(revision, name), version: { spec: service.spec, ...service.images } };
+function appIn(revision: Revision, name: string) {
+  const app = revision.apps.find((each) => each.name === name);
+  return app && { fields: declaredIn(revision, name), version: { spec: app.spec, ...app.images } };
 }
 
-/** Lists the differences in services, secrets and variables. The values of the last two are never included. */
+/** Lists the differences in apps, secrets and variables. The values of the last two are never included. */
 export function compareRevisions(from: Revision, to: Revision, mask: Mask): FieldChange[] {
-  const names = union(...[from, to].map(({ services }) => services.map(({ name }) => name))).sort();
-  const ofServices = names.flatMap((service): FieldChange[] => {
-    const [a, b] = [serviceIn(from, service), serviceIn(to, service)];
-    if (a && b) return visibleChanges(a, b).map((change) => describeChange(service, change, mask));
-    return [{ service, field: 'service', [a ? 'from' : 'to']: (a ?? b)?.version.spec.image }];
+  const names = union(...[from, to].map(({ apps }) => apps.map(({ name }) => name))).sort();
+  const ofApps = names.flatMap((app): FieldChange[] => {
+    const [a, b] = [appIn(from, app), appIn(to, app)];
+    if (a && b) return visibleChanges(a, b).map((change) => describeChange(app, change, mask));
+    return [{ app, field: 'app', [a ? 'from' : 'to']: (a ?? b)?.version.spec.image }];
   });
   const secrets = changesBetween(declaredIn(from, STACK), declaredIn(to, STACK));
   const [a, b] = [from, to].map(({ source }) =>
@@ -43,7 +43,7 @@ export function compareRevisions(from: Revision, to: Revision, mask: Mask): Fiel
     ...(change.from !== undefined && { from: HIDDEN }),
     ...(change.to !== undefined && { to: HIDDEN }),
   }));
-  return [...ofServices, ...secrets.map((change) => describeChange(STACK, change, mask)), ...variables];
+  return [...ofApps, ...secrets.map((change) => describeChange(STACK, change, mask)), ...variables];
 }
 
 /** Lists the files that differ. A file has no content if it, or a copy of it, holds values or a secret in any of the sources. */

@@ -19,7 +19,7 @@ import {
 import { hideVariables, type Mask, maskText } from './mask.ts';
 
 const VALUE_LENGTH_MAX = 300;
-/** Labels with a digest of something that makes a service restart. */
+/** Labels with a digest of something that makes an app restart. */
 const OWN_LABEL = /^labels\.stack\.shoal\.([a-z]+).*/;
 const ALWAYS_HIDDEN = /^(secret\.|contents\.|policy.*\.(basicAuth|requestHeaders)\.|sha256$|body$)/;
 const FREE_TEXT =
@@ -45,14 +45,14 @@ function format(key: string, value: unknown, mask: Mask): string {
   return key.endsWith('Ms') ? writeDuration(value) : String(value);
 }
 
-export function describeChange(service: string, change: Change, mask: Mask): FieldChange {
+export function describeChange(app: string, change: Change, mask: Mask): FieldChange {
   const sides = (['from', 'to'] as const).flatMap((side) => {
     const value = change[side];
     if (value === undefined) return [];
     const text = format(change.path.at(-1) ?? '', parseValue(value), mask);
     return [[side, text.length > VALUE_LENGTH_MAX ? `${text.slice(0, VALUE_LENGTH_MAX).toWellFormed()}...` : text]];
   });
-  return { ...(service && { service }), field: fieldNameOf(change), ...Object.fromEntries(sides) };
+  return { ...(app && { app }), field: fieldNameOf(change), ...Object.fromEntries(sides) };
 }
 
 /** Adds the digest to an image, so that a tag that has moved is a difference. */
@@ -63,13 +63,13 @@ function imageField(image: string, resolved = image): Fields {
 
 type Extras = { readonly [Field in (typeof extraFields)[number]]?: readonly { name: string; image: string }[] };
 
-/** A service that runs, or one of a revision. */
-interface ComparedService {
+/** An app that runs, or one of a revision. */
+interface ComparedApp {
   readonly fields: Fields;
   readonly version: Pick<Version, 'resolvedImage' | 'extraImages'> & { readonly spec: Extras & { image: string } };
 }
 
-function visibleFields({ fields, version }: ComparedService): Fields {
+function visibleFields({ fields, version }: ComparedApp): Fields {
   const extras = extraFields.flatMap((field) =>
     (version.spec[field] ?? []).map(({ name, image }) => [
       `${field}.${name}`,
@@ -93,6 +93,6 @@ function visibleFields({ fields, version }: ComparedService): Fields {
   };
 }
 
-/** Lists the differences between two services, or two states of one, sorted by field. */
-export const visibleChanges = (from: ComparedService, to: ComparedService): Change[] =>
+/** Lists the differences between two apps, or two states of one, sorted by field. */
+export const visibleChanges = (from: ComparedApp, to: ComparedApp): Change[] =>
   changesBetween(visibleFields(from), visibleFields(to)).sort((a, b) => compareText(fieldNameOf(a), fieldNameOf(b)));

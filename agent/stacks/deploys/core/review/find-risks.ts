@@ -6,10 +6,10 @@ import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import type { Baseline } from '../change-set.ts';
 import type { Draft } from '../draft.ts';
+import { type LiveApp, readLiveApp } from '../overrides/app-fields.ts';
 import type { Drifts } from '../overrides/find-overrides.ts';
 import { isAddedIn } from '../overrides/merge-route.ts';
 import { routeKeyOf } from '../overrides/route-fields.ts';
-import { type LiveService, readService } from '../overrides/service-fields.ts';
 import { accessRisks } from './access-risks.ts';
 import { mountRisks } from './mount-risks.ts';
 import type { Risk, Sides } from './risk.ts';
@@ -17,7 +17,7 @@ import type { Risk, Sides } from './risk.ts';
 export interface RisksInput {
   readonly stack: string;
   readonly pruned: readonly string[];
-  /** Whether the user has asked for the removal of services. That covers their routes and mounts. */
+  /** Whether the user has asked for the removal of apps. That covers their routes and mounts. */
   readonly isPruneConfirmed: boolean;
   readonly pins: StackInventory['pins'];
   readonly drifts: Drifts;
@@ -25,13 +25,13 @@ export interface RisksInput {
   readonly baselines: readonly Baseline[];
 }
 
-/** Returns where clients find a route. It is not removed if another service takes that over. */
+/** Returns where clients find a route. It is not removed if another app takes that over. */
 function addressOf(route: RouteRecord): string {
   if (route.subdomain === undefined) return `${route.internal ? route.app : ''}${routeKeyOf(route)}`;
   return route.default ? 'default' : `${route.subdomain} ${route.assignedPort}`;
 }
 
-const publishedPortsOf = ({ app, version }: LiveService) =>
+const publishedPortsOf = ({ app, version }: LiveApp) =>
   (version.spec.ports ?? []).map(({ host, container, protocol = 'tcp' }) => ({
     address: host === undefined ? `${app.name} ${protocol}/${container}` : `routes.${protocol}/${host}`,
     port: `${host ?? container}/${protocol}`,
@@ -39,21 +39,20 @@ const publishedPortsOf = ({ app, version }: LiveService) =>
 
 function* removals({ before, after }: Sides, { pruned, drifts }: RisksInput): Generator<Risk> {
   const served = new Set(
-    [...after.values()].flatMap((service) => [
-      ...service.routes.flatMap((route) => [addressOf(route), addressOf({ ...route, default: false })]),
-      ...publishedPortsOf(service).map(({ address }) => address),
+    [...after.values()].flatMap((app) => [
+      ...app.routes.flatMap((route) => [addressOf(route), addressOf({ ...route, default: false })]),
+      ...publishedPortsOf(app).map(({ address }) => address),
     ]),
   );
-  for (const [name, service] of before) {
-    const risk = { service: name, kind: 'route-removed', needsConfirmation: true, blocksPush: false } as const;
-    if (pruned.includes(name))
-      yield { ...risk, kind: 'service-removed', message: msg('overrides.service-removed', { name }) };
-    for (const route of service.routes.filter((each) => !served.has(addressOf(each)))) {
+  for (const [name, app] of before) {
+    const risk = { app: name, kind: 'route-removed', needsConfirmation: true, blocksPush: false } as const;
+    if (pruned.includes(name)) yield { ...risk, kind: 'app-removed', message: msg('overrides.app-removed', { name }) };
+    for (const route of app.routes.filter((each) => !served.has(addressOf(each)))) {
       // A push may remove only what an earlier commit has defined.
       const blocksPush = isAddedIn(drifts.get(name)?.overrides, route);
       yield { ...risk, blocksPush, message: msg('overrides.route-removed', { name, route: formatRoute(route) }) };
     }
-    for (const { address, port } of publishedPortsOf(service))
+    for (const { address, port } of publishedPortsOf(app))
       if (!served.has(address)) yield { ...risk, message: msg('overrides.port-removed', { name, port }) };
   }
 }
@@ -61,19 +60,19 @@ function* removals({ before, after }: Sides, { pruned, drifts }: RisksInput): Ge
 /** Lists what a finished draft takes away. It compares the two states, so the cause of a loss does not matter. */
 export function findRisks(draft: Draft, input: RisksInput): Risk[] {
   const { stack, pruned, drifts, baselines } = input;
-  const servicesOf = (view: CatalogView, read: (name: string) => LiveService | undefined) =>
+  const appsOf = (view: CatalogView, read: (name: string) => LiveApp | undefined) =>
     new Map(
       view
         .list(appRecords.prefix(stack))
         .flatMap(({ value }) => read(value.name) ?? [])
-        .map((service) => [service.app.name, service]),
+        .map((live) => [live.app.name, live]),
     );
   const sides = {
-    before: servicesOf(draft.before, (name) => drifts.get(name)?.live ?? readService(draft.before, stack, name)),
-    after: servicesOf(draft.view, (name) =>
+    before: appsOf(draft.before, (name) => drifts.get(name)?.live ?? readLiveApp(draft.before, stack, name)),
+    after: appsOf(draft.view, (name) =>
       pruned.includes(name)
         ? undefined
-        : readService(
+        : readLiveApp(
             draft.view,
             stack,
             name,
@@ -86,6 +85,6 @@ export function findRisks(draft: Draft, input: RisksInput): Risk[] {
     ...mountRisks(draft, stack, sides, input.pins),
     ...accessRisks(draft, sides, drifts),
   ].map((risk) =>
-    input.isPruneConfirmed && pruned.includes(risk.service ?? '') ? { ...risk, needsConfirmation: false } : risk,
+    input.isPruneConfirmed && pruned.includes(risk.app ?? '') ? { ...risk, needsConfirmation: false } : risk,
   );
 }

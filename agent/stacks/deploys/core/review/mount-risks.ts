@@ -9,7 +9,7 @@ import { volumeRecords } from '../../../../storage/volumes/records.ts';
 import { mountPointsOf } from '../../../../workloads/apps/core/file-paths.ts';
 import type { Draft } from '../draft.ts';
 import { inventoryOf } from '../inventory.ts';
-import type { LiveService } from '../overrides/service-fields.ts';
+import type { LiveApp } from '../overrides/app-fields.ts';
 import type { Risk, Sides } from './risk.ts';
 
 type Pins = StackInventory['pins'];
@@ -27,7 +27,7 @@ interface Storage {
 /** Host paths that hold no data of an app. */
 const SYSTEM_PATH = /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone))(\/|$)|\.sock$/;
 
-function storageOf(view: CatalogView, { app, version, fields }: LiveService, pins: Pins): Storage[] {
+function storageOf(view: CatalogView, { app, version, fields }: LiveApp, pins: Pins): Storage[] {
   return [{ ...version.spec, name: undefined }, ...extrasOf(version.spec)].flatMap(({ name: extra, ...spec }) => {
     const at = (path: string) => `${extra === undefined ? '' : `${extra}:`}${normalPath(path)}`;
     const volumes = containerMounts(view, app, spec, extra).map(({ name, target, subpath, sharing }) => ({
@@ -64,14 +64,14 @@ export function* mountRisks({ before, view }: Draft, stack: string, sides: Sides
     return nfs || plugin || (copy && !(image && copy.isDisposable)) ? baseName(name) : [];
   });
   const oldPins = { ...pins, ...inventoryOf(before, stack).pins };
-  for (const [name, service] of sides.before) {
+  for (const [name, app] of sides.before) {
     const successor = sides.after.get(name);
-    const [olds, news] = [storageOf(before, service, oldPins), successor ? storageOf(view, successor, pins) : []];
+    const [olds, news] = [storageOf(before, app, oldPins), successor ? storageOf(view, successor, pins) : []];
     for (const old of olds) {
       const { source, target, volume } = old;
       if (source === undefined) continue;
       const hasData = volume === undefined || withData.includes(volume);
-      const risk = { service: name, hasData, blocksPush: hasData, needsConfirmation: true };
+      const risk = { app: name, hasData, blocksPush: hasData, needsConfirmation: true };
       const params = { name, source, target };
       const next = news.find((each) => each.target === target);
       if (next?.source === undefined)

@@ -2,14 +2,14 @@ import { msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import type { StackReview, StackRisk } from '../../../../../protocol/schemas/stacks/stack-review.ts';
 import { ROUTE_POLICIES } from '../../../../../protocol/schemas/traffic/route.ts';
 import { isFeatureUsable } from '../../../../foundation/hosts/core/usable-feature.ts';
-import type { Baseline, PinnedDocument, PinnedService, Put } from '../change-set.ts';
+import type { Baseline, PinnedApp, PinnedDocument, Put } from '../change-set.ts';
 import type { Draft } from '../draft.ts';
+import { hasAutoRedirect, readLiveApp } from '../overrides/app-fields.ts';
 import { baselineOf, emptyBaseline, STACK, secretFields } from '../overrides/baselines.ts';
 import { type Change, changesBetween, type Fields, fieldNameOf, isSame, valueAt } from '../overrides/fields.ts';
 import { type Drift, liveSecretFields, type OverridesInput } from '../overrides/find-overrides.ts';
 import { staysRemoved } from '../overrides/merge-route.ts';
 import { isRouteKey, routeKeyOf } from '../overrides/route-fields.ts';
-import { hasAutoRedirect, readService } from '../overrides/service-fields.ts';
 import { readRoute } from '../plan-routes.ts';
 import { describeChange, visibleChanges } from './describe-changes.ts';
 import { findRisks, type RisksInput } from './find-risks.ts';
@@ -31,19 +31,19 @@ interface Reviewed {
   readonly after: Fields;
 }
 
-function reviewService(draft: Draft, input: ReviewInput, service: PinnedService, drift: Drift | undefined): Reviewed[] {
+function reviewApp(draft: Draft, input: ReviewInput, app: PinnedApp, drift: Drift | undefined): Reviewed[] {
   const { stack } = input;
-  const { name, at } = service;
+  const { name, at } = app;
   const isChosen = (put: Put) => readRoute(draft.view, put) !== undefined || staysRemoved(put, drift);
-  const fresh = baselineOf(draft.before, input, service, isChosen);
-  const before = drift?.live ?? readService(draft.before, stack, name);
+  const fresh = baselineOf(draft.before, input, app, isChosen);
+  const before = drift?.live ?? readLiveApp(draft.before, stack, name);
   const known = Object.fromEntries(
     before?.routes.map((route) => [routeKeyOf(route), hasAutoRedirect(route, drift?.baseline)]) ?? [],
   );
   const oldRoutes = Object.entries(drift?.baseline.declared ?? {}).filter(([key]) => isRouteKey(key));
   const others = Object.entries(fresh.declared).filter(([key]) => !isRouteKey(key));
   const declared = Object.fromEntries([...others, ...oldRoutes]);
-  const after = readService(draft.view, stack, name, { ...fresh, declared, autoRedirects: known });
+  const after = readLiveApp(draft.view, stack, name, { ...fresh, declared, autoRedirects: known });
   if (after === undefined) return [];
   const isUpgraded = isFeatureUsable(draft.before, ROUTE_POLICIES);
   const autoRedirects = Object.fromEntries(after.routes.map(routeKeyOf).map((key) => [key, known[key] ?? isUpgraded]));
@@ -90,10 +90,10 @@ function reportOutcomes(
   { stack, reset }: ReviewInput,
   overrides: Required<StackReview>['overrides'],
 ): void {
-  if ((reset?.service ?? reset?.field) && overrides.every(({ outcome }) => outcome !== 'reset'))
+  if ((reset?.app ?? reset?.field) && overrides.every(({ outcome }) => outcome !== 'reset'))
     draft.report('error', msg('overrides.none-match', { stack }));
   const replaced = overrides.filter(({ outcome }) => outcome === 'replaced');
-  for (const [name, each] of Map.groupBy(replaced, ({ service = stack }) => service))
+  for (const [name, each] of Map.groupBy(replaced, ({ app = stack }) => app))
     draft.report('warning', msg('overrides.replaced', { name, fields: each.map(({ field }) => field) }));
 }
 
@@ -122,10 +122,10 @@ function reviewRisks(
   });
 }
 
-/** Compares a finished draft with the catalog. Returns what users review, the next baselines, and the services whose source changes. */
+/** Compares a finished draft with the catalog. Returns what users review, the next baselines, and the apps whose source changes. */
 export function reviewPlan(draft: Draft, input: ReviewInput, { document, drifts, pruned, pins }: Drafted) {
   const all = [
-    ...document.services.flatMap((service) => reviewService(draft, input, service, drifts.get(service.name))),
+    ...document.apps.flatMap((app) => reviewApp(draft, input, app, drifts.get(app.name))),
     reviewSecrets(draft, input, document, drifts.get(STACK)),
   ];
   const review: Required<Pick<StackReview, 'diff' | 'overrides'>> = { diff: [], overrides: [] };

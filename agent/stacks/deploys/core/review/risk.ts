@@ -1,6 +1,6 @@
 import type { Message } from '../../../../../protocol/messages/message.ts';
 import type { StackRisk } from '../../../../../protocol/schemas/stacks/stack-review.ts';
-import type { LiveService } from '../overrides/service-fields.ts';
+import type { LiveApp } from '../overrides/app-fields.ts';
 
 export interface Risk extends Omit<StackRisk, 'id' | 'detail' | 'codedDetail'> {
   readonly message: Message;
@@ -9,4 +9,4 @@ export interface Risk extends Omit<StackRisk, 'id' | 'detail' | 'codedDetail'> {
 }
 
 /** The apps of a stack's stack before and after a deploy, by name. */
-export type Sides = Readonly<Record<'before' | 'after', ReadonlyMap<string, LiveService>>>;
+export type Sides = Readonly<Record<'before' | 'after', ReadonlyMap<string, LiveApp>>>;

@@ -37,13 +37,13 @@ export function targetOfMember(
 
 /** Lists the stacks and apps outside a stack that may use a database. Apps in the database's own stack need no link. */
 function otherClientsOf(view: CatalogView, stack: string, { stack: owner, name }: DatabaseRecord): string[] {
-  const { services } = inventoryOf(view, stack);
+  const { apps } = inventoryOf(view, stack);
   const linked = view
     .list(linkRecords.prefix())
     .map(({ value }) => value)
     .filter((link) => databaseKeyOf(link) === `${owner}/${name}` && brokenRuleOf(view, link) === undefined)
-    .filter((link) => link.stack !== stack || (link.app !== undefined && !services.includes(link.app)));
-  const hasNeighbor = owner !== stack && inventoryOf(view, owner).services.length > 0;
+    .filter((link) => link.stack !== stack || (link.app !== undefined && !apps.includes(link.app)));
+  const hasNeighbor = owner !== stack && inventoryOf(view, owner).apps.length > 0;
   return [...new Set([...linked.map(targetOf), ...(hasNeighbor ? [owner] : [])])];
 }
 
@@ -132,8 +132,8 @@ function sideEffectsOf(view: CatalogView, stack: string, targets: readonly Resto
   const names = stackDataOf(view, stack)
     .volumes.map(({ copy }) => fullNameOf(copy))
     .filter((name) => !restored.includes(name));
-  const { services } = inventoryOf(view, stack);
-  const own = [...services, ...services.map(releaseJobOf)];
+  const { apps } = inventoryOf(view, stack);
+  const own = [...apps, ...apps.map(releaseJobOf)];
   const users = usesOfAll(
     view,
     stack,

@@ -29,10 +29,10 @@ export interface LeftOut {
 export const fullNameOf = ({ stack, volume }: { readonly stack: string; readonly volume: string }): string =>
   `${stack}/${volume}`;
 
-/** Lists the databases that are linked to a stack or to one of its services. */
+/** Lists the databases that are linked to a stack or to one of its apps. */
 export function linkedDatabasesOf(view: CatalogView, stack: string): DatabaseRecord[] {
-  const { services } = inventoryOf(view, stack);
-  const links = linksOf(view, stack).filter(({ app }) => app === undefined || services.includes(app));
+  const { apps } = inventoryOf(view, stack);
+  const links = linksOf(view, stack).filter(({ app }) => app === undefined || apps.includes(app));
   return [...new Map(links.map((link) => [databaseKeyOf(link), link.database])).values()].flatMap(
     ({ stack, name }) => readDatabase(view, stack, name) ?? [],
   );
@@ -45,7 +45,7 @@ export function linkedDatabasesOf(view: CatalogView, stack: string): DatabaseRec
 export function stackDataOf(view: CatalogView, stack: string): { volumes: StackVolume[]; leftOut: LeftOut[] } {
   const inventory = inventoryOf(view, stack);
   const mounted = workloadsOf(view, stack)
-    .filter(({ app }) => inventory.services.includes(app.name))
+    .filter(({ app }) => inventory.apps.includes(app.name))
     .flatMap(({ mounts }) => mounts.map(({ name }) => name));
   const own = [
     ...volumesOf(view, stack, inventory),
@@ -67,7 +67,7 @@ export function stackDataOf(view: CatalogView, stack: string): { volumes: StackV
     // A copy for an image's empty `VOLUME` does not tie its replica to a host, but a restored one would.
     else if (copy !== undefined && !(copy.isDisposable && image)) volumes.push({ ...each, copy });
   }
-  const paths = new Set(inventory.services.flatMap((service) => writablePathsOf(view, stack, service)));
+  const paths = new Set(inventory.apps.flatMap((app) => writablePathsOf(view, stack, app)));
   return { volumes, leftOut: [...leftOut, ...[...paths].map((name) => ({ type: 'host-path' as const, name }))] };
 }
 

@@ -114,7 +114,7 @@ export function startSnapshot(
     stack,
     createdAt: begun.createdAt,
     createdBy: begun.actor,
-    ...(release && { releaseOf: release.service }),
+    ...(release && { releaseOf: release.app }),
     ...(revision && { revision: { number: revision.number, operationId: revision.operationId } }),
     members: volumes.map(({ copy, database: of }) => ({
       stack: copy.stack,

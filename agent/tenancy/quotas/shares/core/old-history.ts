@@ -38,7 +38,7 @@ export function classifyHistory(records: readonly HistoryRecord[]) {
   const running = records.filter(({ fields }) => fields.state === 'running');
   const ids = new Set(running.flatMap(({ fields }) => fields.id ?? []));
   // A stack's operation reads the responses and operations of its steps until it ends.
-  const stacks = running.filter(({ fields }) => 'services' in fields);
+  const stacks = running.filter(({ fields }) => 'apps' in fields);
   const sinceMs = new Map(stacks.map((each) => [accountIn(each), Date.parse(String(each.fields.createdAt)) - KEPT_MS]));
   const isNeeded = (record: HistoryRecord): boolean => {
     const { id, drainId, result } = record.fields;

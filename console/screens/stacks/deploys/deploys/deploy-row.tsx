@@ -15,7 +15,7 @@ import { Badge, Status } from '../../../../ui/status.tsx';
 import { LineDiff } from '../../../workloads/apps/version-files.tsx';
 import { DialogButton } from '../../builds/dialog-button.tsx';
 import { pushLink } from '../display.ts';
-import { ChangesByService } from '../field-changes.tsx';
+import { ChangesByApp } from '../field-changes.tsx';
 import { CommitId, PushStatus } from '../git/push-status.tsx';
 import { textOf } from '../source/file-content.ts';
 import { RollbackDialog } from '../stack-dialogs.tsx';
@@ -117,7 +117,7 @@ const Changes = (params: { readonly stack: string; readonly revision: number }) 
     {({ changes, files }) => (
       <>
         {changes.length + files.length === 0 && <p>{text('noChanges')}</p>}
-        <ChangesByService changes={changes} />
+        <ChangesByApp changes={changes} />
         {files.map((file) => (
           <FileDiff key={file.path} file={file} />
         ))}

@@ -120,7 +120,7 @@ function Files({ stack: { name, git, preview }, source }: { readonly stack: Stac
           {source.profiles.length > 0 && (
             <p class="muted small wrap">{`${stackText('profiles')}: ${source.profiles.join(', ')}`}</p>
           )}
-          {others.length > 0 && <StackPlanView plan={{ notices: others, services: [], seeds: [] }} />}
+          {others.length > 0 && <StackPlanView plan={{ notices: others, apps: [], seeds: [] }} />}
           {problem !== undefined && <ProblemBox problem={problem} />}
         </div>
       </div>

@@ -107,7 +107,7 @@ export function PromoteDialog({ stack, initial = EMPTY }: { readonly stack: Stac
         onText={set('variables')}
       />
       <RouteRows
-        services={stack.services.map(({ name }) => name)}
+        apps={stack.apps.map(({ name }) => name)}
         label={sourceText('targetRoutes')}
         value={routes}
         onText={set('routes')}

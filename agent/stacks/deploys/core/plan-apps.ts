@@ -1,7 +1,7 @@
 import { mapExtras } from '../../../../protocol/extra-containers.ts';
 import { isActive } from '../../../../protocol/run-state.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import { isAppOperation, type ServiceStep } from '../../../../protocol/schemas/foundation/operation.ts';
+import { type AppStep, isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
@@ -16,14 +16,14 @@ import { runsOf } from '../../../workloads/apps/core/runs.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords, fileRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { checkSecretsExist } from '../../../workloads/secrets/core/usage.ts';
-import type { Deploy, PinnedService } from './change-set.ts';
+import type { Deploy, PinnedApp } from './change-set.ts';
 import type { Draft } from './draft.ts';
 
-/** A service whose deploy the draft has accepted. */
-export interface DraftedService {
-  readonly service: PinnedService;
+/** An app whose deploy the draft has accepted. */
+export interface DraftedApp {
+  readonly definition: PinnedApp;
   readonly deploy: Omit<Deploy, 'spec'>;
-  readonly change: ServiceStep['change'];
+  readonly change: AppStep['change'];
   readonly app: App;
   readonly deployment: Deployment;
   readonly version: Version;
@@ -31,10 +31,10 @@ export interface DraftedService {
 
 /** What the first deploy of a fork has besides its document. */
 export interface CopyInput {
-  /** The services with the overrides of the source. */
-  readonly overridden?: readonly PinnedService[];
-  /** The databases that need room beside the services. */
-  readonly companions?: readonly DraftedService[];
+  /** The apps with the overrides of the source. */
+  readonly overridden?: readonly PinnedApp[];
+  /** The databases that need room beside the apps. */
+  readonly companions?: readonly DraftedApp[];
 }
 
 /** Returns the base64 content of one of an app's files. */
@@ -50,7 +50,7 @@ export function dropApp(draft: Draft, stack: string, name: string): void {
 }
 
 /** The stack decides the replica count and the autoscaling policy, so that removing them from the file takes effect. */
-function commandOf(stack: string, service: PinnedService, old: App | undefined): Omit<Deploy, 'spec'> {
+function commandOf(stack: string, definition: PinnedApp, old: App | undefined): Omit<Deploy, 'spec'> {
   const {
     name: app,
     cluster = 'default',
@@ -61,8 +61,8 @@ function commandOf(stack: string, service: PinnedService, old: App | undefined):
     autoscale = null,
     alerts = old?.alerts && {},
     images,
-  } = service;
-  const { mode = schedule === undefined ? 'replicated' : 'cron' } = service;
+  } = definition;
+  const { mode = schedule === undefined ? 'replicated' : 'cron' } = definition;
   const scaling = (mode === 'replicated' || replicas !== 1 || autoscale !== null) && { replicas, autoscale };
   return {
     kind: 'app.deploy',
@@ -74,8 +74,8 @@ function commandOf(stack: string, service: PinnedService, old: App | undefined):
     ...scaling,
     ...(rollout && { rollout }),
     ...(alerts && { alerts }),
-    ...metricsChange(service.metrics, old?.metrics),
-    ...sleepChange(service.sleepAfterMs, old?.sleepAfterMs),
+    ...metricsChange(definition.metrics, old?.metrics),
+    ...sleepChange(definition.sleepAfterMs, old?.sleepAfterMs),
     ...(schedule && { schedule, timeZone }),
   };
 }
@@ -105,11 +105,11 @@ const metricsChange = (wanted: App['metrics'], current: App['metrics']) =>
 
 const sleepChange = (wantedMs = 0, currentMs = 0) => wantedMs + currentMs > 0 && { sleepAfterMs: wantedMs };
 
-/** Deploys a service in the draft. Returns undefined if that is refused. */
-export function draftService(draft: Draft, stack: string, service: PinnedService): DraftedService | undefined {
-  const { name, spec, canary, traffic } = service;
+/** Deploys an app in the draft. Returns undefined if that is refused. */
+export function draftApp(draft: Draft, stack: string, definition: PinnedApp): DraftedApp | undefined {
+  const { name, spec, canary, traffic } = definition;
   const old = readApp(draft.view, stack, name);
-  const plain = commandOf(stack, service, old);
+  const plain = commandOf(stack, definition, old);
   const deploymentOf = (app: App | undefined) => app?.deployments.find(({ cluster }) => cluster === plain.cluster);
   const oldDeployment = deploymentOf(old);
   const isRecreated =
@@ -121,7 +121,7 @@ export function draftService(draft: Draft, stack: string, service: PinnedService
   // A canary applies only when there is an older version to compare it with.
   const deploy = tried?.ok === false && tried.codedDetail.code === 'apps.nothing-to-roll-out' ? plain : withCanary;
   const command = { ...deploy, spec };
-  const verdict = draft.apply(command, service, (view) => {
+  const verdict = draft.apply(command, definition, (view) => {
     checkSecretsExist(view, stack, spec);
     checkAttachments(command, view);
     checkSharing(view, command);
@@ -141,13 +141,13 @@ export function draftService(draft: Draft, stack: string, service: PinnedService
     canonicalJson(settingsOf(old, oldDeployment)) === canonicalJson(settingsOf(app, deployment));
   const change =
     old === undefined ? 'create' : isRecreated ? 'recreate' : isSame && !startsRun ? 'unchanged' : 'update';
-  return { service, deploy, change, app, deployment, version };
+  return { definition, deploy, change, app, deployment, version };
 }
 
 /** Leaves the replica count and the autoscaling policy out of a command if the deploy changes neither. Users can then scale meanwhile. */
 export function withoutKeptScaling(
   before: CatalogView,
-  { app, deployment, change }: DraftedService,
+  { app, deployment, change }: DraftedApp,
   command: Omit<Deploy, 'spec'>,
 ): Omit<Deploy, 'spec'> {
   const old = readApp(before, app.stack, app.name)?.deployments.find(({ cluster }) => cluster === deployment.cluster);
@@ -183,30 +183,30 @@ export function recreation(view: CatalogView, stack: string, name: string, readF
 }
 
 /** Returns the IDs of the runs that the update of a job interrupts. */
-export function replacedRunsOf(before: CatalogView, { app, change }: DraftedService): string[] {
+export function replacedRunsOf(before: CatalogView, { app, change }: DraftedApp): string[] {
   if (app.mode !== 'job' || change !== 'update') return [];
   return runsOf(before, app).flatMap((run) => (isActive(run) ? run.id : []));
 }
 
-/** Returns the commands that put a service back as it is in `before`. A job runs again only if the deploy interrupts it. */
-export function undoOf(before: CatalogView, service: DraftedService, readFile: FileReader): Command[] {
-  const { change } = service;
-  const { stack, app, cluster, rollout, alerts } = service.deploy;
+/** Returns the commands that put an app back as it is in `before`. A job runs again only if the deploy interrupts it. */
+export function undoOf(before: CatalogView, drafted: DraftedApp, readFile: FileReader): Command[] {
+  const { change } = drafted;
+  const { stack, app, cluster, rollout, alerts } = drafted.deploy;
   const stopFirst = rollout?.maxSurge === 0 && {
     rollout: { maxSurge: 0, maxUnavailable: rollout.maxUnavailable ?? 1 },
   };
   const old = readApp(before, stack, app);
   if (old === undefined || change === 'recreate')
     return [{ kind: 'app.delete', stack, app }, ...recreation(before, stack, app, readFile)];
-  if (change === 'unchanged' || (old.mode === 'job' && replacedRunsOf(before, service).length === 0)) return [];
+  if (change === 'unchanged' || (old.mode === 'job' && replacedRunsOf(before, drafted).length === 0)) return [];
   const deployment = old.deployments.find((each) => each.cluster === cluster);
   return [
     deployment
-      ? withoutKeptScaling(before, service, {
+      ? withoutKeptScaling(before, drafted, {
           ...(alerts && { alerts: {} }),
           ...settingsOf(old, deployment),
-          ...metricsChange(old.metrics, service.app.metrics),
-          ...sleepChange(old.sleepAfterMs, service.app.sleepAfterMs),
+          ...metricsChange(old.metrics, drafted.app.metrics),
+          ...sleepChange(old.sleepAfterMs, drafted.app.sleepAfterMs),
           version: deployment.version,
           ...stopFirst,
         })

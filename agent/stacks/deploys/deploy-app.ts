@@ -10,7 +10,7 @@ import { lateMessage } from '../../workloads/apps/core/deploy/lifecycle.ts';
 import { readAppOperation } from '../../workloads/apps/core/operations.ts';
 import { appRecords, runRecords } from '../../workloads/apps/records.ts';
 import { HEALTHY_DEADLINE_MS } from '../../workloads/runtime/core/startup.ts';
-import type { ChangeSet, PinnedService, RouteChoices, ServiceChanges } from './core/change-set.ts';
+import type { AppChanges, ChangeSet, PinnedApp, RouteChoices } from './core/change-set.ts';
 import { isAwaited, isMet, retryDelayMs } from './core/dependencies.ts';
 import { firstStartOf } from './core/first-starts.ts';
 import { isProtected, readRoute } from './core/plan-routes.ts';
@@ -20,17 +20,17 @@ import { jobFailure, withLastOutput } from './last-output.ts';
 
 const EARLY_ROUTE_ATTEMPTS = 5;
 
-/** Deploys one service once its dependencies are met. It stays waiting if one of them fails. @throws ShoalError its failure */
-export async function deployService(
+/** Deploys one app once its dependencies are met. It stays waiting if one of them fails. @throws ShoalError its failure */
+export async function deployApp(
   run: Execution,
   changes: ChangeSet,
-  service: PinnedService,
-  planned: ServiceChanges,
+  app: PinnedApp,
+  planned: AppChanges,
 ): Promise<void> {
-  const { name, spec } = service;
+  const { name, spec } = app;
   const { stack } = run;
   const { clock } = run.deps;
-  if (run.step(name).state === 'waiting' && !(await awaitDependencies(run, changes, service))) return;
+  if (run.step(name).state === 'waiting' && !(await awaitDependencies(run, changes, app))) return;
   for (;;) {
     const { state, attempts, change } = run.step(name);
     // Recorded first, so that a revert also covers a deploy whose response was lost.
@@ -40,15 +40,15 @@ export async function deployService(
     const operationId = await run.send(`deploy ${name} ${run.step(name).attempts}`, { ...planned.deploy, spec });
     if (operationId !== undefined) await run.updateStep(name, { operationId });
     await addEarlyRoutes(run, planned);
-    const failure = await failureOf(run.succeeded(operationId, firstStartDeadline(run, service)));
+    const failure = await failureOf(run.succeeded(operationId, firstStartDeadline(run, app)));
     if (failure === undefined) break;
     const mayRetry = failure.code === 'container-exited' && spec.restartRules?.maxAttempts === undefined;
-    const delayMs = mayRetry ? retryDelayMs(run.step(name), run.operation.services) : undefined;
+    const delayMs = mayRetry ? retryDelayMs(run.step(name), run.operation.apps) : undefined;
     if (delayMs === undefined) throw await withLastOutput(run, name, failure);
     await run.updateStep(name, { state: 'waiting' }, msg('stacks.retrying'));
-    // The delay counts from when the other services have started, however long their images take to pull.
+    // The delay counts from when the other apps have started, however long their images take to pull.
     await run.until(() =>
-      run.operation.services.every((step) => step.state !== 'running' || step.change !== 'create' || step.attempts > 1),
+      run.operation.apps.every((step) => step.state !== 'running' || step.change !== 'create' || step.attempts > 1),
     );
     const dueMs = clock.monotonicMs() + delayMs;
     await run.until(() => clock.monotonicMs() >= dueMs);
@@ -60,14 +60,14 @@ export async function deployService(
     planned.routes.filter((choices) => !lateRoutesOf(planned).includes(choices)),
   );
   await checkPortsOfRunning(run, planned);
-  if (service.mode === 'job') await awaitJob(run, changes, name);
+  if (app.mode === 'job') await awaitJob(run, changes, name);
   await run.updateStep(name, { state: 'done' });
 }
 
 /** Returns a check that throws once this deploy has waited too long for a first start. The app's own operation goes on. */
 export function firstStartDeadline(
   { deps, stack }: Pick<Execution, 'deps' | 'stack'>,
-  { name, rollout }: Pick<PinnedService, 'name' | 'rollout'>,
+  { name, rollout }: Pick<PinnedApp, 'name' | 'rollout'>,
 ): () => void {
   const { records, view, clock } = deps;
   const deadlineMs = rollout?.healthyDeadlineMs ?? HEALTHY_DEADLINE_MS;
@@ -81,7 +81,7 @@ export function firstStartDeadline(
   };
 }
 
-/** Starts a service again that had used up its restarts before this deploy, as `docker compose up` does. */
+/** Starts an app again that had used up its restarts before this deploy, as `docker compose up` does. */
 async function restartIfGivenUp(run: Execution, app: string): Promise<void> {
   const { stack, deps } = run;
   const [deployment] = deps.records.get(appRecords.key(stack, app))?.deployments ?? [];
@@ -90,8 +90,8 @@ async function restartIfGivenUp(run: Execution, app: string): Promise<void> {
   await run.perform(`restart ${app}`, [{ kind: 'app.restart', stack, app, cluster: deployment.cluster }]);
 }
 
-/** @throws ShoalError if a service has kept its containers, and they do not listen on the port of a new or changed route */
-async function checkPortsOfRunning(run: Execution, { name: app, routes }: ServiceChanges): Promise<void> {
+/** @throws ShoalError if an app has kept its containers, and they do not listen on the port of a new or changed route */
+async function checkPortsOfRunning(run: Execution, { name: app, routes }: AppChanges): Promise<void> {
   const { records, platform } = run.deps;
   const operation = readAppOperation(records, run.step(app).operationId ?? '');
   if (operation === undefined || routes.length === 0 || !keepsContainers(operation)) return;
@@ -113,18 +113,18 @@ export async function stopRuns(run: Execution, app: string, isSelected: (job: Ru
   await run.until(() => active().length === 0);
 }
 
-/** Waits for a service's dependencies, and for the release commands that come before it. Returns false if that would never end. */
+/** Waits for an app's dependencies, and for the release commands that come before it. Returns false if that would never end. */
 async function awaitDependencies(
   run: Execution,
   { document, releases = [] }: ChangeSet,
-  { name, dependsOn = [] }: PinnedService,
+  { name, dependsOn = [] }: PinnedApp,
 ): Promise<boolean> {
-  const jobsBefore = (service: string) =>
-    run.step(service).change === 'unchanged' ? [] : releasesBefore(releases, service).map(({ deploy }) => deploy.app);
+  const jobsBefore = (app: string) =>
+    run.step(app).change === 'unchanged' ? [] : releasesBefore(releases, app).map(({ deploy }) => deploy.app);
   const unmet = () => [
     ...dependsOn
-      .filter((each) => !isMet(each, run.step(each.service), run.deps.view.containersOf(run.stack, each.service)))
-      .map(({ service }) => service),
+      .filter((each) => !isMet(each, run.step(each.app), run.deps.view.containersOf(run.stack, each.app)))
+      .map(({ app }) => app),
     ...jobsBefore(name).filter((job) => run.step(job).state !== 'done'),
   ];
   const isBlocked = () => {
@@ -135,8 +135,7 @@ async function awaitDependencies(
       if (state === 'failed' || (state === 'waiting' && releaseOf !== undefined)) return true;
       if (state !== 'waiting') continue;
       for (const job of jobsBefore(next)) needed.add(job);
-      for (const { service } of document.services.find((each) => each.name === next)?.dependsOn ?? [])
-        needed.add(service);
+      for (const { app } of document.apps.find((each) => each.name === next)?.dependsOn ?? []) needed.add(app);
     }
     return false;
   };
@@ -146,7 +145,7 @@ async function awaitDependencies(
 }
 
 /** Returns the routes that can be added only after another app exists. Open routes also wait for a protected one among them. */
-export function lateRoutesOf({ routes }: ServiceChanges): readonly RouteChoices[] {
+export function lateRoutesOf({ routes }: AppChanges): readonly RouteChoices[] {
   const late = routes.filter(
     ([put]) =>
       'app' in (put?.options?.fallback ?? {}) || put?.options?.policies?.some(({ forwardAuth }) => forwardAuth),
@@ -158,7 +157,7 @@ export function lateRoutesOf({ routes }: ServiceChanges): readonly RouteChoices[
  * Adds the new routes for names that are passed through. A proxy orders its certificates as soon as it starts, and Traefik does not
  * try again, so the challenges must reach it before it is ready.
  */
-async function addEarlyRoutes(run: Execution, planned: ServiceChanges): Promise<void> {
+async function addEarlyRoutes(run: Execution, planned: AppChanges): Promise<void> {
   const { records, clock } = run.deps;
   const puts = lateRoutesOf(planned).length > 0 ? [] : planned.routes.flatMap(([put]) => put ?? []);
   const names = puts.flatMap(({ protocol, host }) => (protocol === 'tls' ? host : []));
@@ -185,14 +184,14 @@ export async function addRoutes(run: Execution, key: string, routes: readonly Ro
 }
 
 /**
- * Waits for a job to complete if another service needs that. Otherwise it is enough that it is ready, because `restart: "no"` is
+ * Waits for a job to complete if another app needs that. Otherwise it is enough that it is ready, because `restart: "no"` is
  * also used for servers.
  */
 async function awaitJob(run: Execution, { document }: ChangeSet, name: string): Promise<void> {
   const { records, view } = run.deps;
   const { runId = '' } = readAppOperation(records, run.step(name).operationId ?? '') ?? {};
   const current = () => records.get(runRecords.key(run.stack, name, runId));
-  const mustComplete = isAwaited(document.services, name, 'completed');
+  const mustComplete = isAwaited(document.apps, name, 'completed');
   if (mustComplete && run.step(name).change !== 'unchanged') await run.updateStep(name, {}, msg('stacks.awaiting-job'));
   await run.until(() => {
     const job = current();

@@ -7,7 +7,7 @@ import { Empty } from '../../../ui/panel.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 
-type Step = StackOperation['services'][number];
+type Step = StackOperation['apps'][number];
 
 const tones = {
   waiting: 'idle',
@@ -18,18 +18,18 @@ const tones = {
   reverted: 'warn',
 } as const;
 
-/** Shows the progress of each service in a stack operation, with a link to the service's own operation. */
-export function ServiceSteps({ operation }: { readonly operation: StackOperation }) {
+/** Shows the progress of each app in a stack operation, with a link to the app's own operation. */
+export function AppSteps({ operation }: { readonly operation: StackOperation }) {
   const activity = operation.state === 'running' && operation.activity && (
     <p class="note wrap" role="status">
       {detailText(operation.activity)}
     </p>
   );
-  if (operation.services.length === 0) return activity || <Empty title={t('operation.hadNoSteps')} />;
+  if (operation.apps.length === 0) return activity || <Empty title={t('operation.hadNoSteps')} />;
   const hasEnded = operation.state !== 'running';
   const columns: readonly Column<Step>[] = [
     {
-      label: stackText('service'),
+      label: stackText('app'),
       cell: ({ name, operationId, releaseOf }) => {
         if (operationId === undefined) return name;
         // The page of a job shows its output.
@@ -62,7 +62,7 @@ export function ServiceSteps({ operation }: { readonly operation: StackOperation
   return (
     <>
       {activity}
-      <Table caption={t('operation.steps')} columns={columns} items={operation.services} keyOf={({ name }) => name} />
+      <Table caption={t('operation.steps')} columns={columns} items={operation.apps} keyOf={({ name }) => name} />
     </>
   );
 }

@@ -1,4 +1,4 @@
-import type { StackService } from '../../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp } from '../../../../../protocol/schemas/stacks/stack-document.ts';
 import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { RolloutPolicy } from '../../../../../protocol/schemas/workloads/rollout.ts';
@@ -21,17 +21,17 @@ const SOURCE_ONLY = /^(rollout\.|release)/;
 /** The health deadline is left out, because it can also be an option of one deploy. */
 const rolloutFields = ({ healthyDeadlineMs: _, ...policy }: RolloutPolicy = {}) => fieldsOf(policy, 'rollout.');
 
-/** Returns what a source says about a service, apart from its routes. */
-export function declaredFields(service: StackService, spec: StoredSpec): Fields {
-  const { cluster = 'default', schedule, timeZone = 'UTC', replicas = 1, autoscale, release } = service;
-  const { mode = schedule === undefined ? 'replicated' : 'cron' } = service;
+/** Returns what a source says about an app, apart from its routes. */
+export function declaredFields(app: StackApp, spec: StoredSpec): Fields {
+  const { cluster = 'default', schedule, timeZone = 'UTC', replicas = 1, autoscale, release } = app;
+  const { mode = schedule === undefined ? 'replicated' : 'cron' } = app;
   return {
     ...specFields(spec),
     ...fieldsOf({ mode, cluster, ...(mode === 'replicated' && { replicas }), ...(schedule && { schedule, timeZone }) }),
     ...(autoscale && { autoscale: fieldsOf(withDefaultTarget(autoscale)) }),
-    ...fieldsOf({ metrics: service.metrics, sleepAfterMs: service.sleepAfterMs || undefined }),
-    ...rolloutFields(service.rollout),
-    ...fieldsOf(service.alerts ?? {}, 'alerts.'),
+    ...fieldsOf({ metrics: app.metrics, sleepAfterMs: app.sleepAfterMs || undefined }),
+    ...rolloutFields(app.rollout),
+    ...fieldsOf(app.alerts ?? {}, 'alerts.'),
     ...fieldsOf({ release: release?.command, releaseTimeoutMs: release?.timeoutMs }),
   };
 }
@@ -40,8 +40,8 @@ export function declaredFields(service: StackService, spec: StoredSpec): Fields 
 export const ownRolloutFields = ({ rollout }: App, declared: Fields): Fields =>
   filterFields(rolloutFields(rollout), (key) => declared['rollout.maxSurge'] !== '0' || !key.startsWith('rollout.max'));
 
-/** A service as it is in the catalog or in a draft. */
-export interface LiveService {
+/** An app as it is in the catalog or in a draft. */
+export interface LiveApp {
   readonly app: App;
   readonly version: Version;
   readonly routes: readonly RouteRecord[];
@@ -52,12 +52,7 @@ export interface LiveService {
 export const hasAutoRedirect = (route: RouteRecord, baseline: Baseline | undefined): boolean =>
   baseline?.autoRedirects[routeKeyOf(route)] ?? route.options?.autoRedirectHttps === true;
 
-export function readService(
-  view: CatalogView,
-  stack: string,
-  name: string,
-  baseline?: Baseline,
-): LiveService | undefined {
+export function readLiveApp(view: CatalogView, stack: string, name: string, baseline?: Baseline): LiveApp | undefined {
   const app = readApp(view, stack, name);
   if (app?.state !== 'active') return undefined;
   const { declared = {} } = baseline ?? {};

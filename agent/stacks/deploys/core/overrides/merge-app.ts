@@ -4,14 +4,14 @@ import type { StackDocument } from '../../../../../protocol/schemas/stacks/stack
 import type { StoredFile } from '../../../../../protocol/schemas/workloads/file.ts';
 import type { StoredSpec, Version, VersionSpec } from '../../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
-import type { PinnedService } from '../change-set.ts';
+import type { PinnedApp } from '../change-set.ts';
 import type { Draft } from '../draft.ts';
-import { type DraftedService, type FileReader, settingsOf } from '../plan-services.ts';
+import { type DraftedApp, type FileReader, settingsOf } from '../plan-apps.ts';
+import { declaredFields, ownRolloutFields } from './app-fields.ts';
 import { quotaChanges, type Scope, secretFields, storedSpecOf } from './baselines.ts';
 import { type Fields, fieldsOf, filterFields, isSame, mergeFields, parseValue } from './fields.ts';
 import type { Drift } from './find-overrides.ts';
 import { isRouteKey } from './route-fields.ts';
-import { declaredFields, ownRolloutFields } from './service-fields.ts';
 import { isSpecKey, specFields, specOf } from './spec-fields.ts';
 
 type ExtraImages = Pick<Version, 'extraImages' | 'extraPlatforms'>;
@@ -47,7 +47,7 @@ export function extraImagesOf(spec: VersionSpec, originOf: (name: string) => Ext
 }
 
 /** A sidecar that was added by hand keeps its digest. */
-function imagesOf({ spec: given, images }: PinnedService, spec: StoredSpec, live: Version): PinnedService['images'] {
+function imagesOf({ spec: given, images }: PinnedApp, spec: StoredSpec, live: Version): PinnedApp['images'] {
   const { extraImages: _digests, extraPlatforms: _platforms, ...main } = images;
   return {
     ...main,
@@ -63,28 +63,23 @@ const settingsUnder = (prefix: string, fields: Fields): object =>
     ),
   );
 
-/** Returns a service with its overrides, apart from those of its routes. Without any, it is the same object. */
-export function mergeService(
-  view: CatalogView,
-  input: Input,
-  service: PinnedService,
-  drift: Drift | undefined,
-): PinnedService {
+/** Returns an app with its overrides, apart from those of its routes. Without any, it is the same object. */
+export function mergeApp(view: CatalogView, input: Input, app: PinnedApp, drift: Drift | undefined): PinnedApp {
   const overrides = drift?.wanted.filter(({ path }) => !isRouteKey(path[0])) ?? [];
-  if (drift?.live === undefined || overrides.length === 0) return service;
+  if (drift?.live === undefined || overrides.length === 0) return app;
   const [{ declared }, { version }] = [drift.baseline, drift.live];
-  const stored = storedSpecOf(view, input, service);
-  const next = declaredFields(service, stored);
+  const stored = storedSpecOf(view, input, app);
+  const next = declaredFields(app, stored);
   const merged = mergeFields(
     declared,
     next,
     overrides.filter(({ path }) => declared.mode === next.mode || isSpecKey(path[0])),
   );
-  const { autoscale: _, alerts: _alerts, metrics: _metrics, sleepAfterMs: _sleep, ...rest } = service;
+  const { autoscale: _, alerts: _alerts, metrics: _metrics, sleepAfterMs: _sleep, ...rest } = app;
   const settings = filterFields(merged, (key) =>
     /^(cluster|replicas|autoscale|metrics|sleepAfterMs|schedule|timeZone)$/.test(key),
   );
-  const rollout = { ...service.rollout, ...settingsUnder('rollout.', merged) };
+  const rollout = { ...app.rollout, ...settingsUnder('rollout.', merged) };
   const alerts = settingsUnder('alerts.', merged);
   const result = {
     ...rest,
@@ -94,7 +89,7 @@ export function mergeService(
   };
   if (!overrides.some(({ path }) => isSpecKey(path[0]))) return result;
   const rebuilt = specOf(merged);
-  // The same settings in another order would be a new version, and restart the service.
+  // The same settings in another order would be a new version, and restart the app.
   const essenceOf = ({ description: _text, ...spec }: StoredSpec) => [
     mergeFields(specFields(spec), specFields(spec), quotaChanges(view, input.stack, spec)),
     spec.initContainers?.map(({ name }) => name),
@@ -102,8 +97,8 @@ export function mergeService(
   const spec = isSame(essenceOf(rebuilt), essenceOf(version.spec)) ? version.spec : rebuilt;
   return {
     ...result,
-    spec: withContents(spec, service.spec, stored, (sha256) => input.readFile(service.name, sha256)),
-    images: imagesOf(service, spec, version),
+    spec: withContents(spec, app.spec, stored, (sha256) => input.readFile(app.name, sha256)),
+    images: imagesOf(app, spec, version),
   };
 }
 
@@ -115,13 +110,13 @@ export function secretsToSet(scope: Scope, { secrets = [] }: Pick<StackDocument,
 }
 
 /** Removes the overrides that `app.deploy` would leave in place: the app's own settings, and its further clusters. */
-export function draftAppSettings(draft: Draft, { service, change }: DraftedService, drift: Drift | undefined) {
+export function draftAppSettings(draft: Draft, { definition, change }: DraftedApp, drift: Drift | undefined) {
   if (drift?.live === undefined || change === 'recreate') return [];
   const { app } = drift.live;
   const target = { stack: app.stack, app: app.name };
   const put = (settings: object): Command => ({ kind: 'app.put', ...target, ...settings });
   const isReset = (key: string) => drift.overrides.some((each) => each.path[0] === key && !drift.wanted.includes(each));
-  const merged = fieldsOf(service.rollout ?? {}, 'rollout.');
+  const merged = fieldsOf(definition.rollout ?? {}, 'rollout.');
   const lost = filterFields(ownRolloutFields(app, drift.baseline.declared), (key, value) => merged[key] !== value);
   const rollout = Object.fromEntries(Object.entries(app.rollout ?? {}).filter(([key]) => !(`rollout.${key}` in lost)));
   const steps: { command: Command; undo: Command }[] = [];
@@ -130,11 +125,11 @@ export function draftAppSettings(draft: Draft, { service, change }: DraftedServi
   if (isReset('suspended')) steps.push({ command: put({ suspended: false }), undo: put({ suspended: true }) });
   for (const deployment of app.deployments) {
     const { cluster, version } = deployment;
-    if (isReset(`clusters.${cluster}`) && cluster !== (service.cluster ?? 'default'))
+    if (isReset(`clusters.${cluster}`) && cluster !== (definition.cluster ?? 'default'))
       steps.push({
         command: { kind: 'app.undeploy', ...target, cluster },
         undo: { ...settingsOf(app, deployment), version },
       });
   }
-  return steps.filter(({ command }) => draft.apply(command, service));
+  return steps.filter(({ command }) => draft.apply(command, definition));
 }
