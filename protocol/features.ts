@@ -57,7 +57,7 @@ export const NOTIFICATION_CHANNELS = 'notification-channels';
 /** The feature of DNS zones that the mesh serves or keeps up to date, and of the DNS-01 challenges in them. */
 export const PUBLIC_DNS = 'public-dns';
 
-/** The feature of address pools, and of the addresses that move between hosts. */
+/** The feature of address ranges, and of the addresses that move between hosts. */
 export const FLOATING_ADDRESSES = 'floating-addresses';
 
 /** The feature of hosts that can only connect outwards, and of the relays between them. */

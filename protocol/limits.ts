@@ -204,7 +204,7 @@ export const limits = {
   logRetentionMs: 7 * 86_400_000,
   /** The largest `tail` of an access log. The serving member holds that many lines in memory. */
   accessLogTailLines: 2_000,
-  /** Concurrent streams that one member serves for one peer. It exceeds the sum of the pools of all kinds of streams. */
+  /** Concurrent streams that one member serves for one peer. It exceeds the sum of the limits of all kinds of streams. */
   streamsPerPeer: 1_280,
   /** The header that opens a stream between members. */
   streamHeaderBytes: 64 * KiB,

@@ -6,10 +6,10 @@ const texts = {
     en: 'A floating address on the LAN moves to another host when its holder fails. Most clouds do not pass such addresses.',
     zh: '局域网中的浮动地址会在持有它的主机故障时转移到另一台主机。大多数云平台不支持这类地址。',
   },
-  pool: { en: 'Address pool', zh: '地址池' },
-  poolHint: {
-    en: 'Unused addresses outside the DHCP range. Leave empty to remove the pool',
-    zh: 'DHCP 范围之外的空闲地址。留空则删除地址池',
+  range: { en: 'Address range', zh: '地址范围' },
+  rangeHint: {
+    en: 'Unused addresses outside the DHCP range. Leave empty to remove the range',
+    zh: 'DHCP 范围之外的空闲地址。留空则删除地址范围',
   },
   selector: { en: 'Hosts that may hold them', zh: '可持有地址的主机' },
   selectorHint: { en: 'Leave empty for all hosts on the LAN', zh: '留空则为局域网内的所有主机' },

@@ -82,8 +82,8 @@ interface Schemas {
   Event: Static<typeof import('../schemas/foundation/event.ts').Event>;
   EvictRequest: Static<typeof import('../schemas/foundation/member.ts').EvictRequest>;
   FloatingAddresses: Static<typeof import('../schemas/traffic/floating.ts').FloatingAddresses>;
-  FloatingPool: Static<typeof import('../schemas/traffic/floating.ts').FloatingPoolSettings>;
-  FloatingPoolRequest: Static<typeof import('../schemas/traffic/floating.ts').FloatingPoolRequest>;
+  FloatingRange: Static<typeof import('../schemas/traffic/floating.ts').FloatingRangeSettings>;
+  FloatingRangeRequest: Static<typeof import('../schemas/traffic/floating.ts').FloatingRangeRequest>;
   ForgeWebhookRequest: Static<typeof import('../schemas/data/preview.ts').ForgeWebhookRequest>;
   ForkLimitsChange: Static<typeof import('../schemas/data/fork.ts').ForkLimitsChange>;
   ForkRequest: Static<typeof import('../schemas/data/fork.ts').ForkRequest>;
@@ -153,7 +153,6 @@ interface Schemas {
   Ownership: Static<typeof import('../schemas/tenancy/team.ts').Ownership>;
   PasswordChange: Static<typeof import('../schemas/foundation/user.ts').PasswordChange>;
   PersonalTokenRequest: Static<typeof import('../schemas/foundation/user.ts').PersonalTokenRequest>;
-  PoolStatus: Static<typeof import('../schemas/tenancy/pool.ts').PoolStatus>;
   PreheatRequest: Static<typeof import('../schemas/images/image-requests.ts').PreheatRequest>;
   PreviewApproval: Static<typeof import('../schemas/data/preview.ts').PreviewApproval>;
   Previews: Static<typeof import('../schemas/data/preview.ts').Previews>;
@@ -204,6 +203,7 @@ interface Schemas {
   SelectedApp: Static<typeof import('../schemas/workloads/app-selection.ts').SelectedApp>;
   Service: Static<typeof import('../schemas/traffic/network.ts').Service>;
   SessionRequest: Static<typeof import('../schemas/foundation/user.ts').SessionRequest>;
+  SharedLimitStatus: Static<typeof import('../schemas/tenancy/shared-limit.ts').SharedLimitStatus>;
   ShellRequest: Static<typeof import('../schemas/inspection/shell.ts').ShellRequest>;
   ShellSession: Static<typeof import('../schemas/inspection/shell.ts').ShellSession>;
   ShellTicket: Static<typeof import('../schemas/inspection/shell.ts').ShellTicket>;
@@ -528,7 +528,7 @@ export interface RouteTypes {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['StackDrills'];
   };
-  deleteFloatingPool: {
+  deleteFloatingRange: {
     request: { params?: never; query?: never; body?: never };
     response: undefined;
   };
@@ -940,10 +940,6 @@ export interface RouteTypes {
     request: { params: { operation: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
   };
-  getPools: {
-    request: { params?: never; query?: never; body?: never };
-    response: { pools: Array<Schemas['PoolStatus']> };
-  };
   getPreviews: {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['Previews'];
@@ -1003,6 +999,10 @@ export interface RouteTypes {
   getService: {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['Service'];
+  };
+  getSharedLimits: {
+    request: { params?: never; query?: never; body?: never };
+    response: { limits: Array<Schemas['SharedLimitStatus']> };
   };
   getSignInMethods: {
     request: { params?: never; query?: never; body?: never };
@@ -1741,9 +1741,9 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: Schemas['ConsoleSettings'] };
     response: Schemas['ConsoleSettings'];
   };
-  setFloatingPool: {
-    request: { params?: never; query?: never; body: Schemas['FloatingPoolRequest'] };
-    response: Schemas['FloatingPool'];
+  setFloatingRange: {
+    request: { params?: never; query?: never; body: Schemas['FloatingRangeRequest'] };
+    response: Schemas['FloatingRange'];
   };
   setForkLimits: {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['ForkLimitsChange'] };
@@ -2014,7 +2014,7 @@ export const routes = {
   deleteDatabase: { method: 'DELETE', path: '/v1/stacks/{stack}/databases/{database}' },
   deleteDnsZone: { method: 'DELETE', path: '/v1/ingress/dns/{zone}' },
   deleteDrillSchedule: { method: 'DELETE', path: '/v1/stacks/{stack}/drills/schedule' },
-  deleteFloatingPool: { method: 'DELETE', path: '/v1/ingress/floating-pool' },
+  deleteFloatingRange: { method: 'DELETE', path: '/v1/ingress/floating-range' },
   deleteHeartbeat: { method: 'DELETE', path: '/v1/notification-settings/heartbeat' },
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
   deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{forward}' },
@@ -2120,7 +2120,6 @@ export const routes = {
   getOidc: { method: 'GET', path: '/v1/oidc' },
   getOpenApi: { method: 'GET', path: '/v1/openapi.json' },
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
-  getPools: { method: 'GET', path: '/v1/pools' },
   getPreviews: { method: 'GET', path: '/v1/stacks/{stack}/previews' },
   getPrices: { method: 'GET', path: '/v1/prices' },
   getPushPlan: { method: 'GET', path: '/v1/stacks/{stack}/git/pushes/{push}/plan' },
@@ -2136,6 +2135,7 @@ export const routes = {
   getSecondFactor: { method: 'GET', path: '/v1/me/second-factor' },
   getSecret: { method: 'GET', path: '/v1/stacks/{stack}/secrets/{secret}' },
   getService: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/service' },
+  getSharedLimits: { method: 'GET', path: '/v1/shared-limits' },
   getSignInMethods: { method: 'GET', path: '/v1/sign-in' },
   getSignInPolicy: { method: 'GET', path: '/v1/sign-in-policy' },
   getSshHostKey: { method: 'GET', path: '/v1/ssh-host-key' },
@@ -2304,7 +2304,7 @@ export const routes = {
   setAuditSettings: { method: 'PUT', path: '/v1/audit/settings', hasBody: true },
   setBuildWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/build-definitions/{definition}/webhook' },
   setConsole: { method: 'PUT', path: '/v1/console', hasBody: true },
-  setFloatingPool: { method: 'PUT', path: '/v1/ingress/floating-pool', hasBody: true },
+  setFloatingRange: { method: 'PUT', path: '/v1/ingress/floating-range', hasBody: true },
   setForkLimits: { method: 'POST', path: '/v1/stacks/{stack}/limits', hasBody: true, hasIdempotencyKey: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
   setHeartbeat: { method: 'PUT', path: '/v1/notification-settings/heartbeat', hasBody: true },

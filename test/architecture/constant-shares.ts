@@ -4,7 +4,7 @@
 export const ofOneItem =
   /(^|_)(MS|LENGTH|CHARS|CHARACTERS|DETAILS?|REASONS?|TEXT|NAME[DS]?|SHOWN|LISTED|ERRORS?|ATTEMPTS|RETRIES|DEPTH|LINES?|FRAME|HEADER|MESSAGE|RESPONSE|OUTPUT)(_|$)/;
 
-/** Pools in which each team has a share, or in which teams take turns. */
+/** Limits in which each team has a share, or in which teams take turns. */
 export const divided = `
   audit/index:SEARCHES_MAX audit/index:WAITING_SEARCHES_MAX builds/git-program:QUERIES_MAX builds/git-program:QUERIES_PER_FORGE_MAX
   builds/git-program:QUERIES_WAITING_MAX builds/place-build:BUILDS_PER_HOST_MAX builds/trigger-controller:RUNNING_MAX
@@ -27,16 +27,16 @@ export const divided = `
   dns/domain-checker:LOOKUPS_MAX dns/domain-checker:WAITING_LOOKUPS_MAX links/links:WAITING_MAX
   whatif/index:PREDICTIONS_MAX previews/http-forges:REQUESTS_MAX previews/http-forges:WAITING_MAX`;
 
-/** Pools that are used before authentication, and are divided between client addresses. */
+/** Limits that are used before authentication, and are divided between client addresses. */
 export const dividedByAddress = `
   access/credentials:WAITING_MAX http/https-listener:HANDSHAKES_MAX users/passwords:WAITING_MAX volumes/transfer-server:CONNECTIONS_MAX
   network/listeners:tcpLimits network/listeners:UNSENT_MAX`;
 
-/** Limits that other pools keep out of reach. limit-shares.test.ts has the arithmetic. */
+/** Limits that other limits keep out of reach. limit-shares.test.ts has the arithmetic. */
 export const bounded = `
   audit/segment-store:FOLDER_BYTES_MAX network/lan-containers:WAITING_MAX`;
 
-/** Pools without a share. Each is named under "Limits" in docs/security.md, with these words. */
+/** Limits without a share. Each is named under "Limits" in docs/security.md, with these words. */
 export const undivided = {
   'image transfers between hosts': `
     registry/caller:CALLS_MAX blobs/limits:peerLimits blobs/limits:trackerLimits blobs/piece-client:DOWNLOAD_LIMITS

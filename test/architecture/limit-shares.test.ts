@@ -11,7 +11,7 @@ import { limits } from '../../protocol/limits.ts';
 import { routeLimits } from '../../protocol/schemas/traffic/route.ts';
 import * as constants from './constant-shares.ts';
 import { moduleOf } from './import-graph.ts';
-import { bounded, catalogPools, hostPools, notShared } from './limit-shares.ts';
+import { bounded, catalogLimits, hostLimits, notShared } from './limit-shares.ts';
 
 const read = (path: string) => readFileSync(path, 'utf8');
 const namesIn = (list: string) => list.match(/\S+/g) ?? [];
@@ -27,7 +27,7 @@ async function allLimits(): Promise<string[]> {
 }
 
 it('has a share for every limit, or a reason in limit-shares.ts why it needs none', async () => {
-  const listed = [catalogPools, hostPools, { bounded }, notShared].flatMap(Object.values).flatMap(namesIn);
+  const listed = [catalogLimits, hostLimits, { bounded }, notShared].flatMap(Object.values).flatMap(namesIn);
   expect(listed.map(inCode).sort()).toEqual((await allLimits()).sort());
 });
 
@@ -51,14 +51,14 @@ it('has a share for every limit in agent/, or a reason in constant-shares.ts why
   expect(lists.flatMap(namesIn).sort()).toEqual(found.sort());
 });
 
-it('takes the size of each pool from its limit', () => {
-  for (const [name] of Object.values(catalogPools).map(namesIn))
-    if (name !== undefined) expect(read('agent/tenancy/quotas/shares/core/pools.ts')).toContain(inCode(name));
-  for (const [path, list] of Object.entries(hostPools))
+it('takes the size of each shared limit from its constant', () => {
+  for (const [name] of Object.values(catalogLimits).map(namesIn))
+    if (name !== undefined) expect(read('agent/tenancy/quotas/shares/core/shared-limits.ts')).toContain(inCode(name));
+  for (const [path, list] of Object.entries(hostLimits))
     for (const name of namesIn(list)) expect(read(path), path).toContain(name.split('.').at(-1));
 });
 
-it('tells users about every pool that has no share', () => {
+it('tells users about every limit that has no share', () => {
   for (const words of Object.keys(constants.undivided)) expect(read('docs/security.md')).toContain(words);
 });
 
@@ -75,9 +75,9 @@ it('says in accounts.ts whose share each record kind uses', () => {
 const constantOf = (file: string, name: string) =>
   runInNewContext(`(${read(`agent/${file}.ts`).match(`const ${name} = (.+);`)?.[1]})`, { limits });
 
-it('serves a peer more streams than all pools of streams hold together', () => {
+it('serves a peer more streams than all limits of streams allow together', () => {
   const files = constantOf('inspection/files/container-streams', 'STREAMS_MAX');
-  const pools: Record<string, number> = {
+  const capacities: Record<string, number> = {
     'agent/data/databases/container-tasks.ts': constantOf('data/databases/container-tasks', 'TASKS_MAX'),
     'agent/data/databases/uploads.ts': constantOf('data/databases/uploads', 'UPLOADS_MAX'),
     'agent/inspection/files/container-streams.ts': files.script + files.export + 1,
@@ -89,8 +89,8 @@ it('serves a peer more streams than all pools of streams hold together', () => {
   };
   const servers = globSync('agent/**/*.ts').filter((path) => read(path).includes('calls.serveStream('));
   // The other streams lead from or to a worker, and `limits.workerStreams` applies to them.
-  expect(servers.filter((path) => !path.includes('worker')).sort()).toEqual(Object.keys(pools));
-  expect(Object.values(pools).reduce((sum, size) => sum + size)).toBeLessThan(limits.streamsPerPeer);
+  expect(servers.filter((path) => !path.includes('worker')).sort()).toEqual(Object.keys(capacities));
+  expect(Object.values(capacities).reduce((sum, size) => sum + size)).toBeLessThan(limits.streamsPerPeer);
 });
 
 it('has a place for every container of a host in the queue for LAN networks', () => {

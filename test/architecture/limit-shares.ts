@@ -1,10 +1,10 @@
-import type { PoolName } from '../../protocol/schemas/tenancy/pool.ts';
+import type { SharedLimitName } from '../../protocol/schemas/tenancy/shared-limit.ts';
 
 // Says for every limit in protocol/ why one team or user cannot use it up for the others. Names are separated by white space.
 // `routeLimits.routes` is written as `route.routes`, and `limits.stacks` as `stacks`.
 
-/** Limits of the whole mesh, by the pool that divides them. */
-export const catalogPools: Readonly<Record<PoolName, string>> = {
+/** Limits of the whole mesh, by the name of their shared limit. */
+export const catalogLimits: Readonly<Record<SharedLimitName, string>> = {
   'catalog-memory': 'catalogMemoryBytes',
   'catalog-disk': 'catalogDiskBytes',
   'catalog-records': 'catalogRecords',
@@ -28,14 +28,14 @@ export const catalogPools: Readonly<Record<PoolName, string>> = {
 };
 
 /** Limits of one host, by the file that divides them. */
-export const hostPools: Readonly<Record<string, string>> = {
+export const hostLimits: Readonly<Record<string, string>> = {
   'agent/foundation/http/event-stream.ts': 'apiStreams',
   'agent/foundation/http/limit-connections.ts': 'apiConnections',
   'agent/traffic/ingress/proxy-health.ts': 'health.failingRoutes health.skippedItems',
   'agent/inspection/logs/forwarding/log-forwarding.ts': 'logForward.spoolBytes',
   'agent/daemon/config.ts': 'logHistoryBytes',
   'agent/inspection/logs/history/history-source.ts': 'logSearches',
-  'agent/inspection/logs/reader-pool.ts': 'logStreams',
+  'agent/inspection/logs/reader-limit.ts': 'logStreams',
   'agent/foundation/mesh/call-slots.ts': 'callsPerPeer',
   'agent/health/notifications/alerts/host-monitor.ts': 'alert.perHost alert.routesPerHost',
   'agent/inspection/metrics/history-store.ts': 'metricsFiles',
@@ -44,7 +44,7 @@ export const hostPools: Readonly<Record<string, string>> = {
   'agent/inspection/terminal/shells.ts': 'shells',
 };
 
-/** Limits that other pools keep out of reach. limit-shares.test.ts has the arithmetic. */
+/** Limits that other limits keep out of reach. limit-shares.test.ts has the arithmetic. */
 export const bounded = 'streamsPerPeer';
 
 /** Limits that need no share, by the reason. */

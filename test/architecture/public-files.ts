@@ -39,7 +39,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'images/registry': `engine-pushes images receive-image registry-backend core/image-access core/images core/quotas
     core/repository-contents core/sizes`,
   'traffic/ingress': `proxy core/awaited-ports core/bypasses core/proxy-state core/route-decisions core/route-table
-    core/route-validation core/inherited-policies core/traffic nginx-responses floating/core/pool`,
+    core/route-validation core/inherited-policies core/traffic nginx-responses floating/core/range`,
   'foundation/keys': 'key-ring',
   'inspection/logs': 'log-reader routes/logs',
   'foundation/mesh': `byte-streams calls define-call frame-stream identity mesh-disk mesh-service store transport codec/body codec/join

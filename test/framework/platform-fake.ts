@@ -409,7 +409,7 @@ export class FakePlatform implements Platform {
   autoscalers = () => this.apps().flatMap(({ item }) => autoscalersOf(item));
   quotas: Platform['quotas'] = {
     teams: () => ['blue', 'red'],
-    pools: () => [
+    sharedLimits: () => [
       {
         name: 'routes',
         unit: 'items',

@@ -77,7 +77,7 @@ export class SyntheticMesh extends FakePlatform {
     const allocation = readAllocation(this.world);
     const reports = [{ name: 'h001', held: allocation.served.map(({ address }) => address), wanted: [] }];
     const items = describeAddresses(allocation, [], { reports, missing: [] });
-    return { ...(allocation.pool && { pool: allocation.pool }), items };
+    return { ...(allocation.range && { range: allocation.range }), items };
   };
   override ingress: Platform['ingress'] = syntheticIngress(this);
   override certificates: Platform['certificates'] = syntheticCertificates(this);

@@ -8,7 +8,7 @@ import { ContainerIdSchema } from '../../../protocol/schemas/foundation/common.t
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
 import { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import type { Engine } from '../../foundation/docker/engine.ts';
-import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { type Bytes, exchangeBytes, ignore, receiveBytes, sendBytes } from '../../foundation/mesh/byte-streams.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineStream } from '../../foundation/mesh/define-call.ts';
@@ -42,7 +42,7 @@ export interface ContainerTasksDeps {
 /** Dumps and loads the data of a server on any host. Dumps travel as gzip, and are never stored. The caller checks permissions. */
 export class ContainerTasks {
   readonly #deps: ContainerTasksDeps;
-  readonly #pool = new SharedPool('database-dumps', TASKS_MAX);
+  readonly #limit = new SharedLimit('database-dumps', TASKS_MAX);
 
   constructor(deps: ContainerTasksDeps) {
     this.#deps = deps;
@@ -77,7 +77,7 @@ export class ContainerTasks {
     const done = new AbortController();
     const untilDone = AbortSignal.any([signal, done.signal]);
     // An abandoned generator never reaches `finally`.
-    untilDone.addEventListener('abort', this.#pool.take(request.tenant).release);
+    untilDone.addEventListener('abort', this.#limit.take(request.tenant).release);
     try {
       if (request.direction === 'load' && input !== undefined) return await this.#load(request, input, untilDone);
       const gzip = createGzip({ level: 1, chunkSize: ZLIB_CHUNK_BYTES });

@@ -4,7 +4,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import type { DatabaseOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
-import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { type Bytes, exchangeBytes, ignore, receiveBytes, sendBytes } from '../../foundation/mesh/byte-streams.ts';
 import { defineStream } from '../../foundation/mesh/define-call.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
@@ -29,7 +29,7 @@ export interface Slot {
 /** Passes an uploaded file from the member that receives it to the steward that performs the import. */
 export class Uploads {
   readonly #deps: Pick<DatabasesDeps, 'records' | 'calls' | 'view'>;
-  readonly #pool = new SharedPool('database-dumps', UPLOADS_MAX);
+  readonly #limit = new SharedLimit('database-dumps', UPLOADS_MAX);
   readonly #slots = new Map<string, (file: Bytes) => Promise<void>>();
 
   constructor(deps: Pick<DatabasesDeps, 'records' | 'calls' | 'view'>) {
@@ -76,7 +76,7 @@ export class Uploads {
     })();
     const { records, calls, view } = this.#deps;
     const steward = view.stewardOf(stewardKeyOf(stack)) ?? calls.hostId;
-    const { release } = this.#pool.take(tenantOfStack(records, stack));
+    const { release } = this.#limit.take(tenantOfStack(records, stack));
     try {
       if (steward === calls.hostId) await this.#deliver(id, file);
       else

@@ -13,7 +13,7 @@ import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import { hostItem } from '../../foundation/hosts/host-item.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import { createPacer } from '../../foundation/lib/pacer.ts';
-import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import type { WhatIfApi, WhatIfCaller } from './api.ts';
 import { hasFixedPort } from './core/bids.ts';
 import { Predictor } from './core/predictor.ts';
@@ -125,7 +125,7 @@ export interface WhatIfServices {
 /** Creates the API that predicts the loss of hosts. It computes one prediction at a time, and only on request. */
 export function createWhatIfModule(base: WhatIfModuleDeps): { api: WhatIfApi; services: WhatIfServices } {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
-  const pool = new SharedPool('predictions', PREDICTIONS_MAX);
+  const limit = new SharedLimit('predictions', PREDICTIONS_MAX);
   const limiter = new Limiter(1);
   let ofAllHosts: Prediction | undefined;
   return {
@@ -138,7 +138,7 @@ export function createWhatIfModule(base: WhatIfModuleDeps): { api: WhatIfApi; se
         const oldestMs = deps.clock.monotonicMs() - (query.maxAgeMs ?? 0);
         const cached = () => (isOfAll && ofAllHosts && ofAllHosts.startedMs > oldestMs ? ofAllHosts : undefined);
         const compute = async () => {
-          using _slot = pool.take(caller.tenant);
+          using _slot = limit.take(caller.tenant);
           return await limiter.run(async () => {
             caller.signal.throwIfAborted();
             // Requests that have waited together share one result.

@@ -40,7 +40,7 @@ export class AccessControl {
     return ownerOf(this.#records, kind, name);
   }
 
-  /** Returns whose shares of a host's pools a request uses. */
+  /** Returns whose shares of a host's limits a request uses. */
   tenantOf(actor: Actor, stack?: string): Tenant {
     return tenantOf(this.#records, actor, stack);
   }

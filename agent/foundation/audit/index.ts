@@ -10,7 +10,7 @@ import { membersOf, queryAllHosts } from '../hosts/query-all-hosts.ts';
 import type { OpenFolder } from '../lib/folder.ts';
 import { Limiter } from '../lib/limiter.ts';
 import { counter } from '../lib/module.ts';
-import { SharedPool } from '../lib/shared-pool.ts';
+import { SharedLimit } from '../lib/shared-limit.ts';
 import type { AuditApi } from './api.ts';
 import { filesCall, inspectCall, searchCall } from './audit-calls.ts';
 import { AuditLog } from './audit-log.ts';
@@ -74,7 +74,7 @@ export function createAuditModule(base: AuditModuleDeps) {
   calls.serve(inspectCall, ({ name }) => segments.inspect(name));
   const verifier = new Verifier(deps);
 
-  const requests = new SharedPool('audit-searches', WAITING_SEARCHES_MAX, { hasOuterLimit: true });
+  const requests = new SharedLimit('audit-searches', WAITING_SEARCHES_MAX, { hasOuterLimit: true });
   const api: AuditApi = {
     audit: {
       record: (attempt) => audit.record(attempt),

@@ -4,7 +4,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
-import { SharedPool } from '../lib/shared-pool.ts';
+import { SharedLimit } from '../lib/shared-limit.ts';
 import type { Authenticator } from './auth.ts';
 
 /** The interval of heartbeat comments. They keep proxies from closing an idle stream, and let each side detect a dead peer. */
@@ -83,7 +83,7 @@ export class EventStreams {
   readonly #platform: Pick<CatalogApi & Authenticator, 'watch' | 'isRevoked'>;
   /** The open streams and the request of each. */
   readonly #open = new Map<EventStream | Readable, FastifyRequest>();
-  readonly #pool = new SharedPool('api-streams', limits.apiStreams);
+  readonly #limit = new SharedLimit('api-streams', limits.apiStreams);
   #unwatch: (() => void) | undefined;
   #isClosed = false;
 
@@ -132,7 +132,7 @@ export class EventStreams {
   #track(stream: EventStream | Readable, { raw, request }: FastifyReply): void {
     this.#open.set(stream, request);
     raw.once('close', () => stream.destroy());
-    stream.once('close', this.#pool.take(request.actor && request.tenant()).release);
+    stream.once('close', this.#limit.take(request.actor && request.tenant()).release);
     this.#unwatch ??= this.#watchPermissions();
     stream.once('close', () => {
       this.#open.delete(stream);
@@ -167,7 +167,7 @@ export class EventStreams {
     }
     const guests = () => [...this.#open.values()].filter((other) => other.actor?.role === 'guest').length;
     const tenant = actor && request.tenant();
-    if (!this.#pool.hasRoomFor(tenant)) throw new ShoalError('rate-limited', this.#pool.refusalOf(tenant));
+    if (!this.#limit.hasRoomFor(tenant)) throw new ShoalError('rate-limited', this.#limit.refusalOf(tenant));
     if (actor?.role !== 'guest' || guests() < limits.apiStreams / 2) return;
     throw new ShoalError('rate-limited', msg('http.too-many-streams', { max: limits.apiStreams }));
   }

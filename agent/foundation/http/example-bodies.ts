@@ -182,7 +182,7 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
     memoryCapacityBytes: 4_000_000_000,
     cpuMilli: 2_000,
   },
-  setFloatingPool: { range: '192.168.1.240-192.168.1.249' },
+  setFloatingRange: { range: '192.168.1.240-192.168.1.249' },
   takeIngressAddress: {},
   takeAppAddress: { ports: [{ protocol: 'tcp', port: 5432, targetPort: 5432 }] },
   setIngress: { domain: 'apps.example.com' },

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { limits } from '../../../protocol/limits.ts';
 import { ConnectionLimit } from '../lib/connection-limit.ts';
-import { type PoolSlot, SharedPool } from '../lib/shared-pool.ts';
+import { type LimitSlot, SharedLimit } from '../lib/shared-limit.ts';
 import type { Api } from './typed.ts';
 
 /**
@@ -10,11 +10,11 @@ import type { Api } from './typed.ts';
  */
 export function limitConnections(app: Api): void {
   const connections = new ConnectionLimit(app.server, limits.apiConnections);
-  const pool = new SharedPool('api-requests', limits.apiConnections, { hasOuterLimit: true });
-  const slotsBySocket = new WeakMap<Socket, Set<PoolSlot>>();
+  const limit = new SharedLimit('api-requests', limits.apiConnections, { hasOuterLimit: true });
+  const slotsBySocket = new WeakMap<Socket, Set<LimitSlot>>();
   // A pipelined response that still waits for its turn gets no event when the connection closes.
-  const watch = (socket: Socket): Set<PoolSlot> => {
-    const slots = new Set<PoolSlot>();
+  const watch = (socket: Socket): Set<LimitSlot> => {
+    const slots = new Set<LimitSlot>();
     slotsBySocket.set(socket, slots);
     socket.once('close', () => {
       for (const slot of slots) slot.release();
@@ -24,7 +24,7 @@ export function limitConnections(app: Api): void {
   app.addHook('onRequest', async (request, reply) => {
     const { actor, socket } = request;
     if (actor === undefined || socket.destroyed) return;
-    const slot = pool.take(request.tenant());
+    const slot = limit.take(request.tenant());
     const slots = (slotsBySocket.get(socket) ?? watch(socket)).add(slot);
     const endHold = connections.hold(socket);
     reply.raw.once('close', () => {

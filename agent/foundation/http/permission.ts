@@ -27,7 +27,7 @@ declare module 'fastify' {
     authorize(action: AccessAction, resource: Resource): void;
     /** Checks that the sender still has the route's permission. A transfer can take it away while a stream is open. */
     isPermitted(): boolean;
-    /** Returns whose shares of a host's pools the request uses. */
+    /** Returns whose shares of a host's limits the request uses. */
     tenant(): Tenant;
     /** Returns a response body or a stream event as the sender may see it. */
     redact(body: unknown): unknown;

@@ -5,7 +5,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { NO_TEAM } from '../lib/calling-team.ts';
 import { shareOf } from '../lib/core/share.ts';
 
-const POOL = 'calls';
+const LIMIT = 'calls';
 /** Shoal can always run this many calls of each method, from the reserve. */
 const OWN_CALLS_MIN = 8;
 
@@ -27,10 +27,10 @@ export class CallSlots {
     if (running.length >= capacity || used >= Math.max(share, team === undefined ? OWN_CALLS_MIN : 1)) {
       if (team === undefined) throw new ShoalError('rate-limited', msg('mesh.too-many-calls'));
       const names = {
-        team: team === NO_TEAM ? msg('host-pools.no-team') : msg('host-pools.team', { team }),
-        pool: msg(`host-pools.name-${POOL}`),
+        team: team === NO_TEAM ? msg('host-limits.no-team') : msg('host-limits.team', { team }),
+        limit: msg(`host-limits.name-${LIMIT}`),
       };
-      throw new ShoalError('rate-limited', msg('host-pools.team-work', { ...names, used, capacity, others }));
+      throw new ShoalError('rate-limited', msg('host-limits.team-work', { ...names, used, capacity, others }));
     }
     running.push(holder);
     this.#running.set(from, running);

@@ -6,7 +6,7 @@ import { teamCountOf } from '../../foundation/access/core/tenants.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { workerRoleOf } from '../../foundation/hosts/core/worker-rules.ts';
 import type { Emitter } from '../../foundation/lib/emitter.ts';
-import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { ignore, sendBytes } from '../../foundation/mesh/byte-streams.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import type { RequestOf } from '../../foundation/mesh/define-call.ts';
@@ -39,7 +39,7 @@ interface WorkerReadsDeps {
 export class WorkerReads {
   readonly #deps: WorkerReadsDeps;
   readonly #rules: ReadRule[] = [];
-  readonly #pool = new SharedPool('worker-downloads', READS_MAX, { perUser: READS_PER_WORKER_MAX });
+  readonly #limit = new SharedLimit('worker-downloads', READS_MAX, { perUser: READS_PER_WORKER_MAX });
 
   constructor(deps: WorkerReadsDeps) {
     this.#deps = deps;
@@ -67,7 +67,7 @@ export class WorkerReads {
     if (blob === undefined) throw notFound(request.digest);
     const { digest, sizeBytes } = blob;
     const teams = [workerRoleOf(records, worker)?.team ?? []].flat();
-    using _slot = this.#pool.take({ user: worker, teams, isAdmin: false, teamCount: teamCountOf(records) });
+    using _slot = this.#limit.take({ user: worker, teams, isAdmin: false, teamCount: teamCountOf(records) });
     const download = localIndex.sizeOf(digest) === sizeBytes ? undefined : swarm.download(blob, signal);
     await (download?.opened ?? blobs.touch([digest]));
     const done = download?.done ?? Promise.resolve();

@@ -8,7 +8,7 @@ import type { ContainerState } from '../../../protocol/schemas/foundation/host.t
 import { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import { FileAccess } from '../../../protocol/schemas/inspection/container-files.ts';
 import type { Engine } from '../../foundation/docker/engine.ts';
-import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineStream } from '../../foundation/mesh/define-call.ts';
 import { requireContainer } from '../../workloads/runtime/require-container.ts';
@@ -38,9 +38,9 @@ export interface ContainerStreamsDeps {
 /** Connects to `FILE_SCRIPT` in a container on any host, or to an export of its file system. The caller checks permissions. */
 export class ContainerStreams {
   readonly #deps: ContainerStreamsDeps;
-  readonly #pools = {
-    script: new SharedPool('file-transfers', STREAMS_MAX.script),
-    export: new SharedPool('commits', STREAMS_MAX.export, { adminSlots: 1 }),
+  readonly #limits = {
+    script: new SharedLimit('file-transfers', STREAMS_MAX.script),
+    export: new SharedLimit('commits', STREAMS_MAX.export, { adminSlots: 1 }),
   };
 
   constructor(deps: ContainerStreamsDeps) {
@@ -70,7 +70,7 @@ export class ContainerStreams {
     const { engineId, name, phase } = requireContainer(replica, request.container);
     if (engineId === undefined || (purpose === 'script' && phase !== 'running'))
       throw new ShoalError('conflict', msg('files.not-running', { container: name }));
-    const { release } = this.#pools[purpose].take(request.tenant);
+    const { release } = this.#limits[purpose].take(request.tenant);
     try {
       const stream = await (purpose === 'script'
         ? this.#script(engineId, user, signal)

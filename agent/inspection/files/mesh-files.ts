@@ -10,7 +10,7 @@ import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import { checkHostAvailable } from '../../foundation/hosts/check-host-available.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
-import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import type { Blobs } from '../../images/blobs/blobs.ts';
 import type { Images } from '../../images/registry/images.ts';
 import type { FileContext, FilePath, FilesPlatform } from './api.ts';
@@ -35,7 +35,7 @@ export type MeshFilesDeps = ContainerStreamsDeps &
 export class MeshFiles implements FilesPlatform {
   readonly #deps: MeshFilesDeps;
   readonly #streams: ContainerStreams;
-  readonly #sessions = new SharedPool('file-transfers', SESSIONS_MAX, { perUser: SESSIONS_PER_ACTOR_MAX });
+  readonly #sessions = new SharedLimit('file-transfers', SESSIONS_MAX, { perUser: SESSIONS_PER_ACTOR_MAX });
 
   constructor(deps: MeshFilesDeps) {
     this.#deps = deps;

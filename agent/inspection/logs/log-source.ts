@@ -16,7 +16,7 @@ import { hasText } from './has-text.ts';
 import type { HistorySource } from './history/history-source.ts';
 import type { LoggingContainer } from './history/log-sink.ts';
 import { MergedLogs } from './merged-logs.ts';
-import { ReaderPool } from './reader-pool.ts';
+import { ReaderLimit } from './reader-limit.ts';
 import { sendRecords } from './record-stream.ts';
 import { tailLines } from './tail-lines.ts';
 
@@ -43,7 +43,7 @@ export interface LogSourceDeps {
 /** Serves the logs of this host's containers to this member and to others. It reads from Docker on demand, and adds the lines of other sources from the history. */
 export class LogSource {
   readonly #deps: LogSourceDeps;
-  readonly #readers = new ReaderPool('log-streams');
+  readonly #readers = new ReaderLimit('log-streams');
 
   constructor(deps: LogSourceDeps) {
     this.#deps = deps;

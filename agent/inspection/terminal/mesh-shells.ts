@@ -8,7 +8,7 @@ import type { AccessControl } from '../../foundation/access/access-control.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import { checkHostAvailable } from '../../foundation/hosts/check-host-available.ts';
 import { dropOldest } from '../../foundation/lib/core/drop-oldest.ts';
-import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import type { ShellAttach, ShellContext, ShellPlatform } from './api.ts';
 import type { ShellCalls } from './shell-calls.ts';
 
@@ -20,7 +20,7 @@ export class MeshShells implements ShellPlatform {
   readonly #calls: ShellCalls;
   readonly #find: (container: string) => Container | undefined;
   readonly #access: AccessControl;
-  readonly #connections = new SharedPool('shell-connections', CONNECTIONS_MAX, { hasOuterLimit: true });
+  readonly #connections = new SharedLimit('shell-connections', CONNECTIONS_MAX, { hasOuterLimit: true });
   /** The latest tickets of mesh admins. A connection carries no token, so any other counts for the container's team. */
   readonly #adminTickets = new Set<string>();
 

@@ -13,7 +13,7 @@ import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Controller, Controllers, Result } from '../../foundation/lib/controllers/controller.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import type { Log } from '../../foundation/lib/log.ts';
-import { type PoolSlot, SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { type LimitSlot, SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { requireContainer } from '../../workloads/runtime/require-container.ts';
 import type { ExecTracker } from './exec-tracker.ts';
 import { findEndReason } from './find-end-reason.ts';
@@ -54,7 +54,7 @@ export interface OpenShell extends ShellRequest {
 }
 
 interface Entry {
-  readonly slot: PoolSlot;
+  readonly slot: LimitSlot;
   readonly session: ShellSession;
   readonly container: ContainerState;
   readonly request: OpenShell;
@@ -75,7 +75,7 @@ export class Shells {
   readonly #tickets: Tickets;
   /** The open connections, and the user of each. */
   readonly #viewers = new Map<Duplex, { readonly holder: Holder; readonly stack: string }>();
-  readonly #pool = new SharedPool('shells', limits.shells);
+  readonly #limit = new SharedLimit('shells', limits.shells);
   readonly #starting = new Limiter(START_CONCURRENCY);
   readonly #sweeper: Controller;
   readonly #stopped = new AbortController();
@@ -103,7 +103,7 @@ export class Shells {
       );
     }
     this.#evictEnded(request);
-    const slot = this.#pool.take(request.tenant);
+    const slot = this.#limit.take(request.tenant);
     try {
       return await this.#start({ container, request, slot }, container.engineId, signal);
     } catch (error) {
@@ -252,8 +252,8 @@ export class Shells {
       .filter(([, { session, endedAtMs }]) => endedAtMs !== undefined && session.viewers === 0)
       .sort(([, a], [, b]) => (a.endedAtMs ?? 0) - (b.endedAtMs ?? 0));
     for (const [id, { request }] of ended) {
-      if (this.#pool.hasRoomFor(tenant)) return;
-      if (request.tenant?.teams[0] === tenant?.teams[0] || !this.#pool.hasRoomFor()) this.#remove(id);
+      if (this.#limit.hasRoomFor(tenant)) return;
+      if (request.tenant?.teams[0] === tenant?.teams[0] || !this.#limit.hasRoomFor()) this.#remove(id);
     }
   }
 

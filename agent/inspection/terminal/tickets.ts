@@ -4,14 +4,14 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import type { Holder } from '../../foundation/access/credentials.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
-import { type PoolSlot, SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { type LimitSlot, SharedLimit } from '../../foundation/lib/shared-limit.ts';
 
 /** A ticket expires if it is not used within this time. */
 const TICKET_TTL_MS = 30_000;
 const TICKETS_MAX = 1_024;
 
 interface IssuedTicket {
-  readonly slot: PoolSlot;
+  readonly slot: LimitSlot;
   readonly sessionId: string;
   readonly holder: Holder;
   /** On the monotonic clock. */
@@ -21,7 +21,7 @@ interface IssuedTicket {
 /** Issues single-use tickets to attach to a session. They are needed because browsers cannot send headers with a WebSocket. */
 export class Tickets {
   readonly #clock: Clock;
-  readonly #pool = new SharedPool('shell-tickets', TICKETS_MAX);
+  readonly #limit = new SharedLimit('shell-tickets', TICKETS_MAX);
   readonly #issued = new Map<string, IssuedTicket>();
 
   constructor(clock: Clock) {
@@ -31,7 +31,7 @@ export class Tickets {
   /** Creates a ticket for a session. @throws ShoalError rate-limited */
   issue(sessionId: string, holder: Holder, tenant?: Tenant): { readonly ticket: string; readonly expiresAtMs: number } {
     this.#expire();
-    const slot = this.#pool.take(tenant);
+    const slot = this.#limit.take(tenant);
     const ticket = randomBytes(24).toString('base64url');
     const expiresAtMs = this.#clock.monotonicMs() + TICKET_TTL_MS;
     this.#issued.set(ticket, { sessionId, holder, expiresAtMs, slot });

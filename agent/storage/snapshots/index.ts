@@ -4,7 +4,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
-import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { currentCopy } from '../volumes/core/copies.ts';
 import type { VolumesServices } from '../volumes/index.ts';
 import type { SnapshotsApi } from './api.ts';
@@ -93,7 +93,7 @@ const IMPORTS_MAX = 48;
 
 function createApi({ access, catalog, events, clock }: SnapshotsModuleDeps, store: SnapshotStore): SnapshotsApi {
   const records = catalogViewOf(catalog);
-  const imports = new SharedPool('snapshot-imports', IMPORTS_MAX, { hasOuterLimit: true });
+  const imports = new SharedLimit('snapshot-imports', IMPORTS_MAX, { hasOuterLimit: true });
   return {
     snapshots: {
       list: (stack, volume) => listSnapshots(records, stack, volume),

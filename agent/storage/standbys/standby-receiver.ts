@@ -10,7 +10,7 @@ import { CopyId, type VolumeCopy } from '../../../protocol/schemas/storage/volum
 import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
-import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { copiesOf, copyKey } from '../volumes/core/copies.ts';
 import { usesOfAll } from '../volumes/core/mounts.ts';
 import { isFinishedStandby, isStandby, type StandbyCopy } from '../volumes/core/standby-copies.ts';
@@ -67,7 +67,7 @@ const changed = () => new ShoalError('conflict', msg('standbys.changed'));
 export class StandbyReceiver {
   readonly #context: StandbysContext;
   readonly #sessions = new Map<string, Session>();
-  readonly #pool = new SharedPool('standby-copies', SESSIONS_MAX);
+  readonly #limit = new SharedLimit('standby-copies', SESSIONS_MAX);
   /** The last pull of the images of each volume's apps. */
   readonly #pulls = new Map<string, { isRunning: boolean; problem: Message | undefined }>();
   /** Asks a host for the tickets to its spare copies of a set. */
@@ -232,7 +232,7 @@ export class StandbyReceiver {
   ): Promise<Session> {
     const { hostOf, records, stopped } = this.#context;
     using stack = new DisposableStack();
-    stack.use(this.#pool.take(tenantOfStack(records, copy.stack)));
+    stack.use(this.#limit.take(tenantOfStack(records, copy.stack)));
     const ended = stack.adopt(new AbortController(), (abort) => abort.abort());
     const ticket = await hostOf(copy.hostId).receive(
       copy.dockerName,

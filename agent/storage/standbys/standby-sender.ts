@@ -4,7 +4,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
 import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
 import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';
-import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { checkTarget, rankHosts } from '../volumes/choose-host.ts';
 import { currentCopy } from '../volumes/core/copies.ts';
 import { baseName } from '../volumes/core/mounts.ts';
@@ -40,7 +40,7 @@ interface Progress {
 export class StandbySender {
   readonly #context: StandbysContext;
   readonly #receiver: StandbyReceiver;
-  readonly #pool = new SharedPool('standby-updates', UPDATES_MAX);
+  readonly #limit = new SharedLimit('standby-updates', UPDATES_MAX);
   readonly #progress = new Map<string, Progress>();
 
   constructor(context: StandbysContext, receiver: StandbyReceiver) {
@@ -79,8 +79,8 @@ export class StandbySender {
       Math.max(progress.notBeforeMs, isSettled ? progress.startedMs + set.intervalMs : 0) - clock.monotonicMs();
     if (waitMs > 0) return { requeueAfterMs: waitMs };
     const tenant = tenantOfStack(records, set.stack);
-    if (!this.#pool.hasRoomFor(tenant)) return { requeueAfterMs: REST_MS };
-    using _slot = this.#pool.take(tenant);
+    if (!this.#limit.hasRoomFor(tenant)) return { requeueAfterMs: REST_MS };
+    using _slot = this.#limit.take(tenant);
     progress.startedMs = clock.monotonicMs();
     let problem: Message | undefined;
     try {

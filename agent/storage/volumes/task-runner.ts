@@ -15,7 +15,7 @@ import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
 import { type Controller, type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { pause } from '../../foundation/lib/pause.ts';
-import { type PoolSlot, SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { type LimitSlot, SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { recordEnds } from '../../foundation/operations/change-operation.ts';
 import { endOperation, operationWrite, readOperation } from '../../foundation/operations/core/lifecycle.ts';
 import { readMoveOperation } from '../../workloads/apps/core/drains.ts';
@@ -52,7 +52,7 @@ export class TaskRunner {
   readonly #context: VolumesContext;
   readonly #hostOf: (hostId: HostId) => DataHost;
   readonly #tasks = new Map<Kind, VolumeTask>();
-  readonly #pool = new SharedPool('volume-operations', AT_ONCE_MAX, { adminSlots: 1 });
+  readonly #limit = new SharedLimit('volume-operations', AT_ONCE_MAX, { adminSlots: 1 });
   readonly #running = new Map<OperationId, AbortController>();
   readonly #controller: Controller;
 
@@ -103,12 +103,12 @@ export class TaskRunner {
     this.#tasks.set(kind, task);
   }
 
-  /** Waits for a slot of this host's pool. Its holder must not wait for another host, which may be waiting for a slot too. */
-  async takeSlot(stack: string, signal: AbortSignal): Promise<PoolSlot> {
+  /** Waits for a slot of this host's limit. Its holder must not wait for another host, which may be waiting for a slot too. */
+  async takeSlot(stack: string, signal: AbortSignal): Promise<LimitSlot> {
     const tenant = () => tenantOfStack(this.#context.records, stack);
-    while (!this.#pool.hasRoomFor(tenant()))
-      await this.#context.waitUntil(() => this.#pool.hasRoomFor(tenant()), Number.POSITIVE_INFINITY, signal);
-    return this.#pool.take(tenant());
+    while (!this.#limit.hasRoomFor(tenant()))
+      await this.#context.waitUntil(() => this.#limit.hasRoomFor(tenant()), Number.POSITIVE_INFINITY, signal);
+    return this.#limit.take(tenant());
   }
 
   /** Returns a running operation, unless its volumes refer to another one. */
@@ -130,9 +130,9 @@ export class TaskRunner {
     if (operation === undefined || !performsFor(operation.hostId) || operation.parentId !== undefined) return;
     // A drain is a mesh admin's work, whoever owns the volume.
     const tenant = { ...tenantOfStack(records, operation.stack), ...(operation.drainId && { isAdmin: true }) };
-    if (this.#running.has(id) || !this.#pool.hasRoomFor(tenant)) return POLL;
+    if (this.#running.has(id) || !this.#limit.hasRoomFor(tenant)) return POLL;
     this.#perform(operation)
-      .finally(this.#pool.take(tenant).release)
+      .finally(this.#limit.take(tenant).release)
       .then(() => this.#controller.wakeAll())
       .catch((error: unknown) =>
         log.warn({ operation: id, error }, 'failed to store the result of a volume operation'),

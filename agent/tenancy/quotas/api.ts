@@ -1,5 +1,5 @@
-import type { PoolStatus } from '../../../protocol/schemas/tenancy/pool.ts';
 import type { Prices, QuotaStatus } from '../../../protocol/schemas/tenancy/quota.ts';
+import type { SharedLimitStatus } from '../../../protocol/schemas/tenancy/shared-limit.ts';
 import type { CatalogApi } from '../../foundation/catalog/api.ts';
 import type { DailyUsage } from './core/report.ts';
 
@@ -8,8 +8,8 @@ export interface QuotasApi {
     /** Returns the names of all teams. */
     teams(): readonly string[];
     statusOf(teams: readonly string[]): Promise<QuotaStatus[]>;
-    /** Returns the shared pools with all their holders. */
-    pools(): PoolStatus[];
+    /** Returns the shared limits with all their holders. */
+    sharedLimits(): SharedLimitStatus[];
     prices(): Prices;
     /** Returns the current day in UTC. */
     today(): string;

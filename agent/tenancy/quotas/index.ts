@@ -16,14 +16,14 @@ import { QuotaGuard, type QuotaGuardDeps } from './quota-guard.ts';
 import { pricesRecord, usageRecords } from './records.ts';
 import { quotaRoutes, usageReportRoutes } from './routes.ts';
 import type { HistoryTrimmerDeps } from './shares/history-trimmer.ts';
-import { poolRoutes } from './shares/routes.ts';
+import { sharedLimitRoutes } from './shares/routes.ts';
 import { Shares } from './shares/shares.ts';
 import { UsageRecorder, type UsageRecorderDeps } from './usage-recorder.ts';
 
 export const quotasModule = {
   records: [quotaRecords, pricesRecord, usageRecords],
   commands: quotaCommands,
-  routes: [quotaRoutes, usageReportRoutes, poolRoutes],
+  routes: [quotaRoutes, usageReportRoutes, sharedLimitRoutes],
 };
 
 export type QuotasModuleDeps = CatalogServices &
@@ -68,7 +68,7 @@ function createApi(
       }
       return statuses;
     },
-    pools: () => shares.status(),
+    sharedLimits: () => shares.status(),
     prices: () => view.get(pricesRecord.key()) ?? {},
     today: () => dayOf(clock.nowMs()),
     usageOn: (day, teams) =>

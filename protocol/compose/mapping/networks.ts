@@ -72,11 +72,11 @@ function mapNetwork(context: Context, network: Field): Network {
     if (isIsolation) option.refuse(msg('mapping.why-own-network'));
     else if (option.key !== (isMacvlan ? 'parent' : 'encrypted')) option.ignore(msg('mapping.why-own-network'));
   }
-  for (const pool of network
+  for (const config of network
     .get('ipam', 'config')
     .items()
     .slice(isMacvlan ? 1 : 0))
-    pool.ignore(msg('mapping.why-addresses'));
+    config.ignore(msg('mapping.why-addresses'));
   return {
     name,
     ...compact({
@@ -89,8 +89,8 @@ function mapNetwork(context: Context, network: Field): Network {
 
 function macvlanOf(network: Field): Macvlan | undefined {
   const parent = network.get('driver_opts', 'parent').text();
-  const [pool] = network.get('ipam', 'config').items();
-  const [subnet, range, gateway] = ['subnet', 'ip_range', 'gateway'].map((key) => pool?.get(key).text());
+  const [config] = network.get('ipam', 'config').items();
+  const [subnet, range, gateway] = ['subnet', 'ip_range', 'gateway'].map((key) => config?.get(key).text());
   return parent && subnet && range
     ? { parent, subnet, range, ...compact({ gateway }) }
     : network.error(msg('mapping.macvlan'));

@@ -11,8 +11,8 @@ const Selector = Type.Array(Constraint, {
   description: 'The hosts that may hold an address. An empty list selects all hosts on the LAN.',
 });
 
-export const FloatingPool = Type.Object({ first: Ipv4, last: Ipv4, selector: Selector });
-export type FloatingPool = Type.Static<typeof FloatingPool>;
+export const FloatingRange = Type.Object({ first: Ipv4, last: Ipv4, selector: Selector });
+export type FloatingRange = Type.Static<typeof FloatingRange>;
 
 const FloatingPort = Type.Object(
   {
@@ -63,10 +63,10 @@ export const FloatingFailure = Type.Object({
 });
 export type FloatingFailure = Type.Static<typeof FloatingFailure>;
 
-export const FloatingPoolSettings = Type.Object(FloatingPool.properties, { $id: 'FloatingPool' });
+export const FloatingRangeSettings = Type.Object(FloatingRange.properties, { $id: 'FloatingRange' });
 
 export const FloatingAddresses = Type.Object(
-  { pool: Type.Optional(FloatingPoolSettings), items: Type.Array(FloatingAddress) },
+  { range: Type.Optional(FloatingRangeSettings), items: Type.Array(FloatingAddress) },
   { $id: 'FloatingAddresses' },
 );
 export type FloatingAddresses = Type.Static<typeof FloatingAddresses>;
@@ -74,7 +74,7 @@ export type FloatingAddresses = Type.Static<typeof FloatingAddresses>;
 /** The response to taking an address. A host holds it a few seconds later. */
 export const TakenAddress = Type.Object(claimFields, { $id: 'TakenAddress' });
 
-export const FloatingPoolRequest = requestBody('FloatingPoolRequest', {
+export const FloatingRangeRequest = requestBody('FloatingRangeRequest', {
   range: Type.String({ maxLength: 64, description: '`FIRST-LAST` within one /24, or one address.' }),
   selector: Type.Optional(Type.Array(Constraint, { maxItems: 16, description: 'Default: the current selector.' })),
 });
@@ -88,8 +88,8 @@ export const AppAddressRequest = requestBody('AppAddressRequest', {
 
 const app = { stack: Name, app: AppName };
 export const floatingCommands = [
-  command('floating-pool.put', FloatingPoolRequest.properties),
-  command('floating-pool.delete', {}),
+  command('floating-range.put', FloatingRangeRequest.properties),
+  command('floating-range.delete', {}),
   command('floating-ingress.put', IngressAddressRequest.properties),
   command('floating-ingress.delete', {}),
   command('floating-app.put', { ...app, ...AppAddressRequest.properties }),

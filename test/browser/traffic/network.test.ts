@@ -355,11 +355,11 @@ it("shows each host's proxy, and sets the domain, the selector and the trusted p
   await page.getByRole('link', { name: 'https://web-shop.apps.example.com' }).waitFor();
 });
 
-it('sets a pool of floating addresses, and takes and releases one for an app', async () => {
+it('sets a range of floating addresses, and takes and releases one for an app', async () => {
   await visit('settings?tab=domains');
-  await button('Address pool').click();
+  await button('Address range').click();
   await field('First address').fill('192.168.1.0/24');
-  await refused('Save', 'First address', 'not a pool');
+  await refused('Save', 'First address', 'not a range');
   await field('First address').fill('192.168.1.240');
   await submit('Save');
   await button('Take an address').click();

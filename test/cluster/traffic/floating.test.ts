@@ -42,7 +42,7 @@ beforeAll(async () => {
   await h1.api('PUT', '/v1/stack-records/team', { body: {} });
   await deployed(h1, 'team/web', { replicas: 3 });
   await addRoute(h1, 'team/web', { host: 'web.test', targetPort: 80 });
-  await h1.exec('shoal', 'ingress', 'floating', 'pool', `${ingress}-${service}`);
+  await h1.exec('shoal', 'ingress', 'floating', 'range', `${ingress}-${service}`);
   await h1.exec('shoal', 'ingress', 'floating', 'add', 'ingress', '--address', ingress);
   await h1.exec('shoal', 'ingress', 'floating', 'add', 'team/web', '--port', '53:80');
 }, 600_000);

@@ -101,8 +101,8 @@ describe('every message code', () => {
     const isTable = (path: string) => path.startsWith('protocol/messages/') && !path.endsWith('/message.ts');
     const files = globSync(['agent/**/*.ts', 'protocol/**/*.ts']).filter((path) => !isTable(path));
     const source = files.map((path) => readFileSync(path, 'utf8')).join('\n');
-    // The code of a pool's name is built from the name that the pool is created with, and that of a call from its method.
-    const literals = Object.keys(english).map((code) => code.replace(/^(host-pools\.name-|calls\.)/, ''));
+    // The code of a limit's name is built from the name that the limit is created with, and that of a call from its method.
+    const literals = Object.keys(english).map((code) => code.replace(/^(host-limits\.name-|calls\.)/, ''));
     expect(literals.filter((code) => !source.includes(`'${code}'`))).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
-import type { PoolStatus } from '../../../../protocol/schemas/tenancy/pool.ts';
 import type { QuotaStatus, UsageDetail, UsageRow } from '../../../../protocol/schemas/tenancy/quota.ts';
+import type { SharedLimitStatus } from '../../../../protocol/schemas/tenancy/shared-limit.ts';
 import { writeCores } from '../../../../protocol/units.ts';
 import { usageError } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
@@ -20,7 +20,10 @@ const orNone =
 function addQuota(parent: Command, handle: Handle): void {
   const quota = parent.command('quota').description('Manage the quotas of teams, and report their usage');
   handle(quota.command('ls').description('List teams with what they use and their quotas'), listQuotas);
-  handle(quota.command('pools').description('List the pools that all teams share, and who uses them'), listPools);
+  handle(
+    quota.command('shared-limits').description('List the limits that all teams share, and who uses them'),
+    listSharedLimits,
+  );
   const set = quota
     .command('set')
     .description("Change a team's quotas (mesh admins only). 'none' removes a value")
@@ -107,18 +110,18 @@ async function listQuotas(session: Session): Promise<void> {
   for (const status of statuses) warnAbout(session, status);
 }
 
-async function listPools(session: Session): Promise<void> {
-  const { pools } = await (await session.api()).call('getPools');
-  const amount = ({ unit }: PoolStatus, ...values: number[]) =>
+async function listSharedLimits(session: Session): Promise<void> {
+  const { limits } = await (await session.api()).call('getSharedLimits');
+  const amount = ({ unit }: SharedLimitStatus, ...values: number[]) =>
     values.map((value) => (unit === 'bytes' ? formatBytes(value) : value)).join(' / ');
-  const largest = (pool: PoolStatus) =>
-    pool.holders.slice(0, 3).map(({ type, name, used, share }) => `${type} ${name} ${amount(pool, used, share)}`);
-  const columns: Column<PoolStatus>[] = [
-    { title: 'POOL', cell: ({ name }) => name },
-    { title: 'USED / SIZE', cell: (pool) => amount(pool, pool.used, pool.capacity) },
-    { title: 'LARGEST USE / SHARE', cell: (pool) => largest(pool).join(', ') || '-' },
+  const largest = (limit: SharedLimitStatus) =>
+    limit.holders.slice(0, 3).map(({ type, name, used, share }) => `${type} ${name} ${amount(limit, used, share)}`);
+  const columns: Column<SharedLimitStatus>[] = [
+    { title: 'LIMIT', cell: ({ name }) => name },
+    { title: 'USED / SIZE', cell: (limit) => amount(limit, limit.used, limit.capacity) },
+    { title: 'LARGEST USE / SHARE', cell: (limit) => largest(limit).join(', ') || '-' },
   ];
-  session.table(columns, pools, ({ name }) => name, 'no pools');
+  session.table(columns, limits, ({ name }) => name, 'no shared limits');
 }
 
 function warnAbout(session: Session, status: QuotaStatus): void {

@@ -12,7 +12,7 @@ import type { Session } from '../../session.ts';
 import { selectorText } from '../../view/format.ts';
 import { type Column, fieldLines, tableLines } from '../../view/table.ts';
 
-interface PoolFlags {
+interface RangeFlags {
   readonly selector?: readonly string[];
   readonly allHosts?: boolean;
 }
@@ -30,19 +30,19 @@ export function addFloating(ingress: Command, handle: Handle): void {
   handle(floating.command('ls').description('List the floating addresses and the hosts that hold them'), list);
   handle(
     floating
-      .command('pool')
-      .description('Set the pool of floating addresses (mesh admins only)')
-      .argument('<range>', "Unused addresses on the hosts' LAN, as FIRST-LAST, or 'none' to remove the pool")
+      .command('range')
+      .description('Set the range of floating addresses (mesh admins only)')
+      .argument('<range>', "Unused addresses on the hosts' LAN, as FIRST-LAST, or 'none' to remove the range")
       .addOption(repeatable('-s, --selector <rule>', 'Let only hosts with this label hold them, such as site==office'))
       .addOption(new Option('--all-hosts', 'Remove the selector').conflicts('selector')),
-    setPool,
+    setRange,
   );
   handle(
     floating
       .command('add')
       .description('Give the ingress or an app a floating address, or change the one that it has')
       .argument('<target>', TARGET)
-      .option('--address <address>', 'Take this address of the pool')
+      .option('--address <address>', 'Take this address of the range')
       .addOption(repeatable('-p, --port <port>', "An app's port, such as 5432, 80:8080 or udp/53; replaces the list")),
     take,
   );
@@ -61,27 +61,27 @@ const columns: readonly Column<FloatingAddress>[] = [
 async function list(session: Session): Promise<void> {
   const result = await (await session.api()).call('getFloatingAddresses');
   if (session.options.json === true) return session.json(result);
-  const { pool, items } = result;
+  const { range, items } = result;
   const fields = [
-    ['pool', pool ? `${pool.first}-${pool.last}` : 'none'],
-    ['hosts', pool && selectorText(pool)],
+    ['range', range ? `${range.first}-${range.last}` : 'none'],
+    ['hosts', range && selectorText(range)],
   ] as const;
   session.lines(fieldLines(fields, session.paint));
   if (items.length > 0) session.lines(['', ...tableLines(columns, items, session.paint)]);
-  else session.suggest(pool ? 'shoal ingress floating add ingress' : 'shoal ingress floating pool FIRST-LAST');
+  else session.suggest(range ? 'shoal ingress floating add ingress' : 'shoal ingress floating range FIRST-LAST');
   for (const { detail } of items.flatMap(({ problems }) => problems)) session.info(`warning: ${detail}`);
 }
 
-async function setPool(session: Session, flags: PoolFlags, [range = '']: readonly string[]): Promise<void> {
+async function setRange(session: Session, flags: RangeFlags, [range = '']: readonly string[]): Promise<void> {
   const selector = flags.allHosts ? [] : flags.selector?.map(forFlag('--selector', parseConstraint));
-  if (range === 'none' && selector !== undefined) throw usageError('a pool that is removed has no selector');
+  if (range === 'none' && selector !== undefined) throw usageError('a range that is removed has no selector');
   const api = await session.api();
   if (range === 'none') {
-    await api.call('deleteFloatingPool');
-    return session.done('pool removed', {});
+    await api.call('deleteFloatingRange');
+    return session.done('range removed', {});
   }
-  const pool = await api.call('setFloatingPool', { body: { range, selector } });
-  session.done(`floating addresses: ${pool.first}-${pool.last}`, pool);
+  const saved = await api.call('setFloatingRange', { body: { range, selector } });
+  session.done(`floating addresses: ${saved.first}-${saved.last}`, saved);
   session.suggest('shoal ingress floating add ingress');
 }
 

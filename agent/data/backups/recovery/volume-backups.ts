@@ -4,7 +4,7 @@ import type { BackedUpVolume } from '../../../../protocol/schemas/data/backup-ma
 import type { VolumeBackup } from '../../../../protocol/schemas/data/backup-source.ts';
 import type { BackupTargetRecord } from '../../../../protocol/schemas/data/backup-target.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
-import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import { originOf, paths } from '../offsite/core/layout.ts';
 import { hasSameOwner } from '../offsite/core/owners.ts';
 import { backupsAmong, readManifest, type StoredBackup } from '../offsite/manifests.ts';
@@ -28,7 +28,7 @@ type Found = ReturnType<typeof sourceOf> & Pick<VolumeBackup, 'lostAfter'>;
 /** Finds the backups of a volume in the targets themselves, so it also finds those that the catalog does not know. */
 export class VolumeBackups {
   readonly #deps: RecoveryDeps;
-  readonly #lookups = new SharedPool('backup-lookups', LOOKUPS_MAX, { adminSlots: 1 });
+  readonly #lookups = new SharedLimit('backup-lookups', LOOKUPS_MAX, { adminSlots: 1 });
   /** By the restic snapshot of their manifest, which never changes. */
   readonly #manifests = new Map<string, Awaited<ReturnType<typeof readVolumes>>>();
 

@@ -1,7 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
-import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import { repositoryResource } from '../../../images/registry/core/image-access.ts';
 import { pushImage } from '../../../images/registry/core/images.ts';
 import { repositoryRecords } from '../../../images/registry/records.ts';
@@ -54,7 +54,7 @@ export const stackBackupsModule = { commands, routes: [stackBackupRoutes] };
 export function createStackBackupsModule(base: StackBackupsModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const { records, meshId, access } = deps;
-  const plans = new SharedPool('backup-lookups', PLANS_MAX, { adminSlots: 1 });
+  const plans = new SharedLimit('backup-lookups', PLANS_MAX, { adminSlots: 1 });
   deps.stackRestores.addSource('backup', ({ backup }, ...rest) => fillFromBackup(deps, backup, ...rest));
   deps.runner.handle('image.restore', (command, context) => restoreImage(deps, command, context));
   const stackBackups: StackBackupsApi['stackBackups'] = {

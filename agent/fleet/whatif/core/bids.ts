@@ -17,12 +17,12 @@ export interface Bid {
   /** The slots on which one can rely. */
   readonly sureSlots: number;
   /** How many more replicas the limits on containers, addresses, ports and team shares allow. */
-  readonly poolSlots: number;
+  readonly shareSlots: number;
   readonly refusal?: Message;
   readonly missingImage?: string;
 }
 
-const NO_ROOM: Bid = { slots: 0, sureSlots: 0, poolSlots: 0 };
+const NO_ROOM: Bid = { slots: 0, sureSlots: 0, shareSlots: 0 };
 
 export const freeBytesOf = ({ capacity }: Pick<LiveHost, 'capacity'>): number =>
   capacity.allocatableBytes - capacity.promisedBytes - capacity.heldBytes;
@@ -38,17 +38,17 @@ function quoteOf({ key, selector, deployment }: Workload, requirement: Requireme
   const bid = quote(ledger, ask, facts, context);
   if (!bid.ok) return { ...NO_ROOM, refusal: fromDetail(bid.refusal) };
   const portCount = requirement.ports.length;
-  const poolSlots = Math.min(
+  const shareSlots = Math.min(
     limits.containersPerHost - ledger.claims.size,
     host.freeAddressCount,
     portCount === 0 ? Infinity : Math.floor((limits.portsPerHost - portsInUse(ledger).claimed.size) / portCount),
     ...(facts.shares ? shareLimits(ledger, ask, facts.shares, facts.portRange).map(({ slots }) => slots) : []),
   );
-  const slots = Math.max(0, Math.min(bid.offer.slots, poolSlots));
+  const slots = Math.max(0, Math.min(bid.offer.slots, shareSlots));
   const isDoubtful = host.isUnreliable || (!host.arePortsKnown && hasFixedPort(requirement));
   // A host accepts several replicas that must be apart only if one auction brings them all.
   const isApart = requirement.affinity?.some(({ app, rule, required }) => required && rule === 'apart' && app === key);
-  return { slots, sureSlots: isDoubtful ? 0 : Math.min(slots, isApart ? 1 : slots), poolSlots };
+  return { slots, sureSlots: isDoubtful ? 0 : Math.min(slots, isApart ? 1 : slots), shareSlots };
 }
 
 /** Limits a bid to what can start. A host bids without knowing whether it can get the image. */

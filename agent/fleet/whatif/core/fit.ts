@@ -49,7 +49,7 @@ const RIVAL_BIDS = 10_000;
 const sum = <T>(items: readonly T[], of: (item: T) => number): number => items.reduce((all, each) => all + of(each), 0);
 const fitting = (free: number, size: number): number => (size === 0 ? Infinity : Math.max(0, Math.floor(free / size)));
 
-/** How many slots of a host's pools a replica takes at most. */
+/** How many slots of a host's limits a replica takes at most. */
 const weightOf = ({ ports, entryBytes = 0 }: Requirement): number =>
   Math.max(1, ports.length, Math.ceil(entryBytes / ENTRY_BASE_BYTES));
 const sizeOf = ({ workload: { requirement } }: Move): string =>
@@ -110,7 +110,7 @@ function resourcesOf({ memoryReservationBytes, cpuMilli }: Requirement, overuseB
     },
     {
       size: 1,
-      freeOn: ({ bid }: Offer) => bid.poolSlots,
+      freeOn: ({ bid }: Offer) => bid.shareSlots,
       takenBy: weightOf,
     },
   ].filter(({ size }) => size > 0);

@@ -1,19 +1,19 @@
-/** The part of every pool that only mesh admins can use. */
+/** The part of every limit that only mesh admins can use. */
 const ADMIN_RESERVE = 0.1;
 /** A user gets less than a team, so that one user leaves room for the rest of the team. */
 const DIVISORS = { team: 2, user: 3 } as const;
 
 interface ShareInput {
   readonly capacity: number;
-  /** The use of the whole pool, without this holder's. */
+  /** The use of the whole limit, without this holder's. */
   readonly usedByOthers: number;
   readonly holder: 'team' | 'user' | 'admin';
-  /** The number of teams in the mesh. With fewer than two, pools are not divided. */
+  /** The number of teams in the mesh. With fewer than two, limits are not divided. */
   readonly teamCount: number;
 }
 
 /**
- * Returns the most that one holder may have of a shared pool: a fixed part of what the others and the reserve leave. Idle teams
+ * Returns the most that one holder may have of a shared limit: a fixed part of what the others and the reserve leave. Idle teams
  * therefore cost nothing, and a team always leaves as much as it takes. This is the dynamic threshold of Choudhury and Hahne,
  * "Dynamic queue length thresholds for shared-memory packet switches" (1998).
  */
@@ -24,7 +24,7 @@ export function shareOf({ capacity, usedByOthers, holder, teamCount }: ShareInpu
 }
 
 /**
- * Works like `shareOf`, for a pool that others can overfill because some of its use is never refused. A quarter of the pool is divided
+ * Works like `shareOf`, for a limit that others can overfill because some of its use is never refused. A quarter of the limit is divided
  * evenly as a minimum, so that no share falls to zero.
  */
 export function shareWithMinimum(input: ShareInput): number {

@@ -5,7 +5,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
-import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import type { Calls } from '../../../foundation/mesh/calls.ts';
 import { pieceStatement, type SwarmMessage } from '../../../foundation/mesh/core/swarm-messages.ts';
 import type { Identity } from '../../../foundation/mesh/identity.ts';
@@ -50,7 +50,7 @@ export class Swarm {
   readonly #deps: SwarmDeps;
   readonly #peerState;
   readonly #downloads = new Map<Digest, Download>();
-  readonly #pool = new SharedPool('blob-downloads', DOWNLOADS_MAX);
+  readonly #limit = new SharedLimit('blob-downloads', DOWNLOADS_MAX);
   readonly #fetches = new Map<string, AbortController>();
   readonly #signer: PieceSigner;
   readonly #ticker: Ticker;
@@ -167,7 +167,7 @@ export class Swarm {
   #begin(blob: DownloadRequest): Download {
     const tenant = blob.repository === undefined ? undefined : tenantOfRepository(this.#deps.records, blob.repository);
     const download = new Download(blob, this.#deps.clock.monotonicMs());
-    const { release } = this.#pool.take(tenant);
+    const { release } = this.#limit.take(tenant);
     download.done.promise.then(release, release);
     this.#downloads.set(blob.digest, download);
     this.#open(download).catch((error: unknown) => this.#end(blob.digest, download, asShoalError(error)));

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../foundation/lib/clock.ts';
-import type { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import type { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import type { RegistryBackend } from '../registry-backend.ts';
 import type { SentBlobs } from './sent-blobs.ts';
@@ -10,7 +10,7 @@ export interface HandlerDeps {
   readonly backend: RegistryBackend;
   readonly store: BlobStore;
   readonly uploads: UploadSessions;
-  readonly requests: SharedPool;
+  readonly requests: SharedLimit;
   readonly sent: SentBlobs;
   readonly clock: Clock;
 }

@@ -3,7 +3,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { assertNever } from '../../../foundation/lib/core/context.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
-import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import type { RegistryAction, RegistryBackend, RegistryClient } from '../registry-backend.ts';
 import { serveBlob } from './blobs.ts';
@@ -55,7 +55,7 @@ export function createRegistry({ backend, store, clock, log }: RegistryOptions):
     backend,
     store,
     uploads: new UploadSessions(store, clock),
-    requests: new SharedPool('registry-requests', CONNECTIONS_MAX, { hasOuterLimit: true }),
+    requests: new SharedLimit('registry-requests', CONNECTIONS_MAX, { hasOuterLimit: true }),
     sent: new SentBlobs(store, clock),
     clock,
   };

@@ -1,6 +1,6 @@
 import type { Tenant } from '../../../../protocol/schemas/foundation/tenant.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
-import { type PoolSlot, SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import { type LimitSlot, SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import { RegistryError } from './registry-error.ts';
 
@@ -12,7 +12,7 @@ const ABANDONED_MS = 60_000;
 interface Entry {
   readonly repository: string;
   readonly team: string | undefined;
-  readonly slot: PoolSlot;
+  readonly slot: LimitSlot;
   usedAtMs: number;
 }
 
@@ -26,7 +26,7 @@ export interface UploadSession {
 export class UploadSessions {
   readonly #store: BlobStore;
   readonly #clock: Clock;
-  readonly #pool = new SharedPool('registry-uploads', SESSIONS_MAX, { hasOuterLimit: true });
+  readonly #limit = new SharedLimit('registry-uploads', SESSIONS_MAX, { hasOuterLimit: true });
   readonly #entries = new Map<string, Entry>();
   readonly #busy = new Set<string>();
 
@@ -40,10 +40,10 @@ export class UploadSessions {
     const team = tenant?.teams[0];
     for (const [id, entry] of this.#entries) {
       const isAbandoned = !this.#busy.has(id) && this.#clock.monotonicMs() - entry.usedAtMs >= ABANDONED_MS;
-      const givesWay = isAbandoned && entry.team === team && !this.#pool.hasRoomFor(tenant);
+      const givesWay = isAbandoned && entry.team === team && !this.#limit.hasRoomFor(tenant);
       if (givesWay || this.#store.upload(id) === undefined) await this.end({ id });
     }
-    const slot = this.#pool.take(tenant);
+    const slot = this.#limit.take(tenant);
     const { id } = await this.#store.beginUpload().catch((error: unknown) => {
       slot.release();
       throw error;

@@ -14,7 +14,7 @@ import { type AccessFilter, accessLineOf, LINE_FEED, type Page, scanPage } from 
 import { logKeyOf } from '../core/log-keys.ts';
 import type { StoredSegment } from '../core/segment-files.ts';
 import type { SegmentStore } from '../history/segment-store.ts';
-import { ReaderPool } from '../reader-pool.ts';
+import { ReaderLimit } from '../reader-limit.ts';
 import { sendRecords } from '../record-stream.ts';
 
 export const accessLogStream = defineStream('logs.access', { request: AccessLogRequest, timeoutMs: 5_000 });
@@ -44,7 +44,7 @@ export interface AccessSourceDeps {
 export class AccessSource {
   readonly #deps: AccessSourceDeps;
   readonly #scans = new Limiter(1);
-  readonly #readers = new ReaderPool('access-log-streams');
+  readonly #readers = new ReaderLimit('access-log-streams');
 
   constructor(deps: AccessSourceDeps) {
     this.#deps = deps;

@@ -19,7 +19,7 @@ import { tryJson } from '../../../foundation/lib/core/try-json.ts';
 import type { Calls } from '../../../foundation/mesh/calls.ts';
 import { defineStream } from '../../../foundation/mesh/define-call.ts';
 import { historyKeyOf, isKind, keyPrefixOf, later } from '../core/log-keys.ts';
-import { ReaderPool } from '../reader-pool.ts';
+import { ReaderLimit } from '../reader-limit.ts';
 import { sendRecords } from '../record-stream.ts';
 import {
   endOf,
@@ -58,7 +58,7 @@ export interface HistorySourceDeps extends HistorySearchDeps {
 export class HistorySource {
   readonly #deps: HistorySourceDeps;
   readonly #search: HistorySearch;
-  readonly #readers = new ReaderPool('log-searches', limits.logSearches);
+  readonly #readers = new ReaderLimit('log-searches', limits.logSearches);
   readonly #listed = new Map<string, LastOutput>();
 
   constructor(deps: HistorySourceDeps) {

@@ -9,7 +9,7 @@ import { ContainerIdSchema } from '../../../../protocol/schemas/foundation/commo
 import { Tenant } from '../../../../protocol/schemas/foundation/tenant.ts';
 import type { AccessControl } from '../../../foundation/access/access-control.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
-import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import type { Calls } from '../../../foundation/mesh/calls.ts';
 import { defineStream } from '../../../foundation/mesh/define-call.ts';
 import type { RuntimeServices } from '../../../workloads/runtime/index.ts';
@@ -42,8 +42,8 @@ export interface PortForwardsDeps extends Pick<RuntimeServices, 'findLocalContai
 /** Connects clients to the TCP ports of containers on any host. */
 export class PortForwards {
   readonly #deps: PortForwardsDeps;
-  readonly #open = new SharedPool('port-forwards', CONNECTIONS_MAX, { perUser: PER_ACTOR_MAX });
-  readonly #relays = new SharedPool('port-forwards', RELAYS_MAX);
+  readonly #open = new SharedLimit('port-forwards', CONNECTIONS_MAX, { perUser: PER_ACTOR_MAX });
+  readonly #relays = new SharedLimit('port-forwards', RELAYS_MAX);
 
   constructor(deps: PortForwardsDeps) {
     this.#deps = deps;

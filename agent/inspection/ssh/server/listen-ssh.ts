@@ -4,7 +4,7 @@ import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import { ConnectionLimit } from '../../../foundation/lib/connection-limit.ts';
-import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import type { SshBackend } from './ssh-backend.ts';
 
 const CONNECTIONS_MAX = 256;
@@ -19,7 +19,7 @@ export async function listenSsh(
 ): Promise<Disposable & { readonly port: number }> {
   const server = createServer({ noDelay: true, pauseOnConnect: true });
   const limit = new ConnectionLimit(server, CONNECTIONS_MAX);
-  const pool = new SharedPool('ssh-connections', CONNECTIONS_MAX, { perUser: PER_ACTOR_MAX });
+  const shares = new SharedLimit('ssh-connections', CONNECTIONS_MAX, { perUser: PER_ACTOR_MAX });
   const sockets = new Set<Socket>();
   server.on('connection', (socket) => {
     const cancelTimeout = backend.clock.after(LOGIN_MS, () => socket.destroy());
@@ -28,8 +28,8 @@ export async function listenSsh(
     socket.once('close', () => sockets.delete(socket));
     const admit = (actor: Actor): string | undefined => {
       const tenant = backend.access.tenantOf(actor);
-      if (!pool.hasRoomFor(tenant)) return formatMessage(pool.refusalOf(tenant));
-      if (!socket.destroyed) socket.once('close', pool.take(tenant).release);
+      if (!shares.hasRoomFor(tenant)) return formatMessage(shares.refusalOf(tenant));
+      if (!socket.destroyed) socket.once('close', shares.take(tenant).release);
       limit.hold(socket);
       cancelTimeout();
       return undefined;

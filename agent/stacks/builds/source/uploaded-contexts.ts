@@ -9,7 +9,7 @@ import { formatBytes } from '../../../../protocol/units.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
 import { type Archive, counted, fromArchiveFile } from '../../../foundation/lib/archive-file.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
-import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import type { PrivateBlobs } from '../../../images/blobs/private-blobs.ts';
 import type { SizedBlob } from '../../../images/blobs/replication/replication.ts';
 import { buildRecords } from '../records.ts';
@@ -34,7 +34,7 @@ const purposeOf = (stack: string) => `build-context/${stack}`;
 /** Stores uploaded build contexts as replicated blobs, so that any host can build them. */
 export class UploadedContexts {
   readonly #deps: UploadedContextsDeps;
-  readonly #pool = new SharedPool('build-uploads', UPLOADS_MAX, { hasOuterLimit: true });
+  readonly #limit = new SharedLimit('build-uploads', UPLOADS_MAX, { hasOuterLimit: true });
   readonly #receiving = new Set<{ readonly stack: string }>();
 
   constructor(deps: UploadedContextsDeps) {
@@ -55,7 +55,7 @@ export class UploadedContexts {
     const { privateBlobs, cipher, clock } = this.#deps;
     if ([...this.#receiving].filter((each) => each.stack === stack).length >= PARALLEL_MAX)
       throw new ShoalError('rate-limited', msg('build-source.too-many-uploads', { stack }));
-    using _slot = this.#pool.take(tenant);
+    using _slot = this.#limit.take(tenant);
     const upload = { stack };
     this.#receiving.add(upload);
     try {

@@ -6,7 +6,7 @@ import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import type { Controller, Result } from '../../../foundation/lib/controllers/controller.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
-import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import { tagRecords } from '../../../images/registry/records.ts';
 import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
 import { restoreRecord } from '../../../workloads/apps/records.ts';
@@ -48,7 +48,7 @@ type Work = (task: TriggerTask) => Promise<void>;
 /** Starts builds and deploys for the definitions that this member is the steward of. Its keys are those of the definitions. */
 export class TriggerController {
   readonly #deps: TriggersDeps;
-  readonly #pool = new SharedPool('trigger-tasks', RUNNING_MAX);
+  readonly #limit = new SharedLimit('trigger-tasks', RUNNING_MAX);
   readonly #controller: Controller;
   readonly #schedules = new Map<string, Schedule>();
   readonly #running = new Set<BuildDefinition>();
@@ -74,7 +74,7 @@ export class TriggerController {
       stewardKey: (key) => key,
       requires: ['synced', 'connected', 'resumed'],
       debounceMs: DEBOUNCE_MS,
-      // The pool must decide who waits.
+      // The limit must decide who waits.
       concurrency: 2 * RUNNING_MAX,
       reconcile: (key, signal) => this.#reconcile(key, signal),
       forget: (key) => this.#schedules.delete(key),
@@ -105,7 +105,7 @@ export class TriggerController {
     if (definition === undefined) return this.#deleteOrphans(key);
     const tenant = tenantOfStack(records, definition.stack);
     const inStack = [...this.#running].filter(({ stack }) => stack === definition.stack);
-    if (inStack.length >= RUNNING_PER_STACK_MAX || !this.#pool.hasRoomFor(tenant)) return void this.#waiting.add(key);
+    if (inStack.length >= RUNNING_PER_STACK_MAX || !this.#limit.hasRoomFor(tenant)) return void this.#waiting.add(key);
     const schedule: Schedule = this.#schedules.get(key) ?? {
       definition,
       abort: new AbortController(),
@@ -118,7 +118,7 @@ export class TriggerController {
     const leftMs = (work: Work) => (schedule.dueMs.get(work) ?? -Infinity) - clock.monotonicMs();
     const work = wanted.find((each) => leftMs(each) <= 0);
     if (work === undefined) return { requeueAfterMs: Math.min(...wanted.map(leftMs)) };
-    using _slot = this.#pool.take(tenant);
+    using _slot = this.#limit.take(tenant);
     await this.#run(schedule, task, work);
     return { requeueAfterMs: DEBOUNCE_MS };
   }

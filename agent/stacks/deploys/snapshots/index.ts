@@ -93,7 +93,7 @@ function createApi(deps: StackSnapshotsDeps): StackSnapshotsApi {
 }
 
 function addChecks({ runner, records, runningOperations, volumeHost }: StackSnapshotsDeps): void {
-  // Parts wait for each other outside the hosts' pools, so they are limited here. A second one for a stack finds its volumes busy.
+  // Parts wait for each other outside the hosts' shared limits, so they are limited here. A second one for a stack finds its volumes busy.
   for (const kind of ['stack-snapshot.create', 'stack-snapshot.restore'] as const) {
     runner.check(kind, ({ stack }) => {
       const others = runningOperations

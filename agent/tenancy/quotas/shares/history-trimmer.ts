@@ -17,7 +17,7 @@ import {
   RENEW_MS,
   surplusHistory,
 } from './core/old-history.ts';
-import type { PoolState } from './core/standing.ts';
+import type { ShareState } from './core/standing.ts';
 import type { LargeWritesDeps } from './large-writes.ts';
 
 const STEWARD_KEY = 'request-history';
@@ -32,9 +32,9 @@ export type HistoryTrimmerDeps = Pick<CatalogServices, 'catalog' | 'steward'> &
  * Deletes the oldest operations and stored responses if the mesh has too many, or a team or user is near its share. One member decides
  * and writes tombstones, because members of older releases would bring back what a local retention rule had dropped.
  *
- * @param poolState returns undefined while no shares apply
+ * @param shareState returns undefined while no shares apply
  */
-export function defineHistoryTrimmer(deps: HistoryTrimmerDeps, poolState: () => PoolState | undefined): void {
+export function defineHistoryTrimmer(deps: HistoryTrimmerDeps, shareState: () => ShareState | undefined): void {
   const { controllers, runningOperations, catalog, steward, clock } = deps;
   const read = (key: string): HistoryRecord[] => {
     const record = catalog.record(key);
@@ -50,7 +50,7 @@ export function defineHistoryTrimmer(deps: HistoryTrimmerDeps, poolState: () => 
     requires: ['synced'],
     debounceMs: INTERVAL_MS,
     async reconcile(_key, signal) {
-      const state = poolState();
+      const state = shareState();
       const keys = kinds.map((kind) => catalog.keys(kind.prefix()).filter((key) => !retrySlotRecords.owns(key)));
       const isOver =
         keys.some(({ length }) => length > limits.requestHistoryRecords) || (state && surplusHistory(state).size > 0);

@@ -8,7 +8,7 @@ import type { Calls } from '../../../foundation/mesh/calls.ts';
 import type { CatalogRecord } from '../../../foundation/mesh/core/records/record.ts';
 import { defineCall, noBody } from '../../../foundation/mesh/define-call.ts';
 import type { Holder } from './core/accounts.ts';
-import { type Demand, type PoolState, refuseOverShare } from './core/standing.ts';
+import { type Demand, refuseOverShare, type ShareState } from './core/standing.ts';
 
 const LARGE_BYTES = 32 * 1_024;
 /** A reservation whose write has failed ends after this time. */
@@ -36,19 +36,19 @@ export interface LargeWritesDeps {
 /** Reserves catalog memory for a holder's large writes on one member. Otherwise, each steward could hand out the same share. */
 export class LargeWrites {
   readonly #deps: LargeWritesDeps;
-  readonly #state: () => PoolState;
+  readonly #state: () => ShareState;
   /** The holders' shares limit this list. */
   #pending: (Reservation & { readonly untilMs: number })[] = [];
 
-  constructor(deps: LargeWritesDeps, state: () => PoolState) {
+  constructor(deps: LargeWritesDeps, state: () => ShareState) {
     this.#deps = deps;
     this.#state = state;
     deps.calls.serve(reserveCall, (reservation) => this.#decide(reservation));
   }
 
   /** Does nothing for a small demand. @throws ShoalError quota-exceeded */
-  async reserve({ pool, ...demand }: Demand, records: readonly CatalogRecord[]): Promise<void> {
-    if (pool !== 'catalog-memory' || demand.amount < LARGE_BYTES) return;
+  async reserve({ limit, ...demand }: Demand, records: readonly CatalogRecord[]): Promise<void> {
+    if (limit !== 'catalog-memory' || demand.amount < LARGE_BYTES) return;
     const { calls, view } = this.#deps;
     const { key, hlc } = records.reduce((a, b) => (a.value.length > b.value.length ? a : b));
     const reservation = { ...demand, key, hlc };
@@ -71,7 +71,7 @@ export class LargeWrites {
     );
     const own = this.#pending.filter(({ holder }) => holder === wanted.holder);
     const amount = own.reduce((sum, each) => sum + each.amount, wanted.amount);
-    const refusal = refuseOverShare(this.#state(), { ...wanted, pool: 'catalog-memory', amount });
+    const refusal = refuseOverShare(this.#state(), { ...wanted, limit: 'catalog-memory', amount });
     if (refusal !== undefined) throw new ShoalError(refusal.code, refusal.codedDetail);
     this.#pending.push({ ...wanted, untilMs: nowMs + RESERVATION_MS });
   }

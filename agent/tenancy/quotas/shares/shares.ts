@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { HARDENING } from '../../../../protocol/features.ts';
 import type { Event } from '../../../../protocol/schemas/foundation/event.ts';
-import { type PoolStatus, poolNames } from '../../../../protocol/schemas/tenancy/pool.ts';
+import { type SharedLimitStatus, sharedLimitNames } from '../../../../protocol/schemas/tenancy/shared-limit.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import type { AnyCommand } from '../../../foundation/catalog/core/command.ts';
@@ -14,9 +14,9 @@ import type { CatalogRecord } from '../../../foundation/mesh/core/records/record
 import { chunkRecords, deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { accountOf, type Holder, holderOf } from './core/accounts.ts';
 import { canUseReserve, demandsOf, isAlwaysAccepted, sumByHolder } from './core/demands.ts';
-import { PoolLedger } from './core/pool-ledger.ts';
-import { capacityOf, chargesOf } from './core/pools.ts';
-import { excessOf, type PoolState, poolStatus, refuseOverShare } from './core/standing.ts';
+import { ShareLedger } from './core/share-ledger.ts';
+import { capacityOf, chargesOf } from './core/shared-limits.ts';
+import { excessOf, limitStatus, refuseOverShare, type ShareState } from './core/standing.ts';
 import { isUpkeep, UpkeepRoom } from './core/upkeep.ts';
 import { defineHistoryTrimmer, type HistoryTrimmerDeps } from './history-trimmer.ts';
 import { LargeWrites } from './large-writes.ts';
@@ -24,12 +24,12 @@ import { LargeWrites } from './large-writes.ts';
 /** Two change sets of the same stack differ slightly in size. */
 const COMPRESSION_SLACK = 1.1;
 
-/** Keeps each team and user within its share of the catalog's pools. Nothing is counted until a second team exists or a user asks. */
+/** Keeps each team and user within its share of the catalog's limits. Nothing is counted until a second team exists or a user asks. */
 export class Shares implements ShareGuard, EventShares {
   readonly #deps: HistoryTrimmerDeps;
   readonly #largeWrites: LargeWrites;
   readonly #upkeepRoom = new UpkeepRoom();
-  #ledger: PoolLedger | undefined;
+  #ledger: ShareLedger | undefined;
 
   constructor(deps: HistoryTrimmerDeps) {
     this.#deps = deps;
@@ -41,9 +41,9 @@ export class Shares implements ShareGuard, EventShares {
     return this.#deps.catalog.keys(teamRecords.prefix()).length;
   }
 
-  status(): PoolStatus[] {
+  status(): SharedLimitStatus[] {
     const state = this.#state();
-    return poolNames.map((pool) => poolStatus(state, pool));
+    return sharedLimitNames.map((limit) => limitStatus(state, limit));
   }
 
   refusalOf(sent: SentCommand, writes: readonly Write[]): Refused | undefined {
@@ -78,7 +78,7 @@ export class Shares implements ShareGuard, EventShares {
 
   hasSurplusEvents(holder: Holder): boolean {
     const state = this.#state();
-    const used = excessOf(state, { pool: 'events', holder, amount: 1 })?.used ?? 0;
+    const used = excessOf(state, { limit: 'events', holder, amount: 1 })?.used ?? 0;
     // The mesh's own events can keep the timeline full, so each holder has a minimum. Older agents never drop surplus events.
     return used >= capacityOf(state.view, 'events') / 2 / state.teamCount && isFeatureUsable(state.view, HARDENING);
   }
@@ -116,10 +116,10 @@ export class Shares implements ShareGuard, EventShares {
     return writes.filter(({ key }) => !chunkRecords.owns(key));
   }
 
-  #state(): PoolState {
+  #state(): ShareState {
     const { catalog, clock } = this.#deps;
     if (this.#ledger === undefined) {
-      const ledger = new PoolLedger();
+      const ledger = new ShareLedger();
       catalog.observeFootprints((change) => ledger.apply(change, clock.nowMs()));
       this.#ledger = ledger;
     }

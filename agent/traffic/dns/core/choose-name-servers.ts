@@ -44,11 +44,11 @@ function chooseHosts({ hosts, current }: Input): Choice[] | Refused {
   );
   // Resolvers on the internet would wait for a server with a private address.
   const publicHosts = usable.filter(({ hasPublicAddress }) => hasPublicAddress);
-  const pool = publicHosts.length >= 2 ? publicHosts : usable;
+  const eligible = publicHosts.length >= 2 ? publicHosts : usable;
   const rank = (host: Candidate) =>
     2 * chosen.filter(({ zone }) => zone === host.zone).length + (host.isIngress ? 0 : 1);
   while (chosen.length < (current.length || DEFAULT_COUNT)) {
-    const [next] = pool.filter((host) => !chosen.includes(host)).sort((a, b) => rank(a) - rank(b));
+    const [next] = eligible.filter((host) => !chosen.includes(host)).sort((a, b) => rank(a) - rank(b));
     if (next === undefined) break;
     chosen.push(next);
   }

@@ -2,6 +2,6 @@ import type { FloatingAddresses } from '../../../../protocol/schemas/traffic/flo
 
 /** What the HTTP API uses of floating addresses. */
 export interface FloatingApi {
-  /** Returns the pool and the addresses in use. If there are any, it asks all hosts what they hold. */
+  /** Returns the range and the addresses in use. If there are any, it asks all hosts what they hold. */
   floatingAddresses(): Promise<FloatingAddresses>;
 }

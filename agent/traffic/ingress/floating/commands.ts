@@ -3,8 +3,8 @@ import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import { appResource, meshResource } from '../../../foundation/catalog/core/permission.ts';
 import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { ingressSettingsRecord } from '../records.ts';
-import { deletePool, putPool, releaseAddress, takeAddress, takeForApp } from './core/allocation.ts';
-import { floatingPoolRecord, floatingRecords } from './records.ts';
+import { deleteRange, putRange, releaseAddress, takeAddress, takeForApp } from './core/allocation.ts';
+import { floatingRangeRecord, floatingRecords } from './records.ts';
 
 /** The steward of the routes also decides all floating addresses, so that two apps cannot take one at the same time. */
 const stewardKey = () => ingressSettingsRecord.key();
@@ -13,14 +13,14 @@ const onMesh = {
   action: 'ingress.set',
   resource: meshResource,
   stewardKey,
-  references: () => [floatingPoolRecord.key(), floatingRecords.key({})],
+  references: () => [floatingRangeRecord.key(), floatingRecords.key({})],
 } as const;
 
 const onApp = {
   resource: appResource,
   stewardKey,
   references: ({ stack, app }: { readonly stack: string; readonly app: string }) => [
-    floatingPoolRecord.key(),
+    floatingRangeRecord.key(),
     floatingRecords.key({ stack, app }),
     stackRecords.key(stack),
     appRecords.key(stack, app),
@@ -28,15 +28,15 @@ const onApp = {
 };
 
 export const floatingCommands = [
-  defineCommand('floating-pool.put', {
+  defineCommand('floating-range.put', {
     ...onMesh,
-    decide: putPool,
-    event: ({ range }) => ({ kind: 'floating.pool-set', message: msg('floating.pool-set', { range }) }),
+    decide: putRange,
+    event: ({ range }) => ({ kind: 'floating.range-set', message: msg('floating.range-set', { range }) }),
   }),
-  defineCommand('floating-pool.delete', {
+  defineCommand('floating-range.delete', {
     ...onMesh,
-    decide: (_, view) => deletePool(view),
-    event: () => ({ kind: 'floating.pool-deleted', message: msg('floating.pool-deleted') }),
+    decide: (_, view) => deleteRange(view),
+    event: () => ({ kind: 'floating.range-deleted', message: msg('floating.range-deleted') }),
   }),
   defineCommand('floating-ingress.put', {
     ...onMesh,

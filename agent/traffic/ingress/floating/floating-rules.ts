@@ -37,7 +37,7 @@ export function floatingRules({ hostId, records, view, allocation, routeTable }:
     if (self?.record === undefined) return self && atStart.find((each) => each.address === address);
     // On another LAN, the address may be this host's own, and the rules would block it.
     const isOwn = view.addressesOf(hostId).some((multiaddr) => multiaddr.includes(`/${address}/`));
-    if (isOwn || !allocation().pool?.selector.every((each) => fitsConstraint(self.labels, each))) return undefined;
+    if (isOwn || !allocation().range?.selector.every((each) => fitsConstraint(self.labels, each))) return undefined;
     const canServe = isInService(self) && (stack !== undefined || isIngressHost(routes.settings, self.labels));
     return {
       address,

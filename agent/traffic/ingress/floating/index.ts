@@ -19,14 +19,14 @@ import type { FloatingApi } from './api.ts';
 import { floatingCommands } from './commands.ts';
 import { type Allocation, readAllocation } from './core/allocation.ts';
 import { describeAddresses } from './core/holders.ts';
-import { parseRange, whyOverlapping, whyUnfit } from './core/pool.ts';
+import { parseRange, whyOverlapping, whyUnfit } from './core/range.ts';
 import { floatingRules } from './floating-rules.ts';
-import { floatingFailureRecords, floatingPoolRecord, floatingRecords } from './records.ts';
+import { floatingFailureRecords, floatingRangeRecord, floatingRecords } from './records.ts';
 import { reportFailures } from './report-failures.ts';
 import { floatingRoutes } from './routes.ts';
 
 export const floatingModule = {
-  records: [floatingPoolRecord, floatingRecords, floatingFailureRecords],
+  records: [floatingRangeRecord, floatingRecords, floatingFailureRecords],
   commands: floatingCommands,
   routes: [floatingRoutes],
 };
@@ -64,7 +64,7 @@ export function createFloatingModule(deps: FloatingDeps) {
   const affects = (key: string) =>
     appRecords.owns(key)
       ? keysOfApp(key).length > 0
-      : [floatingRecords, floatingPoolRecord, outsidePauseRecord].some((kind) => kind.owns(key));
+      : [floatingRecords, floatingRangeRecord, outsidePauseRecord].some((kind) => kind.owns(key));
   catalog.onChange((keys) => {
     if (!keys.some(affects)) return;
     cached = undefined;
@@ -100,14 +100,14 @@ export function createFloatingModule(deps: FloatingDeps) {
     const current = allocation();
     const hosts = current.served.length > 0 ? await askHosts() : { reports: [], missing: [] };
     const items = describeAddresses(current, deps.routeTable().served, hosts);
-    return { ...(current.pool && { pool: current.pool }), items };
+    return { ...(current.range && { range: current.range }), items };
   }
 
   runner.check('network.create', ({ macvlan }) =>
-    refuseRange('conflict', '/macvlan/range', macvlan && whyOverlapping(allocation().pool, macvlan.range)),
+    refuseRange('conflict', '/macvlan/range', macvlan && whyOverlapping(allocation().range, macvlan.range)),
   );
-  runner.handle('floating-pool.put', async (command, context) => {
-    const [range, selector] = [parseRange(command.range), command.selector ?? allocation().pool?.selector ?? []];
+  runner.handle('floating-range.put', async (command, context) => {
+    const [range, selector] = [parseRange(command.range), command.selector ?? allocation().range?.selector ?? []];
     const hosts = (await askHosts()).reports.map((report) => ({
       ...report,
       isSelected: selector.every((each) => fitsConstraint(view.host(report.id)?.labels ?? {}, each)),

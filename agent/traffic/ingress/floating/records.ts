@@ -1,4 +1,4 @@
-import { FloatingFailure, FloatingPool, FloatingRecord } from '../../../../protocol/schemas/traffic/floating.ts';
+import { FloatingFailure, FloatingRange, FloatingRecord } from '../../../../protocol/schemas/traffic/floating.ts';
 import { defineRecordKind } from '../../../foundation/catalog/core/record-kind.ts';
 
 /** Who has a floating address. The ingress has neither field. */
@@ -6,9 +6,9 @@ export type Owner = Pick<FloatingRecord, 'stack' | 'app'>;
 
 const path = ({ stack, app }: Owner) => (stack === undefined ? 'ingress' : `${stack}/${app}`);
 
-export const floatingPoolRecord = defineRecordKind({
+export const floatingRangeRecord = defineRecordKind({
   name: 'settings/floating',
-  schema: FloatingPool,
+  schema: FloatingRange,
   topics: ['hosts'],
 });
 

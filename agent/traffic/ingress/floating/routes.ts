@@ -3,9 +3,9 @@ import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts
 import {
   AppAddressRequest,
   FloatingAddresses,
-  type FloatingPool,
-  FloatingPoolRequest,
-  FloatingPoolSettings,
+  type FloatingRange,
+  FloatingRangeRequest,
+  FloatingRangeSettings,
   type FloatingRecord,
   IngressAddressRequest,
   TakenAddress,
@@ -17,7 +17,7 @@ import type { Routes } from '../../../foundation/http/route-context.ts';
 import { ref, responses } from '../../../foundation/http/schemas.ts';
 import type { FloatingApi } from './api.ts';
 
-const [poolPath, ingressPath] = ['/v1/ingress/floating-pool', '/v1/ingress/floating-address'];
+const [rangePath, ingressPath] = ['/v1/ingress/floating-range', '/v1/ingress/floating-address'];
 const appPath = '/v1/stacks/:stack/apps/:app/floating-address';
 const params = Type.Object({ stack: Name, app: AppName });
 const tags = ['ingress'];
@@ -28,7 +28,7 @@ const takenOf = ({ body }: { readonly body: unknown }) => {
   return address;
 };
 
-/** Registers the API of floating addresses and their pool. */
+/** Registers the API of floating addresses and their range. */
 export const floatingRoutes: Routes<FloatingApi & CatalogApi> = (app, { platform }) => {
   app.get(
     '/v1/ingress/floating-addresses',
@@ -37,7 +37,7 @@ export const floatingRoutes: Routes<FloatingApi & CatalogApi> = (app, { platform
       schema: {
         operationId: 'getFloatingAddresses',
         description:
-          'Returns the pool, and the addresses in use with the hosts that hold them. This takes up to 1.5 s.',
+          'Returns the range, and the addresses in use with the hosts that hold them. This takes up to 1.5 s.',
         tags,
         response: responses({ 200: ref(FloatingAddresses) }),
       },
@@ -52,26 +52,26 @@ export const floatingRoutes: Routes<FloatingApi & CatalogApi> = (app, { platform
   );
 
   app.put(
-    poolPath,
+    rangePath,
     {
       config: requires('ingress.set', 'mesh'),
       schema: {
-        operationId: 'setFloatingPool',
-        description: "Sets the pool of floating addresses. They must be unused addresses on the hosts' LAN.",
+        operationId: 'setFloatingRange',
+        description: "Sets the range of floating addresses. They must be unused addresses on the hosts' LAN.",
         tags,
-        body: ref(FloatingPoolRequest),
-        response: responses({ 200: ref(FloatingPoolSettings) }),
+        body: ref(FloatingRangeRequest),
+        response: responses({ 200: ref(FloatingRangeSettings) }),
       },
     },
     async (request, reply) =>
-      (await run(platform, request, reply, { kind: 'floating-pool.put', ...request.body })).body as FloatingPool,
+      (await run(platform, request, reply, { kind: 'floating-range.put', ...request.body })).body as FloatingRange,
   );
 
   app.delete(
-    poolPath,
-    { config: requires('ingress.set', 'mesh'), schema: { operationId: 'deleteFloatingPool', ...removed } },
+    rangePath,
+    { config: requires('ingress.set', 'mesh'), schema: { operationId: 'deleteFloatingRange', ...removed } },
     async (request, reply) => {
-      await run(platform, request, reply, { kind: 'floating-pool.delete' });
+      await run(platform, request, reply, { kind: 'floating-range.delete' });
       return reply.code(204).removeHeader('etag').send();
     },
   );

@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { gatewayOf } from '../../../../protocol/ipv4.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
-import { SharedPool } from '../../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import { NameResolver } from '../core/name-resolver.ts';
 import type { NetworkState, NetworkUpdate } from '../core/network-state.ts';
 import { serversOf } from '../core/resolv-conf.ts';
@@ -45,10 +45,10 @@ export interface DnsServerDeps {
 export class DnsServer {
   readonly #log: Log;
   readonly #forwarder: DnsForwarder;
-  readonly #forwards = new SharedPool('dns-forwards', dnsLimits.forwards.total, {
+  readonly #forwards = new SharedLimit('dns-forwards', dnsLimits.forwards.total, {
     perUser: dnsLimits.forwards.perClient,
   });
-  readonly #connections = new SharedPool('dns-connections', dnsLimits.connections.total, {
+  readonly #connections = new SharedLimit('dns-connections', dnsLimits.connections.total, {
     perUser: dnsLimits.connections.perClient,
   });
   #warnAtMs = 0;
@@ -110,17 +110,17 @@ export class DnsServer {
   }
 
   /** Runs a task, or resolves to undefined at once if the container or its team has used its share. */
-  async #within<T>(pool: SharedPool, client: string, task: () => Promise<T>): Promise<T | undefined> {
+  async #within<T>(limit: SharedLimit, client: string, task: () => Promise<T>): Promise<T | undefined> {
     const team = this.#state?.dnsTeams?.[client];
     // Shares are the same for any number of teams from two on.
     const tenant = { user: client, teams: team === undefined ? [] : [team], isAdmin: team === undefined, teamCount: 2 };
-    if (pool.hasRoomFor(tenant)) {
-      using _slot = pool.take(tenant);
+    if (limit.hasRoomFor(tenant)) {
+      using _slot = limit.take(tenant);
       return await task();
     }
     if (performance.now() >= this.#warnAtMs) {
       this.#warnAtMs = performance.now() + WARN_EVERY_MS;
-      this.#log.warn({ reason: formatMessage(pool.refusalOf(tenant)) }, 'refused a DNS request');
+      this.#log.warn({ reason: formatMessage(limit.refusalOf(tenant)) }, 'refused a DNS request');
     }
     return undefined;
   }

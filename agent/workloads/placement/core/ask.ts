@@ -50,7 +50,7 @@ export interface HostFacts {
   readonly hasFilledDisk?: boolean;
   /** Failures of the requested app on this host in the last five minutes. */
   readonly recentFailures: number;
-  /** Absent if the host's pools are not divided between teams. */
+  /** Absent if the host's limits are not divided between teams. */
   readonly shares?: ShareFacts | undefined;
   /** Needed only in a preemption. */
   readonly displaceable?: readonly Displaceable[] | undefined;

@@ -9,18 +9,18 @@ import type { Ask, Claim } from './types.ts';
 
 /** Hosts count all builds as replicas of one app, which spreads and limits them. */
 export const BUILDS_APP_UID = 'builds';
-/** The part of a pool by which a rollout may exceed its team's largest share. */
+/** The part of a limit by which a rollout may exceed its team's largest share. */
 const SURGE = 0.1;
 /** The rest of the host record is for ended containers, which have no claim, and for the host's own data. */
 const CLAIMED_RECORD_BYTES = (limits.hostRecordBytes * 2) / 3;
 
-/** What a host needs in order to divide its pools between teams. */
+/** What a host needs in order to divide its limits between teams. */
 export interface ShareFacts {
   readonly teamCount: number;
   readonly teamOf: (stack: string) => string | undefined;
   /** The number of container addresses in the host's subnet. */
   readonly addressCount: number | undefined;
-  /** The claims from before the pools were divided, or before the agent started. */
+  /** The claims from before the limits were divided, or before the agent started. */
   readonly inherited: readonly Claim[];
   /** Whether a container of the asking app was removed recently. */
   readonly hasFreed: boolean;
@@ -28,13 +28,17 @@ export interface ShareFacts {
 
 type Use = Pick<Claim, 'app' | 'appUid' | 'ports' | 'entryBytes'>;
 
-interface Pool {
+interface HostLimit {
   readonly name: 'containers' | 'ports' | 'builds' | 'record-bytes';
   readonly capacity: number;
   readonly sizeOf: (use: Pick<Use, 'appUid' | 'entryBytes'> & { readonly ports: readonly unknown[] }) => number;
 }
 
-const poolsOf = ({ requirement }: Ask, { addressCount = Infinity }: ShareFacts, { first, last }: PortRange): Pool[] => [
+const limitsOf = (
+  { requirement }: Ask,
+  { addressCount = Infinity }: ShareFacts,
+  { first, last }: PortRange,
+): HostLimit[] => [
   { name: 'containers', capacity: Math.min(limits.containersPerHost, addressCount), sizeOf: () => 1 },
   {
     name: 'ports',
@@ -49,7 +53,7 @@ const poolsOf = ({ requirement }: Ask, { addressCount = Infinity }: ShareFacts, 
   { name: 'builds', capacity: requirement.maxPerHost ?? 0, sizeOf: ({ appUid }) => Number(appUid === BUILDS_APP_UID) },
 ];
 
-/** Returns how many replicas fit in the team's share of each pool. A stack without a team belongs to the mesh admins. */
+/** Returns how many replicas fit in the team's share of each limit. A stack without a team belongs to the mesh admins. */
 export function shareLimits(ledger: Ledger, request: Ask, facts: ShareFacts, portRange: PortRange): Limit[] {
   const { requirement, leaving = [], stopped = [] } = request;
   const { teamOf, teamCount } = facts;
@@ -60,7 +64,7 @@ export function shareLimits(ledger: Ledger, request: Ask, facts: ShareFacts, por
     shareOf({ capacity, usedByOthers, holder: 'team', teamCount });
   const isReplacement = facts.hasFreed || stopped.length > 0 || leaving.some((id) => ledger.claims.has(id));
 
-  const measure = ({ name, capacity, sizeOf }: Pool, uses: readonly Use[]) => {
+  const measure = ({ name, capacity, sizeOf }: HostLimit, uses: readonly Use[]) => {
     const sum = (some: readonly Use[]) => some.reduce((total, use) => total + sizeOf(use), 0);
     const used = sum(uses.filter(isOwn));
     const others = sum(uses) - used;
@@ -76,12 +80,12 @@ export function shareLimits(ledger: Ledger, request: Ask, facts: ShareFacts, por
 
   const [claims, reservations] = [[...ledger.claims.values()], [...ledger.reservations.values()]];
   const held = reservations.flatMap(({ slots, ...use }) => slots.map((ports) => ({ ...use, ports })));
-  const counted = poolsOf(request, facts, portRange)
+  const counted = limitsOf(request, facts, portRange)
     .filter(({ sizeOf }) => sizeOf(requirement) > 0)
-    .map((pool) => ({
-      name: pool.name,
-      ...measure(pool, [...claims, ...held]),
-      slotsUnheld: measure(pool, claims).slots,
+    .map((limit) => ({
+      name: limit.name,
+      ...measure(limit, [...claims, ...held]),
+      slotsUnheld: measure(limit, claims).slots,
     }));
   const used = reservations.filter(isOwn).length;
   const others = reservations.length - used;
@@ -101,7 +105,7 @@ export function shareLimits(ledger: Ledger, request: Ask, facts: ShareFacts, por
     rule: 'too-many-containers',
     slots,
     slotsUnheld,
-    message: msg('host-pools.placement', { ...numbers, team, pool: msg(`host-pools.name-${name}`) }),
+    message: msg('host-limits.placement', { ...numbers, team, limit: msg(`host-limits.name-${name}`) }),
     numbers,
   }));
 }

@@ -1,7 +1,7 @@
 import { parseFloatingPort } from '../../../../protocol/floating-ports.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
-import type { FloatingAddress, FloatingPool } from '../../../../protocol/schemas/traffic/floating.ts';
+import type { FloatingAddress, FloatingRange } from '../../../../protocol/schemas/traffic/floating.ts';
 import { call } from '../../../api/client.ts';
 import { FieldReader, words } from '../../../format/field-reader.ts';
 import { pair, route } from '../../../format/row-formats.ts';
@@ -28,26 +28,26 @@ import { LineRows } from '../../workloads/fields/rows.tsx';
 
 const INGRESS = 'ingress';
 const targetOf = ({ stack, app }: FloatingAddress) => (stack ? `${stack}/${app}` : INGRESS);
-const rangeOf = (pool: FloatingPool | undefined) => (pool ? `${pool.first}-${pool.last}` : '');
+const formatRange = (range: FloatingRange | undefined) => (range ? `${range.first}-${range.last}` : '');
 const controlOf = ({ pointer }: { readonly pointer: string }) =>
   /^\/(range|selector|address|ports)\b/.exec(pointer)?.[1];
 const reload = () => refresh('getFloatingAddresses');
 
-/** Shows the pool of floating addresses, and the host that holds each address. */
+/** Shows the range of floating addresses, and the host that holds each address. */
 export function FloatingPanel() {
   return (
     <ResourceView of={useItem('getFloatingAddresses', { pollMs: POLL_MS })}>
-      {({ pool, items }) => (
+      {({ range, items }) => (
         <Panel
           title={floatingText('title')}
           actions={
             <>
               <IfAllowed permission="ingress.set">
-                <button type="button" onClick={() => openDialog(() => <PoolDialog pool={pool} />)}>
-                  {floatingText('pool')}
+                <button type="button" onClick={() => openDialog(() => <RangeDialog range={range} />)}>
+                  {floatingText('range')}
                 </button>
               </IfAllowed>
-              {pool && (
+              {range && (
                 <IfAllowed permission="route.put">
                   <button type="button" onClick={() => openDialog(() => <AddressDialog />)}>
                     {floatingText('take')}
@@ -58,7 +58,7 @@ export function FloatingPanel() {
           }
         >
           <p class="muted small wrap">{floatingText('about')}</p>
-          {pool && <Facts facts={[[floatingText('pool'), rangeOf(pool)]]} />}
+          {range && <Facts facts={[[floatingText('range'), formatRange(range)]]} />}
           {items.length > 0 && (
             <Table caption={floatingText('title')} columns={columns()} items={items} keyOf={targetOf} />
           )}
@@ -103,17 +103,17 @@ function Actions({ item }: { readonly item: FloatingAddress }) {
   );
 }
 
-function PoolDialog({ pool }: { readonly pool: FloatingPool | undefined }) {
+function RangeDialog({ range }: { readonly range: FloatingRange | undefined }) {
   const { draft, bind, submit } = useForm({
-    range: rangeOf(pool),
-    selector: pool?.selector.map(writeConstraint).join('\n') ?? '',
+    range: formatRange(range),
+    selector: range?.selector.map(writeConstraint).join('\n') ?? '',
   });
   const reader = new FieldReader();
   const selector = eachLine(parseConstraint)(draft.selector);
   if (selector === undefined) reader.refuse('selector', 'selector');
-  const value = { range: pool ? draft.range.trim() : reader.required('range', draft.range), selector: selector ?? [] };
+  const value = { range: range ? draft.range.trim() : reader.required('range', draft.range), selector: selector ?? [] };
   const send = async (body: typeof value) => {
-    await (body.range === '' ? call('deleteFloatingPool') : call('setFloatingPool', { body }));
+    await (body.range === '' ? call('deleteFloatingRange') : call('setFloatingRange', { body }));
     reload();
   };
   const onSubmit = () => submit({ value, faults: reader.faults }, send, controlOf);
@@ -126,8 +126,8 @@ function PoolDialog({ pool }: { readonly pool: FloatingPool | undefined }) {
           { key: 'name', label: fieldText('first'), placeholder: '192.168.1.240' },
           { key: 'value', label: fieldText('last'), placeholder: '192.168.1.249' },
         ]}
-        label={floatingText('pool')}
-        hint={floatingText('poolHint')}
+        label={floatingText('range')}
+        hint={floatingText('rangeHint')}
         {...bind('range')}
       />
       <ConstraintRows label={floatingText('selector')} hint={floatingText('selectorHint')} {...bind('selector')} />

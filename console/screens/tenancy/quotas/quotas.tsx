@@ -11,7 +11,7 @@ import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { QuotaDialog } from './dialogs.tsx';
-import { PoolsPanel } from './pools-panel.tsx';
+import { SharedLimitsPanel } from './shared-limits-panel.tsx';
 import { UsagePanel } from './usage-panel.tsx';
 
 /** Shows the quotas of the user's teams, and their usage by month. */
@@ -48,7 +48,7 @@ export function QuotasScreen() {
               </Panel>
             )}
             <UsagePanel teams={quotas.map(({ team }) => team)} />
-            {quotas.length > 0 && <PoolsPanel />}
+            {quotas.length > 0 && <SharedLimitsPanel />}
           </div>
         )}
       </ResourceView>

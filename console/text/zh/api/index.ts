@@ -33,7 +33,7 @@ import { forges } from './forges.ts';
 import { forks } from './forks.ts';
 import { grants } from './grants.ts';
 import { health } from './health.ts';
-import { hostPools } from './host-pools.ts';
+import { hostLimits } from './host-limits.ts';
 import { hosts } from './hosts.ts';
 import { http } from './http.ts';
 import { imageAccess } from './image-access.ts';
@@ -132,7 +132,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...forks,
   ...grants,
   ...health,
-  ...hostPools,
+  ...hostLimits,
   ...hosts,
   ...http,
   ...imageAccess,

@@ -1,17 +1,17 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { retentionRules } from '../../../../agent/daemon/modules.ts';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
-import { pools } from '../../../../agent/tenancy/quotas/shares/core/pools.ts';
+import { sharedLimits } from '../../../../agent/tenancy/quotas/shares/core/shared-limits.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { notificationLimits } from '../../../../protocol/schemas/health/notification.ts';
-import type { PoolName } from '../../../../protocol/schemas/tenancy/pool.ts';
+import type { SharedLimitName } from '../../../../protocol/schemas/tenancy/shared-limit.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployOf, onMesh, scaleOf } from '../../framework/agent-scenario.ts';
 import { push, testImage } from '../../images/registry/image-scenario.ts';
 
-/** Changes a constant for one test. Filling pools of their real size would take minutes. */
+/** Changes a constant for one test. Filling limits of their real size would take minutes. */
 function shrink(target: object, change: object): void {
   const before = { ...target };
   Object.assign(target, change);
@@ -21,7 +21,8 @@ function shrink(target: object, change: object): void {
 beforeEach(() => {
   const sizes = { 'catalog-memory': 2_000_000, 'request-history': 600_000, 'deleted-values': 100_000 };
   const counts = { stacks: 20, events: 200, deletions: 100, 'job-runs': 200 };
-  for (const [pool, capacity] of Object.entries({ ...sizes, ...counts })) shrink(pools[pool as PoolName], { capacity });
+  for (const [limit, capacity] of Object.entries({ ...sizes, ...counts }))
+    shrink(sharedLimits[limit as SharedLimitName], { capacity });
   for (const rule of retentionRules) if (rule.prefix === 'events/') shrink(rule, { maxCount: counts.events });
   shrink(limits, { stacks: counts.stacks });
 });
@@ -69,11 +70,11 @@ async function finish(mesh: MemoryMesh, command: Command, context = red): Promis
   expect(state, problem?.detail).toBe('succeeded');
 }
 
-const poolOf = (mesh: MemoryMesh, pool: PoolName) =>
+const limitOf = (mesh: MemoryMesh, limit: SharedLimitName) =>
   mesh
     .host(1)
-    .platform.quotas.pools()
-    .find(({ name }) => name === pool);
+    .platform.quotas.sharedLimits()
+    .find(({ name }) => name === limit);
 
 let requestCount = 0;
 /** The CLI and the console send an idempotency key with every change. */
@@ -127,7 +128,7 @@ it(
     mesh.kill(3);
     await mesh.restart(3);
     await mesh.advance(20_000);
-    expect(mesh.host(3).platform.quotas.pools()).toEqual(mesh.host(1).platform.quotas.pools());
+    expect(mesh.host(3).platform.quotas.sharedLimits()).toEqual(mesh.host(1).platform.quotas.sharedLimits());
   }),
 );
 
@@ -213,7 +214,7 @@ it(
     await mesh.advance(20_000);
     expect(texts('blue')).toEqual(['before', 'during']);
     expect(texts('red').at(-1)).toBe('newest');
-    expect(poolOf(mesh, 'events')?.holders[0]?.name).toBe('red');
+    expect(limitOf(mesh, 'events')?.holders[0]?.name).toBe('red');
   }),
 );
 
@@ -229,7 +230,7 @@ it(
 
 it("deletes the oldest history of a team near its share after an hour, and no other team's", () =>
   onMesh({ hosts: 1 }, async (mesh) => {
-    shrink(pools['request-history'], { capacity: 40_000 });
+    shrink(sharedLimits['request-history'], { capacity: 40_000 });
     for (const team of ['red', 'blue']) await addTeam(mesh, team);
     const deploy = async (stack: string, app: string, context = {}) =>
       (await mesh.run(1, { ...deployOf(app, 0), stack }, context)).operationId ?? '';
@@ -239,7 +240,7 @@ it("deletes the oldest history of a team near its share after an hour, and no ot
       ids.push(await deploy('red', 'web'));
       await mesh.advance(10);
     }
-    expect(poolOf(mesh, 'request-history')?.used).toBeGreaterThan(40_000);
+    expect(limitOf(mesh, 'request-history')?.used).toBeGreaterThan(40_000);
     const other = await deploy('blue', 'web', blue);
     await mesh.advance(120_000);
     await expect(deploy('red', 'new', red)).rejects.toThrow('"request-history"');

@@ -22,11 +22,11 @@ const alerts = () =>
     .flatMap(({ kind }) => (kind.startsWith('floating.') ? kind : []));
 const list = async (machine = {}) => ((await json('ingress floating ls', machine)) as FloatingAddresses).items;
 
-it('validates the pool against the hosts, and reports no holder and two holders', async () => {
+it('validates the range against the hosts, and reports no holder and two holders', async () => {
   for (const number of [1, 2, 3]) hold(number);
-  expect(await fails('ingress floating pool 10.9.0.1-10.9.0.5')).toContain('not on the LAN');
-  expect(await fails('ingress floating pool 10.0.0.3-10.0.0.9')).toContain('an address or a router of h3');
-  await cli(`ingress floating pool ${INGRESS}-${SPARE}`);
+  expect(await fails('ingress floating range 10.9.0.1-10.9.0.5')).toContain('not on the LAN');
+  expect(await fails('ingress floating range 10.0.0.3-10.0.0.9')).toContain('an address or a router of h3');
+  await cli(`ingress floating range ${INGRESS}-${SPARE}`);
   expect(
     await fails('network create lan --driver macvlan --parent eth0 --subnet 10.0.0.0/24 --ip-range 10.0.0.192/27'),
   ).toContain('overlaps');
@@ -58,11 +58,11 @@ it('predicts that a name at a floating address survives, unless its only candida
       findings.filter(({ kind }) => kind === 'name'),
     );
   expect(await names()).toEqual([]);
-  await cli(`ingress floating pool ${INGRESS}-${SPARE} --selector host==h2`);
+  await cli(`ingress floating range ${INGRESS}-${SPARE} --selector host==h2`);
   await until(INGRESS, [2]);
   await mesh.advance(2_000);
   expect(await names()).toMatchObject([{ severity: 'critical' }]);
-  await cli(`ingress floating pool ${INGRESS}-${SPARE} --all-hosts`);
+  await cli(`ingress floating range ${INGRESS}-${SPARE} --all-hosts`);
 });
 
 it("keeps an app's address over a redeploy and an agent restart, and closes a port that gets a policy", async () => {
@@ -85,12 +85,12 @@ it("keeps an app's address over a redeploy and an agent restart, and closes a po
   expect(await cli('status')).toContain('would bypass the access policy');
 });
 
-it('gives a team a share of the pool, and shows it only its own addresses', async () => {
+it('gives a team a share of the range, and shows it only its own addresses', async () => {
   await mesh.run(1, { kind: 'team.put', team: 'red' });
   for (const app of ['a', 'b']) await cli(`deploy blue/${app} --image test:1`);
   await cli('team transfer stack blue blue');
   await cli('ingress floating rm shop/db');
-  for (const line of ['add ingress', 'rm ingress', 'pool none', 'add shop/db -p 1'])
+  for (const line of ['add ingress', 'rm ingress', 'range none', 'add shop/db -p 1'])
     await fails(`ingress floating ${line}`, developer);
   await cli(`ingress floating add blue/a -p 80 --address ${DB}`, developer);
   await cli('ingress floating add site/web -p 80');

@@ -56,7 +56,7 @@ it("does not overload the zone of an app's only client, or of the holder of a fl
     await until(mesh, all, all);
 
     mesh.host(1).dataplane.lan = { addresses: ['10.0.0.1/24'], routers: [], held: [] };
-    await mesh.run(1, { kind: 'floating-pool.put', range: '10.0.0.200-10.0.0.201' });
+    await mesh.run(1, { kind: 'floating-range.put', range: '10.0.0.200-10.0.0.201' });
     await mesh.run(1, { kind: 'floating-ingress.put' });
     await until(mesh, all, even);
     await mesh.run(1, { kind: 'floating-ingress.delete' });
@@ -76,7 +76,7 @@ it('gives a host behind NAT floating addresses, and counts it as a sender of HTT
     await until(mesh, '100,100', 'even,none');
 
     home.dataplane.lan = { addresses: ['192.168.1.2/24'], routers: [], held: [] };
-    await mesh.run(1, { kind: 'floating-pool.put', range: '192.168.1.200' });
+    await mesh.run(1, { kind: 'floating-range.put', range: '192.168.1.200' });
     const ports = [{ protocol: 'tcp', port: 80, targetPort: 80 } as const];
     await mesh.run(1, { kind: 'floating-app.put', stack: 'team', app: 'web', ports });
     await mesh.until('a candidate', () => home.dataplane.model?.local.floating?.[0]?.priority !== undefined);

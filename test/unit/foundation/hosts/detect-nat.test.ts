@@ -39,7 +39,7 @@ describe('detectNat', () => {
     ['one member that claims to dial it', behindNat, [sees(ROUTER, true), sees(ROUTER), sees(ROUTER)], behindNat],
     ['one member that sees another address', behindNat, [sees(OTHER, true), sees(ROUTER)], behindNat],
     ['a new address', behindNat, [sees(OTHER), sees(OTHER), sees(ROUTER)], { ...behindNat, observedAddress: OTHER }],
-    ['a pool of addresses', {}, [sees(OTHER), sees(ROUTER)], { isBehindNat: true, lanPeers: [] }],
+    ['several addresses', {}, [sees(OTHER), sees(ROUTER)], { isBehindNat: true, lanPeers: [] }],
     ['a private subnet that all members share', {}, [sees(ROUTER, false, true), onLan], {}],
     [
       'that subnet, and a member outside it',

@@ -6,7 +6,7 @@ it('shows members only their own teams, and lets them set nothing', async () => 
   platform.authenticate = async () => ({ id: 'ann', role: 'member', teams: [{ team: 'red', role: 'admin' }] });
   expect((await ask({ url: '/v1/quotas' })).json().items).toMatchObject([{ team: 'red' }]);
   expect((await ask({ url: '/v1/usage-report?by=team' })).json().rows).toMatchObject([{ team: 'red', cost: 1 }]);
-  expect((await ask({ url: '/v1/pools' })).json().pools).toMatchObject([
+  expect((await ask({ url: '/v1/shared-limits' })).json().limits).toMatchObject([
     { holders: [{ name: 'red' }, { name: 'ann' }] },
   ]);
   const csv = await ask({ url: '/v1/usage-report/csv' });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
 import { accountOf, holderOf } from '../../../../agent/tenancy/quotas/shares/core/accounts.ts';
 import { demandsOf } from '../../../../agent/tenancy/quotas/shares/core/demands.ts';
-import { PoolLedger } from '../../../../agent/tenancy/quotas/shares/core/pool-ledger.ts';
+import { ShareLedger } from '../../../../agent/tenancy/quotas/shares/core/share-ledger.ts';
 
 const HOUR_MS = 3_600_000;
 const records = {
@@ -40,7 +40,7 @@ it.each([
 });
 
 it('counts a deletion until the catalog could drop its tombstone', () => {
-  const ledger = new PoolLedger();
+  const ledger = new ShareLedger();
   ledger.apply({ key: 'apps/shop/web', deletedAtMs: 0 }, 2 * HOUR_MS - 1);
   expect([...ledger.useOf('deletions').byAccount]).toEqual([['stack/shop', 1]]);
   ledger.expire(2 * HOUR_MS);
@@ -48,12 +48,12 @@ it('counts a deletion until the catalog could drop its tombstone', () => {
 });
 
 it("needs room in the new team's shares for a transferred stack", () => {
-  const [ledger, key] = [new PoolLedger(), 'routes/shop/web/1'];
+  const [ledger, key] = [new ShareLedger(), 'routes/shop/web/1'];
   ledger.apply({ key, after: { key, sizeBytes: 500, isOnDisk: false, value: '{}' } }, 0);
   const transfer = { key: 'owners/stack/shop', value: { kind: 'stack', name: 'shop', team: 'blue' } };
   expect(demandsOf({ view, ledger, teamCount: 2 }, [transfer], [])).toMatchObject([
-    { pool: 'catalog-memory', holder: 'team/blue', amount: 500 },
-    { pool: 'catalog-records', amount: 1 },
-    { pool: 'routes', amount: 1 },
+    { limit: 'catalog-memory', holder: 'team/blue', amount: 500 },
+    { limit: 'catalog-records', amount: 1 },
+    { limit: 'routes', amount: 1 },
   ]);
 });

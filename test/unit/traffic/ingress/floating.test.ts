@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { reachableAddresses } from '../../../../agent/foundation/mesh/libp2p/addresses.ts';
 import { readAllocation } from '../../../../agent/traffic/ingress/floating/core/allocation.ts';
 import { describeAddresses } from '../../../../agent/traffic/ingress/floating/core/holders.ts';
-import { parseRange, whyUnfit } from '../../../../agent/traffic/ingress/floating/core/pool.ts';
+import { parseRange, whyUnfit } from '../../../../agent/traffic/ingress/floating/core/range.ts';
 import {
   FLOATING_LABEL,
   keepalivedConfig,
@@ -22,13 +22,13 @@ const take = (app: string, more = {}): Command => ({
   ports: [port],
   ...more,
 });
-const pool = (range: string): Command => ({ kind: 'floating-pool.put', range });
+const putRange = (range: string): Command => ({ kind: 'floating-range.put', range });
 function outcome(world: World, command: Command) {
   const verdict = world.try(command);
   return verdict.ok ? 'ok' : verdict.codedDetail?.code.replace('floating.', '');
 }
 
-describe('a pool', () => {
+describe('a range', () => {
   it.each([
     '',
     '10.0.0.9-10.0.0.1',
@@ -59,22 +59,22 @@ describe('a pool', () => {
     const macvlan = { parent: 'eth0', subnet: '192.168.1.0/24', range: '192.168.1.128/26' };
     world.do({ kind: 'network.create', network: 'lan', macvlan });
     const steps: [Command, string][] = [
-      [take('shop'), 'no-pool'],
-      [pool('10.208.0.5'), 'range-overlaps'],
-      [pool('192.168.1.190-192.168.1.200'), 'range-overlaps'],
-      [pool(address), 'ok'],
+      [take('shop'), 'no-range'],
+      [putRange('10.208.0.5'), 'range-overlaps'],
+      [putRange('192.168.1.190-192.168.1.200'), 'range-overlaps'],
+      [putRange(address), 'ok'],
       [take('shop', { address: '192.168.1.9' }), 'not-free'],
       [take('shop', { ports: [port, port] }), 'port-repeated'],
       [take('shop'), 'ok'],
       [take('shop'), 'ok'],
       [take('blog', { address }), 'not-free'],
-      [{ kind: 'floating-ingress.put' }, 'pool-full'],
-      [pool('192.168.1.241'), 'pool-in-use'],
-      [{ kind: 'floating-pool.delete' }, 'pool-in-use'],
+      [{ kind: 'floating-ingress.put' }, 'range-full'],
+      [putRange('192.168.1.241'), 'range-in-use'],
+      [{ kind: 'floating-range.delete' }, 'range-in-use'],
       [{ kind: 'floating-app.delete', stack: 'web', app: 'shop' }, 'ok'],
       [put('blog', 'blog.test:8080', { options: { policies: [{ allow: ['10.0.0.0/8'] }] } }), 'ok'],
       [take('blog'), 'port-protected'],
-      [{ kind: 'floating-pool.delete' }, 'ok'],
+      [{ kind: 'floating-range.delete' }, 'ok'],
     ];
     expect(steps.map(([command]) => outcome(world, command))).toEqual(steps.map(([, expected]) => expected));
   });
@@ -89,7 +89,7 @@ it.each([
   ['unheld', [], [{ isDown: true }], 1],
 ])('an address is %s if the hosts report %j', (state, holds, missing, problemCount) => {
   const world = worldWithApps();
-  for (const command of [pool(address), take('shop')]) world.do(command);
+  for (const command of [putRange(address), take('shop')]) world.do(command);
   const reports = holds.map((isHeld, at) => ({ name: `h${at}`, held: isHeld ? [address] : [], wanted: [{ address }] }));
   const [item] = describeAddresses(readAllocation(world), [], { reports, missing });
   expect([item?.state, item?.problems.length]).toEqual([state, problemCount]);
@@ -123,7 +123,7 @@ describe("keepalived's configuration", () => {
     expect(() => configOf([link('eth0', '192.168.1.2')], { priority: '1\nnotify y' })).toThrow();
   });
 
-  it('separates pools whose router ids are equal', () => {
+  it('separates ranges whose router ids are equal', () => {
     expect(new Set(Array.from({ length: 64 }, (_, at) => vrrpGroupOf(`10.0.${at}.9`))).size).toBe(64);
   });
 });

@@ -1,4 +1,4 @@
-import { poolNames } from '../../../../../protocol/schemas/tenancy/pool.ts';
+import { sharedLimitNames } from '../../../../../protocol/schemas/tenancy/shared-limit.ts';
 import { ownerRecords } from '../../../../foundation/access/records.ts';
 import type { AnyCommand } from '../../../../foundation/catalog/core/command.ts';
 import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
@@ -8,8 +8,8 @@ import type { FootprintChange } from '../../../../foundation/mesh/core/records/f
 import { kindOf } from '../../../../foundation/mesh/core/records/key-index.ts';
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import { type Holder, holderOf } from './accounts.ts';
-import { type Charge, chargesOf, isHistory, isRequestPool, isSizePool } from './pools.ts';
-import type { Demand, PoolState } from './standing.ts';
+import { type Charge, chargesOf, isHistory, isRequestLimit, isSizeLimit } from './shared-limits.ts';
+import type { Demand, ShareState } from './standing.ts';
 
 /** Commands that remove or stop something, or that a user needs in order to sign in. */
 const ALWAYS_ACCEPTED =
@@ -61,7 +61,7 @@ function toleranceOf(changes: readonly FootprintChange[]): number {
     (sum, { before, after }) => sum + (after?.sizeBytes ?? 0) - (before?.sizeBytes ?? 0),
     0,
   );
-  // Neither can be repeated without end, because operations and repositories have their own pools.
+  // Neither can be repeated without end, because operations and repositories have their own limits.
   const startsOperation = changes.some((change) => isNew(change) && kindOf(change.key) === 'operations');
   const setsRetentionOrRole = lasting.every(
     ({ key, before }) => kindOf(key) === 'repositories' || (kindOf(key) === 'memberships' && before !== undefined),
@@ -70,45 +70,45 @@ function toleranceOf(changes: readonly FootprintChange[]): number {
 }
 
 /** A transferred name brings all its records to the new team. */
-function transferCharges({ view, ledger }: PoolState, after: CatalogView, { key }: Write): Charge[] {
+function transferCharges({ view, ledger }: ShareState, after: CatalogView, { key }: Write): Charge[] {
   if (!ownerRecords.owns(key)) return [];
   const owner = after.get(key);
   if (owner === undefined || owner.team === view.get(key)?.team) return [];
   const account = `${owner.kind}/${owner.name}` as const;
-  return poolNames
-    .filter((pool) => pool !== 'events' && pool !== 'deleted-values')
-    .map((pool) => ({ pool, account, amount: ledger.useOf(pool).byAccount.get(account) ?? 0 }));
+  return sharedLimitNames
+    .filter((limit) => limit !== 'events' && limit !== 'deleted-values')
+    .map((limit) => ({ limit, account, amount: ledger.useOf(limit).byAccount.get(account) ?? 0 }));
 }
 
 /** Returns what a batch of writes needs of each share. `changes` are the footprints of the same writes. */
-export function demandsOf(state: PoolState, writes: readonly Write[], changes: readonly FootprintChange[]): Demand[] {
+export function demandsOf(state: ShareState, writes: readonly Write[], changes: readonly FootprintChange[]): Demand[] {
   const after = overlay(state.view, writes);
   const transfers = writes.flatMap((write) => transferCharges(state, after, write));
   const tolerance = transfers.length > 0 ? 1 : toleranceOf(changes);
   const charges = changes.flatMap((change): Charge[] => {
     const net = netCharges(change);
-    if (isHistory(change)) return net.filter(({ pool }) => isRequestPool(pool));
+    if (isHistory(change)) return net.filter(({ limit }) => isRequestLimit(limit));
     // Deleting is never refused, so a team that deletes too much must pause creating.
-    return isNew(change) ? [...net, { pool: 'deletions', account: net[0]?.account, amount: 1 }] : net;
+    return isNew(change) ? [...net, { limit: 'deletions', account: net[0]?.account, amount: 1 }] : net;
   });
   return sumByHolder(after, [...charges, ...transfers]).flatMap((demand) => {
-    if (!isSizePool(demand.pool)) return demand;
+    if (!isSizeLimit(demand.limit)) return demand;
     return tolerance === Infinity ? [] : { ...demand, tolerance };
   });
 }
 
-/** Adds up charges by pool and holder, and returns the sums that are positive. */
+/** Adds up charges by limit and holder, and returns the sums that are positive. */
 export function sumByHolder(view: CatalogView, charges: readonly Charge[]): Demand[] {
   const sums = new Map<string, Demand>();
-  for (const { pool, account, sender, amount } of charges) {
+  for (const { limit, account, sender, amount } of charges) {
     const hasOwnShare = sender !== undefined && holderOf(view, `actor/${sender}`) !== undefined;
     const holders = new Set<Holder | undefined>([
       account && holderOf(view, account),
       hasOwnShare ? `user/${sender}` : undefined,
     ]);
     for (const holder of holders) {
-      const id = `${pool} ${holder}`;
-      if (holder !== undefined) sums.set(id, { pool, holder, amount: (sums.get(id)?.amount ?? 0) + amount });
+      const id = `${limit} ${holder}`;
+      if (holder !== undefined) sums.set(id, { limit, holder, amount: (sums.get(id)?.amount ?? 0) + amount });
     }
   }
   return [...sums.values()].filter(({ amount }) => amount > 0);

@@ -4,8 +4,8 @@ import { addTo } from '../../../../foundation/lib/core/add-to.ts';
 import type { Footprint } from '../../../../foundation/mesh/core/records/footprint.ts';
 import { type Account, accountOf, type Fields, type Holder, holderOf } from './accounts.ts';
 import { sumByHolder } from './demands.ts';
-import { chargesOf } from './pools.ts';
-import { type PoolState, poolStatus } from './standing.ts';
+import { chargesOf } from './shared-limits.ts';
+import { limitStatus, type ShareState } from './standing.ts';
 
 /** Clients may still watch or retry newer requests. This also limits how fast a team can turn its history into tombstones. */
 const KEPT_MS = 3_600_000;
@@ -26,8 +26,8 @@ export type HistoryRecord = Footprint & {
 };
 
 /** Returns how many bytes of request history each holder should give up. */
-export function surplusHistory(state: PoolState): Map<Holder, number> {
-  const over = poolStatus(state, 'request-history').holders.filter(({ used, share }) => used > share * TRIM.above);
+export function surplusHistory(state: ShareState): Map<Holder, number> {
+  const over = limitStatus(state, 'request-history').holders.filter(({ used, share }) => used > share * TRIM.above);
   return new Map(over.map(({ type, name, used, share }) => [`${type}/${name}`, used - share * TRIM.to]));
 }
 
@@ -69,11 +69,11 @@ export function overCount(view: CatalogView, old: readonly HistoryRecord[], coun
 }
 
 /** Returns the keys of the oldest records that make up each holder's surplus. */
-export function overShare(state: PoolState, old: readonly HistoryRecord[]): string[] {
+export function overShare(state: ShareState, old: readonly HistoryRecord[]): string[] {
   const surplus = surplusHistory(state);
   const keys: string[] = [];
   for (const record of old) {
-    const charges = chargesOf(record).filter(({ pool }) => pool === 'request-history');
+    const charges = chargesOf(record).filter(({ limit }) => limit === 'request-history');
     const freed = sumByHolder(state.view, charges);
     if (!freed.some(({ holder }) => (surplus.get(holder) ?? 0) > 0)) continue;
     for (const { holder, amount } of freed) addTo(surplus, holder, -amount);

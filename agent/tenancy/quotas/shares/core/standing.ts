@@ -1,23 +1,23 @@
 import { type Message, msg } from '../../../../../protocol/messages/message.ts';
-import type { PoolName, PoolStatus } from '../../../../../protocol/schemas/tenancy/pool.ts';
+import type { SharedLimitName, SharedLimitStatus } from '../../../../../protocol/schemas/tenancy/shared-limit.ts';
 import { formatBytes } from '../../../../../protocol/units.ts';
 import { type CatalogView, type Refused, refuse } from '../../../../foundation/catalog/core/verdict.ts';
 import { addTo } from '../../../../foundation/lib/core/add-to.ts';
 import { shareOf, shareWithMinimum } from '../../../../foundation/lib/core/share.ts';
 import { type Holder, holderOf, partsOf } from './accounts.ts';
-import type { PoolLedger } from './pool-ledger.ts';
-import { capacityOf, isRequestPool, pools } from './pools.ts';
+import type { ShareLedger } from './share-ledger.ts';
+import { capacityOf, isRequestLimit, sharedLimits } from './shared-limits.ts';
 
 /** What shares are computed from. */
-export interface PoolState {
+export interface ShareState {
   readonly view: CatalogView;
-  readonly ledger: PoolLedger;
+  readonly ledger: ShareLedger;
   readonly teamCount: number;
 }
 
-/** What a change adds to one holder's use of a pool. */
+/** What a change adds to one holder's use of a limit. */
 export interface Demand {
-  readonly pool: PoolName;
+  readonly limit: SharedLimitName;
   readonly holder: Holder;
   readonly amount: number;
   /** The multiple of the share up to which it is accepted. Default: 1. */
@@ -26,8 +26,8 @@ export interface Demand {
   readonly ceiling?: number;
 }
 
-function useByHolder({ view, ledger }: PoolState, pool: PoolName): Map<Holder, number> {
-  const { byAccount, bySender } = ledger.useOf(pool);
+function useByHolder({ view, ledger }: ShareState, limit: SharedLimitName): Map<Holder, number> {
+  const { byAccount, bySender } = ledger.useOf(limit);
   const sums = new Map<Holder, number>();
   for (const [account, amount] of byAccount) {
     const holder = holderOf(view, account);
@@ -37,64 +37,69 @@ function useByHolder({ view, ledger }: PoolState, pool: PoolName): Map<Holder, n
   return sums;
 }
 
-const shareAt = ({ view, teamCount }: PoolState, pool: PoolName, holder: Holder, usedByOthers: number): number =>
-  (pools[pool].canOverfill ? shareWithMinimum : shareOf)({
-    capacity: capacityOf(view, pool),
+const shareAt = (
+  { view, teamCount }: ShareState,
+  limit: SharedLimitName,
+  holder: Holder,
+  usedByOthers: number,
+): number =>
+  (sharedLimits[limit].canOverfill ? shareWithMinimum : shareOf)({
+    capacity: capacityOf(view, limit),
     usedByOthers,
     holder: partsOf(holder).type,
     teamCount,
   });
 
 /** Returns the holder's use and share if a demand does not fit. */
-export function excessOf(state: PoolState, { pool, holder, amount, tolerance = 1, ceiling = 0 }: Demand) {
-  const { total } = state.ledger.useOf(pool);
+export function excessOf(state: ShareState, { limit, holder, amount, tolerance = 1, ceiling = 0 }: Demand) {
+  const { total } = state.ledger.useOf(limit);
   // Usually it would fit even if all use were this holder's, and then no owner is looked up.
-  if (total + amount <= shareAt(state, pool, holder, 0)) return undefined;
-  const used = useByHolder(state, pool).get(holder) ?? 0;
-  const share = shareAt(state, pool, holder, total - used);
+  if (total + amount <= shareAt(state, limit, holder, 0)) return undefined;
+  const used = useByHolder(state, limit).get(holder) ?? 0;
+  const share = shareAt(state, limit, holder, total - used);
   return used + amount <= Math.max(share * tolerance, ceiling) ? undefined : { used, share, others: total - used };
 }
 
 /** Refuses a demand that does not fit. Other teams are only summed up, because the message also becomes the team's event. */
-export function refuseOverShare(state: PoolState, demand: Demand): Refused | undefined {
+export function refuseOverShare(state: ShareState, demand: Demand): Refused | undefined {
   const excess = excessOf(state, demand);
   if (excess === undefined) return undefined;
-  const { pool, holder, amount } = demand;
-  const format = pools[pool].unit === 'bytes' ? formatBytes : String;
+  const { limit, holder, amount } = demand;
+  const format = sharedLimits[limit].unit === 'bytes' ? formatBytes : String;
   const { type, name } = partsOf(holder);
   const message = msg('shares.exceeded', {
     holder: type === 'team' ? msg('shares.team', { name }) : msg('shares.user', { name }),
-    pool,
+    limit,
     amount: format(amount),
     used: format(excess.used),
     share: format(excess.share),
     others: format(excess.others),
-    capacity: format(capacityOf(state.view, pool)),
-    advice: adviceFor(pool),
+    capacity: format(capacityOf(state.view, limit)),
+    advice: adviceFor(limit),
   });
   return refuse('quota-exceeded', message);
 }
 
-function adviceFor(pool: PoolName): Message {
-  if (pool === 'deletions') return msg('shares.wait-for-deletions');
-  if (pool === 'job-runs') return msg('shares.delete-jobs');
-  if (pool === 'request-history') return msg('shares.wait-for-history');
-  if (isRequestPool(pool)) return msg('shares.wait-for-requests');
-  if (pool === 'catalog-memory') return msg('shares.delete-versions');
-  if (pool === 'catalog-disk' || pool === 'catalog-records') return msg('shares.delete-images');
-  return pool === 'service-addresses' ? msg('shares.delete-apps') : msg('shares.delete-some');
+function adviceFor(limit: SharedLimitName): Message {
+  if (limit === 'deletions') return msg('shares.wait-for-deletions');
+  if (limit === 'job-runs') return msg('shares.delete-jobs');
+  if (limit === 'request-history') return msg('shares.wait-for-history');
+  if (isRequestLimit(limit)) return msg('shares.wait-for-requests');
+  if (limit === 'catalog-memory') return msg('shares.delete-versions');
+  if (limit === 'catalog-disk' || limit === 'catalog-records') return msg('shares.delete-images');
+  return limit === 'service-addresses' ? msg('shares.delete-apps') : msg('shares.delete-some');
 }
 
-/** Returns a pool with all its holders, largest first. */
-export function poolStatus(state: PoolState, pool: PoolName): PoolStatus {
-  const { total } = state.ledger.useOf(pool);
-  const holders = [...useByHolder(state, pool)]
-    .map(([holder, used]) => ({ ...partsOf(holder), used, share: shareAt(state, pool, holder, total - used) }))
+/** Returns a limit with all its holders, largest first. */
+export function limitStatus(state: ShareState, limit: SharedLimitName): SharedLimitStatus {
+  const { total } = state.ledger.useOf(limit);
+  const holders = [...useByHolder(state, limit)]
+    .map(([holder, used]) => ({ ...partsOf(holder), used, share: shareAt(state, limit, holder, total - used) }))
     .sort((a, b) => b.used - a.used);
   return {
-    name: pool,
-    unit: pools[pool].unit ?? 'items',
-    capacity: capacityOf(state.view, pool),
+    name: limit,
+    unit: sharedLimits[limit].unit ?? 'items',
+    capacity: capacityOf(state.view, limit),
     used: total,
     holders,
   };

@@ -4,8 +4,8 @@ import type { RecordKey } from '../../../../foundation/catalog/core/record-kind.
 import type { CatalogView, Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { kindOf } from '../../../../foundation/mesh/core/records/key-index.ts';
 import { versionRecords } from '../../../../workloads/apps/records.ts';
-import { capacityOf, isSizePool } from './pools.ts';
-import { type Demand, excessOf, type PoolState } from './standing.ts';
+import { capacityOf, isSizeLimit } from './shared-limits.ts';
+import { type Demand, excessOf, type ShareState } from './standing.ts';
 
 /** The commands that operate an app or a stack, and those that the rollback of a stack sends. */
 const UPKEEP_COMMANDS = /^(app\.(deploy|scale|restart|rollback|rollout|traffic)|stack\.deploy|secret\.set|route\.put)$/;
@@ -13,7 +13,7 @@ const UPKEEP_COMMANDS = /^(app\.(deploy|scale|restart|rollback|rollout|traffic)|
 const UPKEEP_KINDS = new Set(['operations', 'idempotency', 'runs', 'stackchunks', 'secretversions']);
 /** A share is half of what is available, so this still leaves a quarter to the others. */
 const TOLERANCE = 1.5;
-const OVERDRAFT_OF_POOL = 0.02;
+const OVERDRAFT_OF_LIMIT = 0.02;
 
 /** Checks whether a command only operates what a team already has. A restart or a rollback may repeat a stored version. */
 export function isUpkeep(view: CatalogView, command: AnyCommand, writes: readonly Write[]): boolean {
@@ -32,20 +32,20 @@ export function isUpkeep(view: CatalogView, command: AnyCommand, writes: readonl
  * after an upgrade, or when a second team is created. It may then grow a little beyond the use at which this member found it.
  */
 export class UpkeepRoom {
-  /** By pool and holder. */
+  /** By limit and holder. */
   readonly #ceilings = new Map<string, number>();
 
-  widen(state: PoolState, demand: Demand): Demand[] {
-    const { pool, holder } = demand;
-    if (pool === 'deletions') return [];
-    if (!isSizePool(pool) && pool !== 'request-history') return [demand];
-    const [id, widened] = [`${pool} ${holder}`, { ...demand, tolerance: TOLERANCE }];
+  widen(state: ShareState, demand: Demand): Demand[] {
+    const { limit, holder } = demand;
+    if (limit === 'deletions') return [];
+    if (!isSizeLimit(limit) && limit !== 'request-history') return [demand];
+    const [id, widened] = [`${limit} ${holder}`, { ...demand, tolerance: TOLERANCE }];
     const excess = excessOf(state, widened);
     if (excess === undefined) {
       this.#ceilings.delete(id);
       return [widened];
     }
-    const ceiling = this.#ceilings.get(id) ?? excess.used + capacityOf(state.view, pool) * OVERDRAFT_OF_POOL;
+    const ceiling = this.#ceilings.get(id) ?? excess.used + capacityOf(state.view, limit) * OVERDRAFT_OF_LIMIT;
     this.#ceilings.set(id, ceiling);
     return [{ ...widened, ceiling }];
   }

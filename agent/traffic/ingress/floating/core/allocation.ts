@@ -1,6 +1,6 @@
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
-import type { FloatingPool, FloatingPort, FloatingRecord } from '../../../../../protocol/schemas/traffic/floating.ts';
+import type { FloatingPort, FloatingRange, FloatingRecord } from '../../../../../protocol/schemas/traffic/floating.ts';
 import { DEFAULT_NETWORK_RANGE } from '../../../../../protocol/schemas/traffic/network.ts';
 import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
 import {
@@ -21,20 +21,20 @@ import { networkRecords } from '../../../network/records.ts';
 import { isProtectedPort } from '../../core/bypasses.ts';
 import { hasNetwork } from '../../core/route-decisions.ts';
 import { readRouteTable } from '../../core/route-table.ts';
-import { floatingPoolRecord, floatingRecords, type Owner } from '../records.ts';
-import { addressesOfPool, parseRange, whyOverlapping } from './pool.ts';
+import { floatingRangeRecord, floatingRecords, type Owner } from '../records.ts';
+import { addressesOfRange, parseRange, whyOverlapping } from './range.ts';
 
 /** The floating addresses of the ingress and of existing apps. Members with the same catalog have the same allocation. */
 export interface Allocation {
-  readonly pool: FloatingPool | undefined;
+  readonly range: FloatingRange | undefined;
   readonly served: readonly FloatingRecord[];
-  /** After a partition: those whose address an older record has, or that are outside the pool. */
+  /** After a partition: those whose address an older record has, or that are outside the range. */
   readonly lost: readonly FloatingRecord[];
 }
 
 export function readAllocation(view: CatalogView): Allocation {
-  const pool = view.get(floatingPoolRecord.key());
-  const free = new Set(addressesOfPool(pool));
+  const range = view.get(floatingRangeRecord.key());
+  const free = new Set(addressesOfRange(range));
   const records = view
     .list(floatingRecords.prefix())
     .map(({ value }) => value)
@@ -43,7 +43,7 @@ export function readAllocation(view: CatalogView): Allocation {
   const { served = [], lost = [] } = Object.groupBy(records, ({ address }) =>
     free.delete(address) ? 'served' : 'lost',
   );
-  return { pool, served, lost };
+  return { range, served, lost };
 }
 
 /** Returns the ports that are not served, because they would bypass the access policy of a route. */
@@ -60,27 +60,28 @@ const write = (key: string, value?: object): Verdict => ({
   primaryKey: key,
 });
 
-/** Sets the pool. The member that took the request has checked it against the LANs of the hosts. */
-export function putPool({ range, selector }: CommandOf<'floating-pool.put'>, view: CatalogView): Verdict {
-  const parsed = parseRange(range);
-  if (parsed === undefined) return refuseField('invalid-request', '/range', msg('floating.range-invalid', { range }));
+/** Sets the range. The member that took the request has checked it against the LANs of the hosts. */
+export function putRange({ range: text, selector }: CommandOf<'floating-range.put'>, view: CatalogView): Verdict {
+  const parsed = parseRange(text);
+  if (parsed === undefined)
+    return refuseField('invalid-request', '/range', msg('floating.range-invalid', { range: text }));
   const [overlap] = [
     view.get(networkSettingsRecord.key())?.range ?? DEFAULT_NETWORK_RANGE,
     ...view.list(networkRecords.prefix()).flatMap(({ value }) => value.macvlan?.range ?? []),
   ].flatMap((other) => whyOverlapping(parsed, other) ?? []);
   if (overlap !== undefined) return refuseField('conflict', '/range', overlap);
-  const { pool, served } = readAllocation(view);
-  const addresses = addressesOfPool(parsed);
+  const { range, served } = readAllocation(view);
+  const addresses = addressesOfRange(parsed);
   const outside = served.find(({ address }) => !addresses.includes(address));
-  if (outside) return refuseField('conflict', '/range', msg('floating.pool-in-use', { address: outside.address }));
-  return write(floatingPoolRecord.key(), { ...parsed, selector: selector ?? pool?.selector ?? [] });
+  if (outside) return refuseField('conflict', '/range', msg('floating.range-in-use', { address: outside.address }));
+  return write(floatingRangeRecord.key(), { ...parsed, selector: selector ?? range?.selector ?? [] });
 }
 
-export function deletePool(view: CatalogView): Verdict {
-  const { pool, served } = readAllocation(view);
-  if (pool === undefined) return refuse('not-found', msg('floating.no-pool'));
-  if (served[0]) return refuse('conflict', msg('floating.pool-in-use', { address: served[0].address }));
-  return write(floatingPoolRecord.key());
+export function deleteRange(view: CatalogView): Verdict {
+  const { range, served } = readAllocation(view);
+  if (range === undefined) return refuse('not-found', msg('floating.no-range'));
+  if (served[0]) return refuse('conflict', msg('floating.range-in-use', { address: served[0].address }));
+  return write(floatingRangeRecord.key());
 }
 
 /** Gives the ingress or an app the requested address, or else the one that it has, or else a free one. */
@@ -90,20 +91,20 @@ export function takeAddress(
   view: CatalogView,
   context: Context,
 ): Verdict {
-  const { pool, served } = readAllocation(view);
-  if (pool === undefined) return refuse('conflict', msg('floating.no-pool'));
+  const { range, served } = readAllocation(view);
+  if (range === undefined) return refuse('conflict', msg('floating.no-range'));
   const key = floatingRecords.key(wanted);
   const before = served.find((record) => floatingRecords.key(record) === key);
   const taken = new Set(served.flatMap((record) => (record === before ? [] : record.address)));
-  const free = addressesOfPool(pool).filter((address) => !taken.has(address));
+  const free = addressesOfRange(range).filter((address) => !taken.has(address));
   // The lowest free address would collide whenever both sides of a partition take one.
   const address = requested ?? before?.address ?? free[hash64(key).low % free.length];
-  if (address === undefined) return refuse('quota-exceeded', msg('floating.pool-full'));
+  if (address === undefined) return refuse('quota-exceeded', msg('floating.range-full'));
   if (!free.includes(address))
     return refuseField(
       'conflict',
       '/address',
-      msg('floating.not-free', { address, first: pool.first, last: pool.last }),
+      msg('floating.not-free', { address, first: range.first, last: range.last }),
     );
   const record = { ...wanted, address, createdAt: address === before?.address ? before.createdAt : timestamp(context) };
   const [guarded] = protectedPortsOf(record, readRouteTable(view).served);

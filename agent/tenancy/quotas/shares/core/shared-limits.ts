@@ -1,5 +1,5 @@
 import { limits } from '../../../../../protocol/limits.ts';
-import type { PoolName } from '../../../../../protocol/schemas/tenancy/pool.ts';
+import type { SharedLimitName } from '../../../../../protocol/schemas/tenancy/shared-limit.ts';
 import { DEFAULT_NETWORK_RANGE, networkLimits } from '../../../../../protocol/schemas/traffic/network.ts';
 import { routeLimits } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
@@ -8,14 +8,14 @@ import { networkSettingsRecord } from '../../../../foundation/hosts/records.ts';
 import { BULK_SHARE } from '../../../../foundation/mesh/core/records/capacity.ts';
 import type { Footprint } from '../../../../foundation/mesh/core/records/footprint.ts';
 import { kindOf } from '../../../../foundation/mesh/core/records/key-index.ts';
-import { addressesOfPool } from '../../../../traffic/ingress/floating/core/pool.ts';
-import { floatingPoolRecord } from '../../../../traffic/ingress/floating/records.ts';
+import { addressesOfRange } from '../../../../traffic/ingress/floating/core/range.ts';
+import { floatingRangeRecord } from '../../../../traffic/ingress/floating/records.ts';
 import { serviceAddressCountOf } from '../../../../traffic/network/core/address-plan.ts';
 import { type Account, accountOf, type Fields, keysIn } from './accounts.ts';
 
 const HISTORY_KINDS = ['operations', 'idempotency'];
 
-interface Pool {
+interface LimitDefinition {
   readonly capacity: number | ((view: CatalogView) => number);
   readonly unit?: 'bytes';
   /** Nothing stops admins and controllers at the capacity, so each holder has a minimum share. */
@@ -32,8 +32,8 @@ const runsOfJob = ({ history, cron }: Fields): number =>
   (typeof history === 'number' ? history : limits.runHistory) +
   ((cron as Fields | undefined)?.overlap === 'allow' ? limits.activeRunsPerJob : 0);
 
-/** The size of each pool, and the live records that use it. */
-export const pools: Readonly<Record<PoolName, Pool>> = {
+/** The size of each limit, and the live records that use it. */
+export const sharedLimits: Readonly<Record<SharedLimitName, LimitDefinition>> = {
   'catalog-memory': {
     capacity: limits.catalogMemoryBytes * BULK_SHARE,
     unit: 'bytes',
@@ -67,7 +67,7 @@ export const pools: Readonly<Record<PoolName, Pool>> = {
     kinds: ['apps'],
   },
   'floating-addresses': {
-    capacity: (view) => addressesOfPool(view.get(floatingPoolRecord.key())).length,
+    capacity: (view) => addressesOfRange(view.get(floatingRangeRecord.key())).length,
     kinds: ['floating'],
   },
   namespaces: { capacity: limits.namespaces, kinds: ['namespaces'] },
@@ -86,30 +86,31 @@ export const pools: Readonly<Record<PoolName, Pool>> = {
   robots: { capacity: limits.accessTokens, kinds: ['accesstokens'], counts: (fields) => fields().type === 'robot' },
 };
 
-const allPools = Object.entries(pools) as [PoolName, Pool][];
+const allLimits = Object.entries(sharedLimits) as [SharedLimitName, LimitDefinition][];
 
-export function capacityOf(view: CatalogView, pool: PoolName): number {
-  const { capacity } = pools[pool];
+export function capacityOf(view: CatalogView, limit: SharedLimitName): number {
+  const { capacity } = sharedLimits[limit];
   return Math.floor(typeof capacity === 'number' ? capacity : capacity(view));
 }
 
-/** What a record uses of one pool. */
+/** What a record uses of one limit. */
 export interface Charge {
-  readonly pool: PoolName;
+  readonly limit: SharedLimitName;
   readonly amount: number;
   readonly account: Account | undefined;
   /** The actor whose request this is. It uses that actor's own share, besides the account's. */
   readonly sender?: string | undefined;
 }
 
-/** Checks whether a pool is one that records of every kind use. */
-export const isSizePool = (pool: PoolName): boolean => pool.startsWith('catalog-') || pool === 'deletions';
+/** Checks whether a limit is one that records of every kind use. */
+export const isSizeLimit = (limit: SharedLimitName): boolean => limit.startsWith('catalog-') || limit === 'deletions';
 
 /** Checks whether a record is an operation or a stored response. */
 export const isHistory = ({ key }: { readonly key: string }): boolean => HISTORY_KINDS.includes(kindOf(key));
 
-/** The pools that requests use. Everything else belongs to a team, whoever created it. */
-export const isRequestPool = (pool: PoolName): boolean => pool === 'request-history' || pool === 'image-operations';
+/** The limits that requests use. Everything else belongs to a team, whoever created it. */
+export const isRequestLimit = (limit: SharedLimitName): boolean =>
+  limit === 'request-history' || limit === 'image-operations';
 
 /** Returns what a live record uses, or with the sign -1, what its removal frees. Only some kinds are parsed. */
 export function chargesOf(record: Footprint | undefined, sign: 1 | -1 = 1): Charge[] {
@@ -121,12 +122,12 @@ export function chargesOf(record: Footprint | undefined, sign: 1 | -1 = 1): Char
   };
   const senderOf = ({ actor }: Fields) => (typeof actor === 'string' ? actor : senderIn(keysIn(fields())));
   const [kind, account] = [kindOf(record.key), accountOf(record.key, fields)];
-  return allPools
+  return allLimits
     .filter(([, { kinds, counts }]) => (kinds?.includes(kind) ?? true) && (counts?.(fields, record) ?? true))
-    .map(([pool, { unit, itemsOf }]) => ({
-      pool,
+    .map(([limit, { unit, itemsOf }]) => ({
+      limit,
       account,
       amount: sign * (unit === 'bytes' ? record.sizeBytes : (itemsOf?.(fields()) ?? 1)),
-      sender: isRequestPool(pool) ? senderOf(fields()) : undefined,
+      sender: isRequestLimit(limit) ? senderOf(fields()) : undefined,
     }));
 }

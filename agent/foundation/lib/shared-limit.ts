@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import type { HostPoolName } from '../../../protocol/messages/host-pools.ts';
+import type { HostLimitName } from '../../../protocol/messages/host-limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import { shareOf } from './core/share.ts';
@@ -8,17 +8,17 @@ const NAMED_USERS_MAX = 3;
 /** Stands for the agent itself, and for members of an older release, which send no tenant. */
 const unknownTenant: Tenant = { teams: [], isAdmin: false, teamCount: 0 };
 
-interface PoolOptions {
+interface SharedLimitOptions {
   /** A limit for each user, which also applies to mesh admins and in a mesh with one team. */
   readonly perUser?: number;
-  /** Something else limits the total, so the pool enforces only shares. */
+  /** Something else limits the total, so only shares are enforced. */
   readonly hasOuterLimit?: boolean;
-  /** Slots for mesh admins beyond the capacity, in a pool that is too small for a reserve. */
+  /** Slots for mesh admins beyond the capacity, in a limit that is too small for a reserve. */
   readonly adminSlots?: number;
 }
 
-/** One unit of a pool. Releasing it again has no effect. */
-export interface PoolSlot extends Disposable {
+/** One unit of a limit. Releasing it again has no effect. */
+export interface LimitSlot extends Disposable {
   readonly release: () => void;
 }
 
@@ -29,14 +29,14 @@ interface Holder {
 }
 
 /** Counts something that the users of one host share, and limits each team and user to a share of it (see `shareOf`). */
-export class SharedPool {
-  readonly #name: HostPoolName;
+export class SharedLimit {
+  readonly #name: HostLimitName;
   readonly #capacity: number;
-  readonly #options: PoolOptions;
+  readonly #options: SharedLimitOptions;
   readonly #holders = new Set<Holder>();
   readonly #counts = { user: new Map<string, number>(), team: new Map<string, number>() };
 
-  constructor(name: HostPoolName, capacity: number, options: PoolOptions = {}) {
+  constructor(name: HostLimitName, capacity: number, options: SharedLimitOptions = {}) {
     this.#name = name;
     this.#capacity = capacity;
     this.#options = options;
@@ -47,7 +47,7 @@ export class SharedPool {
   }
 
   /** Takes a slot. @throws ShoalError rate-limited */
-  take(tenant = unknownTenant): PoolSlot {
+  take(tenant = unknownTenant): LimitSlot {
     if (!this.hasRoomFor(tenant)) throw new ShoalError('rate-limited', this.refusalOf(tenant));
     const holder = this.#holderOf(tenant);
     this.#holders.add(holder);
@@ -60,7 +60,7 @@ export class SharedPool {
 
   /** Explains why there is no room. Only a mesh admin learns the names of users outside their own team. */
   refusalOf(tenant = unknownTenant): Message {
-    const limit = this.#reachedLimit(tenant);
+    const reached = this.#reachedLimit(tenant);
     const { user = '', team = '' } = this.#holderOf(tenant);
     const visible = [...this.#holders].filter(
       (each) =>
@@ -70,15 +70,15 @@ export class SharedPool {
       .sort(([, a], [, b]) => b.length - a.length)
       .slice(0, NAMED_USERS_MAX)
       .map(([name, slots]) => `${name} (${slots.length})`);
-    const users = named.length === 0 ? msg('host-pools.others') : named;
-    const [pool, total] = [msg(`host-pools.name-${this.#name}`), this.#holders.size];
-    const used = limit === 'user' ? this.#usedBy('user', user) : this.#usedBy('team', team);
-    if (limit === 'total' || used === 0) return msg('host-pools.full', { pool, used: total, users });
-    const numbers = { pool, used, capacity: this.#capacity, others: total - used };
-    if (limit === 'user') return msg('host-pools.user-share', { ...numbers, user });
-    const name = team === '' ? msg('host-pools.no-team') : msg('host-pools.team', { team });
-    if (named.length === 0) return msg('host-pools.team-work', { ...numbers, team: name });
-    return msg('host-pools.team-share', { ...numbers, team: name, users });
+    const users = named.length === 0 ? msg('host-limits.others') : named;
+    const [limit, total] = [msg(`host-limits.name-${this.#name}`), this.#holders.size];
+    const used = reached === 'user' ? this.#usedBy('user', user) : this.#usedBy('team', team);
+    if (reached === 'total' || used === 0) return msg('host-limits.full', { limit, used: total, users });
+    const numbers = { limit, used, capacity: this.#capacity, others: total - used };
+    if (reached === 'user') return msg('host-limits.user-share', { ...numbers, user });
+    const name = team === '' ? msg('host-limits.no-team') : msg('host-limits.team', { team });
+    if (named.length === 0) return msg('host-limits.team-work', { ...numbers, team: name });
+    return msg('host-limits.team-share', { ...numbers, team: name, users });
   }
 
   #reachedLimit(tenant: Tenant): 'total' | 'team' | 'user' | undefined {

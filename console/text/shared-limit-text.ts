@@ -1,8 +1,8 @@
 import { language } from './text.ts';
 
 const texts = {
-  title: { en: 'Shared pools', zh: '共享资源池' },
-  pool: { en: 'Pool', zh: '资源池' },
+  title: { en: 'Shared limits', zh: '共享限额' },
+  limit: { en: 'Limit', zh: '限额' },
   total: { en: 'Whole mesh', zh: '总用量' },
   holders: { en: 'Largest use, and its share', zh: '最大用量及其份额' },
   team: { en: 'Team', zh: '团队' },
@@ -32,5 +32,5 @@ const texts = {
   robots: { en: 'Robot tokens', zh: '机器人令牌' },
 };
 
-/** Works like `t`, for the panel of shared pools. */
-export const poolText = (key: keyof typeof texts): string => texts[key][language.value];
+/** Works like `t`, for the panel of shared limits. */
+export const sharedLimitText = (key: keyof typeof texts): string => texts[key][language.value];

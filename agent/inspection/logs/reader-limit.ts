@@ -1,15 +1,15 @@
 import { limits } from '../../../protocol/limits.ts';
 import type { LogRequest } from '../../../protocol/schemas/inspection/logs.ts';
-import { SharedPool } from '../../foundation/lib/shared-pool.ts';
+import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 
 /** Limits the readers of one kind of log. Where teams have no shares, half of the streams are kept for mesh admins. */
-export class ReaderPool {
-  readonly #all: SharedPool;
-  readonly #undivided: SharedPool;
+export class ReaderLimit {
+  readonly #all: SharedLimit;
+  readonly #undivided: SharedLimit;
 
   constructor(name: 'log-streams' | 'access-log-streams' | 'log-searches', capacity: number = limits.logStreams) {
-    this.#all = new SharedPool(name, capacity);
-    this.#undivided = new SharedPool(name, capacity / 2);
+    this.#all = new SharedLimit(name, capacity);
+    this.#undivided = new SharedLimit(name, capacity / 2);
   }
 
   /** Counts a reader until the signal aborts. @throws ShoalError rate-limited */

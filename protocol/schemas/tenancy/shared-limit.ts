@@ -1,7 +1,7 @@
 import Type from 'typebox';
 
-/** The pools of the catalog that all teams share. */
-export const poolNames = [
+/** The limits of the catalog that all teams share. */
+export const sharedLimitNames = [
   'catalog-memory',
   'catalog-disk',
   'catalog-records',
@@ -23,15 +23,15 @@ export const poolNames = [
   'personal-tokens',
   'robots',
 ] as const;
-export type PoolName = (typeof poolNames)[number];
+export type SharedLimitName = (typeof sharedLimitNames)[number];
 
 const amount = (description: string) => Type.Integer({ minimum: 0, description });
 
-export const PoolStatus = Type.Object(
+export const SharedLimitStatus = Type.Object(
   {
-    name: Type.Enum(poolNames),
+    name: Type.Enum(sharedLimitNames),
     unit: Type.Enum(['bytes', 'items']),
-    capacity: amount('The size of the pool.'),
+    capacity: amount('The size of the limit.'),
     used: amount('What all teams, users and mesh admins use.'),
     holders: Type.Array(
       Type.Object({
@@ -43,6 +43,6 @@ export const PoolStatus = Type.Object(
       { description: 'The 20 largest among the teams and users that you may see, largest first.' },
     ),
   },
-  { $id: 'PoolStatus' },
+  { $id: 'SharedLimitStatus' },
 );
-export type PoolStatus = Type.Static<typeof PoolStatus>;
+export type SharedLimitStatus = Type.Static<typeof SharedLimitStatus>;
