@@ -7,6 +7,7 @@ import { checkResumed } from '../foundation/hosts/core/outside-pause.ts';
 import type { MeshView } from '../foundation/hosts/mesh-view.ts';
 import type { RecoveryService } from '../foundation/hosts/recovery-service.ts';
 import type { ControllerRuntime } from '../foundation/lib/controllers/controller-runtime.ts';
+import { Extensions } from '../foundation/lib/extensions.ts';
 import type { RegistryBackend } from '../images/registry/registry-backend.ts';
 import type { SshBackend } from '../inspection/ssh/server/ssh-backend.ts';
 import type { PointInTime } from '../storage/volumes/point-in-time.ts';
@@ -14,7 +15,15 @@ import type { CertificatesServices } from '../traffic/certificates/index.ts';
 import type { VolumePlacement } from '../workloads/apps/core/deploy/version-volumes.ts';
 import type { HostView } from '../workloads/placement/core/filter.ts';
 import { guardOutside } from './guard-outside.ts';
-import { type Adapters, commandTable, modules, type Platform, recordKinds, type Upcalls } from './modules.ts';
+import {
+  type Adapters,
+  commandTable,
+  declarations,
+  modules,
+  type Platform,
+  recordKinds,
+  type Upcalls,
+} from './modules.ts';
 import { asWorker } from './worker-modules.ts';
 
 /** The modules of one agent, connected to each other. */
@@ -80,6 +89,7 @@ export function assemble(adapters: Adapters): Services {
   };
   const volumePlacement = (): VolumePlacement => services.volumeLocations;
   const briefPauses = new BriefPauses(adapters.engine, adapters.clock);
+  const extensions = new Extensions();
   const { services, api, instances } = modules.create(
     {
       ...guardOutside(adapters, (): void => checkResumed(catalogViewOf(services.catalog))),
@@ -88,11 +98,19 @@ export function assemble(adapters: Adapters): Services {
       hostId: adapters.identity.hostId,
       recordKinds,
       commandTable,
+      extensions,
       volumePlacement,
       newMachines: (): readonly HostView[] => services.addableHosts(),
       upcalls,
     },
     adapters.isWorkerHost ? asWorker : undefined,
+  );
+  extensions.connect(
+    declarations.map(({ folder, adds }, index) => ({
+      folder,
+      declared: adds,
+      implementations: instances[index]?.adds,
+    })),
   );
 
   return {

@@ -1,3 +1,4 @@
+import type { Implementations } from '../foundation/lib/extensions.ts';
 import type { ModuleInstance } from '../foundation/lib/module.ts';
 
 /** Creates one module from its dependencies. It may replace them, or parts of the result. */
@@ -7,13 +8,19 @@ export type Adapt = <Deps extends object, Instance extends ModuleInstance>(
   create: (deps: Deps) => Instance,
 ) => Instance;
 
+/** What a factory must return for the `adds` of its declaration. */
+type Implementing<D> = D extends { readonly adds: infer Declared }
+  ? { readonly adds: Implementations<Declared> }
+  : unknown;
+
 /**
  * Lists modules in order. Each receives the services of all earlier ones, so the compiler rejects a module that is added
  * before something it needs. Names of services and API members must be unique across modules.
  */
 export class ModuleList<Base, Services extends object, Api extends object, Declaration> {
   readonly folders: readonly string[];
-  readonly declarations: readonly Declaration[];
+  /** The declarations, in the order of the `instances` that `create` returns. */
+  readonly declarations: readonly (Declaration & { readonly folder: string })[];
   /** Creates the modules of one agent. */
   readonly create: (
     base: Base,
@@ -22,7 +29,7 @@ export class ModuleList<Base, Services extends object, Api extends object, Decla
 
   private constructor(
     folders: readonly string[],
-    declarations: readonly Declaration[],
+    declarations: ModuleList<Base, Services, Api, Declaration>['declarations'],
     create: ModuleList<Base, Services, Api, Declaration>['create'],
   ) {
     this.folders = folders;
@@ -40,18 +47,18 @@ export class ModuleList<Base, Services extends object, Api extends object, Decla
     return new ModuleList([...this.folders, folder], this.declarations, this.create);
   }
 
-  add<D, S extends object = object, A extends object = object>(
+  add<D extends object, S extends object = object, A extends object = object>(
     folder: string,
     declaration: D,
     create: (
       deps: Services,
       earlier: readonly ModuleInstance[],
       api: Api,
-    ) => ModuleInstance & { readonly services?: S; readonly api?: A },
+    ) => ModuleInstance & { readonly services?: S; readonly api?: A } & NoInfer<Implementing<D>>,
   ): ModuleList<Base, Services & S, Api & A, Declaration | D> {
-    return new ModuleList(
+    return new ModuleList<Base, Services & S, Api & A, Declaration | D>(
       [...this.folders, folder],
-      [...this.declarations, declaration],
+      [...this.declarations, { ...declaration, folder }],
       (base: Base, adapt?: Adapt) => {
         const { services, api, instances } = this.create(base, adapt);
         const createWith = (deps: Services) => create(deps, instances, api);

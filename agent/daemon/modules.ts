@@ -29,6 +29,7 @@ import { createEventsModule, eventsModule } from '../foundation/events/index.ts'
 import { createHostsModule, type HostsAdapters, type HostsUpcalls, hostsModule } from '../foundation/hosts/index.ts';
 import type { Routes } from '../foundation/http/route-context.ts';
 import { createKeysModule, keysModule } from '../foundation/keys/index.ts';
+import type { Additions, WithExtensions } from '../foundation/lib/extensions.ts';
 import { createMeshModule, type MeshModuleDeps } from '../foundation/mesh/index.ts';
 import { createOperationsModule, operationsModule } from '../foundation/operations/index.ts';
 import { createUsersModule, usersModule } from '../foundation/users/index.ts';
@@ -129,6 +130,7 @@ export type Upcalls = Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'watc
   RuntimeUpcalls;
 
 type Base = Adapters &
+  WithExtensions &
   Pick<CatalogModuleDeps, 'recordKinds' | 'commandTable'> & {
     readonly hostId: HostId;
     readonly briefPauses: BriefPauses;
@@ -236,12 +238,15 @@ export type Platform = ReturnType<typeof modules.create>['api'];
 
 /** What a module declares before any agent runs. */
 interface ModuleDeclaration {
+  readonly folder: string;
   readonly records?: readonly AnyRecordKind[];
   readonly commands?: readonly CommandDefinition[];
   readonly routes?: readonly Routes<Platform>[];
+  /** What it adds to the extension points of earlier modules, or to its own. */
+  readonly adds?: Additions;
 }
 
-const declarations: readonly ModuleDeclaration[] = modules.declarations;
+export const declarations: readonly ModuleDeclaration[] = modules.declarations;
 export const recordKinds = declarations.flatMap(({ records = [] }) => records);
 export const retentionRules = retentionRulesOf(recordKinds);
 export const commandDefinitions = declarations.flatMap(({ commands = [] }) => commands);

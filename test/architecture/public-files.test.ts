@@ -9,7 +9,7 @@ const pathsOf = (table: Readonly<Record<string, string>>): string[] =>
   );
 
 const [publicPaths, daemonPaths] = [pathsOf(publicFiles), pathsOf(daemonOnlyFiles)];
-const standardPaths = modules.folders.flatMap((folder) => pathsOf({ [folder]: 'index api records' }));
+const standardPaths = modules.folders.flatMap((folder) => pathsOf({ [folder]: 'index api records extension-points' }));
 const isAmong = (paths: readonly string[], { target }: Import) => paths.some((path) => target.startsWith(path));
 
 /** The imports between modules that need an entry in `public-files.ts`. */

@@ -4,8 +4,10 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../foundation/catalog/core/permission.ts';
 import { refuse, timestamp } from '../../foundation/catalog/core/verdict.ts';
+import { commandCheck } from '../../foundation/catalog/extension-points.ts';
 import { checkResumed, outsidePauseOf } from '../../foundation/hosts/core/outside-pause.ts';
 import { outsidePauseRecord } from '../../foundation/hosts/records.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { isRestoreWaiting } from '../../workloads/apps/core/restore-pause.ts';
 import { adoptionRecords, restoreRecord } from '../../workloads/apps/records.ts';
 import type { BackupsApi } from './api.ts';
@@ -57,12 +59,6 @@ const pausedCommands = [
   'preview.approve',
 ] as const;
 
-export const backupsModule = {
-  records: [restoreRecord, adoptionRecords, outsidePauseRecord],
-  commands: [finishCommand, resumeCommand],
-  routes: [backupRoutes],
-};
-
 /** Their operations would hang while the controllers are paused. */
 const schedulingCommands = [
   'app.deploy',
@@ -79,16 +75,18 @@ const schedulingCommands = [
   'volume.move',
 ] as const;
 
+export const backupsModule = {
+  records: [restoreRecord, adoptionRecords, outsidePauseRecord],
+  commands: [finishCommand, resumeCommand],
+  routes: [backupRoutes],
+  adds: { restoreFinished: commandCheck(...schedulingCommands), meshResumed: commandCheck(...pausedCommands) },
+};
+
 /** Creates the export of backups, and the controller that runs only in a restored mesh. */
 export function createBackupsModule(deps: ExportDeps & RestoreControllerDeps) {
-  const { catalog, runner, view } = deps;
+  const { catalog, view } = deps;
   const records = catalogViewOf(catalog);
   new RestoreController(deps);
-  for (const kind of schedulingCommands)
-    runner.check(kind, () => {
-      if (isRestoreWaiting(records)) throw new ShoalError('conflict', msg('backups.waiting'));
-    });
-  for (const kind of pausedCommands) runner.check(kind, () => checkResumed(records));
   const api: BackupsApi = {
     exportBackup: (options, signal) => exportBackup(deps, options, signal),
     restoreStatus: () => ({
@@ -96,5 +94,11 @@ export function createBackupsModule(deps: ExportDeps & RestoreControllerDeps) {
       ...(records.get(outsidePauseRecord.key()) && { hasReport: true }),
     }),
   };
-  return { api };
+  const adds: Implementations<typeof backupsModule.adds> = {
+    restoreFinished: () => {
+      if (isRestoreWaiting(records)) throw new ShoalError('conflict', msg('backups.waiting'));
+    },
+    meshResumed: () => checkResumed(records),
+  };
+  return { api, adds };
 }

@@ -2,6 +2,8 @@ import { limits } from '../../../protocol/limits.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { type DatabaseOperationRecord, isDatabaseOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { commandCheck } from '../../foundation/catalog/extension-points.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { databaseOperationOf, readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { databaseCommands } from './commands.ts';
@@ -16,7 +18,16 @@ import { Uploads } from './uploads.ts';
 
 const RETRY_MS = 1_000;
 
-export const databasesModule = { commands: databaseCommands, routes: [databaseRoutes] };
+export const databasesModule = {
+  commands: databaseCommands,
+  routes: [databaseRoutes],
+  adds: {
+    appNotManaged: commandCheck(...appCommands),
+    volumeNotManaged: commandCheck('volume.update', 'volume.delete', 'volume.reset'),
+    versionNotNeeded: commandCheck('version.delete'),
+    secretNotManaged: commandCheck('secret.delete'),
+  },
+};
 
 /** Creates the services that make databases from templates, and dump, import and upgrade them. */
 export function createDatabasesModule(base: DatabasesModuleDeps) {
@@ -27,21 +38,21 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
     tasks: new ContainerTasks(base),
     ownCommands: new WeakSet<Command>(),
   };
-  const { runner, ownCommands } = deps;
+  const { ownCommands } = deps;
   const uploads = new Uploads(deps);
-  for (const kind of appCommands)
-    runner.check(kind, (command) => ownCommands.has(command) || checkApp(records, command));
-  for (const kind of ['volume.update', 'volume.delete', 'volume.reset'] as const)
-    runner.check(kind, (command) => ownCommands.has(command) || checkVolume(records, command));
-  runner.check('version.delete', (command) => checkVersion(records, command));
-  runner.check('secret.delete', (command) => checkSecret(records, command));
   deps.presentOperations((record) =>
     isDatabaseOperation(record) ? { ...record, done: record.state === 'succeeded' ? 1 : 0, total: 1 } : undefined,
   );
   defineController(deps, uploads, 'removals');
   defineController(deps, uploads, 'replacements');
   const api = createDatabasesApi(deps, uploads);
-  return { api, services: api };
+  const adds: Implementations<typeof databasesModule.adds> = {
+    appNotManaged: (command) => ownCommands.has(command) || checkApp(records, command),
+    volumeNotManaged: (command) => ownCommands.has(command) || checkVolume(records, command),
+    versionNotNeeded: (command) => checkVersion(records, command),
+    secretNotManaged: (command) => checkSecret(records, command),
+  };
+  return { api, services: api, adds };
 }
 
 export type DatabasesServices = ReturnType<typeof createDatabasesModule>['services'];

@@ -1,5 +1,7 @@
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { commandHandler } from '../../foundation/catalog/extension-points.ts';
 import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { ForksApi } from './api.ts';
 import { forkCommands } from './commands.ts';
@@ -8,7 +10,11 @@ import type { ForksModuleDeps } from './deps.ts';
 import { removeFork } from './remove-fork.ts';
 import { forkRoutes } from './routes.ts';
 
-export const forksModule = { commands: forkCommands, routes: [forkRoutes] };
+export const forksModule = {
+  commands: forkCommands,
+  routes: [forkRoutes],
+  adds: { forkStack: commandHandler('stack.fork'), setLimits: commandHandler('fork.set-limits') },
+};
 
 /** Creates the services that copy a stack with its data, and that remove such a copy. */
 export function createForksModule(base: ForksModuleDeps) {
@@ -16,17 +22,6 @@ export function createForksModule(base: ForksModuleDeps) {
   const { runner, forkSteps } = deps;
   forkSteps.copyData = (run, changes) => copyData(deps, run, changes);
   forkSteps.remove = (run) => removeFork(deps, run);
-  runner.handle('stack.fork', async (command, context) => {
-    const { stack: name, team } = command;
-    const { actor, signal } = context;
-    if (team !== undefined) await runner.submit({ kind: 'owner.claim', type: 'stack', name, team }, { actor, signal });
-    return runner.submit(command, context);
-  });
-  runner.handle('fork.set-limits', async (command, context) => {
-    const result = await runner.submit(command, context);
-    await sendToAllHosts(deps, stackRecords.key(command.stack), context);
-    return result;
-  });
   // The planner needs the Compose loader, which most agents never load.
   const planner = () => import('./plan-fork.ts');
   const api: ForksApi = {
@@ -35,5 +30,19 @@ export function createForksModule(base: ForksModuleDeps) {
       command: async (...args) => (await planner()).forkCommand(deps, ...args),
     },
   };
-  return { api };
+  const adds: Implementations<typeof forksModule.adds> = {
+    forkStack: async (command, context) => {
+      const { stack: name, team } = command;
+      const { actor, signal } = context;
+      if (team !== undefined)
+        await runner.submit({ kind: 'owner.claim', type: 'stack', name, team }, { actor, signal });
+      return runner.submit(command, context);
+    },
+    setLimits: async (command, context) => {
+      const result = await runner.submit(command, context);
+      await sendToAllHosts(deps, stackRecords.key(command.stack), context);
+      return result;
+    },
+  };
+  return { api, adds };
 }

@@ -1,5 +1,9 @@
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { commandCheck, commandHandler } from '../../foundation/catalog/extension-points.ts';
+import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
+import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
 import type { LinksApi } from './api.ts';
 import { linkCommands } from './commands.ts';
 import { checkHasNoLinks, checkNotLinked, checkNotSetByLink } from './core/checks.ts';
@@ -8,17 +12,39 @@ import { withLinkedVariables } from './linked-secrets.ts';
 import { createLinks } from './links.ts';
 import { linkRoutes } from './routes.ts';
 
-export const linksModule = { records: [linkRecords], commands: linkCommands, routes: [linkRoutes] };
+export const linksModule = {
+  records: [linkRecords],
+  commands: linkCommands,
+  routes: [linkRoutes],
+  adds: {
+    databaseNotLinked: commandCheck('database.delete'),
+    stackHasNoLinks: commandCheck('stack.discard'),
+    variablesNotLinked: commandCheck('app.deploy', 'version.create'),
+    link: commandHandler('database.link'),
+    unlink: commandHandler('database.unlink'),
+  },
+};
 
 /** Creates the services that link databases to apps and stacks, and that give containers their connection strings. */
 export function createLinksModule(base: LinksModuleDeps) {
   const records = catalogViewOf(base.catalog);
   const deps = { ...base, records };
   const { runner } = deps;
-  runner.check('database.delete', ({ stack, database }) => checkNotLinked(records, stack, database));
-  runner.check('stack.discard', ({ stack }) => checkHasNoLinks(records, stack));
-  for (const kind of ['app.deploy', 'version.create'] as const)
-    runner.check(kind, (command) => checkNotSetByLink(records, command));
   const api: LinksApi = { links: createLinks(deps) };
-  return { services: { linkedSecrets: withLinkedVariables(deps, deps.containerSecrets) }, api };
+  const adds: Implementations<typeof linksModule.adds> = {
+    databaseNotLinked: ({ stack, database }) => checkNotLinked(records, stack, database),
+    stackHasNoLinks: ({ stack }) => checkHasNoLinks(records, stack),
+    variablesNotLinked: (command) => checkNotSetByLink(records, command),
+    link: async (command, context) => {
+      const result = await submitWithStack(deps, command, context);
+      await sendToAllHosts(deps, linkRecords.key(command), context);
+      return result;
+    },
+    unlink: async (command, context) => {
+      const result = await runner.submit(command, context);
+      await sendToAllHosts(deps, linkRecords.key(command), context);
+      return result;
+    },
+  };
+  return { services: { linkedSecrets: withLinkedVariables(deps, deps.containerSecrets) }, api, adds };
 }

@@ -5,7 +5,6 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { DatabaseLinkRecord, LinkResult } from '../../../protocol/schemas/data/database-link.ts';
 import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
-import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import { inventoryOf } from '../../stacks/deploys/core/inventory.ts';
 import { actingFor } from '../../stacks/deploys/core/stack-actor.ts';
@@ -14,7 +13,6 @@ import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { covers, databaseKeyOf, storedLinksOf, targetOf } from '../../traffic/network/core/database-links.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
 import { runningOperation } from '../../workloads/apps/core/operations.ts';
-import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
 import { restartApps } from '../../workloads/secrets/restart-apps.ts';
 import { deployedVersionOf, fullNameOf } from '../databases/core/databases.ts';
 import type { LinksApi } from './api.ts';
@@ -70,16 +68,6 @@ function reportNewLink(deps: LinksDeps, link: DatabaseLinkRecord): StackNotice[]
 
 export function createLinks(deps: LinksDeps): LinksApi['links'] {
   const { records, runner } = deps;
-  runner.handle('database.link', async (command, context) => {
-    const result = await submitWithStack(deps, command, context);
-    await sendToAllHosts(deps, linkRecords.key(command), context);
-    return result;
-  });
-  runner.handle('database.unlink', async (command, context) => {
-    const result = await runner.submit(command, context);
-    await sendToAllHosts(deps, linkRecords.key(command), context);
-    return result;
-  });
   const waiting = new Limiter(WAITING_MAX, 0);
   const resultOf = (
     links: DatabaseLinkRecord[],

@@ -1,6 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { commandCheck } from '../../foundation/catalog/extension-points.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { pushActor } from '../../stacks/builds/git-stacks/core/push-rights.ts';
 import type { PreviewsApi } from './api.ts';
 import { previewCommands } from './commands.ts';
@@ -20,6 +22,7 @@ export const previewsModule = {
   records: [previewRecords, pullRequestRecords, forgeRecords, statusRecords],
   commands: previewCommands,
   routes: [previewRoutes, forgeRoutes],
+  adds: { secretNotInUse: commandCheck('secret.delete') },
 };
 
 /** Creates the services that give each pull request a copy of its stack, and that send commit statuses. */
@@ -41,9 +44,11 @@ export function createPreviewsModule(base: PreviewsModuleDeps) {
     return gitStack && readForge(records, gitStack).tokenSecret;
   };
   deps.gitStackHooks.forgeSecretOf = forgeSecretOf;
-  runner.check('secret.delete', ({ stack, secret }) => {
-    if (forgeSecretOf(stack) === secret) throw new ShoalError('conflict', msg('forges.secret-in-use', { stack }));
-  });
   const api: PreviewsApi = { previews: createPreviews(deps) };
-  return { api };
+  const adds: Implementations<typeof previewsModule.adds> = {
+    secretNotInUse: ({ stack, secret }) => {
+      if (forgeSecretOf(stack) === secret) throw new ShoalError('conflict', msg('forges.secret-in-use', { stack }));
+    },
+  };
+  return { api, adds };
 }

@@ -2,7 +2,9 @@ import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import { type MachinePool, POOL_DETAIL_LENGTH, PoolRecord } from '../../../protocol/schemas/fleet/machine-pool.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { commandHandler } from '../../foundation/catalog/extension-points.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { defineCall, NoFields } from '../../foundation/mesh/define-call.ts';
 import type { MachineNeed } from '../../workloads/placement/core/auction-types.ts';
 import type { MachinePoolsApi } from './api.ts';
@@ -22,6 +24,7 @@ export const machinePoolsModule = {
   records: [poolRecords, machineRecords, poolStateRecords],
   commands: poolCommands,
   routes: [machinePoolRoutes],
+  adds: { putPool: commandHandler('machine-pool.put') },
 };
 
 const checkCall = defineCall('machine-pools.check', { request: PoolRecord, response: NoFields, timeoutMs: 20_000 });
@@ -44,15 +47,6 @@ export function createMachinePoolsModule(base: MachinePoolsModuleDeps) {
     if (lost !== undefined) throw new ShoalError('conflict', msg('machine-pools.would-lose', { name: lost.name }));
     return {};
   });
-  runner.handle('machine-pool.put', async (command, context) => {
-    const { kind: _, ...pool } = command;
-    const accessIn = (each?: PoolRecord) =>
-      each && canonicalJson([each.driver, each.settings, each.encryptedCredentials]);
-    // The size must be changeable while the provider is down.
-    if (accessIn(pool) !== accessIn(records.get(poolRecords.key(pool.name))))
-      await calls.call(view.stewardOf(STEWARD_KEY) ?? deps.hostId, checkCall, pool, { signal: context.signal });
-    return runner.submit(command, context);
-  });
 
   const api: MachinePoolsApi = {
     machinePools: {
@@ -69,9 +63,21 @@ export function createMachinePoolsModule(base: MachinePoolsModuleDeps) {
       },
     },
   };
+  const adds: Implementations<typeof machinePoolsModule.adds> = {
+    putPool: async (command, context) => {
+      const { kind: _, ...pool } = command;
+      const accessIn = (each?: PoolRecord) =>
+        each && canonicalJson([each.driver, each.settings, each.encryptedCredentials]);
+      // The size must be changeable while the provider is down.
+      if (accessIn(pool) !== accessIn(records.get(poolRecords.key(pool.name))))
+        await calls.call(view.stewardOf(STEWARD_KEY) ?? deps.hostId, checkCall, pool, { signal: context.signal });
+      return runner.submit(command, context);
+    },
+  };
   return {
     services: { requestMachines: (need: MachineNeed) => requests.request(need), addableHosts: () => newMachines(deps) },
     api,
+    adds,
   };
 }
 

@@ -1,6 +1,8 @@
 import { catalogViewOf } from '../catalog/catalog.ts';
+import { commandHandler } from '../catalog/extension-points.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { Clock } from '../lib/clock.ts';
+import type { Implementations } from '../lib/extensions.ts';
 import { AccessControl } from './access-control.ts';
 import type { AccessApi } from './api.ts';
 import { accessCommands } from './commands.ts';
@@ -12,13 +14,13 @@ export const accessModule = {
   records: [credentialRecords, teamRecords, membershipRecords, ownerRecords],
   commands: accessCommands,
   routes: [credentialRoutes],
+  adds: { createCredential: commandHandler('credential.create') },
 };
 
 /** Creates the service that issues and checks API tokens. */
 export function createAccessModule({ catalog, runner, clock }: CatalogServices & { readonly clock: Clock }) {
   const access = new AccessControl(catalogViewOf(catalog));
   const credentials = new Credentials({ catalog, runner, clock });
-  runner.handle('credential.create', (command, context) => credentials.create(command, context));
   const api: AccessApi = {
     access,
     authenticate: (token, address) => credentials.authenticateWhenKnown(token, address),
@@ -26,7 +28,10 @@ export function createAccessModule({ catalog, runner, clock }: CatalogServices &
     credentials: () => credentials.list(),
   };
   const teamOf = (stack: string) => access.ownerOf('stack', stack);
-  return { services: { access, credentials, teamOf }, api };
+  const adds: Implementations<typeof accessModule.adds> = {
+    createCredential: (command, context) => credentials.create(command, context),
+  };
+  return { services: { access, credentials, teamOf }, api, adds };
 }
 
 export type AccessServices = ReturnType<typeof createAccessModule>['services'];

@@ -1,11 +1,13 @@
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { Command, CommandKind, CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Event } from '../../../protocol/schemas/foundation/event.ts';
+import type { WithExtensions } from '../lib/extensions.ts';
 import type { CommandContext, CommandResult } from './api.ts';
 import type { CommandService } from './command-service.ts';
 import type { CommandEvent, CommandTable, HostNames } from './core/command.ts';
 import type { Actor, Authorize } from './core/permission.ts';
+import { commandCheck, commandHandler, commandPreparation } from './extension-points.ts';
 
 /** Refusals that are recorded in the timeline: the request conflicts with the current state. Invalid requests are not recorded. */
 const recordedRefusals: ReadonlySet<ErrorCode> = new Set([
@@ -16,11 +18,7 @@ const recordedRefusals: ReadonlySet<ErrorCode> = new Set([
 ]);
 const EVENT_KIND_LENGTH_MAX = 64;
 
-type Handler<C> = (command: C, context: CommandContext) => Promise<CommandResult>;
-type Preparation = (command: Command, context: CommandContext) => Promise<void>;
-type Check<C> = (command: C) => void;
-
-export interface CommandRunnerDeps {
+export interface CommandRunnerDeps extends WithExtensions {
   /** The name of this host. */
   readonly name: string;
   readonly commandTable: CommandTable;
@@ -35,39 +33,14 @@ export interface CommandRunnerDeps {
 /** Runs users' commands on the member that took the request: checks access, executes the command, and records an event. */
 export class CommandRunner {
   readonly #deps: CommandRunnerDeps;
-  readonly #handlers = new Map<CommandKind, Handler<Command>>();
-  readonly #preparations: Preparation[] = [];
-  readonly #checks = new Map<CommandKind, readonly Check<Command>[]>();
 
   constructor(deps: CommandRunnerDeps) {
     this.#deps = deps;
   }
 
-  /**
-   * Replaces the default handling of one kind of command, which is `submit`. Use it for work that a pure `decide` cannot do, such as
-   * generating a secret.
-   */
-  handle<K extends CommandKind>(kind: K, handler: Handler<CommandOf<K>>): void {
-    if (this.#handlers.has(kind)) throw new Error(`the command ${kind} already has a handler`);
-    this.#handlers.set(kind, handler as Handler<Command>);
-  }
-
-  /**
-   * Adds a check that runs before a command and before its dry run, and refuses it by throwing a ShoalError. Use it for rules that
-   * `decide` cannot apply, because they belong to a later module or need live host records.
-   */
-  check<K extends CommandKind>(kind: K, check: Check<CommandOf<K>>): void {
-    this.#checks.set(kind, [...(this.#checks.get(kind) ?? []), check as Check<Command>]);
-  }
-
-  /** Adds work that runs before every authorized command, but not before a dry run. It refuses by throwing a ShoalError. */
-  prepare(preparation: Preparation): void {
-    this.#preparations.push(preparation);
-  }
-
-  /** Runs the checks that were added for a command. @throws ShoalError with the reason for a refusal */
+  /** Runs the checks that modules have declared for a command. @throws ShoalError with the reason for a refusal */
   validate(command: Command): void {
-    for (const check of this.#checks.get(command.kind) ?? []) check(command);
+    for (const check of this.#deps.extensions.all(commandCheck(command.kind))) check(command);
   }
 
   /** Checks that this member takes commands and that the actor may send this one. @throws ShoalError evicted, forbidden */
@@ -80,14 +53,14 @@ export class CommandRunner {
 
   /** @throws ShoalError with the reason for a refusal */
   async run(command: Command, context: CommandContext): Promise<CommandResult> {
-    const { commandTable, hostName, recordEvent } = this.#deps;
+    const { commandTable, hostName, recordEvent, extensions } = this.#deps;
     this.authorize(command, context.actor);
     // Built first, because a host's name is no longer known once the command has removed it.
     const event = { ...commandTable.eventOf(command, hostName), actor: context.actor.id };
     try {
       this.validate(command);
-      for (const preparation of this.#preparations) await preparation(command, context);
-      const handler = this.#handlers.get(command.kind);
+      for (const preparation of extensions.all(commandPreparation)) await preparation(command, context);
+      const [handler] = extensions.all(commandHandler(command.kind));
       const result = await (handler === undefined ? this.submit(command, context) : handler(command, context));
       const { replayed, operationId } = result;
       if (!replayed) recordEvent({ ...event, ...(operationId === undefined ? {} : { operation: operationId }) });

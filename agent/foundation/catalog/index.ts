@@ -1,5 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Clock } from '../lib/clock.ts';
+import type { WithExtensions } from '../lib/extensions.ts';
 import type { Log } from '../lib/log.ts';
 import { counter, gauge } from '../lib/module.ts';
 import { Calls, type CallsDeps } from '../mesh/calls.ts';
@@ -32,7 +33,10 @@ interface Membership {
   replicationTargets(self: HostId): readonly HostId[];
 }
 
-export interface CatalogModuleDeps extends MeshServices, Pick<CommandRunnerDeps, 'name' | 'authorize' | 'recordEvent'> {
+export interface CatalogModuleDeps
+  extends MeshServices,
+    WithExtensions,
+    Pick<CommandRunnerDeps, 'name' | 'authorize' | 'recordEvent'> {
   readonly transport: Transport;
   readonly isWorkerHost?: boolean | undefined;
   readonly clock: Clock;

@@ -3,7 +3,7 @@ import { FEATURES } from '../../../protocol/features.ts';
 import { featuresUsed } from '../../../protocol/features-used.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import { Command, commandKinds } from '../../../protocol/schemas/commands.ts';
+import { Command } from '../../../protocol/schemas/commands.ts';
 import { type AnyRecordKind, mostSpecificFirst } from '../catalog/core/record-kind.ts';
 import type { Write } from '../catalog/core/verdict.ts';
 import type { CatalogServices } from '../catalog/index.ts';
@@ -11,7 +11,7 @@ import type { EventsServices } from '../events/index.ts';
 import type { MeshView } from './mesh-view.ts';
 import { activeFeatureRecords, supportedFeatureRecords } from './records.ts';
 
-interface FeatureGateDeps extends Pick<CatalogServices, 'catalog' | 'runner'>, Pick<EventsServices, 'events'> {
+interface FeatureGateDeps extends Pick<CatalogServices, 'catalog'>, Pick<EventsServices, 'events'> {
   readonly hostId: HostId;
   readonly name: string;
   readonly view: MeshView;
@@ -28,19 +28,22 @@ export class FeatureGate {
 
   constructor(deps: FeatureGateDeps) {
     this.#deps = deps;
-    const { catalog, runner, events, name, hostId } = deps;
+    const { catalog, events, name, hostId } = deps;
     // The uplink checks a worker's writes and commands.
     if (deps.isWorkerHost) return;
     const kinds = mostSpecificFirst(deps.recordKinds);
     const usedBy = ({ key, value }: Write) => featuresUsed(kinds.find((kind) => kind.owns(key))?.schema, value);
-    // A command is checked before it is forwarded, because an older steward could not decode it.
-    for (const kind of commandKinds) runner.check(kind, (command) => this.#activations(featuresUsed(Command, command)));
     catalog.extendWrites((writes) => this.#activations(writes.flatMap(usedBy)));
     // This host may have joined, or been downgraded, on the other side of a partition.
     catalog.onChange((keys) => {
       const message = keys.some(activeFeatureRecords.owns) ? this.#whyTooOld(name, FEATURES) : undefined;
       if (message !== undefined) events.record({ kind: 'host.too-old', host: hostId, message });
     });
+  }
+
+  /** Checks a command before it is forwarded, because an older steward could not decode it. @throws ShoalError conflict */
+  checkCommand(command: Command): void {
+    if (!this.#deps.isWorkerHost) this.#activations(featuresUsed(Command, command));
   }
 
   /** Publishes this agent's features in the catalog, where they outlast an outage. */

@@ -3,12 +3,15 @@ import { FEATURES, GRACEFUL_SHUTDOWN, NAT_TRAVERSAL } from '../../../protocol/fe
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { commandKinds } from '../../../protocol/schemas/commands.ts';
 import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { AnyRecordKind } from '../catalog/core/record-kind.ts';
+import { commandCheck, commandHandler } from '../catalog/extension-points.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
 import { idleControllers } from '../lib/controllers/controller.ts';
+import type { Implementations } from '../lib/extensions.ts';
 import { gauge } from '../lib/module.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import type { Store } from '../mesh/store.ts';
@@ -66,6 +69,11 @@ export const hostsModule = {
   ],
   commands: hostCommands,
   routes: [meshRoutes, hostRoutes, clusterRoutes, memberRoutes, tokenRoutes],
+  adds: {
+    featuresSupported: commandCheck(...commandKinds),
+    createToken: commandHandler('token.create'),
+    removeHost: commandHandler('host.remove'),
+  },
 };
 
 export type HostsAdapters = Pick<NatDetectorDeps, 'natSettings'>;
@@ -101,12 +109,6 @@ export function createHostsModule(base: HostsModuleDeps) {
   if (!base.isWorkerHost) recordMeshTimeline({ ...deps, hostChanges });
   const natDetector = new NatDetector({ ...deps, hostChanges, controllers: memberControllers });
 
-  runner.handle('token.create', (command, context) => tokens.create(command, context));
-  runner.handle('host.remove', (command, context) => {
-    checkNoImagesLeft(view, command);
-    return runner.submit(command, context);
-  });
-
   /** An evicted host that connects is sent its own eviction, so that it stops acting for the mesh. */
   const evictionNotice = (hostId: HostId) => {
     const eviction = catalog.record(evictionRecords.key(hostId));
@@ -116,6 +118,14 @@ export function createHostsModule(base: HostsModuleDeps) {
     ...['alive', 'suspect', 'dead', 'left'].map((status) => [{ status }, 0] as const),
     ...view.hosts().map(({ status }) => [{ status }, 1] as const),
   ];
+  const adds: Implementations<typeof hostsModule.adds> = {
+    featuresSupported: (command) => features.checkCommand(command),
+    createToken: (command, context) => tokens.create(command, context),
+    removeHost: (command, context) => {
+      checkNoImagesLeft(view, command);
+      return runner.submit(command, context);
+    },
+  };
 
   return {
     services: {
@@ -138,6 +148,7 @@ export function createHostsModule(base: HostsModuleDeps) {
       losses: new HostLoss(base.watchers, view),
     },
     api,
+    adds,
     metrics: [
       ...controllerMetrics(controllers),
       gauge('shoal_members', 'Members by status, as seen by this member', membersByStatus, ['status']),

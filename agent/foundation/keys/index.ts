@@ -1,9 +1,11 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { defineDirectCommand } from '../catalog/core/command.ts';
 import { meshResource } from '../catalog/core/permission.ts';
+import { commandHandler } from '../catalog/extension-points.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import { watch } from '../lib/controllers/controller.ts';
+import type { Implementations } from '../lib/extensions.ts';
 import type { KeysApi } from './api.ts';
 import { KeyRing } from './key-ring.ts';
 import { KeyRotation, type KeyRotationDeps, STEWARD_KEY } from './key-rotation.ts';
@@ -16,11 +18,16 @@ const rotateCommand = defineDirectCommand('key.rotate', {
   event: () => ({ kind: 'key.rotated', message: msg('trust.key-rotated') }),
 });
 
-export const keysModule = { records: [meshKeyRecords], commands: [rotateCommand], routes: [keyRoutes] };
+export const keysModule = {
+  records: [meshKeyRecords],
+  commands: [rotateCommand],
+  routes: [keyRoutes],
+  adds: { rotateKey: commandHandler('key.rotate') },
+};
 
 /** Creates the services that rotate the mesh key. They are idle until the first rotation. */
 export function createKeysModule(deps: KeyRotationDeps & HostsServices) {
-  const { catalog, cipher, runner, hostChanges, watchers, controllers } = deps;
+  const { catalog, cipher, hostChanges, watchers, controllers } = deps;
   const ring = new KeyRing(deps);
   const rotation = new KeyRotation(deps, ring);
   controllers.define({
@@ -48,15 +55,18 @@ export function createKeysModule(deps: KeyRotationDeps & HostsServices) {
     reconcile: (key) => rotation.reencrypt(key),
   });
 
-  runner.handle('key.rotate', async () => {
-    await rotation.rotate();
-    return { body: {}, isNew: true, replayed: false };
-  });
   const api: KeysApi = { meshKeyStatus: () => rotation.status() };
+  const adds: Implementations<typeof keysModule.adds> = {
+    rotateKey: async () => {
+      await rotation.rotate();
+      return { body: {}, isNew: true, replayed: false };
+    },
+  };
 
   return {
     services: { rotatedKeys: () => ring.all() },
     api,
+    adds,
     async init() {
       await ring.load();
       rotation.selectKey();

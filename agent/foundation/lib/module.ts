@@ -32,6 +32,8 @@ export const counter: typeof gauge = (...fields) => ({ ...gauge(...fields), type
 /** What the daemon needs from a running module. Modules are initialized and started in order, and stopped in reverse order. */
 export interface ModuleInstance {
   readonly metrics?: readonly MetricDefinition[];
+  /** Implements the `adds` of the module's declaration. */
+  readonly adds?: Readonly<Record<string, unknown>>;
   /** Loads state and opens connections. Every module is initialized before the first one starts. */
   init?(): void | Promise<void>;
   /** Starts background work. */

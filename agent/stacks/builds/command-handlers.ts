@@ -1,13 +1,9 @@
-import { ShoalError } from '../../../protocol/errors.ts';
 import { namespaceOf } from '../../../protocol/image-reference.ts';
-import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { BuildDefinitionSpec, GitAuth } from '../../../protocol/schemas/stacks/build-definition.ts';
 import type { CommandContext } from '../../foundation/catalog/api.ts';
 import { decideLocally } from '../../workloads/apps/local-decisions.ts';
 import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
-import { secretsOf } from './core/definitions.ts';
-import { parseGitUrl } from './core/git-url.ts';
 import { buildActor, ownedNow } from './core/rights.ts';
 import { createDeployKey, deleteUnusedKey, needsDeployKey } from './deploy-keys.ts';
 import type { BuildsDeps } from './deps.ts';
@@ -16,45 +12,42 @@ import { definitionRecords } from './records.ts';
 type Put = CommandOf<'build-definition.put'>;
 type Named = Pick<Put, 'stack' | 'name'>;
 
-/** Registers the work around commands that a pure decision cannot do: acquiring namespaces, and managing deploy keys. */
-export function registerCommandHandlers(deps: BuildsDeps): void {
-  const { runner, records } = deps;
-  const definitionsOf = (stack: string) => records.list(definitionRecords.prefix(stack)).map(({ value }) => value);
-  const acquireNamespace = (stack: string, repository: string, { actor, signal }: CommandContext) =>
-    deps.acquireNamespace(namespaceOf(repository), {
-      actor: buildActor(records, ownedNow(records, stack), actor.id),
-      signal,
-    });
+/** Saves a definition, after it has acquired the repository's namespace and created a deploy key if one is needed. */
+export async function putDefinition(deps: BuildsDeps, command: Put, context: CommandContext) {
+  const { stack, spec } = command;
+  await acquireNamespace(deps, stack, spec.repository, context);
+  const previous = generatedKeyOf(deps, command);
+  const key = needsDeployKey(spec.git.auth) ? (previous ?? (await createKey(deps, command, context))) : undefined;
+  const result = await submitWithStack(deps, key ? { ...command, spec: withAuth(spec, key) } : command, context);
+  await deleteUnusedKey(deps, stack, previous, context);
+  return result;
+}
 
-  runner.handle('build-definition.put', async (command, context) => {
-    const { stack, spec } = command;
-    await acquireNamespace(stack, spec.repository, context);
-    const previous = generatedKeyOf(deps, command);
-    const key = needsDeployKey(spec.git.auth) ? (previous ?? (await createKey(deps, command, context))) : undefined;
-    const result = await submitWithStack(deps, key ? { ...command, spec: withAuth(spec, key) } : command, context);
-    await deleteUnusedKey(deps, stack, previous, context);
-    return result;
-  });
-  runner.handle('build-definition.delete', async (command, context) => {
-    const key = generatedKeyOf(deps, command);
-    const result = await runner.submit(command, context);
-    await deleteUnusedKey(deps, command.stack, key, context);
-    return result;
-  });
-  for (const kind of ['build.upload', 'build.commit'] as const)
-    runner.handle(kind, async (command, context) => {
-      await acquireNamespace(command.stack, command.repository, context);
-      return submitWithStack(deps, command, context);
-    });
-  runner.check('build-definition.put', ({ spec }) => void parseGitUrl(spec.git.url));
-  runner.check('secret.delete', ({ stack, secret }) => {
-    const name = definitionsOf(stack).find(({ spec }) => secretsOf(spec).includes(secret))?.name;
-    if (name !== undefined) throw new ShoalError('conflict', msg('builds.secret-in-use', { stack, name }));
-  });
-  runner.check('stack.discard', ({ stack }) => {
-    const name = definitionsOf(stack)[0]?.name;
-    if (name !== undefined) throw new ShoalError('conflict', msg('builds.stack-not-empty', { stack, name }));
-  });
+/** Deletes a definition and its generated deploy key. */
+export async function deleteDefinition(
+  deps: BuildsDeps,
+  command: CommandOf<'build-definition.delete'>,
+  context: CommandContext,
+) {
+  const key = generatedKeyOf(deps, command);
+  const result = await deps.runner.submit(command, context);
+  await deleteUnusedKey(deps, command.stack, key, context);
+  return result;
+}
+
+/** Queues a build that has no definition, after it has acquired the repository's namespace. */
+export async function submitBuild(
+  deps: BuildsDeps,
+  command: CommandOf<'build.upload' | 'build.commit'>,
+  context: CommandContext,
+) {
+  await acquireNamespace(deps, command.stack, command.repository, context);
+  return submitWithStack(deps, command, context);
+}
+
+function acquireNamespace(deps: BuildsDeps, stack: string, repository: string, { actor, signal }: CommandContext) {
+  const builder = buildActor(deps.records, ownedNow(deps.records, stack), actor.id);
+  return deps.acquireNamespace(namespaceOf(repository), { actor: builder, signal });
 }
 
 const withAuth = (spec: BuildDefinitionSpec, auth: GitAuth) => ({ ...spec, git: { ...spec.git, auth } });

@@ -1,13 +1,19 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { revisioned } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { commandCheck, commandHandler } from '../../foundation/catalog/extension-points.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { BuildsApi } from './api.ts';
 import { BuildController } from './build-controller.ts';
 import { BuildLogs } from './build-logs.ts';
 import { BuildRunner } from './build-runner.ts';
-import { registerCommandHandlers } from './command-handlers.ts';
+import { deleteDefinition, putDefinition, submitBuild } from './command-handlers.ts';
 import { buildCommands } from './commands.ts';
+import { secretsOf } from './core/definitions.ts';
+import { parseGitUrl } from './core/git-url.ts';
 import type { BuildsDeps, BuildsModuleDeps } from './deps.ts';
 import { detectBuild } from './detect-build.ts';
 import { resolveRef } from './git-remote.ts';
@@ -22,6 +28,14 @@ export const buildsModule = {
   records: [definitionRecords, buildRecords],
   commands: buildCommands,
   routes: [definitionRoutes, buildRoutes, uploadRoutes],
+  adds: {
+    putDefinition: commandHandler('build-definition.put'),
+    deleteDefinition: commandHandler('build-definition.delete'),
+    submitBuild: commandHandler('build.upload', 'build.commit'),
+    gitUrlValid: commandCheck('build-definition.put'),
+    secretNotInUse: commandCheck('secret.delete'),
+    stackHasNoDefinitions: commandCheck('stack.discard'),
+  },
 };
 
 /** Creates the services that queue builds, place them by auction, and run those that this host wins. */
@@ -50,7 +64,6 @@ export function createBuildsModule(base: BuildsModuleDeps) {
     reconcile: () => logs.prune(),
   });
   catalog.onChange(() => runner.reconcile());
-  registerCommandHandlers(deps);
   serveWorkerBuilds(deps);
   const within = (stack: string | undefined) => (stack === undefined ? [] : [stack]);
   const api: BuildsApi = {
@@ -63,8 +76,23 @@ export function createBuildsModule(base: BuildsModuleDeps) {
       log: (...args) => logs.read(...args),
     },
   };
+  const definitionsOf = (stack: string) => records.list(definitionRecords.prefix(stack)).map(({ value }) => value);
+  const adds: Implementations<typeof buildsModule.adds> = {
+    putDefinition: (command, context) => putDefinition(deps, command, context),
+    deleteDefinition: (command, context) => deleteDefinition(deps, command, context),
+    submitBuild: (command, context) => submitBuild(deps, command, context),
+    gitUrlValid: ({ spec }) => void parseGitUrl(spec.git.url),
+    secretNotInUse: ({ stack, secret }) => {
+      const name = definitionsOf(stack).find(({ spec }) => secretsOf(spec).includes(secret))?.name;
+      if (name !== undefined) throw new ShoalError('conflict', msg('builds.secret-in-use', { stack, name }));
+    },
+    stackHasNoDefinitions: ({ stack }) => {
+      const name = definitionsOf(stack)[0]?.name;
+      if (name !== undefined) throw new ShoalError('conflict', msg('builds.stack-not-empty', { stack, name }));
+    },
+  };
 
-  return { api, stop: () => runner.stop() };
+  return { api, stop: () => runner.stop(), adds };
 }
 
 /** Deletes the builds of deleted stacks, and those that were written during a partition for a deleted definition. */

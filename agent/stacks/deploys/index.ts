@@ -1,5 +1,7 @@
 import { isStackOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { commandCheck, commandPreparation } from '../../foundation/catalog/extension-points.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { StacksApi } from './api.ts';
 import { checkNotDeploying, checkNotEdited } from './check-edits.ts';
 import { checkReleaseNotSkipped } from './check-release.ts';
@@ -20,6 +22,11 @@ export const deploysModule = {
   records: [deployStateRecords, chunkRecords, settingsRecords],
   commands: stackCommands,
   routes: [stackRoutes, sourceRoutes],
+  adds: {
+    releaseNotSkipped: commandCheck('app.deploy'),
+    stackNotEdited: commandCheck('stack.deploy'),
+    stackNotDeploying: commandPreparation,
+  },
 };
 
 /** Creates the services that plan stacks and deploy them in dependency order. */
@@ -28,9 +35,6 @@ export function createDeploysModule(base: DeploysModuleDeps) {
   const planner = new StackPlanner(deps);
   const forkSteps = unconnectedForkSteps();
   defineStackControllers(deps, forkSteps);
-  deps.runner.check('app.deploy', (command) => checkReleaseNotSkipped(deps, command));
-  deps.runner.check('stack.deploy', (command) => checkNotEdited(deps, command));
-  deps.runner.prepare(async (command, context) => checkNotDeploying(deps, command, context));
   deps.presentOperations((record) => (isStackOperation(record) ? presentOperation(deps, record) : undefined));
   const api: StacksApi = {
     stacks: {
@@ -56,5 +60,10 @@ export function createDeploysModule(base: DeploysModuleDeps) {
     const deployState = deps.records.get(deployStateRecords.key(stack));
     return (deployState && dependenciesOf(deps, deployState).get(app)) ?? [];
   };
-  return { services: { forkSteps, dependenciesOfApp, needsOfStack: deps.needsOfStack }, api };
+  const adds: Implementations<typeof deploysModule.adds> = {
+    releaseNotSkipped: (command) => checkReleaseNotSkipped(deps, command),
+    stackNotEdited: (command) => checkNotEdited(deps, command),
+    stackNotDeploying: async (command, context) => checkNotDeploying(deps, command, context),
+  };
+  return { services: { forkSteps, dependenciesOfApp, needsOfStack: deps.needsOfStack }, api, adds };
 }

@@ -3,7 +3,9 @@ import { newId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { commandCheck, commandHandler } from '../../foundation/catalog/extension-points.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { currentCopy } from '../volumes/core/copies.ts';
 import type { VolumesServices } from '../volumes/index.ts';
@@ -23,6 +25,11 @@ export const snapshotsModule = {
   records: [snapshotRecords, stackSnapshotRecords, scheduleRecords, tickRecords],
   commands: snapshotCommands,
   routes: [snapshotRoutes, archiveRoutes],
+  adds: {
+    authorizeExec: commandHandler('snapshot.create', 'snapshot.schedule'),
+    hostIsUp: commandCheck('snapshot.create'),
+    stackHasNoSnapshots: commandCheck('stack.discard'),
+  },
 };
 
 export type SnapshotsModuleDeps = AccessServices &
@@ -35,14 +42,31 @@ export type SnapshotsModuleDeps = AccessServices &
 
 /** Creates the services that take, schedule, restore, export and import snapshots. */
 export function createSnapshotsModule(deps: SnapshotsModuleDeps) {
+  const { access, runner, view } = deps;
+  const records = catalogViewOf(deps.catalog);
   const store = new SnapshotStore(deps);
   const seeds = new Seeds(deps, store);
   deps.volumeTasks.register('volume-snapshot', (context) => snapshotTask({ ...deps, store }, context));
   deps.volumeTasks.register('volume-restore', (context) => restoreTask({ ...deps, store }, seeds, context));
   provideLookups(deps);
-  addChecks(deps);
   runSchedules(deps);
-  return { services: { seeds, snapshotStore: store }, api: createApi(deps, store) };
+  const adds: Implementations<typeof snapshotsModule.adds> = {
+    authorizeExec: (command, context) => {
+      if (command.exec !== undefined)
+        access.authorize(context.actor, 'shell.open', { type: 'stack', stack: command.stack });
+      return runner.submit(command, context);
+    },
+    hostIsUp: ({ stack, volume }) => {
+      const copy = currentCopy(records, stack, volume);
+      if (copy === undefined || view.liveHostIds().includes(copy.hostId)) return;
+      throw new ShoalError('host-unreachable', msg('snapshots.host-down', { host: copy.hostName }));
+    },
+    stackHasNoSnapshots: ({ stack }) => {
+      const count = snapshotsOf(records, stack).length;
+      if (count > 0) throw new ShoalError('conflict', msg('snapshots.stack-not-empty', { stack, count }));
+    },
+  };
+  return { services: { seeds, snapshotStore: store }, api: createApi(deps, store), adds };
 }
 
 /** Tells earlier modules which blobs to keep, and when each volume's last snapshot was taken. */
@@ -66,26 +90,6 @@ function provideLookups({ catalog, privateBlobs, setLastSnapshotLookup }: Snapsh
   });
   privateBlobs.keep(() => index().blobs);
   setLastSnapshotLookup((stack, name) => index().latest.get(`${stack}/${name}`));
-}
-
-function addChecks({ access, runner, catalog, view }: SnapshotsModuleDeps): void {
-  const records = catalogViewOf(catalog);
-  for (const kind of ['snapshot.create', 'snapshot.schedule'] as const) {
-    runner.handle(kind, (command, context) => {
-      if (command.exec !== undefined)
-        access.authorize(context.actor, 'shell.open', { type: 'stack', stack: command.stack });
-      return runner.submit(command, context);
-    });
-  }
-  runner.check('snapshot.create', ({ stack, volume }) => {
-    const copy = currentCopy(records, stack, volume);
-    if (copy === undefined || view.liveHostIds().includes(copy.hostId)) return;
-    throw new ShoalError('host-unreachable', msg('snapshots.host-down', { host: copy.hostName }));
-  });
-  runner.check('stack.discard', ({ stack }) => {
-    const count = snapshotsOf(records, stack).length;
-    if (count > 0) throw new ShoalError('conflict', msg('snapshots.stack-not-empty', { stack, count }));
-  });
 }
 
 /** A part of the uploads that the blob store allows. */

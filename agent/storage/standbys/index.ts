@@ -1,7 +1,9 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { StandbyStatus } from '../../../protocol/schemas/storage/volume.ts';
+import { commandCheck } from '../../foundation/catalog/extension-points.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
 import { readVolume } from '../volumes/core/copies.ts';
 import { copyRecords } from '../volumes/records.ts';
@@ -20,7 +22,11 @@ import { StandbySender } from './standby-sender.ts';
 import { serveTransfers } from './transfer-instant.ts';
 import { Witness } from './witness.ts';
 
-export const standbysModule = { commands: standbyCommands, routes: [standbyRoutes] };
+export const standbysModule = {
+  commands: standbyCommands,
+  routes: [standbyRoutes],
+  adds: { failoverIsPossible: commandCheck('volume.failover'), oldHostIsUp: commandCheck('volume-copy.recover') },
+};
 
 /** Creates the services that keep standby copies of volumes on other hosts, and fail over to them. */
 export function createStandbysModule(deps: StandbysModuleDeps) {
@@ -32,7 +38,6 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
   if (context.isWorkerHost) serveTransfers(context, deps.forStandbys.stepServer);
   else new AutoFailover(context, receiver, new Witness(context));
   deps.volumeTasks.register('volume-failover', failoverTask(context, receiver));
-  addChecks(context);
 
   const describe = (set: StandbySet, name: string): StandbyStatus => {
     const ageMsOf = (takenAt: string) => elapsedMs(clock, takenAt);
@@ -62,21 +67,20 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
         }),
     },
   };
-  return { api, metrics: [ageMetric(context)], init: () => leases.init() };
-}
-
-function addChecks({ runner, records, stateOf, view }: StandbysContext): void {
-  runner.check('volume.failover', (command) => {
-    if (readVolume(records, command.stack, command.volume) === undefined) return;
-    const plan = planFailover(records, command, stateOf);
-    if ('reason' in plan) throw new ShoalError('conflict', plan.reason);
-  });
-  // Until its host has removed the old containers, the copy's record keeps them out of routing.
-  runner.check('volume-copy.recover', ({ stack, volume, copy: id }) => {
-    const copy = records.get(copyRecords.key(stack, volume, id));
-    if (copy !== undefined && (stateOf(copy.hostId) === 'down' || !view.isHost(copy.hostId)))
-      throw new ShoalError('conflict', msg('standbys.old-copy-unavailable', { host: copy.hostName }));
-  });
+  const adds: Implementations<typeof standbysModule.adds> = {
+    failoverIsPossible: (command) => {
+      if (readVolume(records, command.stack, command.volume) === undefined) return;
+      const plan = planFailover(records, command, stateOf);
+      if ('reason' in plan) throw new ShoalError('conflict', plan.reason);
+    },
+    // Until its host has removed the old containers, the copy's record keeps them out of routing.
+    oldHostIsUp: ({ stack, volume, copy: id }) => {
+      const copy = records.get(copyRecords.key(stack, volume, id));
+      if (copy !== undefined && (stateOf(copy.hostId) === 'down' || !view.isHost(copy.hostId)))
+        throw new ShoalError('conflict', msg('standbys.old-copy-unavailable', { host: copy.hostName }));
+    },
+  };
+  return { api, metrics: [ageMetric(context)], init: () => leases.init(), adds };
 }
 
 /** Both hosts of a set report its age, so that the series outlives the loss of either. */

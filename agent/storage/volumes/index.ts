@@ -7,7 +7,9 @@ import {
   type VolumeOperationRecord,
 } from '../../../protocol/schemas/foundation/operation.ts';
 import type { StandbyStatus, VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { commandCheck, commandHandler } from '../../foundation/catalog/extension-points.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { VolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
 import { versionRecords } from '../../workloads/apps/records.ts';
 import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
@@ -55,6 +57,12 @@ export const volumesModule = {
   records: [volumeRecords, copyRecords, deletionRecords, pluginSettingsRecord, databaseRecords],
   commands: volumeCommands,
   routes: [volumeRoutes, pluginRoutes],
+  adds: {
+    createVolume: commandHandler('volume.create'),
+    sharingIsExplicit: commandCheck(...writerCommands),
+    copyCanMove: commandCheck('volume.move'),
+    stackHasNoVolumes: commandCheck('stack.discard'),
+  },
 };
 
 type LastSnapshotLookup = (stack: string, name: string) => string | undefined;
@@ -84,7 +92,6 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   tasks.register('volume-move', (task) => source.run(task));
   drainVolumes(context);
   wakeApps(context);
-  addChecks(context);
   deps.catalog.extendWrites((writes) => acknowledgeDeletions(records, writes));
   deps.presentOperations((record) => (isVolumeOperation(record) ? present(context, record) : undefined));
 
@@ -114,6 +121,27 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       checkedPlugin: (driver) => plugins.whenChecked(driver),
     },
   };
+  const adds: Implementations<typeof volumesModule.adds> = {
+    createVolume: async (command, sender) => {
+      if (command.nfs !== undefined && sender.actor.role !== 'admin')
+        await resolveNfsServer(context, command.stack, command.nfs);
+      return submitWithStack(context, command, sender);
+    },
+    sharingIsExplicit: (command) => checkSharing(records, command),
+    copyCanMove: ({ stack, volume }) => {
+      const copy = currentCopy(records, stack, volume);
+      const problem = copy && problemOfCopy(copy, stateOf, records);
+      if (problem !== undefined) throw new ShoalError('conflict', problem.reason);
+    },
+    stackHasNoVolumes: ({ stack }) => {
+      const names = records.list(volumeRecords.prefix(stack)).map(({ value }) => value.name);
+      if (names.length > 0)
+        throw new ShoalError(
+          'conflict',
+          msg('volumes.stack-not-empty', { stack, count: names.length, volumes: names.slice(0, 5) }),
+        );
+    },
+  };
   return {
     services: {
       containerVolumes,
@@ -139,6 +167,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       },
     },
     api,
+    adds,
     stop: () => stopped.abort(new ShoalError('cancelled', msg('apps.cancelled'))),
   };
 }
@@ -154,29 +183,6 @@ function wakeApps({ catalog, records, wakeStack }: VolumesContext): void {
       return volumeRecords.owns(key) || copyRecords.owns(key) ? key.split('/').slice(1, 2) : [];
     });
     for (const stack of new Set(stacks)) wakeStack(stack);
-  });
-}
-
-function addChecks(context: VolumesContext): void {
-  const { runner, records, stateOf } = context;
-  runner.handle('volume.create', async (command, sender) => {
-    if (command.nfs !== undefined && sender.actor.role !== 'admin')
-      await resolveNfsServer(context, command.stack, command.nfs);
-    return submitWithStack(context, command, sender);
-  });
-  for (const kind of writerCommands) runner.check(kind, (command) => checkSharing(records, command));
-  runner.check('volume.move', ({ stack, volume }) => {
-    const copy = currentCopy(records, stack, volume);
-    const problem = copy && problemOfCopy(copy, stateOf, records);
-    if (problem !== undefined) throw new ShoalError('conflict', problem.reason);
-  });
-  runner.check('stack.discard', ({ stack }) => {
-    const names = records.list(volumeRecords.prefix(stack)).map(({ value }) => value.name);
-    if (names.length > 0)
-      throw new ShoalError(
-        'conflict',
-        msg('volumes.stack-not-empty', { stack, count: names.length, volumes: names.slice(0, 5) }),
-      );
   });
 }
 

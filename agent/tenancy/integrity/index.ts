@@ -2,7 +2,9 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { keepDeleted } from '../../foundation/catalog/core/deleted-records.ts';
+import { commandCheck } from '../../foundation/catalog/extension-points.ts';
 import { clusterRecords } from '../../foundation/hosts/records.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { manifestRecords } from '../../images/registry/records.ts';
 import { networkRecords } from '../../traffic/network/records.ts';
 import { appRecords, fileRecords, stackRecords, versionRecords } from '../../workloads/apps/records.ts';
@@ -21,18 +23,21 @@ export const integrityModule = {
     ),
   ],
   routes: [integrityRoutes],
+  adds: { versionNotInUse: commandCheck('version.delete') },
 };
 
 /** Creates the controller that restores what apps refer to, and prunes their versions. */
 export function createIntegrityModule(deps: RepairsDeps) {
-  const { catalog, runner, clock } = deps;
+  const { catalog, clock } = deps;
   const records: RepairView = { ...catalogViewOf(catalog), record: (key) => catalog.record(key) };
   defineRepairs(deps, records);
-  runner.check('version.delete', ({ stack, app, version }) => {
-    if (runningVersions(deps, stack, app).includes(version))
-      throw new ShoalError('conflict', msg('integrity.version-in-use', { app: `${stack}/${app}`, version }));
-    if (isStackBusy(records, stack)) throw new ShoalError('in-progress', msg('integrity.stack-busy', { stack }));
-  });
   const api: IntegrityApi = { danglingReferences: () => danglingReferences(records, clock.nowMs()) };
-  return { services: {}, api };
+  const adds: Implementations<typeof integrityModule.adds> = {
+    versionNotInUse: ({ stack, app, version }) => {
+      if (runningVersions(deps, stack, app).includes(version))
+        throw new ShoalError('conflict', msg('integrity.version-in-use', { app: `${stack}/${app}`, version }));
+      if (isStackBusy(records, stack)) throw new ShoalError('in-progress', msg('integrity.stack-busy', { stack }));
+    },
+  };
+  return { services: {}, api, adds };
 }

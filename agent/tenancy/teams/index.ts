@@ -2,10 +2,12 @@ import type { AccessServices } from '../../foundation/access/index.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
+import { commandCheck, commandPreparation } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { TeamsApi } from './api.ts';
 import { teamCommands } from './commands.ts';
 import { acquiredBy, settleOwnership } from './core/acquire-name.ts';
@@ -34,6 +36,7 @@ export const teamsModule = {
   records: [grantRecords, hostRequestRecords, teamInvitationRecords, usedNameRecords],
   commands: teamCommands,
   routes: [teamRoutes, teamInvitationRoutes, grantRoutes, ownerRoutes, clusterHostRoutes],
+  adds: { acquireName: commandPreparation, hostIsVacant: commandCheck('cluster.add-host', 'cluster.remove-host') },
 };
 
 type TeamsModuleDeps = CatalogServices &
@@ -66,19 +69,20 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
     const named = acquiredBy(action, resource);
     return named !== undefined && ownership.teamFor(actor, named) !== undefined;
   });
-  runner.prepare(async (command, context) => {
-    const { action, resource } = commandTable.definitionOf(command);
-    const named = acquiredBy(action, resource(command));
-    if (named !== undefined) await ownership.acquire(named.kind, named.name, context);
-    if (command.kind === 'volume.create' && context.actor.role !== 'admin') checkAdoption({ records, view }, command);
-  });
-  for (const kind of ['cluster.add-host', 'cluster.remove-host'] as const)
-    runner.check(kind, (command) => checkHostIsVacant({ records, view }, command));
   const api: TeamsApi = {
     teams: (isSelected) => listTeams(records, isSelected),
     teamInvitations: (team) => pendingInvitations(records, clock.nowMs(), team),
     grantUses: (revoked) =>
       grantUses(records, revoked, ({ stack, name }) => deps.hostsApi.containers({ stack, app: name })),
+  };
+  const adds: Implementations<typeof teamsModule.adds> = {
+    acquireName: async (command, context) => {
+      const { action, resource } = commandTable.definitionOf(command);
+      const named = acquiredBy(action, resource(command));
+      if (named !== undefined) await ownership.acquire(named.kind, named.name, context);
+      if (command.kind === 'volume.create' && context.actor.role !== 'admin') checkAdoption({ records, view }, command);
+    },
+    hostIsVacant: (command) => checkHostIsVacant({ records, view }, command),
   };
   return {
     services: {
@@ -87,5 +91,6 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
       needsOwnHost: needsOwnHost.bind(undefined, records),
     },
     api,
+    adds,
   };
 }

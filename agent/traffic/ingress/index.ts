@@ -2,12 +2,14 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
+import { commandHandler } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import type { PortKey } from '../../workloads/placement/core/ports.ts';
 import type { ContainerIdentity } from '../../workloads/runtime/core/container.ts';
@@ -40,6 +42,7 @@ export const ingressModule = {
   records: [routeRecords, ingressSettingsRecord],
   commands: ingressCommands,
   routes: [ingressRoutes],
+  adds: { putRoute: commandHandler('route.put') },
 };
 
 /** What the ingress module needs from the machine. */
@@ -108,12 +111,6 @@ export function createIngressModule(base: IngressModuleDeps) {
   certificates.onChange(() => network.wake());
   tableChanged.on(() => network.wake());
   const hashPasswords = createPasswordHasher(base.cipher);
-  runner.handle('route.put', async (command, context) => {
-    const [hashed = command] = await hashPasswords(command.stack, [command]);
-    // The catalog stores a fast hash of the original request, against which a password could be guessed.
-    const original = canonicalJson(hashed) === canonicalJson(command) ? {} : { originalRequest: hashed };
-    return runner.submit({ ...hashed, usedPorts: await queries.usedPorts([command]) }, { ...context, ...original });
-  });
 
   const api: IngressApi = {
     ingress: createIngressReader({
@@ -124,6 +121,14 @@ export function createIngressModule(base: IngressModuleDeps) {
       hashPasswords,
       locality: () => controller.locality,
     }),
+  };
+  const adds: Implementations<typeof ingressModule.adds> = {
+    putRoute: async (command, context) => {
+      const [hashed = command] = await hashPasswords(command.stack, [command]);
+      // The catalog stores a fast hash of the original request, against which a password could be guessed.
+      const original = canonicalJson(hashed) === canonicalJson(command) ? {} : { originalRequest: hashed };
+      return runner.submit({ ...hashed, usedPorts: await queries.usedPorts([command]) }, { ...context, ...original });
+    },
   };
   return {
     services: {
@@ -151,6 +156,7 @@ export function createIngressModule(base: IngressModuleDeps) {
       localRequestRates: () => monitor.requestRates(),
     },
     api,
+    adds,
     metrics: routeMetrics(monitor, table),
     // Before any module starts, so that the certificates module never acts on an empty list of names.
     init: publishNames,

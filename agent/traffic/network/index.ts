@@ -2,10 +2,12 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { NetworkReport } from '../../../protocol/schemas/traffic/network-health.ts';
 import { allowListRecords } from '../../foundation/access/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { commandCheck } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { subnetRecords } from '../../foundation/hosts/records.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { MeshServices } from '../../foundation/mesh/index.ts';
 import { specCommands } from '../../workloads/apps/core/command-spec.ts';
 import type { ContainerNetwork } from '../../workloads/runtime/container-network.ts';
@@ -39,6 +41,7 @@ export const networkModule = {
   records: [networkRecords, subnetRecords, serviceAddressRecords, lanLeaseRecords, allowListRecords, exceptionRecords],
   commands: networkCommands,
   routes: [networkRoutes, serviceRoutes, egressRoutes],
+  adds: { attachmentsValid: commandCheck(...specCommands) },
 };
 
 /** What the network module needs from the machine and from the agent's configuration. */
@@ -100,13 +103,15 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   });
 
   const catalogView = catalogViewOf(catalog);
-  for (const kind of specCommands) deps.runner.check(kind, (command) => checkAttachments(command, catalogView));
 
   const containerNetwork: ContainerNetwork | undefined = isOn ? local : undefined;
   const networkReport = (): NetworkReport | undefined => (isOn ? health.report : { hasOwnFault: true });
   const network: NetworkHandle = controller;
   const diagnostics = new NetworkDiagnostics({ ...deps, controller, isOn });
   diagnostics.add(async () => legacyAccessChecks(catalogView, deps.view.nameOf(deps.hostId)));
+  const adds: Implementations<typeof networkModule.adds> = {
+    attachmentsValid: (command) => checkAttachments(command, catalogView),
+  };
   return {
     services: {
       addNetworkCheck: (check: ExtraCheck) => diagnostics.add(check),
@@ -117,6 +122,7 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
       pathReport: () => nat.settings?.report,
     },
     api: createNetworkApi(catalogView, network, diagnostics),
+    adds,
     start() {
       if (!isOn) return;
       nat.start();

@@ -2,10 +2,12 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { revisioned } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
+import { commandCheck, commandHandler } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import { Auctioneer, type AuctioneerDeps } from '../placement/auctioneer.ts';
@@ -76,6 +78,7 @@ export const appsModule = {
     capacityRoutes,
     drainRoutes,
   ],
+  adds: { canariesValid: commandCheck('app.deploy'), deployApp: commandHandler('app.deploy') },
 };
 
 export type AppsModuleDeps = MeshModuleDeps &
@@ -95,7 +98,7 @@ export type AppsUpcalls = Pick<ObserveMovesDeps, 'dnsLeaveDelayMs'> & Required<P
 
 /** Creates the controllers that keep apps running as deployed, for the apps and drains that this member is the steward of. */
 export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopiesDeps) {
-  const { view, runner, hostsApi, hostCalls } = deps;
+  const { view, hostsApi, hostCalls } = deps;
   const files = new FileContents({ ...deps, aliveIds: () => (view.isWorker(deps.hostId) ? [] : view.aliveIds()) });
   const fileCopies = new FileCopies(deps, files);
   const auctioneer = new Auctioneer({ ...deps, hosts: hostCalls });
@@ -120,8 +123,10 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
   });
   const moves = new MoveController(controllerDeps);
   deps.presentOperations(appOperationPresenter(deps));
-  runner.check('app.deploy', (command) => checkCanaries(hostsApi, command));
-  runner.handle('app.deploy', (command, context) => submitWithStack(deps, command, context));
+  const adds: Implementations<typeof appsModule.adds> = {
+    canariesValid: (command) => checkCanaries(hostsApi, command),
+    deployApp: (command, context) => submitWithStack(deps, command, context),
+  };
 
   return {
     services: {
@@ -141,6 +146,7 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
       },
     },
     api: createAppsApi(deps, files, new DeploymentPlanner({ ...deps, auctioneer })),
+    adds,
     stop: () => auctioneer.stop(),
   };
 }

@@ -8,12 +8,14 @@ import { teamCountOf } from '../../foundation/access/core/tenants.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
 import type { CommandResult } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { commandHandler } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { clusterRecords, hostIntentRecords } from '../../foundation/hosts/records.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
 import type { MeshServices } from '../../foundation/mesh/index.ts';
 import type { Transport } from '../../foundation/mesh/transport.ts';
@@ -28,7 +30,11 @@ import type { HostAgentOptions, HostImages } from './options.ts';
 import { containerRoutes } from './routes.ts';
 import { shutDownHost } from './shut-down-host.ts';
 
-export const runtimeModule = { commands: runtimeCommands, routes: [containerRoutes] };
+export const runtimeModule = {
+  commands: runtimeCommands,
+  routes: [containerRoutes],
+  adds: { powerContainer: commandHandler('container.power') },
+};
 
 /** What the runtime needs from the machine and from the agent's configuration. */
 export interface RuntimeAdapters
@@ -132,7 +138,6 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
   });
   const hostCalls = new GuardedHostCalls(deps, host);
   defineAssignments(deps, hostCalls);
-  deps.runner.handle('container.power', (command, { signal }) => powerContainer(deps, hostCalls, command, signal));
 
   // The other hosts replace the containers of an evicted host, so it must not keep running them.
   const removeContainersIfEvicted = (): void => {
@@ -153,8 +158,12 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
     removeContainersIfEvicted();
     applyOvercommit();
   });
+  const adds: Implementations<typeof runtimeModule.adds> = {
+    powerContainer: (command, { signal }) => powerContainer(deps, hostCalls, command, signal),
+  };
 
   return {
+    adds,
     services: {
       hostCalls,
       diskShortage,

@@ -1,6 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { commandCheck } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -8,6 +9,7 @@ import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { Log } from '../../foundation/lib/log.ts';
 import { specCommands, specOfCommand } from '../apps/core/command-spec.ts';
 import { appRecords, runRecords, versionRecords } from '../apps/records.ts';
@@ -28,6 +30,11 @@ export const secretsModule = {
   records: [secretRecords, secretVersionRecords],
   commands: secretCommands,
   routes: [secretRoutes],
+  adds: {
+    secretsExist: commandCheck(...specCommands),
+    valueFitsVariables: commandCheck('secret.set'),
+    stackHasNoSecrets: commandCheck('stack.discard'),
+  },
 };
 
 /** What the secrets module needs from the machine. */
@@ -42,15 +49,10 @@ export type SecretsModuleDeps = SecretsAdapters &
 
 /** Creates the services that store secrets and give them to this host's containers. */
 export function createSecretsModule(deps: SecretsModuleDeps) {
-  const { catalog, runner } = deps;
+  const { catalog } = deps;
   const catalogView = catalogViewOf(catalog);
   const values = new SecretValues(deps);
   defineDeletedSecrets(deps);
-
-  for (const kind of specCommands)
-    runner.check(kind, (command) => checkSecretsExist(catalogView, command.stack, specOfCommand(command, catalogView)));
-  runner.check('secret.set', (command) => checkFitsVariables(catalogView, command, (value) => values.decrypt(value)));
-  runner.check('stack.discard', ({ stack }) => checkHasNoSecrets(catalogView, stack));
 
   const containerSecrets: ContainerSecrets = new LocalSecrets(values, deps.secretFiles);
   const api: SecretsApi = {
@@ -59,7 +61,12 @@ export function createSecretsModule(deps: SecretsModuleDeps) {
       encrypt: (stack, name, value) => values.encrypt(stack, name, value),
     },
   };
-  return { services: { containerSecrets, secretValues: values }, api };
+  const adds: Implementations<typeof secretsModule.adds> = {
+    secretsExist: (command) => checkSecretsExist(catalogView, command.stack, specOfCommand(command, catalogView)),
+    valueFitsVariables: (command) => checkFitsVariables(catalogView, command, (value) => values.decrypt(value)),
+    stackHasNoSecrets: ({ stack }) => checkHasNoSecrets(catalogView, stack),
+  };
+  return { services: { containerSecrets, secretValues: values }, api, adds };
 }
 
 export type SecretsServices = ReturnType<typeof createSecretsModule>['services'];

@@ -5,7 +5,9 @@ import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../../foundation/catalog/core/permission.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
+import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
+import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { backupsOf } from '../stacks/core/saved-stack.ts';
 import type { StackBackupsModuleDeps } from '../stacks/deps.ts';
@@ -46,18 +48,18 @@ const commands = [
   }),
 ];
 
-export const drillsModule = { records: [drillScheduleRecords, drillRecords], commands, routes: [drillRoutes] };
+export const drillsModule = {
+  records: [drillScheduleRecords, drillRecords],
+  commands,
+  routes: [drillRoutes],
+  adds: { backupExists: commandCheck('drill.start') },
+};
 
 /** Creates the controller that proves backups by restoring them. */
 export function createDrillsModule(base: StackBackupsModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
-  const { records, runner, clock, meshId } = deps;
+  const { records, clock, meshId } = deps;
   runDrills(deps);
-  runner.check('drill.start', ({ stack }) => {
-    checkResumed(records);
-    if (backupsOf(records, { stack, meshId }, { id: '', role: 'member' }).next().done)
-      throw new ShoalError('not-found', msg('stack-backups.not-found', { stack }));
-  });
   const drills: DrillsApi['drills'] = {
     stacks: () => drilledStacks(records),
     of(stack) {
@@ -74,5 +76,12 @@ export function createDrillsModule(base: StackBackupsModuleDeps) {
       };
     },
   };
-  return { api: { drills } };
+  const adds: Implementations<typeof drillsModule.adds> = {
+    backupExists: ({ stack }) => {
+      checkResumed(records);
+      if (backupsOf(records, { stack, meshId }, { id: '', role: 'member' }).next().done)
+        throw new ShoalError('not-found', msg('stack-backups.not-found', { stack }));
+    },
+  };
+  return { api: { drills }, adds };
 }

@@ -8,7 +8,9 @@ import {
 } from '../../../../protocol/schemas/foundation/operation.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
+import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import type { OffsiteApi } from './api.ts';
 import { TargetChecks } from './check-target.ts';
 import { offsiteCommands } from './commands.ts';
@@ -37,6 +39,7 @@ export const offsiteModule = {
   records: [targetRecords, backupScheduleRecord, targetStateRecords, taskRecords, backupRecords, pageRecords],
   commands: offsiteCommands,
   routes: [targetRoutes, scheduleRoutes, backupListRoutes],
+  adds: { meshResumed: commandCheck('backup.start') },
 };
 
 /** Creates the services that back up the mesh to a restic repository, and maintain that repository. */
@@ -52,7 +55,6 @@ export function createOffsiteModule(base: OffsiteModuleDeps) {
     const bytes = await restic.clearCache();
     if (bytes > 0) deps.recordCleanup([msg('runtime.removed-backup-cache', { size: formatBytes(bytes) })]);
   });
-  deps.runner.check('backup.start', () => checkResumed(records));
   deps.presentOperations((record) => (isBackupOperation(record) ? present(deps, record) : undefined));
   const offsite: OffsiteApi['offsite'] = {
     targets: () =>
@@ -69,7 +71,10 @@ export function createOffsiteModule(base: OffsiteModuleDeps) {
         .filter((record) => id === undefined || record.id === id)
         .flatMap((record) => describeBackup(records, record, meshId, mayRead) ?? []),
   };
-  return { api: { offsite } };
+  const adds: Implementations<typeof offsiteModule.adds> = {
+    meshResumed: () => checkResumed(records),
+  };
+  return { api: { offsite }, adds };
 }
 
 function statusOf(deps: OffsiteDeps): BackupStatus {

@@ -2,6 +2,8 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
+import { commandHandler } from '../../../foundation/catalog/extension-points.ts';
+import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { submitWithStack } from '../../../workloads/apps/submit-with-stack.ts';
@@ -34,7 +36,12 @@ const restoreCommand = defineCommand('volume.restore-backup', {
   }),
 });
 
-export const recoveryModule = { records: [recoveryRecord], commands: [restoreCommand], routes: [recoveryRoutes] };
+export const recoveryModule = {
+  records: [recoveryRecord],
+  commands: [restoreCommand],
+  routes: [recoveryRoutes],
+  adds: { restoreVolume: commandHandler('volume.restore-backup') },
+};
 
 /** Creates the services that fill volumes from off-site backups, and that finish the restore of a whole mesh. */
 export function createRecoveryModule(base: RecoveryModuleDeps) {
@@ -42,7 +49,6 @@ export function createRecoveryModule(base: RecoveryModuleDeps) {
   const backups = new VolumeBackups(deps);
   const volumes = new VolumeRecovery(deps);
   deps.volumeTasks.register('backup-restore', (context) => restoreTask(deps, context));
-  deps.runner.handle('volume.restore-backup', (command, context) => submitWithStack(deps, command, context));
   const recovery: RecoveryApi['recovery'] = {
     backupsOf: async (...args) =>
       (await backups.list(...args)).map(({ source, lostAfter }) => ({ ...source, ...(lostAfter && { lostAfter }) })),
@@ -57,5 +63,8 @@ export function createRecoveryModule(base: RecoveryModuleDeps) {
     },
     report: (signal) => buildReport(deps, volumes, signal),
   };
-  return { api: { recovery } };
+  const adds: Implementations<typeof recoveryModule.adds> = {
+    restoreVolume: (command, context) => submitWithStack(deps, command, context),
+  };
+  return { api: { recovery }, adds };
 }

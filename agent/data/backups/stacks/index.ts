@@ -1,6 +1,8 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
+import { commandHandler } from '../../../foundation/catalog/extension-points.ts';
+import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import { repositoryResource } from '../../../images/registry/core/image-access.ts';
 import { pushImage } from '../../../images/registry/core/images.ts';
@@ -48,7 +50,11 @@ const commands = [
   }),
 ];
 
-export const stackBackupsModule = { commands, routes: [stackBackupRoutes] };
+export const stackBackupsModule = {
+  commands,
+  routes: [stackBackupRoutes],
+  adds: { restoreImage: commandHandler('image.restore') },
+};
 
 /** Creates the services that restore one stack from an off-site backup. */
 export function createStackBackupsModule(base: StackBackupsModuleDeps) {
@@ -56,7 +62,6 @@ export function createStackBackupsModule(base: StackBackupsModuleDeps) {
   const { records, meshId, access } = deps;
   const plans = new SharedLimit('backup-lookups', PLANS_MAX, { adminSlots: 1 });
   deps.stackRestores.addSource('backup', ({ backup }, ...rest) => fillFromBackup(deps, backup, ...rest));
-  deps.runner.handle('image.restore', (command, context) => restoreImage(deps, command, context));
   const stackBackups: StackBackupsApi['stackBackups'] = {
     list: (stack, actor) =>
       Array.from(backupsOf(records, { stack, meshId }, actor), ({ id, target, startedAt }) => ({
@@ -74,5 +79,8 @@ export function createStackBackupsModule(base: StackBackupsModuleDeps) {
       return await (await planRestore(deps, stack, request, context)).command();
     },
   };
-  return { api: { stackBackups } };
+  const adds: Implementations<typeof stackBackupsModule.adds> = {
+    restoreImage: (command, context) => restoreImage(deps, command, context),
+  };
+  return { api: { stackBackups }, adds };
 }

@@ -54,7 +54,7 @@ interface StewardRules<C> {
 /** Everything that Shoal knows about one kind of command, apart from its schema in `protocol/`. */
 export interface CommandDefinition<C = AnyCommand> extends CommandBasics<C> {
   readonly kind: AnyCommand['kind'];
-  /** Absent when the command does not change the catalog. Its module must then register a handler with the `CommandRunner`. */
+  /** Absent when the command does not change the catalog. Its module must then add a `commandHandler`. */
   readonly steward?: StewardRules<C>;
 }
 

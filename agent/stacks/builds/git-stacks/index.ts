@@ -1,7 +1,11 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { commandCheck, commandHandler } from '../../../foundation/catalog/extension-points.ts';
+import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import { gitStackRecords, pushRecords } from '../../deploys/git-records.ts';
 import type { GitStacksApi } from './api.ts';
-import { registerCommandHandlers } from './command-handlers.ts';
+import { confirmPush, deleteGitStack, putGitStack } from './command-handlers.ts';
 import { gitStackCommands } from './commands.ts';
 import { deployPushes } from './deploy-pushes.ts';
 import type { GitStackHooks, GitStacksModuleDeps } from './deps.ts';
@@ -14,6 +18,13 @@ export const gitStacksModule = {
   records: [gitStackRecords, pushRecords],
   commands: gitStackCommands,
   routes: [gitStackRoutes, stackWebhookRoutes],
+  adds: {
+    putGitStack: commandHandler('git-stack.put'),
+    deleteGitStack: commandHandler('git-stack.delete'),
+    confirmPush: commandHandler('git-stack.confirm'),
+    secretNotInUse: commandCheck('secret.delete'),
+    stackNotConnected: commandCheck('stack.discard'),
+  },
 };
 
 /** Creates the services that deploy each new commit of a repository as one revision of a stack. */
@@ -23,6 +34,19 @@ export function createGitStacksModule(base: GitStacksModuleDeps) {
   deployPushes(deps);
   watchHeads(deps);
   const api: GitStacksApi = { gitStacks: createGitStacks(deps), stackWebhooks: createStackWebhooks(deps) };
-  registerCommandHandlers(deps, api.gitStacks);
-  return { services: { gitStackHooks: hooks }, api };
+  const stackOf = (stack: string) => deps.records.get(gitStackRecords.key(stack));
+  const adds: Implementations<typeof gitStacksModule.adds> = {
+    putGitStack: (command, context) => putGitStack(deps, command, context),
+    deleteGitStack: (command, context) => deleteGitStack(deps, command, context),
+    confirmPush: (command, context) => confirmPush(deps, api.gitStacks, command, context),
+    secretNotInUse: ({ stack, secret }) => {
+      const gitStack = stackOf(stack);
+      if (gitStack?.settings.auth?.secret === secret && gitStack.pin === undefined)
+        throw new ShoalError('conflict', msg('pushes.secret-in-use', { stack }));
+    },
+    stackNotConnected: ({ stack }) => {
+      if (stackOf(stack)) throw new ShoalError('conflict', msg('pushes.stack-in-use', { stack }));
+    },
+  };
+  return { services: { gitStackHooks: hooks }, api, adds };
 }

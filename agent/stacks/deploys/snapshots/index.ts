@@ -12,7 +12,9 @@ import type {
   StackRestoreRequest,
 } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { counted } from '../../../foundation/lib/archive-file.ts';
+import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import { stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { readVolume, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
@@ -30,7 +32,16 @@ import { placeTargets } from './place-targets.ts';
 import type { RestoreFiller } from './restore-parts.ts';
 import { stackSnapshotRoutes } from './routes.ts';
 
-export const stackSnapshotsModule = { commands: stackSnapshotCommands, routes: [stackSnapshotRoutes] };
+export const stackSnapshotsModule = {
+  commands: stackSnapshotCommands,
+  routes: [stackSnapshotRoutes],
+  adds: {
+    teamHasRoom: commandCheck('stack-snapshot.create', 'stack-snapshot.restore'),
+    volumesAvailable: commandCheck('stack-snapshot.create'),
+    stackHasNoSnapshots: commandCheck('stack.discard'),
+    databaseNotBusy: commandCheck('database.import', 'database.upgrade'),
+  },
+};
 
 /** What later modules use to restore volumes as one, in any stack. They then send `stack-snapshot.restore` with the targets. */
 export interface StackRestores {
@@ -46,6 +57,7 @@ export interface StackRestores {
 /** Creates the services that take and restore snapshots of whole stacks. */
 export function createStackSnapshotsModule(base: StackSnapshotsModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
+  const { records, runningOperations, volumeHost } = deps;
   const fillers = new Map<string, RestoreFiller>();
   const stackRestores: StackRestores = {
     place: (targets, signal) => placeTargets(deps, targets, signal),
@@ -62,9 +74,41 @@ export function createStackSnapshotsModule(base: StackSnapshotsModuleDeps) {
     if (fill === undefined) throw new Error(`no module reads sources of type ${source.type}`);
     return fill(source, ...rest);
   });
-  addChecks(deps);
   deps.presentOperations((record) => (isStackDataOperation(record) ? present(deps, record) : undefined));
-  return { services: { stackRestores }, api: createApi(deps) };
+  const adds: Implementations<typeof stackSnapshotsModule.adds> = {
+    // Parts wait for each other outside the hosts' shared limits, so they are limited here. A second one for a stack finds its volumes busy.
+    teamHasRoom: ({ stack }) => {
+      const others = runningOperations
+        .list(isStackDataOperation)
+        .filter((each) => each.stack !== stack && isSameTeam(records, stack, each.stack));
+      if (others.length >= limits.stackDataOperationsPerTeam)
+        throw new ShoalError(
+          'in-progress',
+          msg('stack-snapshots.too-many-running', { ids: others.map(({ id }) => id) }),
+        );
+    },
+    volumesAvailable: ({ stack }) => {
+      for (const { copy } of stackDataOf(records, stack).volumes) {
+        const problem = problemOfCopy(copy, volumeHost.stateOf);
+        if (problem?.status === 'missing') throw new ShoalError('conflict', problem.reason);
+        if (problem !== undefined)
+          throw new ShoalError(
+            'conflict',
+            msg('stack-snapshots.host-down', { volume: fullNameOf(copy), host: copy.hostName }),
+          );
+      }
+    },
+    stackHasNoSnapshots: ({ stack }) => {
+      const count = stackSnapshotsOf(records, stack).length;
+      if (count > 0) throw new ShoalError('conflict', msg('stack-snapshots.stack-not-empty', { stack, count }));
+    },
+    databaseNotBusy: ({ stack, database }) => {
+      const record = readDatabase(records, stack, database);
+      const id = record && runningOperationOf(records, readVolume(records, stack, record.volume))?.parentId;
+      if (id) throw new ShoalError('in-progress', msg('databases.busy', { database: `${stack}/${database}`, id }));
+    },
+  };
+  return { services: { stackRestores }, api: createApi(deps), adds };
 }
 
 function createApi(deps: StackSnapshotsDeps): StackSnapshotsApi {
@@ -90,44 +134,6 @@ function createApi(deps: StackSnapshotsDeps): StackSnapshotsApi {
       },
     },
   };
-}
-
-function addChecks({ runner, records, runningOperations, volumeHost }: StackSnapshotsDeps): void {
-  // Parts wait for each other outside the hosts' shared limits, so they are limited here. A second one for a stack finds its volumes busy.
-  for (const kind of ['stack-snapshot.create', 'stack-snapshot.restore'] as const) {
-    runner.check(kind, ({ stack }) => {
-      const others = runningOperations
-        .list(isStackDataOperation)
-        .filter((each) => each.stack !== stack && isSameTeam(records, stack, each.stack));
-      if (others.length >= limits.stackDataOperationsPerTeam)
-        throw new ShoalError(
-          'in-progress',
-          msg('stack-snapshots.too-many-running', { ids: others.map(({ id }) => id) }),
-        );
-    });
-  }
-  runner.check('stack-snapshot.create', ({ stack }) => {
-    for (const { copy } of stackDataOf(records, stack).volumes) {
-      const problem = problemOfCopy(copy, volumeHost.stateOf);
-      if (problem?.status === 'missing') throw new ShoalError('conflict', problem.reason);
-      if (problem !== undefined)
-        throw new ShoalError(
-          'conflict',
-          msg('stack-snapshots.host-down', { volume: fullNameOf(copy), host: copy.hostName }),
-        );
-    }
-  });
-  runner.check('stack.discard', ({ stack }) => {
-    const count = stackSnapshotsOf(records, stack).length;
-    if (count > 0) throw new ShoalError('conflict', msg('stack-snapshots.stack-not-empty', { stack, count }));
-  });
-  for (const kind of ['database.import', 'database.upgrade'] as const) {
-    runner.check(kind, ({ stack, database }) => {
-      const record = readDatabase(records, stack, database);
-      const id = record && runningOperationOf(records, readVolume(records, stack, record.volume))?.parentId;
-      if (id) throw new ShoalError('in-progress', msg('databases.busy', { database: `${stack}/${database}`, id }));
-    });
-  }
 }
 
 function present({ records, view }: StackSnapshotsDeps, record: StackDataOperationRecord): StackDataOperation {

@@ -5,10 +5,12 @@ import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/me
 import { detailOf } from '../../../../protocol/schemas/foundation/message.ts';
 import type { FloatingAddress, FloatingAddresses } from '../../../../protocol/schemas/traffic/floating.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { commandCheck, commandHandler } from '../../../foundation/catalog/extension-points.ts';
 import { membersOf, queryAllHosts } from '../../../foundation/hosts/query-all-hosts.ts';
 import { outsidePauseRecord } from '../../../foundation/hosts/records.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { Emitter } from '../../../foundation/lib/emitter.ts';
+import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import { defineCall, NoFields, QUERY_MS } from '../../../foundation/mesh/define-call.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { checkOf } from '../../network/core/network-checks.ts';
@@ -29,6 +31,7 @@ export const floatingModule = {
   records: [floatingRangeRecord, floatingRecords, floatingFailureRecords],
   commands: floatingCommands,
   routes: [floatingRoutes],
+  adds: { rangeIsFree: commandCheck('network.create'), putRange: commandHandler('floating-range.put') },
 };
 
 type FloatingDeps = IngressModuleDeps & NetworkAdapters & Pick<IngressServices, 'routeTable'>;
@@ -103,30 +106,31 @@ export function createFloatingModule(deps: FloatingDeps) {
     return { ...(current.range && { range: current.range }), items };
   }
 
-  runner.check('network.create', ({ macvlan }) =>
-    refuseRange('conflict', '/macvlan/range', macvlan && whyOverlapping(allocation().range, macvlan.range)),
-  );
-  runner.handle('floating-range.put', async (command, context) => {
-    const [range, selector] = [parseRange(command.range), command.selector ?? allocation().range?.selector ?? []];
-    const hosts = (await askHosts()).reports.map((report) => ({
-      ...report,
-      isSelected: selector.every((each) => fitsConstraint(view.host(report.id)?.labels ?? {}, each)),
-    }));
-    // A host that does not respond still has the addresses that it advertises.
-    const advertised = view.members().map(({ hostId, name }) => {
-      const routers = view.addressesOf(hostId).flatMap((multiaddr) => multiaddr.split('/')[2] ?? []);
-      return { name, addresses: [], routers, isSelected: false };
-    });
-    refuseRange('invalid-request', '/range', range && whyUnfit(range, [...hosts, ...advertised]));
-    return runner.submit(command, context);
-  });
   deps.addNetworkCheck(async () =>
     (await floatingAddresses()).items.flatMap((item) => checksOf(item, view.nameOf(deps.hostId))),
   );
 
   const api: FloatingApi = { floatingAddresses };
   const ingressAddress = () => allocation().served.find(({ app }) => app === undefined)?.address;
-  return { services: { floatingAddresses, ingressAddress }, api };
+  const adds: Implementations<typeof floatingModule.adds> = {
+    rangeIsFree: ({ macvlan }) =>
+      refuseRange('conflict', '/macvlan/range', macvlan && whyOverlapping(allocation().range, macvlan.range)),
+    putRange: async (command, context) => {
+      const [range, selector] = [parseRange(command.range), command.selector ?? allocation().range?.selector ?? []];
+      const hosts = (await askHosts()).reports.map((report) => ({
+        ...report,
+        isSelected: selector.every((each) => fitsConstraint(view.host(report.id)?.labels ?? {}, each)),
+      }));
+      // A host that does not respond still has the addresses that it advertises.
+      const advertised = view.members().map(({ hostId, name }) => {
+        const routers = view.addressesOf(hostId).flatMap((multiaddr) => multiaddr.split('/')[2] ?? []);
+        return { name, addresses: [], routers, isSelected: false };
+      });
+      refuseRange('invalid-request', '/range', range && whyUnfit(range, [...hosts, ...advertised]));
+      return runner.submit(command, context);
+    },
+  };
+  return { services: { floatingAddresses, ingressAddress }, api, adds };
 }
 
 export type FloatingServices = ReturnType<typeof createFloatingModule>['services'];
