@@ -200,6 +200,7 @@ has_systemd() { [ -d /run/systemd/system ]; }
 install_all() {
   check_machine
   take_lock
+  check_data_format
   RESTART=no
   check_name
   check_release_key

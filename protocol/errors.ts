@@ -60,6 +60,7 @@ export const errors = {
   'backup-partial': { status: 409, exit: 8, retryable: false, title: 'Some data could not be backed up' },
   'reservation-expired': { status: 409, exit: 1, retryable: true, title: 'The reservation has expired' },
   'token-invalid': { status: 403, exit: 6, retryable: false, title: 'The join token is not valid' },
+  'unsupported-format': { status: 409, exit: 9, retryable: false, title: 'The data format is not supported' },
   'worker-host': { status: 421, exit: 2, retryable: false, title: 'This host is a worker' },
   evicted: { status: 403, exit: 6, retryable: false, title: 'This host was evicted from the mesh' },
 } as const satisfies Record<string, { status: number; exit: number; retryable: boolean; title: string }>;
@@ -77,6 +78,7 @@ export const exitCodes = {
   denied: 6,
   timedOut: 7,
   partial: 8,
+  unsupportedFormat: 9,
   interrupted: 130,
 } as const;
 

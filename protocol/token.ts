@@ -2,6 +2,7 @@ import { ShoalError } from './errors.ts';
 import { shoal } from './generated/wire.js';
 import type { MeshId } from './ids.ts';
 import { type Message, msg } from './messages/message.ts';
+import { DATA_FORMAT } from './version.ts';
 
 const PREFIX = 'shoal1.';
 const TEXT_MAX = 8_192;
@@ -27,6 +28,7 @@ export function encodeJoinToken(token: JoinToken, role?: 'worker'): string {
   const bytes = shoal.join.JoinToken.encode({
     ...token,
     addresses: [...token.addresses],
+    dataFormat: DATA_FORMAT,
     ...(role && { role }),
   }).finish();
   return PREFIX + Buffer.from(bytes).toString('base64url');
@@ -35,7 +37,7 @@ export function encodeJoinToken(token: JoinToken, role?: 'worker'): string {
 /**
  * Parses an untrusted token, ignoring surrounding whitespace. It does not check whether the mesh will accept the token.
  *
- * @throws ShoalError token-invalid
+ * @throws ShoalError token-invalid, or unsupported-format if the mesh has another data format
  */
 export function parseJoinToken(text: string): JoinToken {
   const trimmed = text.trim();
@@ -54,6 +56,7 @@ export function parseJoinToken(text: string): JoinToken {
     Number.isSafeInteger(expiresAtMs) &&
     /^\d{1,3}(\.\d{1,3}){3}\/\d{1,2}$/.test(networkRange);
   if (!isComplete) throw invalid(msg('common.join-token-incomplete'));
+  if (token.dataFormat !== DATA_FORMAT) throw new ShoalError('unsupported-format', msg('common.join-token-format'));
   return {
     meshId: meshId as MeshId,
     tokenId,

@@ -32,6 +32,7 @@ export const EXIT_CODES: HelpTable = [
   [`${exitCodes.denied}`, 'Permission denied'],
   [`${exitCodes.timedOut}`, 'Timed out; the operation continues'],
   [`${exitCodes.partial}`, 'Partial failure'],
+  [`${exitCodes.unsupportedFormat}`, 'Data of an unsupported version of Shoal'],
   [`${exitCodes.interrupted}`, 'Interrupted; the operation continues'],
 ];
 

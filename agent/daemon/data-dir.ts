@@ -2,6 +2,7 @@ import { join, resolve } from 'node:path';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { DATA_FORMAT } from '../../protocol/version.ts';
 import { newApiToken } from '../foundation/access/api-token.ts';
 import { readIfPresent, writePrivateFile } from '../foundation/lib/local-files.ts';
 
@@ -36,14 +37,11 @@ export interface MeshFile {
   readonly isRejoining?: boolean;
 }
 
-/** Returns whether the directory belongs to a mesh. The mesh file is written last, so it marks a complete directory. */
-export const isInitialised = async (dataDir: string): Promise<boolean> =>
-  (await readIfPresent(dataFiles.mesh(dataDir))) !== undefined;
-
 /**
  * Reads `mesh.json`.
  *
- * @throws ShoalError not-found if the directory does not belong to a mesh, invalid-request if the file is damaged
+ * @throws ShoalError not-found if the directory does not belong to a mesh, invalid-request if the file is damaged,
+ * unsupported-format if the directory has another data format
  */
 export async function readMeshFile(dataDir: string): Promise<MeshFile> {
   const path = dataFiles.mesh(dataDir);
@@ -51,15 +49,19 @@ export async function readMeshFile(dataDir: string): Promise<MeshFile> {
   if (bytes === undefined) throw new ShoalError('not-found', msg('daemon.not-initialised', { dataDir }));
   const file = parseMeshFile(bytes.toString());
   if (file === undefined) throw new ShoalError('invalid-request', msg('daemon.mesh-file-corrupt', { path }));
-  return file;
+  if (file.format === DATA_FORMAT) return file;
+  const code = file.format < DATA_FORMAT ? 'daemon.older-format' : 'daemon.newer-format';
+  throw new ShoalError('unsupported-format', msg(code, { dataDir }));
 }
 
-function parseMeshFile(text: string): MeshFile | undefined {
+function parseMeshFile(text: string): (MeshFile & { readonly format: number }) | undefined {
   try {
-    const { meshId, name, labelMeshId, isRejoining, isWorker }: Record<string, unknown> = JSON.parse(text);
-    if (typeof meshId !== 'string' || typeof name !== 'string') return undefined;
+    const fields: Record<string, unknown> = JSON.parse(text);
+    const { format = 1, mesh = fields.meshId, name, labelMeshId, isRejoining, isWorker } = fields;
+    if (typeof format !== 'number' || typeof mesh !== 'string' || typeof name !== 'string') return undefined;
     return {
-      meshId: meshId as MeshId,
+      format,
+      meshId: mesh as MeshId,
       name,
       ...(typeof labelMeshId === 'string' && { labelMeshId: labelMeshId as MeshId }),
       ...(isWorker === true && { isWorker }),
@@ -70,8 +72,9 @@ function parseMeshFile(text: string): MeshFile | undefined {
   }
 }
 
-export const writeMeshFile = (dataDir: string, file: MeshFile): Promise<void> =>
-  writePrivateFile(dataFiles.mesh(dataDir), `${JSON.stringify(file)}\n`);
+/** Agents up to 0.3.0 ignore the format. They stop at this file all the same, because it lacks their key `meshId`. */
+export const writeMeshFile = (dataDir: string, { meshId, ...rest }: MeshFile): Promise<void> =>
+  writePrivateFile(dataFiles.mesh(dataDir), `${JSON.stringify({ format: DATA_FORMAT, mesh: meshId, ...rest })}\n`);
 
 /** Reads the key that encrypts the catalog's secrets. Returns undefined if this host did not receive one. */
 export const readMeshKey = (dataDir: string): Promise<Uint8Array | undefined> =>

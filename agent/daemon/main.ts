@@ -1,9 +1,10 @@
 /** The entry points of `shoal agent init`, `join` and `run`. Each one loads only the modules that it needs. */
+import { existsSync } from 'node:fs';
 import { exitCodes, ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { ClientBundle } from '../health/diagnostics/client-bundle.ts';
 import type { AgentConfig } from './config.ts';
-import { dataFiles, isInitialised } from './data-dir.ts';
+import { dataFiles, readMeshFile } from './data-dir.ts';
 import type { OffsiteRestore } from './restore-offsite.ts';
 
 export { readConfig } from './config.ts';
@@ -69,8 +70,10 @@ export async function runAgent(config: AgentConfig): Promise<void> {
   await agent.stop();
 }
 
-/** A partly initialised directory passes this check, so that running the command again completes it. */
+/** The mesh file is written last. A partly initialised directory passes this check, so that running the command again completes it. */
 async function refuseIfInitialised(dataDir: string): Promise<void> {
-  if (await isInitialised(dataDir))
-    throw new ShoalError('already-exists', msg('daemon.already-initialised', { dataDir }));
+  if (!existsSync(dataFiles.mesh(dataDir))) return;
+  // A damaged file, or one of another format, has an error of its own.
+  await readMeshFile(dataDir);
+  throw new ShoalError('already-exists', msg('daemon.already-initialised', { dataDir }));
 }

@@ -3925,6 +3925,9 @@ export namespace shoal {
             /** JoinToken networkRange. */
             networkRange: string;
 
+            /** JoinToken dataFormat. */
+            dataFormat: number;
+
             /** JoinToken role. */
             role: string;
 
@@ -3969,6 +3972,9 @@ export namespace shoal {
 
                 /** JoinToken networkRange */
                 networkRange?: (string|null);
+
+                /** JoinToken dataFormat */
+                dataFormat?: (number|null);
 
                 /** JoinToken role */
                 role?: (string|null);

@@ -6187,6 +6187,7 @@ export const shoal = $root.shoal = (() => {
             JoinToken.prototype.addresses = $util.emptyArray;
             JoinToken.prototype.expiresAtMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             JoinToken.prototype.networkRange = "";
+            JoinToken.prototype.dataFormat = 0;
             JoinToken.prototype.role = "";
 
             JoinToken.encode = function (message, writer, _depth) {
@@ -6209,6 +6210,8 @@ export const shoal = $root.shoal = (() => {
                     writer.uint32(40).uint64(message.expiresAtMs);
                 if (message.networkRange != null && $Object.hasOwnProperty.call(message, "networkRange") && message.networkRange !== "")
                     writer.uint32(50).string(message.networkRange);
+                if (message.dataFormat != null && $Object.hasOwnProperty.call(message, "dataFormat") && message.dataFormat !== 0)
+                    writer.uint32(56).uint32(message.dataFormat);
                 if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
                     writer.uint32(122).string(message.role);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -6295,6 +6298,15 @@ export const shoal = $root.shoal = (() => {
                                 message.networkRange = value;
                             else
                                 delete message.networkRange;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.dataFormat = value;
+                            else
+                                delete message.dataFormat;
                             continue;
                         }
                     case 15: {

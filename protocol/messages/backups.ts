@@ -2,6 +2,8 @@
 export const backups = {
   'backups.wrong-passphrase': 'The passphrase is wrong. Nothing was changed.',
   'backups.damaged': 'The file is truncated, damaged or not a Shoal backup. Nothing was changed. Try another copy.',
+  'backups.older-format':
+    'Shoal 0.3.0 or earlier wrote this backup, and this version cannot read it. Nothing was changed. Restore it with the version that wrote it.',
   'backups.newer-format': 'A newer version of Shoal wrote this backup. Install that version to restore it.',
   'backups.waiting':
     'The restored mesh is waiting for its old hosts. Rejoin them, or stop waiting with "shoal backup restore finish".',

@@ -4,6 +4,7 @@ export const offsite = {
   'offsite.no-targets': 'There is no backup target. Add one with "shoal backup target add".',
   'offsite.choose-target': 'There are several backup targets and no schedule. Name the target.',
   'offsite.too-many-targets': 'A mesh can have at most {max} backup targets. Remove one first.',
+  'offsite.other-format': 'Cannot use a backup in {address}. {reason} For new backups, use another path.',
   'offsite.address-fixed':
     'Backup target "{name}" has another address, which cannot change. Add a target with another name.',
   'offsite.same-repository': 'Backup target "{name}" already uses this repository.',

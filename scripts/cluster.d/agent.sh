@@ -75,14 +75,13 @@ agent_registry_login() { # HOST
   mv "$directory/new.json" "$directory/config.json"
 }
 
-# The reservations last until the host is off. An older release in SHOAL_BIN cannot listen on reserved ports.
+# The reservations last until the host is off.
 agent_reserve_ports() { # HOST
-  local action=hold init
-  [[ -x $SHOAL-ports ]] || action=release
+  local init
   init=$(host_pid "$1")
   cgroup_join "$1" init
   process_detach "$DATA/$1/agent.log"
-  exec nsenter --target "$init" --mount --pid --net -- "$REPO/bin/shoal-ports" "$action"
+  exec nsenter --target "$init" --mount --pid --net -- "$REPO/bin/shoal-ports"
 }
 
 agent_start() { # HOST

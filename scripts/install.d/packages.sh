@@ -11,11 +11,10 @@ install_packages() {
   if has apt-get; then MANAGER=apt; elif has dnf; then MANAGER=dnf; else MANAGER=none; fi
   missing=$(cat "$PENDING_PACKAGES" 2>/dev/null || :)
   find_missing
-  [ -n "$missing" ] || { add_stream_module && add_optional_programs && return 0; }
+  [ -n "$missing" ] || { add_optional_programs && return 0; }
   [ "$MANAGER" != none ] || die "these programs are missing:$missing" 'install them, then run the same command again'
   change "install$missing with $MANAGER (can take a few minutes)" || return 0
   "install_with_$MANAGER" </dev/null
-  add_stream_module
   add_optional_programs
 }
 
@@ -33,15 +32,6 @@ add_optional() { # FEATURE PROGRAM APT-PACKAGE [DNF-PACKAGE]
   { { [ "$MANAGER" = dnf ] || [ -n "${IS_APT_UPDATED:-}" ] || timeout 60 apt-get update -q >/dev/null 2>&1; } &&
     IS_APT_UPDATED=yes && ("install_with_$MANAGER"); } </dev/null ||
     note "warning: cannot install$missing. $1 need it on every host"
-}
-
-# A host from 0.2.0 lacks nginx's stream module. Only TLS routes need it, so a mirror that cannot be reached does not stop an upgrade.
-add_stream_module() {
-  if [ "$MANAGER" != apt ] || ! has_ingress || [ ! -e "$NGINX_MODULES/ngx_http_lua_module.so" ] || has_stream_module; then return 0; fi
-  missing=' libnginx-mod-stream'
-  change "install$missing with apt" || return 0
-  { timeout 60 apt-get update -q >/dev/null 2>&1 && IS_APT_UPDATED=yes && (install_with_apt); } </dev/null ||
-    note "warning: cannot install$missing. TLS routes use the module in the release if it fits, and \"shoal doctor\" says if it does not"
 }
 
 has_stream_module() { [ -e "$NGINX_MODULES/ngx_stream_module.so" ]; }
@@ -126,7 +116,7 @@ find_missing_nginx() {
   fi
   need nginx nginx
   [ -e "$NGINX_MODULES/ndk_http_module.so" ] || add_missing libnginx-mod-http-ndk
-  has_stream_module || [ -e "$STARTED/shoal-ingress" ] || add_missing libnginx-mod-stream
+  has_stream_module || add_missing libnginx-mod-stream
   [ -e /usr/share/lua/5.1/cjson/util.lua ] || add_missing lua-cjson
 }
 

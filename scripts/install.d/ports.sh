@@ -13,11 +13,8 @@ install_ports() {
   service_install shoal-ports
 }
 
-# Does the drop-in's work on a host without systemd. The agent must be stopped, because that of 0.2.0 does not share its ports.
-reserve_ports() {
-  with_settings "$PREFIX/current/bin/shoal-ports"
-  setsid --fork "$PREFIX/current/bin/shoal-ports" watch </dev/null >/dev/null 2>&1
-} 9>&-
+# Does the drop-in's work on a host without systemd.
+reserve_ports() { with_settings "$PREFIX/current/bin/shoal-ports" 9>&-; }
 
 remove_ports() {
   if [ -e "$PORTS_DROP_IN" ] && change "remove $PORTS_DROP_IN"; then

@@ -3,6 +3,20 @@
 # Part of install.sh: installs and activates a version. Each has its own directory in /opt/shoal. The link "current" points to the
 # version in use, and "healthy" to the last one whose agent became healthy.
 
+# The same number as in protocol/version.ts.
+readonly DATA_FORMAT=2
+
+# Runs before the first change, so the installed version keeps running. `shoal mesh upgrade` shows only the first line of an error.
+check_data_format() {
+  # The agent reports a damaged file.
+  grep -qs '"name":' "$STATE/mesh.json" || return 0
+  format=$(sed -n 's/.*"format": *\([0-9][0-9]*\).*/\1/p' "$STATE/mesh.json")
+  [ "${format:-1}" -ge "$DATA_FORMAT" ] ||
+    die 'this host has data of Shoal 0.3.0 or earlier, which this version cannot read or upgrade. Nothing was changed' \
+      "keep the old version, or remove it with its containers and data (sh $0 uninstall --purge) and create a new mesh"
+  [ "$format" -le "$DATA_FORMAT" ] || die 'a newer version of Shoal wrote the data on this host. Nothing was changed' 'install that version'
+}
+
 # Prints a hash of all sources. It shows whether a checkout has been built already.
 source_hash() {
   (

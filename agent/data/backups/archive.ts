@@ -6,10 +6,10 @@ import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Timestamp } from '../../../protocol/schemas/foundation/common.ts';
 import { DigestSchema } from '../../../protocol/schemas/images/image.ts';
+import { DATA_FORMAT } from '../../../protocol/version.ts';
 import { MeshKey } from '../../foundation/keys/key-ring.ts';
 import type { ByteReader } from '../../foundation/lib/byte-reader.ts';
 
-export const FORMAT_VERSION = 1;
 /** A record's JSON value is escaped twice. */
 const ENTRY_MAX_BYTES = 8 * limits.recordBytes;
 const count = Type.Integer({ minimum: 0 });
@@ -34,6 +34,13 @@ const Entry = Type.Union([
 type Entry = Type.Static<typeof Entry>;
 
 export const damaged = (): ShoalError => new ShoalError('invalid-request', msg('backups.damaged'));
+
+/** Refuses an archive or a manifest that has another data format. @throws ShoalError unsupported-format */
+export function checkFormat(version: number): void {
+  if (version === DATA_FORMAT) return;
+  const code = version < DATA_FORMAT ? 'backups.older-format' : 'backups.newer-format';
+  throw new ShoalError('unsupported-format', msg(code));
+}
 
 export function encodeEntry(entry: Entry): Uint8Array {
   const json = Buffer.from(JSON.stringify(entry).padEnd(entry.type === 'end' ? SUMMARY_BYTES : 0));

@@ -3,6 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { BackupOptions } from '../../../protocol/schemas/data/backup.ts';
+import { DATA_FORMAT } from '../../../protocol/version.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { MeshKey } from '../../foundation/keys/key-ring.ts';
 import { meshKeyRecords } from '../../foundation/keys/records.ts';
@@ -14,7 +15,7 @@ import type { Store } from '../../foundation/mesh/store.ts';
 import type { PrivateBlobs } from '../../images/blobs/private-blobs.ts';
 import { manifestRecords } from '../../images/registry/records.ts';
 import { snapshotRecords } from '../../storage/snapshots/records.ts';
-import { encodeEntry, FORMAT_VERSION } from './archive.ts';
+import { encodeEntry } from './archive.ts';
 
 export interface ExportDeps extends CatalogServices {
   readonly store: Store;
@@ -46,7 +47,7 @@ async function* writeArchive(deps: ExportDeps, firstKey: string, options: Backup
   const blobs = new Map<Digest, number>();
   await disk.flushed();
   const createdAt = new Date(clock.nowMs()).toISOString();
-  yield encodeEntry({ type: 'shoal-backup', version: FORMAT_VERSION, createdAt, firstKey });
+  yield encodeEntry({ type: 'shoal-backup', version: DATA_FORMAT, createdAt, firstKey });
   for await (const record of storedRecords(store)) {
     summary.records += 1;
     for (const { digest, sizeBytes } of blobsOf(deps, record.key, options)) blobs.set(digest, sizeBytes);

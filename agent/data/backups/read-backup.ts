@@ -9,7 +9,7 @@ import { validateRecord } from '../../foundation/mesh/core/records/check-record.
 import { decodeRecord } from '../../foundation/mesh/core/records/codec.ts';
 import type { CatalogRecord } from '../../foundation/mesh/core/records/record.ts';
 import type { BlobStore } from '../../images/blobs/blob-store/blob-store.ts';
-import { damaged, entryReader, FORMAT_VERSION } from './archive.ts';
+import { checkFormat, damaged, entryReader } from './archive.ts';
 
 const CHUNK_BYTES = 1024 ** 2;
 const RECORDS_MAX_BYTES = 2 * 1024 ** 3;
@@ -35,14 +35,14 @@ export async function* decryptBackup(file: AsyncIterable<Uint8Array>, passphrase
  * Reads and validates a whole archive.
  *
  * @param store receives the blobs. Without it, they are skipped
- * @throws ShoalError invalid-request
+ * @throws ShoalError invalid-request, unsupported-format
  */
 export async function readBackup(archive: AsyncIterable<Uint8Array>, store?: BlobStore) {
   await using reader = new ByteReader(archive);
   const next = entryReader(reader);
   const header = await next();
   if (header.type !== 'shoal-backup') throw damaged();
-  if (header.version > FORMAT_VERSION) throw new ShoalError('invalid-request', msg('backups.newer-format'));
+  checkFormat(header.version);
   const records: CatalogRecord[] = [];
   const keys: MeshKey[] = [];
   let [blobs, recordsBytes] = [0, 0];

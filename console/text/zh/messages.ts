@@ -1451,6 +1451,7 @@ export const problemTitles: Readonly<Record<ErrorCode, string>> = {
   'create-failed': '引擎拒绝创建容器',
   cancelled: '已取消',
   superseded: '已被后来的请求取代',
+  'unsupported-format': '不支持此数据格式',
   'backup-partial': '部分数据未能备份',
   'worker-host': '此主机是工作主机',
   'drain-incomplete': '未能迁移全部内容',

@@ -6,7 +6,6 @@ import { DigestSchema } from '../images/image.ts';
 import { VolumeRecord } from '../storage/volume.ts';
 import { ResticId } from './backup-target.ts';
 
-export const MANIFEST_VERSION = 1;
 export const BACKUP_DETAIL_MAX = 1_024;
 
 /** The team that owned a stack. A later team with the same name has another `createdAt`. */

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -61,6 +61,21 @@ describe('shoal agent fails', () => {
       expect(exit).toBe(4);
       expect(error).toMatch(/already belongs to a mesh/);
     }
+  });
+
+  it.each([
+    [{ meshId: 'abc', name: 'h1' }, /0\.3\.0 or earlier.*uninstall --purge/],
+    [{ format: 99, mesh: 'abc', name: 'h1' }, /newer version/],
+  ])('and changes nothing if mesh.json is %j', async (file, message) => {
+    const [path, tokenFile] = [join(directory, 'mesh.json'), join(directory, 'token')];
+    await writeFile(path, JSON.stringify(file));
+    await writeFile(tokenFile, 'unused');
+    for (const args of [['run'], ['init'], ['join', '--token-file', tokenFile], ['rejoin', '--token-file', tokenFile]])
+      expect(await agent(...args)).toEqual({ exit: 9, error: expect.stringMatching(message) });
+    expect([await readdir(directory), await readFile(path, 'utf8')]).toEqual([
+      ['mesh.json', 'token'],
+      JSON.stringify(file),
+    ]);
   });
 
   it('to run if the data directory does not belong to a mesh', async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { shoal } from '../../../protocol/generated/wire.js';
 import type { MeshId } from '../../../protocol/ids.ts';
 import { encodeJoinToken, type JoinToken, parseJoinToken } from '../../../protocol/token.ts';
 
@@ -16,6 +17,11 @@ describe('a join token', () => {
   it('is a single word that decodes to what was encoded', () => {
     expect(text).toMatch(/^shoal1\.[\w-]+$/);
     expect(parseJoinToken(` ${text}\n`)).toEqual(token);
+  });
+
+  it('of 0.3.0, which names no data format, is refused', () => {
+    const bytes = shoal.join.JoinToken.encode({ ...token, addresses: [...token.addresses] }).finish();
+    expect(() => parseJoinToken(`shoal1.${Buffer.from(bytes).toString('base64url')}`)).toThrow('0.3.0 or earlier');
   });
 
   it.each([

@@ -13,6 +13,7 @@ import { defineCall, NoFields } from '../../../foundation/mesh/define-call.ts';
 import { problemOfRepository } from './core/address.ts';
 import { paths, tagsOf } from './core/layout.ts';
 import type { OffsiteDeps } from './deps.ts';
+import { listBackups, readManifest } from './manifests.ts';
 import { targetRecords } from './records.ts';
 import { encryptKeys, repositoryOf } from './target-keys.ts';
 
@@ -76,7 +77,7 @@ export class TargetChecks {
       if (passphrase.length < PASSPHRASE_LENGTH_MIN)
         throw invalid('passphrase', msg('offsite.short-passphrase', { min: PASSPHRASE_LENGTH_MIN }));
       await restic.init(repository, signal);
-    }
+    } else if (before === undefined) await this.#refuseOtherFormat(repository, signal);
     const repositoryId = found ?? (await restic.open(repository, false, signal));
     if (this.#canWrite) await this.#roundTrip(repository, isAppendOnly === true, signal).catch(ignoreLock);
     const { region, caCertificate, hostKey } = repository;
@@ -104,6 +105,20 @@ export class TargetChecks {
         ),
     );
     return { unreachable: (await Promise.all(results)).flat() };
+  }
+
+  /** The catalog lists only the backups that it can read. Without this check, the others would seem to be missing. */
+  async #refuseOtherFormat(repository: Repository, signal: AbortSignal): Promise<void> {
+    const { restic } = this.#deps;
+    try {
+      const oldest = (await listBackups(restic, repository, signal)).at(-1);
+      if (oldest !== undefined) await readManifest(restic, repository, oldest.snapshotId, signal);
+    } catch (cause) {
+      // A locked repository or a damaged manifest does not prevent new backups.
+      if (!hasCode(cause, 'unsupported-format')) return;
+      const message = msg('offsite.other-format', { address: repository.address, reason: messageOfError(cause) });
+      throw new ShoalError('unsupported-format', message, { cause });
+    }
   }
 
   async #roundTrip(repository: Repository, isAppendOnly: boolean, signal: AbortSignal): Promise<void> {

@@ -1,14 +1,10 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import {
-  type BackupFailure,
-  type BackupManifest,
-  type BlobBundle,
-  MANIFEST_VERSION,
-} from '../../../../protocol/schemas/data/backup-manifest.ts';
+import type { BackupFailure, BackupManifest, BlobBundle } from '../../../../protocol/schemas/data/backup-manifest.ts';
 import type { Repository } from '../../../../protocol/schemas/data/backup-target.ts';
 import type { BackupOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import { DATA_FORMAT } from '../../../../protocol/version.ts';
 import { exportBackup } from '../export-backup.ts';
 import { indexWrites, sumOf } from './core/backup-index.ts';
 import { deployedBlobs, leftOutOf, restorableStacks } from './core/coverage.ts';
@@ -61,7 +57,7 @@ export async function finishBackup(
     failed.push(failureOf('images', 'images', messageOfError(error)));
   }
   const manifest: BackupManifest = {
-    version: MANIFEST_VERSION,
+    version: DATA_FORMAT,
     id,
     meshId,
     startedAt: createdAt,

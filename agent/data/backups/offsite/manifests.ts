@@ -2,9 +2,10 @@ import { Compile } from 'typebox/compile';
 import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { BackupManifest, MANIFEST_VERSION } from '../../../../protocol/schemas/data/backup-manifest.ts';
+import { BackupManifest } from '../../../../protocol/schemas/data/backup-manifest.ts';
 import type { Repository } from '../../../../protocol/schemas/data/backup-target.ts';
 import { ByteReader } from '../../../foundation/lib/byte-reader.ts';
+import { checkFormat } from '../archive.ts';
 import { type Origin, originOf, paths, tagsOf } from './core/layout.ts';
 import type { Restic, ResticSnapshot } from './restic.ts';
 
@@ -31,7 +32,7 @@ export function backupsAmong(snapshots: readonly ResticSnapshot[]): StoredBackup
 export const listBackups = async (restic: Restic, repository: Repository, signal: AbortSignal) =>
   backupsAmong(await restic.snapshots(repository, signal));
 
-/** Reads and validates the manifest in a snapshot. @throws ShoalError invalid-request, and the errors of `Restic` */
+/** Reads and validates the manifest in a snapshot. @throws ShoalError invalid-request, unsupported-format, and the errors of `Restic` */
 export async function readManifest(
   restic: Restic,
   repository: Repository,
@@ -53,8 +54,7 @@ export async function readManifest(
   } catch {
     throw invalid();
   }
-  if (Number(manifest?.version) > MANIFEST_VERSION)
-    throw new ShoalError('invalid-request', msg('backups.newer-format'));
+  if (typeof manifest?.version === 'number') checkFormat(manifest.version);
   if (!Compile(BackupManifest).Check(manifest)) throw invalid();
   return manifest;
 }

@@ -20,7 +20,7 @@ import { linkRecords } from '../../../traffic/network/records.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { appRecords, fileRecords, stackRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { secretRecords, secretVersionRecords } from '../../../workloads/secrets/records.ts';
-import { damaged, entryReader, FORMAT_VERSION } from '../archive.ts';
+import { checkFormat, damaged, entryReader } from '../archive.ts';
 import { drillScheduleRecords } from '../drills/records.ts';
 import type { IndexedBackup } from '../offsite/core/backup-index.ts';
 import { deployedVersions } from '../offsite/core/coverage.ts';
@@ -54,7 +54,7 @@ function scanner(stack: string, open: () => AsyncIterable<Uint8Array>): Scan {
     const [next, validators] = [entryReader(reader), new Map(kinds.map((kind) => [kind, Compile(kind.schema)]))];
     const header = await next();
     if (header.type !== 'shoal-backup') throw damaged();
-    if (header.version > FORMAT_VERSION) throw new ShoalError('invalid-request', msg('backups.newer-format'));
+    checkFormat(header.version);
     const writes: Write[] = [];
     for (let entry = await next(); entry.type === 'record'; entry = await next()) {
       const decoded = decodeRecord(Buffer.from(entry.record));

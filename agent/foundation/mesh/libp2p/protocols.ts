@@ -9,5 +9,5 @@ import {
 /** Returns the libp2p protocol names for all supported protocol versions, newest first. */
 export function protocolStrings(mesh: MeshId, name: ProtocolName): string[] {
   const versions = PROTOCOL_VERSION - PROTOCOL_VERSION_MIN + 1;
-  return Array.from({ length: versions }, (_, age) => protocolString(mesh, name, PROTOCOL_VERSION - age));
+  return [...new Set(Array.from({ length: versions }, (_, age) => protocolString(mesh, name, PROTOCOL_VERSION - age)))];
 }

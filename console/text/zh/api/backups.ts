@@ -3,6 +3,7 @@ import type { backups as english } from '../../../../protocol/messages/backups.t
 export const backups: Record<keyof typeof english, string> = {
   'backups.wrong-passphrase': '口令错误。未做任何更改。',
   'backups.damaged': '文件不完整、已损坏或不是 Shoal 备份。未做任何更改。请尝试其他副本。',
+  'backups.older-format': '此备份由 Shoal 0.3.0 或更早版本创建，此版本无法读取。未做任何更改。请使用创建它的版本恢复。',
   'backups.newer-format': '此备份由更新版本的 Shoal 创建。请安装该版本后再恢复。',
   'backups.waiting': '恢复后的网格正在等待原有主机。请让它们重新加入，或运行 "shoal backup restore finish" 停止等待。',
   'backups.not-restored': '此网格不是从备份恢复的。',

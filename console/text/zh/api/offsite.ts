@@ -5,6 +5,7 @@ export const offsite: Record<keyof typeof english, string> = {
   'offsite.no-targets': '还没有备份目标。请用 "shoal backup target add" 添加。',
   'offsite.choose-target': '存在多个备份目标且没有计划。请指定目标。',
   'offsite.too-many-targets': '一个网格最多只能有 {max} 个备份目标。请先移除一个。',
+  'offsite.other-format': '无法使用 {address} 中的备份。{reason} 新的备份请使用其他路径。',
   'offsite.address-fixed': '备份目标“{name}”已有其他地址，且地址不能更改。请用其他名称添加目标。',
   'offsite.same-repository': '备份目标“{name}”已在使用此仓库。',
   'offsite.target-in-use': '计划正在使用备份目标“{name}”。请先为其指定其他目标或移除计划。',

@@ -6,10 +6,10 @@ import {
 } from '../../../../agent/foundation/hosts/records.ts';
 import { joinReplyCodec, joinRequestCodec } from '../../../../agent/foundation/mesh/codec/join.ts';
 import { FakeIdentity } from '../../../../agent/foundation/mesh/identity-fake.ts';
-import type { HostId } from '../../../../protocol/ids.ts';
+import type { HostId, MeshId } from '../../../../protocol/ids.ts';
 import type { CreatedToken } from '../../../../protocol/schemas/foundation/join-token.ts';
 import { parseJoinToken } from '../../../../protocol/token.ts';
-import { PROTOCOL_VERSION } from '../../../../protocol/version.ts';
+import { PROTOCOL_VERSION, protocolString } from '../../../../protocol/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { onMesh } from '../../framework/agent-scenario.ts';
 
@@ -18,7 +18,12 @@ const addresses = Array.from({ length: 16 }, (_, index) => `/memory/${'x'.repeat
 const newcomers = Array.from({ length: 100 }, (_, index) => new FakeIdentity(`newcomer ${index}`).hostId);
 
 /** Joins through h1 and returns the keys of the records in the response. */
-async function join(mesh: MemoryMesh, hostId: HostId, tokenText: string): Promise<readonly string[]> {
+async function join(
+  mesh: MemoryMesh,
+  hostId: HostId,
+  tokenText: string,
+  protocolVersion = PROTOCOL_VERSION,
+): Promise<readonly string[]> {
   const { tokenId, secret } = parseJoinToken(tokenText);
   const name = `n${newcomers.indexOf(hostId)}`;
   const request = {
@@ -26,7 +31,7 @@ async function join(mesh: MemoryMesh, hostId: HostId, tokenText: string): Promis
     secret,
     name,
     addresses,
-    protocolVersion: PROTOCOL_VERSION,
+    protocolVersion,
     agentVersion: 'test',
     features: [],
   };
@@ -56,6 +61,18 @@ it("a joining host learns the network's range from the token, and receives its r
     const [first] = newcomers as [HostId];
     expect(parseJoinToken(token).networkRange).toBe('10.9.0.0/16');
     expect(await join(mesh, first, token)).toContain(networkSettingsRecord.key());
+  });
+});
+
+it('a host of 0.3.0 is told why it cannot join, and does not use up the token', async () => {
+  expect(protocolString('mesh' as MeshId, 'join')).toBe('/shoal/mesh/join/1');
+  await onMesh({ hosts: 1 }, async (mesh) => {
+    const { body } = await mesh.run(1, { kind: 'token.create', expiresInMs: 3_600_000, maxUses: 1 });
+    const { token } = body as CreatedToken;
+    const [first, second] = newcomers as [HostId, HostId];
+    await expect(join(mesh, first, token, 1)).rejects.toThrow('Install the same Shoal release');
+    expect(mesh.host(1).platform.members()).toHaveLength(1);
+    await join(mesh, second, token);
   });
 });
 

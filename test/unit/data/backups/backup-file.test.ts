@@ -13,6 +13,7 @@ import { FakeIdentity } from '../../../../agent/foundation/mesh/identity-fake.ts
 import { LevelStore } from '../../../../agent/foundation/mesh/level/level-store.ts';
 import { storedRecords } from '../../../../agent/foundation/mesh/mesh-disk.ts';
 import { encryptBackup } from '../../../../protocol/backup-file.ts';
+import { DATA_FORMAT } from '../../../../protocol/version.ts';
 import { FakeApi } from '../../cli/api-fake.ts';
 import { shoal } from '../../cli/io-fake.ts';
 
@@ -27,13 +28,13 @@ const dropped = {
   'runs/team/job/1': { state: 'pending' },
 };
 
-function archive(): Buffer {
+function archive(version = DATA_FORMAT): Buffer {
   const values = { ...kept, ...dropped, 'operations/1': { state: 'running' } };
   const writes = Object.entries(values).map(([key, value]) => ({ key, value: JSON.stringify(value) }));
   const drafted = draft(newCatalog(), writes, hostId, 1_000);
   if (!drafted.ok) throw new Error(drafted.reason);
   return Buffer.concat([
-    encodeEntry({ type: 'shoal-backup', version: 1, createdAt: new Date(0).toISOString(), firstKey: '07'.repeat(32) }),
+    encodeEntry({ type: 'shoal-backup', version, createdAt: new Date(0).toISOString(), firstKey: '07'.repeat(32) }),
     ...drafted.records.map((record) =>
       encodeEntry({ type: 'record', record: Buffer.from(encodeRecord(record)).toString() }),
     ),
@@ -73,6 +74,8 @@ it('restores unknown kinds, but no members, join tokens, sessions or running wor
 
 it.each([
   ['a wrong passphrase', () => encrypt(archive(), 'another one'), 'passphrase is wrong'],
+  ['a backup of 0.3.0', () => encrypt(archive(1)), '0.3.0 or earlier'],
+  ['a backup of a newer version', () => encrypt(archive(DATA_FORMAT + 1)), 'newer version'],
   ['a truncated file', async () => (await encrypt(archive())).subarray(0, -1), 'truncated'],
   ['a truncated archive', () => encrypt(archive().subarray(0, -1)), 'truncated'],
   ['a modified file', async () => (await encrypt(archive())).fill(0, 80_000, 80_032), 'damaged'],

@@ -1,0 +1,63 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { writeMeshFile } from '../../../../agent/daemon/data-dir.ts';
+import { exitCodes } from '../../../../protocol/errors.ts';
+import type { MeshId } from '../../../../protocol/ids.ts';
+
+const CHECKOUT = resolve(import.meta.dirname, '../../../..');
+const source = (path: string) => readFileSync(join(CHECKOUT, path), 'utf8');
+
+function temporaryRoot(): string {
+  const root = mkdtempSync(join(tmpdir(), 'shoal-format-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  mkdirSync(join(root, 'var/lib/shoal'), { recursive: true });
+  return root;
+}
+
+/** Runs install.sh on the files in a folder. It ends with "accepted" if it gets past the check of the data. */
+function install(root: string, ...args: string[]) {
+  const stubs = 'check_machine() { :; }; take_lock() { :; }; check_name() { say accepted; exit; }';
+  const script = source('install.sh')
+    .replaceAll(/ (PREFIX|ETC|STATE)=/g, ' $1=.')
+    .replace('*) install_all ;;', `*) ${stubs}; install_all ;;`);
+  return spawnSync('/bin/sh', ['-c', script, join(CHECKOUT, 'install.sh'), ...args], { cwd: root, encoding: 'utf8' });
+}
+
+it.for(['install', 'upgrade', '--join', '--rejoin', '--restore=backup.age'])(
+  'install.sh %s refuses the data of 0.3.0 before it does anything else',
+  (argument) => {
+    const root = temporaryRoot();
+    writeFileSync(join(root, 'var/lib/shoal/mesh.json'), '{"meshId":"abc","name":"h1"}\n');
+    const before = readdirSync(root, { recursive: true });
+    expect(install(root, argument)).toMatchObject({
+      status: 1,
+      stdout: '',
+      stderr: expect.stringMatching(/^error: .*0\.3\.0 or earlier.*\nnext: .*uninstall --purge/),
+    });
+    expect(readdirSync(root, { recursive: true })).toEqual(before);
+  },
+);
+
+it("install.sh accepts a fresh host and this agent's data, but not a newer format", async () => {
+  const root = temporaryRoot();
+  expect(install(root).stdout).toBe('accepted\n');
+  await writeMeshFile(join(root, 'var/lib/shoal'), { meshId: 'abc' as MeshId, name: 'h1' });
+  expect(install(root).stdout).toBe('accepted\n');
+  writeFileSync(join(root, 'var/lib/shoal/mesh.json'), '{"format":99,"mesh":"abc","name":"h1"}\n');
+  expect(install(root).stderr).toContain('newer version');
+});
+
+it('an agent that refuses its data is not restarted', () => {
+  const [root, code] = [temporaryRoot(), exitCodes.unsupportedFormat];
+  expect(source('scripts/install.d/shoal.service')).toContain(`\nRestartPreventExitStatus=${code}\n`);
+  const script = source('scripts/install.d/supervise').replaceAll(/\/(run|var\/log)\/shoal/g, root);
+  const command = ['--keep', 'shoal', 'sh', '-c', `echo refused; exit ${code}`];
+  const { status } = spawnSync('/bin/sh', ['-c', script, 'supervise', ...command], {
+    stdio: 'ignore',
+    timeout: 20_000,
+  });
+  expect([status, readFileSync(join(root, 'shoal.log'), 'utf8')]).toEqual([0, 'refused\n']);
+});
