@@ -151,7 +151,7 @@ function deployOf({ deploy, deployCluster: cluster, ...settings }: BuildSettings
   const traffic = isCanaryRemoved ? {} : filled({ ...before?.traffic, weight: parseCount(settings.canaryWeight) });
   return {
     app,
-    ...((additionalApps.length > 0 || before?.additionalApps) && { additionalApps }),
+    ...(additionalApps.length > 0 && { additionalApps }),
     ...filled({ cluster, canary }),
     ...(Object.keys(traffic).length > 0 && { traffic }),
   };

@@ -33,14 +33,3 @@ export function featuresUsed(schema: TSchema | boolean | undefined, value: unkno
     ...fields.map(([name, field]) => featuresUsed(properties?.[name] ?? others, field)),
   ].flat();
 }
-
-/** Returns a valid value without the optional fields that are marked with a feature. */
-export function withoutFeature<Value>(schema: TSchema | boolean | undefined, value: Value, feature: string): Value {
-  if (typeof value !== 'object' || value === null || !hasMark(schema)) return value;
-  const { items, properties = {} } = schema;
-  if (Array.isArray(value)) return value.map((item) => withoutFeature(items, item, feature)) as Value;
-  const kept = Object.entries(value).filter(([name]) => featureOf(properties[name] ?? {}) !== feature);
-  return Object.fromEntries(
-    kept.map(([name, field]) => [name, withoutFeature(properties[name], field, feature)]),
-  ) as Value;
-}

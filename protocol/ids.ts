@@ -49,9 +49,6 @@ export const idPrefix = {
   silence: 'sl_',
 } as const;
 
-/** Checks whether Shoal 0.2.0 created an app. The prefix of its uid says so on every host, also in a mixed mesh and after a restore. */
-export const isLegacyApp = (appUid: string): boolean => appUid.startsWith('ap_');
-
 /** Creates a prefixed id that sorts by time. */
 export function newId<T extends string>(kind: keyof typeof idPrefix, nowMs: number, random: () => number): T {
   return (idPrefix[kind] + ulid(nowMs, random)) as T;

@@ -6,7 +6,7 @@ const ACK_BYTES = limits.shellWindowBytes / 8;
 
 /**
  * The connection is considered dead after this long without a frame, even if TCP still reports it as open. Members send a
- * heartbeat every 20 s. Older agents send none, so the timeout is lifted when a connection's frames have included no heartbeat.
+ * heartbeat every 20 s.
  */
 const SILENCE_MS = 50_000;
 const CHECK_INTERVAL_MS = 1_000;
@@ -58,7 +58,6 @@ export class ShellLink {
   #sentInput = 0;
   #takenInput = 0;
   #end: LinkEnd = { type: 'broken' };
-  #hasHeartbeats = false;
   #deadAtMs = Date.now() + SILENCE_MS;
 
   constructor(socket: ShellSocket, offset: number, events: ShellEvents) {
@@ -73,8 +72,7 @@ export class ShellLink {
     const onMessage = ({ data }: { readonly data: unknown }): void => {
       if (signal.aborted) return;
       const frame = data instanceof ArrayBuffer ? decodeShellFrame(new Uint8Array(data)) : undefined;
-      this.#hasHeartbeats ||= frame?.type === 'output' && frame.bytes.length === 0;
-      this.#deadAtMs = this.#hasHeartbeats ? Date.now() + SILENCE_MS : Number.POSITIVE_INFINITY;
+      this.#deadAtMs = Date.now() + SILENCE_MS;
       if (frame !== undefined) this.#take(frame);
     };
     // Poll the clock instead of setting one long timer, so that a machine that slept detects the timeout when it wakes.

@@ -7,19 +7,14 @@ export type AcquirableKind = (typeof acquirableKinds)[number];
 
 export const ownedKinds = [...acquirableKinds, 'domain'] as const;
 
-/** The privileges of 0.2.0. Grants store all others in a field of their own. */
-export const firstPrivileges = [
+/** What a mesh admin can grant to a team in a cluster, besides single paths and devices. */
+export const privileges = [
   'host-access',
   'low-ports',
   'macvlan',
   'nfs',
   'adopt-volumes',
   'unconfined-builds',
-] as const;
-
-/** What a mesh admin can grant to a team in a cluster, besides single paths and devices. */
-export const privileges = [
-  ...firstPrivileges,
   'gpus',
   'kernel-tuning',
   'driver-options',
@@ -52,5 +47,5 @@ export const includesOnAllHosts = (held: readonly Privilege[], needed: Privilege
 /** The request header that chooses the team for which new names are acquired. */
 export const TEAM_HEADER = 'x-shoal-team';
 
-/** An existing app can keep using these without a grant, as 0.2.0 allowed, until a mesh admin stops it for that. */
-export const keptPrivileges: readonly Privilege[] = ['adopt-volumes', 'gpus', 'kernel-tuning'];
+/** An existing app can keep using these without a grant, until a mesh admin stops it for that. */
+export const keptPrivileges: readonly Privilege[] = ['adopt-volumes', 'kernel-tuning'];

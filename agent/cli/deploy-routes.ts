@@ -19,11 +19,9 @@ const orNothing = <T>(response: Promise<T>): Promise<T | undefined> =>
     throw error;
   });
 
-/** Lists routes with their `portWarning`. A member of release 0.2.0 cannot check ports, and lists them without it. */
+/** Lists routes with their `portWarning`. */
 export const listWithPorts = async (api: Api, query: Partial<AppName>): Promise<readonly Route[]> =>
-  (await orNothing(api.list('listRoutes', { query: { ...query, ports: true } }))) ??
-  (await orNothing(api.list('listRoutes', { query }))) ??
-  [];
+  (await orNothing(api.list('listRoutes', { query: { ...query, ports: true } }))) ?? [];
 
 /** Waits until the URLs of these routes accept connections. Proxies open ports 80 and 443 only for the mesh's first name. */
 export async function waitForIngress(session: Session, routes: readonly Route[]): Promise<void> {

@@ -1,7 +1,7 @@
 import { exitCodes } from '../../protocol/errors.ts';
 import { checkSignature, parsePublicKey } from '../../protocol/minisign.ts';
 import type { ReleaseSignature } from '../../protocol/schemas/fleet/release.ts';
-import { CliError, hasCode, usageError } from './cli-error.ts';
+import { CliError, usageError } from './cli-error.ts';
 import { readLocal } from './local-file.ts';
 import type { Session } from './session.ts';
 import type { LocalRelease } from './verified-archives.ts';
@@ -15,16 +15,6 @@ export function readReleaseKey(keyOrFile: string): string {
   throw usageError(`${keyOrFile} is not a minisign public key`, 'give the .pub file, or its line that starts with RW');
 }
 
-async function pinnedKey(session: Session): Promise<string | null> {
-  try {
-    return (await (await session.api()).call('getReleaseKey')).publicKey;
-  } catch (error) {
-    // The agent of 0.2.0 lacks this route.
-    if (hasCode(error, 'not-found')) return null;
-    throw error;
-  }
-}
-
 /**
  * Returns the signature for the agents to verify, or warns that there is none. It fails before the upload, in which a forged
  * archive would replace the real one.
@@ -35,7 +25,7 @@ export async function signatureToSend(
   canBeUnverified: boolean,
 ): Promise<ReleaseSignature | undefined> {
   const warn = (text: string) => void session.io.err.write(`warning: ${text}\n`);
-  const key = await pinnedKey(session);
+  const { publicKey: key } = await (await session.api()).call('getReleaseKey');
   if (key === null) {
     const state = signature === undefined ? 'unsigned' : 'not verified';
     return warn(`the release is ${state}, and this mesh has no pinned key. To pin one: shoal mesh release key set KEY`);

@@ -16,7 +16,7 @@ export async function storageProblems(api: Api): Promise<{ readonly what: string
   ];
 }
 
-/** An older member does not have these routes. */
+/** Returns undefined for a request that the user may not make. */
 export function ignoreRefusal(error: unknown): undefined {
   if (error instanceof CliError && ['forbidden', 'not-found'].includes(error.problem?.code ?? '')) return undefined;
   throw error;

@@ -140,7 +140,7 @@ export function assemble(adapters: Adapters): Services {
       // A drain has already waited.
       const holdMs = services.view.host(hostId)?.drainedAt ? 0 : services.dnsLeaveDelayMs(hostId);
       await services.shutDownHost(services.dependenciesOfApp, holdMs, onLimit);
-      services.announceShutdown();
+      services.mesh.leaveOnStop();
     },
     async stop() {
       // The stack stops every module in reverse order, even if one of them fails.

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import manifest from '../../package.json' with { type: 'json' };
 import { ShoalError } from '../../protocol/errors.ts';
-import { FEATURES, HARDENING } from '../../protocol/features.ts';
+import { FEATURES } from '../../protocol/features.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
@@ -12,7 +12,7 @@ import { PROTOCOL_VERSION } from '../../protocol/version.ts';
 import { releaseKeyRecord } from '../fleet/releases/records.ts';
 import { credentialRecords } from '../foundation/access/records.ts';
 import { MESH_KEY_BYTES } from '../foundation/catalog/secret-cipher.ts';
-import { activeFeatureRecords, memberRecords, networkSettingsRecord } from '../foundation/hosts/records.ts';
+import { memberRecords, networkSettingsRecord } from '../foundation/hosts/records.ts';
 import { makePrivateDirectory } from '../foundation/lib/local-files.ts';
 import { systemClock } from '../foundation/lib/system-clock.ts';
 import { joinReplyCodec, joinRequestCodec } from '../foundation/mesh/codec/join.ts';
@@ -54,7 +54,9 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
       { key: memberRecords.key(hostId), value: JSON.stringify(member) },
       { key: credentialRecords.key(admin.id), value: JSON.stringify(admin) },
       { key: networkSettingsRecord.key(), value: JSON.stringify({ range }) },
-      ...(config.releaseKey === undefined ? [] : pinWrites(config.releaseKey)),
+      ...(config.releaseKey === undefined
+        ? []
+        : [{ key: releaseKeyRecord.key(), value: JSON.stringify({ publicKey: config.releaseKey }) }]),
     ],
     hostId,
     systemClock.nowMs(),
@@ -64,12 +66,6 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
   await enrol(config, meshId, drafted.records);
   return meshId;
 }
-
-/** The active feature keeps out older agents, which would ignore the key. */
-const pinWrites = (publicKey: string) => [
-  { key: releaseKeyRecord.key(), value: JSON.stringify({ publicKey }) },
-  { key: activeFeatureRecords.key(HARDENING), value: JSON.stringify({ feature: HARDENING }) },
-];
 
 /**
  * Joins a mesh by presenting the token to one of the members listed in it.

@@ -40,7 +40,7 @@ export class ShellAttachment {
   readonly #controller = new AbortController();
   #link: ShellLink | undefined;
   #requestedSize: { readonly cols: number; readonly rows: number } | undefined;
-  /** Older agents never report the terminal size. They use the size that the last viewer requested. */
+  /** Until the session reports its size, the display has the requested one. */
   #hasReportedSize = false;
   /** Identifies this tab across reconnects, so that input that did not arrive can be sent again. */
   readonly #client = newKey();

@@ -138,7 +138,6 @@ export const en = {
   'certificate.source.uploaded': 'Uploaded',
   'certificate.state.active': 'active',
   'certificate.state.expired': 'expired',
-  'certificate.state.unusable': 'unusable',
   'certificate.state.standby': 'standby',
   'certificate.state.unused': 'unused',
   'certificate.tooLarge': 'This file is too large to be a certificate or a key',

@@ -5,7 +5,7 @@ const en = {
   'tab.source': 'Source',
   previewOf: 'Preview #{number} of {parent}',
   noSource:
-    'Shoal has no files of this stack, for example because version 0.2.0 deployed it. Deploy it once more with its Compose file, variables and routes, and Shoal will remember them. Unchanged services keep running.',
+    'Shoal has no files of this stack, for example because it was deployed from a document through the API. Deploy it once more with its Compose file, variables and routes, and Shoal will remember them. Unchanged services keep running.',
   urlHint: 'Shoal builds and deploys each push. The repository needs no Compose file or Dockerfile.',
   nameTaken: 'A stack with this name exists.',
   missingHint: 'These variables of the Compose file have no value. The plan says which ones need one.',
@@ -86,7 +86,7 @@ const zh: typeof en = {
   'tab.source': '来源',
   previewOf: '{parent} 的预览 #{number}',
   noSource:
-    'Shoal 没有此堆栈的文件，例如它是由 0.2.0 版本部署的。请带上 Compose 文件、变量和路由再部署一次，Shoal 就会记住它们。未更改的服务会继续运行。',
+    'Shoal 没有此堆栈的文件，例如它是通过 API 以 document 部署的。请带上 Compose 文件、变量和路由再部署一次，Shoal 就会记住它们。未更改的服务会继续运行。',
   urlHint: 'Shoal 会构建并部署每次推送。仓库可以没有 Compose 文件或 Dockerfile。',
   nameTaken: '已存在同名的堆栈。',
   missingHint: 'Compose 文件中的这些变量没有值。计划会指出哪些必须有值。',

@@ -274,7 +274,6 @@ export const apps = {
     '"{value}" is the placeholder that guests see; set the real value, or export the spec as an admin',
   'apps.field-unknown-capability':
     '"{value}" is not a Linux capability; use ALL or a name from capabilities(7), such as NET_ADMIN',
-  'apps.field-template-needs-upgrade': 'templates work only after all hosts are upgraded',
   'apps.field-option-syntax': '"{value}" is invalid; expected {syntax}',
   'apps.field-reserved-label': 'labels that start with "{prefix}" are reserved for Shoal',
   'apps.field-path-parent': 'must not contain ".."',

@@ -2,7 +2,6 @@
 export const certificates = {
   // Timeline events
   'certificates.weak-signature': 'one of its certificates is signed with {algorithm}',
-  'certificates.not-served': 'The certificate {name} is not served, and its names use automatic certificates. {reason}',
   'certificates.not-loadable':
     'The proxy cannot load this chain: {reason}. It needs signatures with SHA-256 or better, and RSA keys of at least 2,048 bits. Ask your CA for a new chain.',
   'certificates.uploaded': 'Certificate {name} was uploaded',

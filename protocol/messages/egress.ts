@@ -11,8 +11,6 @@ export const egress = {
   'egress.event-limited': 'Egress of {subject} was limited to {count} {count|destination|destinations}.',
   'egress.event-unlimited': 'The egress limit of {subject} was removed.',
   'egress.event-exceptions-set': 'The network exceptions of {stack}/{app} were changed: {changes}.',
-  'egress.check-legacy-apps':
-    'These apps were deployed with 0.2.0, and can still reach cloud metadata: {apps}. Block each with `shoal network exempt STACK/APP --no-metadata`, or confirm it with `shoal network exempt STACK/APP --metadata`.',
   'egress.build-unguarded': 'This host cannot isolate the network of build steps: {reason}',
   'egress.build-network-off':
     "This host has SHOAL_NETWORK=off, so it cannot apply the team's egress limit to a build. Give the host the label builds=off, then rerun the build.",

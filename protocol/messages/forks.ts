@@ -1,6 +1,5 @@
 /** Messages about the forks of stacks. */
 export const forks = {
-  'forks.needs-upgrade': 'Forks need a newer Shoal on every host. Finish the upgrade with: shoal upgrade',
   'forks.name-taken': 'The name "{name}" is in use. Choose another name for the fork.',
   'forks.other-team':
     'Stack "{source}" or the name of its fork now belongs to another team. A fork never leaves its team.',

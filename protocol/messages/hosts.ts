@@ -57,8 +57,6 @@ export const hosts = {
   'hosts.event-inbound-lost':
     'Other hosts cannot connect to {host} at {address}, so it now counts as behind NAT. It keeps serving HTTP routes, but DNS zones leave it out unless an ingress selector matches it. Run `shoal doctor`',
   'hosts.event-reachable': '{host} is reachable at {address}',
-  'hosts.nat-unsupported':
-    '{host} is behind NAT, so these older hosts cannot transfer images or volumes to it: {hosts}. Upgrade them: shoal mesh upgrade RELEASE',
   'hosts.event-cordoned': '{host} was cordoned and accepts no new containers',
   'hosts.event-uncordoned': '{host} was uncordoned and accepts new containers again',
   'hosts.event-labelled': 'Labels of {host} were changed: {labels}',

@@ -70,7 +70,7 @@ export const ingress = {
   'ingress.probe-alone':
     'The firewall of {host} was not checked, because no other host is alive. Try TCP {ports|port|ports} {ports} from another machine',
   'ingress.probe-no-response':
-    'The firewall of {host} was not checked, because the hosts that were asked run an older release or did not respond. Try TCP {ports|port|ports} {ports} from another machine',
+    'The firewall of {host} was not checked, because the hosts that were asked did not respond. Try TCP {ports|port|ports} {ports} from another machine',
   'ingress.probe-ipv4-only':
     'TCP and UDP routes work only over IPv4, but {host} advertises an IPv6 address. Connect to an IPv4 address of the host',
   'ingress.proxy-failed': '{host} cannot update its HTTP routes. {reason}',

@@ -20,8 +20,7 @@ export const mapping = {
   'mapping.volume-template':
     'Shoal cannot expand this template here. To give each replica its own data, use a local volume with .Task.Slot in its name.',
   'mapping.volume-per-replica': 'Each replica keeps its own data in the volume "{volume}".',
-  'mapping.path-template':
-    'Each replica mounts {path} with the template expanded. If Shoal 0.2.0 wrote to a directory with the braces in its name, move that data first.',
+  'mapping.path-template': 'Each replica mounts {path} with the template expanded.',
   'mapping.job': 'This service is a job: it runs to completion.',
   'mapping.job-disabled': 'This job has 0 replicas, so it is not deployed, and no service waits for it.',
   'mapping.sidecar-order':

@@ -2,8 +2,6 @@
 export const proxy = {
   'proxy.unavailable':
     'The ingress proxy on this host is not available: {reason}. Check it with `systemctl status shoal-ingress`.',
-  'proxy.outdated':
-    'Its proxy still runs the previous release, so routes with policies respond with 503. Run `systemctl restart shoal-ingress` there.',
   'proxy.no-stream-module':
     'Its nginx lacks the stream module, so TLS routes are not served. Run `apt-get install libnginx-mod-stream` there.',
   'proxy.state-too-large':

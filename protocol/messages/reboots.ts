@@ -2,8 +2,7 @@
 export const reboots = {
   'reboots.operation': 'rolling reboot',
   'reboots.in-progress': 'A rolling reboot is already running. Follow it with: shoal op watch {id}',
-  'reboots.offline':
-    'These members do not respond, or run an older release: {hosts}. Start or upgrade them, or use shoal host reboot --skip-offline',
+  'reboots.offline': 'These members do not respond: {hosts}. Start them, or use shoal host reboot --skip-offline',
   'reboots.no-host':
     'Shoal cannot reboot {hosts}. A host must be online, and install.sh must have set it up under systemd.',
   'reboots.must-wait': 'No host was rebooted. Wait for {what}, then try again.',

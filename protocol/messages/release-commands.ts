@@ -7,7 +7,6 @@ export const releaseCommands = {
     'The release command of "{name}" gets no sidecars, init containers or per-host volumes, so it runs without {names}.',
   'release-commands.name-taken':
     'The release command of "{name}" runs as the job {job}, but another app has that name. Rename or remove that app.',
-  'release-commands.needs-upgrade': 'Not all hosts support release commands. Upgrade them: shoal mesh upgrade',
   'release-commands.refused': 'The release command of "{name}" cannot run next to its replicas: {reason}',
   'release-commands.timeout-alone': 'The app has no release command.',
   'release-commands.logs': 'output: shoal job logs {job}',
@@ -21,7 +20,6 @@ export const releaseCommands = {
     'It ran before {names} started. If it needs one of them, add that to depends_on of "{name}".',
   'release-commands.full-output': 'Read all its output with: shoal job logs {job} {id}',
   'release-commands.snapshot-invalid': 'Expected true, false, or a mapping with only "keep", a number from 1 to {max}.',
-  'release-commands.snapshot-needs-upgrade': 'Not all hosts support stack snapshots. Upgrade them: shoal mesh upgrade',
   'release-commands.snapshot-planned':
     'If the stack has data, it will be snapshotted before the release command of "{name}".',
   'release-commands.snapshot-waiting': 'waiting to take a snapshot: {reason}',

@@ -1,11 +1,9 @@
 /** Messages about the stored sources of stacks: files, variables, options and promotions. */
 export const sources = {
   'sources.none':
-    'Stack "{stack}" has no stored files, because it was last deployed with Shoal 0.2.0 or from a document. Deploy it once from its directory: shoal stack deploy {stack}',
+    'Stack "{stack}" has no stored files, because it was last deployed from a document. Deploy it once from its directory: shoal stack deploy {stack}',
   'sources.not-deployed':
     'Stack "{stack}" has not been deployed. To save variables for its first deploy, use shoal stack env set {stack} --no-deploy',
-  'sources.needs-upgrade':
-    'Some hosts still run Shoal 0.2.0, so the files and variables of this deploy are not stored. Give them again in the next deploy.',
   'sources.newer-revision':
     'Stack "{stack}" has been deployed since revision {revision}. Load it again, and repeat your change.',
   'sources.event-saved': 'variables or options of stack {stack} saved',

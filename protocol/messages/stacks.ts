@@ -29,7 +29,7 @@ export const stacks = {
   'stacks.directory-conflict':
     'Nothing is copied from {path}, because the app has changed or deleted: {names}. To replace them with your files, use shoal stack deploy --overwrite {path}',
   'stacks.directory-untracked':
-    'Nothing is copied from {path}. Its volume has no record of the files that you supplied, as after Shoal 0.2.0 or the restore of a mesh, so it counts as changed by the app. These differ: {names}. To replace them with your files, use shoal stack deploy --overwrite {path}',
+    'Nothing is copied from {path}. Its volume has no record of the files that you supplied, as after the restore of a mesh, so it counts as changed by the app. These differ: {names}. To replace them with your files, use shoal stack deploy --overwrite {path}',
   'stacks.directory-unchecked':
     'Nothing is copied from {path}, because it cannot be compared with its volume: {reason}',
   'stacks.directory-slow':
@@ -69,8 +69,6 @@ export const stacks = {
     'This app has finished and has not changed, so it does not run again. To run it: shoal restart {stack}/{name}',
   'stacks.no-fit': 'No host can take {names}{names|| together}. {reasons*; }',
   'stacks.no-memory': '{app} needs {needed} of memory, and {left} would be left',
-  'stacks.cpu-needs-upgrade':
-    'CPU reservations are ignored until every host has been upgraded. Deploy the stack again then.',
   'stacks.no-cpu': '{app} needs {needed} CPUs, and {left} would be left',
   'stacks.no-port': 'port {port} is taken',
   'stacks.max-per-host': '{app} allows {max} per host',
@@ -78,16 +76,6 @@ export const stacks = {
   'stacks.clash': '{reason}\nTo get a free port instead, use shoal stack deploy --auto-ports.',
   'stacks.protected-route-removed':
     'The route {route} of {app} is removed, and its access policy with it. Check that no open route serves its requests.',
-  'stacks.parity-needs-upgrade':
-    'Some hosts still run Shoal 0.2.0, so its rules apply: mounted files are read-only, directories are copied once, exited and unhealthy apps are restarted, and dnsrr has no effect. Deploy again after the upgrade.',
-  'stacks.parity-begins':
-    'These apps are replaced once, to behave as under Docker Compose: {names}. They get stable host names, their own names resolve to their replicas, mounts without :ro are writable, restart policies are followed, and unhealthy containers keep running. Jobs among them run again.',
-  'stacks.client-too-old':
-    'This request comes from the CLI of Shoal 0.2.0, whose rules for mounts, names and restarts would replace the current ones of {names}. Upgrade the CLI.',
-  'stacks.route-needs-upgrade':
-    'The route {route} is not created until all hosts support route policies. Upgrade them: shoal mesh upgrade',
-  'stacks.policy-needs-upgrade':
-    'The route {route} gets no headers or compression until all hosts support route policies. Upgrade them: shoal mesh upgrade',
   'stacks.free-port': '{app} is published on port {port} in place of {address}.',
   'stacks.default-route': '{app} is the default route of the ingress, over HTTP and HTTPS.',
   'stacks.together': '{names} run together on {host}, because they share volume "{volume}".',

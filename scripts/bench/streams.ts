@@ -9,7 +9,6 @@ import { RealCluster } from '../../test/framework/real-cluster.ts';
 import { viewShell } from '../../test/framework/shell-viewer.ts';
 import { waitFor } from '../../test/framework/wait.ts';
 import { agentPid, memoryOf, waitUntilAllAlive } from './lib/agent-process.ts';
-import { measureHistoryIdle } from './lib/history-idle.ts';
 import { measureIdle } from './lib/idle.ts';
 import { measureLogSearch } from './lib/log-search.ts';
 import { chosenParts, isQuick, median, round, runs, spread, table, waitForIdle, writeResults } from './lib/results.ts';
@@ -220,8 +219,7 @@ async function measureStreams(): Promise<void> {
   }
 }
 
-const parts = chosenParts(['streams', 'search', 'history-idle', 'whatif']);
+const parts = chosenParts(['streams', 'search', 'whatif']);
 if (parts.includes('streams')) await measureStreams();
 if (parts.includes('search')) await measureLogSearch();
-if (parts.includes('history-idle')) await measureHistoryIdle();
 if (parts.includes('whatif')) await measureWhatIf();

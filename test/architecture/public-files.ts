@@ -33,7 +33,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'data/forks': 'core/copy-volumes core/cron-settings core/forks core/leftovers core/links core/secret-filter',
   'foundation/hosts': `send-to-all-hosts check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
     uplink-candidates token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
-    core/outside-pause core/path-between core/trusted-network core/usable-feature core/join-labels core/worker-rules routes/token-command`,
+    core/outside-pause core/path-between core/trusted-network core/join-labels core/worker-rules routes/token-command`,
   'foundation/http':
     'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
   'images/registry': `engine-pushes images receive-image registry-backend core/image-access core/images core/quotas

@@ -1,4 +1,4 @@
-import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
+import { accessSync, constants, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hostSettings, localApiUrl } from './host-settings.ts';
 
@@ -14,11 +14,7 @@ export interface LocalAgent {
   socketPathOf(url: URL): string | undefined;
 }
 
-/** @param installed the directory of the release that install.sh has activated */
-export function localAgent(
-  env: Readonly<Record<string, string | undefined>>,
-  installed = '/opt/shoal/current',
-): LocalAgent {
+export function localAgent(env: Readonly<Record<string, string | undefined>>): LocalAgent {
   const settings = hostSettings(env);
   const dataDir = dataDirOf(env);
   const tokenFile = join(dataDir, 'admin.token');
@@ -28,13 +24,11 @@ export function localAgent(
   const isOwner = isReadable(tokenFile);
   const isOwn = ({ protocol, hostname, port }: URL): boolean =>
     protocol === 'http:' && port === own?.port && (hostname === own.hostname || LOCALHOST.includes(hostname));
-  // The agent of 0.2.0 has only the port. A downgrade switches to it while the CLI watches, so each request checks again.
-  const hasOnlyPort = () => !existsSync(join(installed, 'bin/shoal-ports')) && existsSync(join(installed, 'bin/shoal'));
   return {
     url,
     tokenFile,
     isOwn,
-    socketPathOf: (to) => (isOwner && isOwn(to) && !hasOnlyPort() ? join(dataDir, 'api.sock') : undefined),
+    socketPathOf: (to) => (isOwner && isOwn(to) ? join(dataDir, 'api.sock') : undefined),
   };
 }
 

@@ -27,7 +27,7 @@ function printRemarks(session: Session, { notices, risks = [] }: StackPlan): voi
 /**
  * Asks before a plan removes a route, an app or a mount.
  *
- * @returns the `acceptedRisks` of the request. An agent of 0.2.0 lists no risks, and refuses that field
+ * @returns the `acceptedRisks` of the request
  * @throws CliError with exit code 2 if the plan is not confirmed
  */
 export async function confirmPlan(

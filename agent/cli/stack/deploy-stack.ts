@@ -10,7 +10,6 @@ import { printPlan } from './confirm-plan.ts';
 import { fetchLinks } from './fetch-links.ts';
 import { findSource } from './fetch-source.ts';
 import { composePathsOf, type LocalStack, loadLocalProject } from './local-project.ts';
-import { planStack } from './plan-stack.ts';
 import { findProject } from './read-stack.ts';
 import { listDirectories, withSeeds } from './with-seeds.ts';
 
@@ -18,14 +17,14 @@ import { listDirectories, withSeeds } from './with-seeds.ts';
 export async function deployStack(session: Session, flags: StackDeployFlags, given: string | undefined): Promise<void> {
   const { name, usage, notices } = findProject(given, flags, session.io.env);
   if (name === undefined) return refuse(session, notices);
-  const { stored, isSupported } = await findSource(session, name);
-  const linkedVariables = isSupported ? (await fetchLinks(session, name)).map(({ env }) => env) : [];
+  const stored = await findSource(session, name);
+  const linkedVariables = (await fetchLinks(session, name)).map(({ env }) => env);
   const stack = { name, usage, stored, linkedVariables, settings: settingsOf(flags, session.io.env) };
   const isMissing = notices.some(({ codedDetail }) => codedDetail?.code === 'loader.no-file');
   // A stored copy must not stand in for a file that the user has named and misspelled.
   if (usage.name === undefined && !isMissing) return refuse(session, notices);
   const paths = composePathsOf(session, flags, stack);
-  if (paths.length > 0) return deployFiles(session, flags, { ...stack, isSupported }, paths);
+  if (paths.length > 0) return deployFiles(session, flags, stack, paths);
   if (stored === undefined || !hasFiles(stored)) return refuse(session, notices);
   session.info(`no Compose file is here, so the stored files of stack ${name} are deployed`);
   await applyRequest(session, flags, name, {
@@ -41,13 +40,13 @@ function refuse(session: Session, notices: readonly StackNotice[]): void {
 async function deployFiles(
   session: Session,
   flags: StackDeployFlags,
-  stack: LocalStack & { readonly isSupported: boolean },
+  stack: LocalStack,
   paths: readonly string[],
 ): Promise<void> {
-  const { name, isSupported } = stack;
+  const { name } = stack;
   const { loaded, compose, partial } = await loadLocalProject(session, flags, stack, paths);
   // Only the agent knows what the stack has stored.
-  const own = loaded.notices.filter(({ codedDetail }) => !isSupported || !codedDetail?.code.startsWith('sources.'));
+  const own = loaded.notices.filter(({ codedDetail }) => !codedDetail?.code.startsWith('sources.'));
   if (loaded.document === undefined || loaded.project === undefined) return refuse(session, own);
   const { directory } = loaded.project;
   const images = await buildImages(session, name, loaded, flags);
@@ -56,10 +55,10 @@ async function deployFiles(
     const directories = (document.volumes ?? []).flatMap(({ source, seed }) =>
       source ? { ...source, ...(seed?.snapshot && { snapshot: seed.snapshot }) } : [],
     );
-    return isSupported ? { compose: { ...compose, images, directories } } : { document };
+    return { compose: { ...compose, images, directories } };
   };
-  const request = (document: StackDocument) => requestPlan(session, flags, name, contentOf(document));
-  const { document, planned } = await planStack(session, listed.document, request);
+  const { document } = listed;
+  const planned = await requestPlan(session, flags, name, contentOf(document));
   // The agent gets no mounted directories to search, so some advice is only here.
   const all = [...own, ...listed.notices, ...planned.notices];
   const notices = [...new Map(all.map((each) => [[each.at?.line, each.at?.key, each.detail].join(), each])).values()];

@@ -12,16 +12,13 @@ export const fetchSource = async (
 ): Promise<StackExport> =>
   (await session.api()).call(withValues ? 'getStackValues' : 'getStackSource', { params: { stack } });
 
-/** Returns a stack's source, if it has one. An agent of 0.2.0 does not know the route, and takes only documents. */
-export async function findSource(
-  session: Session,
-  stack: string,
-): Promise<{ stored?: StackExport; isSupported: boolean }> {
+/** Returns a stack's source, if it has one. */
+export async function findSource(session: Session, stack: string): Promise<StackExport | undefined> {
   try {
-    return { stored: await fetchSource(session, stack), isSupported: true };
+    return await fetchSource(session, stack);
   } catch (error) {
-    if (!(error instanceof ApiError) || error.problem.status !== 404) throw error;
-    return { isSupported: ['stacks.not-found', 'access.not-found'].includes(error.problem.codedDetail?.code ?? '') };
+    if (error instanceof ApiError && error.problem.status === 404) return undefined;
+    throw error;
   }
 }
 

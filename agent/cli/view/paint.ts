@@ -58,7 +58,6 @@ const TONES: Readonly<Record<string, Tone>> = {
   busy: 'busy',
   deploying: 'busy',
   degraded: 'busy',
-  unusable: 'bad',
   copying: 'busy',
   finalizing: 'busy',
   missing: 'bad',

@@ -3,7 +3,7 @@ import type { RebootOperation } from '../../../protocol/schemas/foundation/opera
 import { printableLine } from './format.ts';
 
 const reasons: Record<NonNullable<RebootStep['notRebooted']>, string> = {
-  offline: 'it is offline or runs an older release',
+  offline: 'it is offline',
   unsupported: 'install.sh has not set it up under systemd',
   'not-needed': 'it needs no reboot',
   'window-closed': 'the window has closed',

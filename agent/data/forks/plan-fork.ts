@@ -1,6 +1,5 @@
 import { notice, noticeOf } from '../../../protocol/compose/notices.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { STACK_FORKS } from '../../../protocol/features.ts';
 import { FORK_LIMITS, FORK_NAMES_MAX } from '../../../protocol/fork-limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
@@ -10,7 +9,6 @@ import type { StackNotice } from '../../../protocol/schemas/stacks/stack-documen
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { overlay } from '../../foundation/catalog/core/overlay.ts';
 import { type CatalogView, timestamp } from '../../foundation/catalog/core/verdict.ts';
-import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
 import { Draft } from '../../stacks/deploys/core/draft.ts';
 import { inventoryOf } from '../../stacks/deploys/core/inventory.ts';
 import { releaseJobOf } from '../../stacks/deploys/core/release-jobs.ts';
@@ -53,7 +51,6 @@ const namesOf = (names: Iterable<string>): string[] =>
 
 /** Returns the team of the source and of its fork. @throws ShoalError conflict, in-progress */
 function checkRequest({ records }: ForksDeps, source: string, { name, stored }: ForkOptions): string | undefined {
-  if (!isFeatureUsable(records, STACK_FORKS)) throw new ShoalError('conflict', msg('forks.needs-upgrade'));
   const id = stored ? undefined : runningOperationOf(records, records.get(deployStateRecords.key(source)))?.id;
   if (id !== undefined) throw new ShoalError('in-progress', msg('stacks.in-progress', { stack: source, id }));
   const team = ownerOf(stored?.records ?? records, 'stack', source);

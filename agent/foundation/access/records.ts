@@ -1,11 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { CredentialRecord } from '../../../protocol/schemas/foundation/credential.ts';
 import { MemberRecord } from '../../../protocol/schemas/foundation/member.ts';
-import {
-  LastSignIn,
-  SecondFactorRecord,
-  SignInPolicyRecord,
-} from '../../../protocol/schemas/foundation/second-factor.ts';
+import { LastSignIn, SecondFactorRecord, SignInPolicy } from '../../../protocol/schemas/foundation/second-factor.ts';
 import { AccessTokenRecord, User, UserRemoval } from '../../../protocol/schemas/foundation/user.ts';
 import { SshKeyRecord } from '../../../protocol/schemas/inspection/ssh.ts';
 import { Membership, type OwnedKind, Ownership, TeamRecord } from '../../../protocol/schemas/tenancy/team.ts';
@@ -103,7 +99,7 @@ export const lastSignInRecords = defineRecordKind({
 
 export const signInPolicyRecord = defineRecordKind({
   name: 'settings/sign-in',
-  schema: SignInPolicyRecord,
+  schema: SignInPolicy,
   topics: ['members'],
 });
 

@@ -25,7 +25,7 @@ export type IdempotencyRecord = Type.Static<typeof IdempotencyRecord>;
 
 const SENDER_PREFIX = 'senders/';
 
-/** Returns the last entry of a response's `keys`, which names the sender. No record has this key, so older agents skip it. */
+/** Returns the last entry of a response's `keys`, which names the sender. No record has this key. */
 export const senderKey = (actorId: string): string => `${SENDER_PREFIX}${actorId}`;
 
 /** Returns the actor that a response's `keys` name. */

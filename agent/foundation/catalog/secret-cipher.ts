@@ -65,12 +65,12 @@ export class SecretCipher {
 
   /** Decrypts a secret. @throws ShoalError not-ready if it was encrypted with an unknown key or another purpose, or was modified */
   decrypt(encrypted: string, purpose: string): string {
-    // Earlier releases wrote no header, and used the first key as the data key.
-    const [header = '', id, wrapped] = headerAtStart.exec(encrypted) ?? [];
+    const [header, id = '', wrapped = ''] = headerAtStart.exec(encrypted) ?? [];
+    if (header === undefined) throw new ShoalError('not-ready', msg('catalog.decrypt-failed', { purpose }));
     const meshKey = this.#requireKey(id);
     const bytes = Buffer.from(encrypted.slice(header.length), 'base64');
     try {
-      const key = wrapped === undefined ? meshKey : unwrap(meshKey, wrapped);
+      const key = unwrap(meshKey, wrapped);
       const decipher = createDecipheriv(ALGORITHM, key, bytes.subarray(0, NONCE_BYTES), { authTagLength: TAG_BYTES });
       decipher.setAAD(Buffer.from(purpose)).setAuthTag(bytes.subarray(-TAG_BYTES));
       const plain = decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES));
@@ -105,8 +105,8 @@ export class SecretCipher {
     return `enc1${this.currentId}${Buffer.concat([cipher.update(dataKey), cipher.final()]).toString('hex')}`;
   }
 
-  #requireKey(id: string | undefined): Uint8Array {
-    const key = id === undefined ? this.firstKey : this.#keys.get(id);
+  #requireKey(id: string): Uint8Array {
+    const key = this.#keys.get(id);
     if (key !== undefined) return key;
     throw new ShoalError('not-ready', msg(this.firstKey === undefined ? 'catalog.no-mesh-key' : 'trust.key-missing'));
   }

@@ -27,9 +27,7 @@ export function defineClockCheck(controllers: Controllers, { mesh, calls, view }
     const peers = hostIds.filter((id) => id !== calls.hostId).slice(0, PEERS_ASKED);
     const results = await Promise.allSettled(peers.map((id) => calls.call(id, compareCall, read(), { signal })));
     const times = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
-    // Agents of 0.2.0 refuse the call. Among them, this host can only trust its own clock.
-    const isRefused = results.some((result) => 'reason' in result && result.reason?.code === 'invalid-request');
-    if (times.length === 0 && !isRefused && view.memberIds().length > 1) return false;
+    if (times.length === 0 && view.memberIds().length > 1) return false;
     mesh.catalogClock.agreeWith(times);
     return true;
   }

@@ -8,7 +8,7 @@ import type { LivenessView } from '../mesh/mesh-service.ts';
 import { ENGINE_LOST_MS, effectiveStatusOf, isDown, type PlacedContainer } from './core/placed-container.ts';
 import { restartRecords } from './records.ts';
 
-/** How long to wait for a new host record from a host that is alive again. Older agents may send none if nothing changed. */
+/** How long to wait for a new host record from a host that is alive again. */
 const RECORD_WAIT_MS = 10_000;
 
 export const isUp = (status: Liveness): boolean => status === 'alive' || status === 'suspect';

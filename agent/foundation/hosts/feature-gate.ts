@@ -53,14 +53,6 @@ export class FeatureGate {
     await catalog.commit(catalog.draft([{ key: supportedFeatureRecords.key(hostId), value: { features: FEATURES } }]));
   }
 
-  /** Activates a feature that no command or record is marked with. It does nothing while a member lacks the feature. */
-  async activateIfSupported(feature: string): Promise<void> {
-    const { catalog, view } = this.#deps;
-    if (view.memberIds().some((hostId) => !this.supportedBy(hostId).includes(feature))) return;
-    const writes = this.#activations([feature]);
-    if (writes.length > 0) await catalog.commit(catalog.draft(writes));
-  }
-
   supportedBy(hostId: HostId): readonly string[] {
     return this.#deps.catalog.get(supportedFeatureRecords.key(hostId))?.value.features ?? [];
   }

@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { FEATURES, GRACEFUL_SHUTDOWN, NAT_TRAVERSAL } from '../../../protocol/features.ts';
+import { FEATURES } from '../../../protocol/features.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
@@ -134,14 +134,6 @@ export function createHostsModule(base: HostsModuleDeps) {
       controllers,
       hostsApi: api,
       checkOwnAddresses: () => natDetector.checkAddresses(),
-      /** Checks whether a member may forward the traffic of other hosts, which it can then read. An older one would drop it. */
-      canRelay: (hostId: HostId): boolean =>
-        !view.isWorker(hostId) && features.supportedBy(hostId).includes(NAT_TRAVERSAL),
-      /** Reports this host as shut down when the agent stops. While a member is too old for that, the host is found dead instead. */
-      announceShutdown(): void {
-        if (view.memberIds().every((hostId) => features.supportedBy(hostId).includes(GRACEFUL_SHUTDOWN)))
-          mesh.leaveOnStop();
-      },
       joinTokens: tokens,
       joinAttempts: join.attempts,
       recovery: new RecoveryService(deps),

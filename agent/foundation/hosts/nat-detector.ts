@@ -1,6 +1,4 @@
 import Type from 'typebox';
-import { ShoalError } from '../../../protocol/errors.ts';
-import { NAT_TRAVERSAL } from '../../../protocol/features.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { IpAddress, type Reachability } from '../../../protocol/schemas/foundation/reachability.ts';
@@ -15,7 +13,6 @@ import { defineCall } from '../mesh/define-call.ts';
 import type { Transport } from '../mesh/transport.ts';
 import { detectNat, isLoss, isTranslated, mayBeTranslated, type NatReport } from './core/detect-nat.ts';
 import { agentAt, hostsIn } from './core/host-addresses.ts';
-import type { FeatureGate } from './feature-gate.ts';
 import type { HostChanges } from './host-changes.ts';
 import type { MeshView } from './mesh-view.ts';
 import { memberRecords, reachabilityRecords } from './records.ts';
@@ -60,7 +57,6 @@ export interface NatDetectorDeps extends Pick<EventsServices, 'events'> {
   readonly calls: Calls;
   readonly catalog: Catalog;
   readonly view: MeshView;
-  readonly features: FeatureGate;
   readonly hostChanges: HostChanges;
   readonly controllers: Controllers;
   readonly clock: Clock;
@@ -230,14 +226,9 @@ export class NatDetector {
 
   /** Dead members are kept too: when one returns, it cannot dial this host. */
   async #keepConnections(): Promise<void> {
-    const { hostId, name: host, view, transport, features } = this.#deps;
-    const { isBehindNat, wasReachable, observedAddress } = view.reachabilityOf(hostId);
+    const { hostId, view, transport } = this.#deps;
+    const { isBehindNat, observedAddress } = view.reachabilityOf(hostId);
     const reachable = isBehindNat ? view.memberIds().filter((id) => !view.isBehindNat(id)) : [];
     transport.nat.keep(isBehindNat || observedAddress !== undefined ? reachable : undefined);
-    // A downgrade would cut off a host that an operator has set up behind NAT. One that was reachable ran without the feature.
-    if (isBehindNat && !wasReachable) await features.activateIfSupported(NAT_TRAVERSAL);
-    const older = reachable.filter((id) => view.recordOf(id) && !features.supportedBy(id).includes(NAT_TRAVERSAL));
-    if (older.length === 0) return;
-    throw new ShoalError('conflict', msg('hosts.nat-unsupported', { host, hosts: older.map((id) => view.nameOf(id)) }));
   }
 }

@@ -5,7 +5,7 @@ import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import { shareOf } from './core/share.ts';
 
 const NAMED_USERS_MAX = 3;
-/** Stands for the agent itself, and for members of an older release, which send no tenant. */
+/** Stands for the agent itself, and for a request without a tenant. */
 const unknownTenant: Tenant = { teams: [], isAdmin: false, teamCount: 0 };
 
 interface SharedLimitOptions {

@@ -33,7 +33,7 @@ export const usedRecoveryCodeRecords = defineRecordKind({
   retention: { isEssential: true },
 });
 
-/** Stored apart from the session, whose record older agents must be able to read. */
+/** The address from which each session was started. */
 export const sessionOriginRecords = defineRecordKind({
   name: 'sessionorigins',
   schema: SessionOrigin,

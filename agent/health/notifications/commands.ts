@@ -36,7 +36,7 @@ export const channelCommands = [
       const name = idOf(command);
       if (view.get(channelRecords.key(name)) === undefined)
         return refuse('not-found', msg('notifications.not-found', { name }));
-      return accept({ name }, ...channelDeletion(name));
+      return accept({ name }, channelDeletion(name));
     },
     event: (command) => ({
       kind: 'notification.deleted',

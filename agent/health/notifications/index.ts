@@ -9,7 +9,7 @@ import { notificationSettingsRoutes } from './channels/settings-routes.ts';
 import { channelCommands } from './commands.ts';
 import { deliveryRecords } from './delivery/records.ts';
 import { Notifier, type NotifierDeps } from './notifier.ts';
-import { channelRecords, heartbeatRecord, notifiedRecords, smtpRecord } from './records.ts';
+import { channelRecords, heartbeatRecord, smtpRecord } from './records.ts';
 import { notificationRoutes } from './routes.ts';
 import type { SilencesApi } from './silences/api.ts';
 import { silenceCommands } from './silences/commands.ts';
@@ -18,7 +18,7 @@ import { silenceRecords } from './silences/records.ts';
 import { silenceRoutes } from './silences/routes.ts';
 
 export const notificationsModule = {
-  records: [channelRecords, notifiedRecords, smtpRecord, heartbeatRecord, deliveryRecords, silenceRecords],
+  records: [channelRecords, smtpRecord, heartbeatRecord, deliveryRecords, silenceRecords],
   commands: [...channelCommands, ...silenceCommands],
   routes: [alertRoutes, silenceRoutes, notificationRoutes, notificationSettingsRoutes],
 };

@@ -1,4 +1,3 @@
-import { ALERT_DELIVERY } from '../../../protocol/features.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { toDetail } from '../../../protocol/messages/message.ts';
 import type { DeliveryRecord, DeliveryState, DeliveryStatus } from '../../../protocol/schemas/health/delivery.ts';
@@ -7,12 +6,10 @@ import {
   type NotificationChannel,
   notificationLimits,
 } from '../../../protocol/schemas/health/notification.ts';
-import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
-import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
 import type { Result } from '../../foundation/lib/controllers/controller.ts';
 import { backoffMs } from '../../foundation/lib/core/backoff.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
@@ -21,7 +18,7 @@ import { advance } from './delivery/core/advance.ts';
 import { dequeue, emptyState, newestOf, nextOf, summaryOf } from './delivery/core/queue.ts';
 import { channelIdIn, deliveryRecords, segmentOf } from './delivery/records.ts';
 import { readSituations } from './delivery/situations.ts';
-import { channelIdOf, channelRecords, notifiedRecords, STEWARD_KEY } from './records.ts';
+import { channelIdOf, channelRecords, STEWARD_KEY } from './records.ts';
 import type { Send } from './send.ts';
 import { type TrackerDeps, trackIncidents } from './track-incidents.ts';
 
@@ -148,17 +145,14 @@ export class Notifier {
   }
 
   #advance(channel: ChannelRecord, { waitedSinceMs, deliveredId = '' }: Sender, state: DeliveryState): DeliveryState {
-    const { catalog, clock } = this.#deps;
+    const { clock } = this.#deps;
     const shared = this.#situation();
-    const notified = catalog.get(notifiedRecords.key(channelIdOf(channel)))?.value;
-    // An agent of 0.2.0 may have reported what began and ended since this record was written.
-    const waitedMs = waitedSinceMs === undefined ? 0 : notified ? Infinity : clock.monotonicMs() - waitedSinceMs;
+    const waitedMs = waitedSinceMs === undefined ? 0 : clock.monotonicMs() - waitedSinceMs;
     return advance(dequeue(state, deliveredId), {
       ...shared,
       incidents: shared.incidents.filter(({ at }) => at === undefined || at >= channel.createdAt),
       lastLookMs: shared.nowMs - waitedMs,
       team: channel.team,
-      alreadySent: new Set(notified?.ids),
     });
   }
 
@@ -195,8 +189,7 @@ export class Notifier {
       if (catalog.get(channelRecords.key(id))?.value.createdAt !== channel.createdAt) return [];
       const { state: before = emptyState, majorityWrites = 0, writes = 0 } = this.#recordOf(channel) ?? {};
       const state = change(before);
-      const notified = this.#notifiedWrites(id, state);
-      if (canonicalJson(state) === canonicalJson(before)) return notified;
+      if (canonicalJson(state) === canonicalJson(before)) return [];
       const { majority } = view.conditions();
       const key = deliveryRecords.key(id, hostId);
       const value: DeliveryRecord = {
@@ -208,26 +201,13 @@ export class Notifier {
       };
       // The sender of a record that is left may still be writing it, on the other side of a partition.
       const isStale = (other: string) => other !== key && majority && !this.#isDownSender(other);
-      return [{ key, value }, ...catalog.keys(prefix).filter(isStale).map(deletion), ...notified];
+      return [{ key, value }, ...catalog.keys(prefix).filter(isStale).map(deletion)];
     });
   }
 
   #isDownSender(key: string): boolean {
     const { view } = this.#deps;
     return view.hostIds().some((id) => key.endsWith(`/${id}`) && !view.liveHostIds().includes(id));
-  }
-
-  /** While a member runs 0.2.0, keeps the list up to date from which it knows what not to send. */
-  #notifiedWrites(id: string, { alerts, past }: DeliveryState): Write[] {
-    const { catalog } = this.#deps;
-    const key = notifiedRecords.key(id);
-    if (isFeatureUsable(catalogViewOf(catalog), ALERT_DELIVERY)) return catalog.get(key) ? [deletion(key)] : [];
-    const failures = new Set(this.#situation().incidents.flatMap((each) => (each.at === undefined ? [] : each.id)));
-    const ids = [
-      ...alerts.flatMap(({ state, incident }) => (state === 'sent' ? incident.id : [])),
-      ...past.flatMap((each) => (failures.has(each.id) ? each.id : [])),
-    ].slice(0, notificationLimits.incidents);
-    return ids.join() === (catalog.get(key)?.value.ids ?? []).join() ? [] : [{ key, value: { ids } }];
   }
 }
 

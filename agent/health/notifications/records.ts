@@ -1,4 +1,4 @@
-import { ChannelRecord, NotifiedRecord } from '../../../protocol/schemas/health/notification.ts';
+import { ChannelRecord } from '../../../protocol/schemas/health/notification.ts';
 import { HeartbeatRecord, SmtpRecord } from '../../../protocol/schemas/health/notification-settings.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
@@ -22,8 +22,6 @@ export const heartbeatRecord = defineRecordKind({
   schema: HeartbeatRecord,
   topics: ['hosts'],
 });
-
-export const notifiedRecords = defineRecordKind({ name: 'notified', schema: NotifiedRecord, path });
 
 /** One steward decides all channels and sends all notifications. */
 export const STEWARD_KEY = 'notifications';

@@ -29,7 +29,7 @@ interface SendFailure {
 /**
  * Makes one attempt to deliver a notification in the channel's format, and returns undefined on success.
  * A JSON webhook gets `{id, state, title, notes, incidents}`. In a resolved message, `incidents` is empty and `resolved` lists them,
- * because a receiver that was written for 0.2.0 takes each item of `incidents` for a new failure.
+ * so that a receiver can take each item of `incidents` for a new failure.
  */
 export type Send = (channel: ChannelRecord, notification: Notification) => Promise<SendFailure | undefined>;
 

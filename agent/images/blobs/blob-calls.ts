@@ -28,14 +28,14 @@ export const joinCall = defineCall('images.join', {
     /** Base64 of `PieceSet.bits`. */
     have: bits,
     origin: Type.Optional(RepositoryName),
-    /** Trackers to skip because they cannot store the blob. The next member in rank takes over. Older agents omit this. */
-    passedOver: Type.Optional(Type.Array(HostIdSchema, { maxItems: SKIPPED_TRACKERS_MAX })),
+    /** Trackers to skip because they cannot store the blob. The next member in rank takes over. */
+    passedOver: Type.Array(HostIdSchema, { maxItems: SKIPPED_TRACKERS_MAX }),
     /** The members that the sender reaches only through a relay. The tracker returns other holders first. */
     relayed: Type.Optional(Type.Array(HostIdSchema, { maxItems: limits.members })),
   }),
   response: Type.Object({
     peers: Type.Array(HostIdSchema, { maxItems: 64 }),
-    /** When to join again, in milliseconds. Older agents omit this. */
+    /** When to join again, in milliseconds. */
     rejoinMs: Type.Optional(Type.Integer({ minimum: 1_000, maximum: 60_000 })),
     failure: Type.Optional(Failure),
   }),

@@ -56,7 +56,7 @@ export async function placeAttempt(
     if (state.sent > 1) throw new ShoalError(result.reason, msg('runtime.award-mismatch'));
     state.sent = Number.POSITIVE_INFINITY;
     // Another steward may have revoked the reservation, and then only that one may try again.
-    if ((await hosts.revoke(hostId, original.reservationId)) !== false) await forget(writer, run, containerId);
+    if (await hosts.revoke(hostId, original.reservationId)) await forget(writer, run, containerId);
     return result;
   };
   const auctioneer = new Auctioneer({
@@ -69,7 +69,7 @@ export async function placeAttempt(
 /** Removes an attempt if its host confirms that it never got the award. The run then waits for a host again. */
 export async function revokeAttempt({ hosts, writer }: PlaceAttemptDeps, run: Run, attempt: Attempt): Promise<void> {
   const reservationId = attempt.containerId.replace(idPrefix.container, idPrefix.reservation) as ReservationId;
-  if ((await hosts.revoke(attempt.hostId, reservationId)) === true) await forget(writer, run, attempt.containerId);
+  if (await hosts.revoke(attempt.hostId, reservationId)) await forget(writer, run, attempt.containerId);
 }
 
 /** Removes an attempt whose container is certain not to start. */

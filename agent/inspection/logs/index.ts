@@ -131,7 +131,7 @@ export function createLogsModule(deps: LogsModuleDeps) {
           merged.add(asHistory(search({ stack: target.stack, app }, options, signal, positions)), false);
         yield* merged.entries(false);
       } else yield* search(target, options, signal, positions);
-      // Docker has what the history has not received yet, and the lines of hosts that keep no history.
+      // Docker has what the history has not received yet, and the lines of hosts whose history was not searched.
       const rest = agoMs === undefined ? options : { ...options, agoMs: agoMs + clock.monotonicMs() - beganMs };
       if (!signal.aborted) yield* logs(target, rest, signal, positions);
     },
@@ -156,12 +156,7 @@ export function createLogsModule(deps: LogsModuleDeps) {
         () => access.writer.droppedLines,
       ),
     ],
-    async start() {
-      await access.writer.start();
-      // Release 0.2.0 kept an hour of output here. If the disk fails, the next start tries again.
-      const old = openFolder('last-output');
-      for (const { name } of await old.list().catch(() => [])) await old.remove(name).catch(() => {});
-    },
+    start: () => access.writer.start(),
     async stop() {
       await using stopping = new AsyncDisposableStack();
       stopping.defer(() => history.writer.stop());

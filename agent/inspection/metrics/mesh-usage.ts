@@ -92,11 +92,9 @@ export class MeshUsage {
   async appHistory({ appUid, ...wanted }: AppHistoryRequest): Promise<AppUsageHistory> {
     const { calls, view, clock } = this.#deps;
     const range = fitRange(wanted, clock.nowMs());
-    const { responses, missing } = await queryAllHosts(hostsThatRan(view, { appUid }), async (hostId) => {
-      const history = await calls.call(hostId, appHistoryCall, { appUid, ...range });
-      if (history.stepMs !== range.stepMs) throw new Error('an agent of 0.2.0 has no steps of an hour');
-      return endAt(history, range.untilMs);
-    });
+    const { responses, missing } = await queryAllHosts(hostsThatRan(view, { appUid }), (hostId) =>
+      calls.call(hostId, appHistoryCall, { appUid, ...range }),
+    );
     const histories = responses.map(({ response }) => response);
     return {
       history: totalOf(histories, range.stepMs, clock.nowMs()),

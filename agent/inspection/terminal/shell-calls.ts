@@ -17,7 +17,7 @@ import type { Calls } from '../../foundation/mesh/calls.ts';
 import { type CallDefinition, defineCall, defineStream } from '../../foundation/mesh/define-call.ts';
 import type { OpenShell, Shells } from './shells.ts';
 
-/** Opening shells may use half of the 64 concurrent calls that a member with Shoal 0.2.0 accepts from another. */
+/** Opening shells must leave room for the other calls that one member accepts from another. */
 const OPENING_MAX = 32;
 const CLOSING_MAX = 16;
 /** The longest queue of calls: twice the number of shells that one host can have open. */
@@ -35,8 +35,7 @@ const Open = Type.Object({
   ...holder,
 });
 const SessionRef = Type.Object({ sessionId: ShellIdSchema });
-/** `actor` is optional because older agents do not send it. */
-const TicketRequest = Type.Object({ ...SessionRef.properties, ...holder, actor: Type.Optional(holder.actor) });
+const TicketRequest = Type.Object({ ...SessionRef.properties, ...holder });
 const ListRequest = Type.Object({ containerId: ContainerIdSchema });
 const Ticket = Type.Object({ ticket: Type.String({ maxLength: 64 }), expiresAtMs: Type.Number() });
 const Attach = Type.Object({
@@ -85,7 +84,7 @@ export class ShellCalls {
     this.#calls = calls;
     this.#own = own;
     calls.serve(openCall, (request, { signal }) => own.open(request, signal));
-    calls.serve(ticketCall, ({ sessionId, actor = '', revision, tenant }) =>
+    calls.serve(ticketCall, ({ sessionId, actor, revision, tenant }) =>
       own.ticket(sessionId, { id: actor, ...(revision === undefined ? {} : { revision }) }, tenant),
     );
     calls.serve(listCall, ({ containerId }) => [...own.list(containerId)]);

@@ -1,13 +1,11 @@
 import { COMPOSE_BUILD_TAG, queueName } from '../../../protocol/build-summary.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { STACK_SOURCES } from '../../../protocol/features.ts';
 import { formatMessage, msg } from '../../../protocol/messages/message.ts';
 import type { Build, BuildResult } from '../../../protocol/schemas/stacks/build.ts';
 import type { Detection } from '../../../protocol/schemas/stacks/build-detection.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { allowListOf } from '../../foundation/access/core/allow-lists.ts';
 import { TEAMLESS_PUSH } from '../../foundation/access/core/push-actors.ts';
-import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { anonymous } from '../../images/registry/core/image-access.ts';
 import { previewParentOf } from '../../workloads/apps/core/stacks.ts';
@@ -104,7 +102,7 @@ async function buildUpload(
   const tag = build.tag ?? `upload-${build.number}`;
   const { recipe, detection } = await detectUpload(open, build.recipe);
   if (detection) job.onLog(describe(detection, true));
-  const isHashed = tag === COMPOSE_BUILD_TAG && isFeatureUsable(deps.records, STACK_SOURCES);
+  const isHashed = tag === COMPOSE_BUILD_TAG;
   // The builder reports an archive that cannot be read.
   const indexed = isHashed ? await indexUpload(open(), recipe).catch(() => undefined) : undefined;
   const hashes = indexed ? await hashSource(engineOf(deps, job), { ...job, ...indexed }, job.signal) : [];
@@ -134,8 +132,7 @@ async function buildCommit(deps: BuildsDeps, build: GitBuild, job: Job): Promise
   if (paths.length > 0) onLog(`Warning: ${formatMessage(msg('build-source.submodules-skipped', { paths }))}\n`);
   const { entries, recipe, detection } = await selectSource(checkout.tree, build.recipe, limits.diskBytes);
   if (detection) onLog(describe(detection, build.definition !== undefined));
-  const canStoreHash = isFeatureUsable(deps.records, STACK_SOURCES);
-  const hashes = canStoreHash ? await hashSource(engineOf(deps, job), { ...job, entries, recipe, commit }, signal) : [];
+  const hashes = await hashSource(engineOf(deps, job), { ...job, entries, recipe, commit }, signal);
   const tag = build.tag ?? imageTag({ ref: source.ref, commit, nearestTag }, build.revision ?? build.number);
   const same = reusableBuilds(deps.records, build).find(({ result }) => hashes.includes(result?.inputHash ?? ''));
   const kept = await keepImage(deps, build, same, { ...job, tag });

@@ -38,7 +38,7 @@ export function describeLeftovers(
   const names = startingApps(run, changes);
   const others = [...kept].filter((name) => !names.includes(name) && run.step(name).change !== 'unchanged');
   const volumes = volumesOf(deps.records, stack, inventoryOf(deps.records, stack))
-    .filter(({ name }) => changes.existingVolumes?.includes(name) === false)
+    .filter(({ name }) => !changes.existingVolumes.includes(name))
     .map(({ name }) => `${stack}/${name}`);
   return [
     ...(names.length > 0 ? [msg('stacks.left-starting', { names, app: `${stack}/${names[0]}` })] : []),

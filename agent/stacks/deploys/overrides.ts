@@ -6,7 +6,6 @@ import type { FieldChange, RevisionDiff } from '../../../protocol/schemas/stacks
 import { compareText } from '../../foundation/lib/core/order.ts';
 import { localContext } from '../../workloads/apps/local-decisions.ts';
 import { declaredDocumentOf } from './core/change-set.ts';
-import { baselinesOf, type Scope } from './core/overrides/baselines.ts';
 import { findOverrides, type History } from './core/overrides/find-overrides.ts';
 import { compareFiles, compareRevisions, type Revision } from './core/review/compare-revisions.ts';
 import { compareStacks } from './core/review/compare-stacks.ts';
@@ -39,7 +38,7 @@ function maskOf({ files = [], variables = [], composeFiles = [] }: Partial<Stack
 }
 
 /** @throws ShoalError not-ready */
-function readPast(deps: StacksDeps, scope: Scope, stack: DeployState): Past {
+function readPast(deps: StacksDeps, stack: DeployState): Past {
   const { records } = deps;
   const { name, operationId, revisions, isIncomplete = false } = stack;
   const latest = latestChanges(deps, name);
@@ -47,12 +46,12 @@ function readPast(deps: StacksDeps, scope: Scope, stack: DeployState): Past {
     operationId !== revisions.at(-1)?.operationId && records.list(chunkRecords.prefix(name, operationId)).length > 0;
   const attempt = isStored ? readChanges(deps, name, operationId) : undefined;
   const mask = joinMasks(maskOf(latest?.source), maskOf(attempt?.source));
-  // 0.2.0 kept no record of a failed deploy, so what it has left cannot be told from overrides.
-  if (isIncomplete && attempt?.baselines === undefined)
+  // Without the record of a failed deploy, what it has left cannot be told from overrides.
+  if (isIncomplete && attempt === undefined)
     return { history: { ...NO_HISTORY, isUnreadable: latest !== undefined }, mask };
   const isRunning = runningOperationOf(records, stack) !== undefined;
   const history = {
-    baselines: latest ? baselinesOf(records, scope, latest) : [],
+    baselines: latest?.baselines ?? [],
     attempted: attempt?.baselines ?? [],
     isUndone: !isIncomplete && !isRunning,
     isUnreadable: false,
@@ -62,11 +61,11 @@ function readPast(deps: StacksDeps, scope: Scope, stack: DeployState): Past {
   return { history, mask };
 }
 
-function pastOf(deps: StacksDeps, scope: Scope): Past {
-  const stack = deps.records.get(deployStateRecords.key(scope.stack));
+function pastOf(deps: StacksDeps, name: string): Past {
+  const stack = deps.records.get(deployStateRecords.key(name));
   if (stack === undefined || stack.isRemoved) return { history: NO_HISTORY, mask: maskOf() };
   try {
-    return cache.get(stack) ?? readPast(deps, scope, stack);
+    return cache.get(stack) ?? readPast(deps, stack);
   } catch (error) {
     if (!(error instanceof ShoalError)) throw error;
     return { history: { ...NO_HISTORY, isUnreadable: true }, mask: maskOf() };
@@ -77,7 +76,7 @@ function pastOf(deps: StacksDeps, scope: Scope): Past {
 export function reviewInputOf(deps: StacksDeps, stack: string, source?: StackSource): ReviewInput {
   const { secretValues } = deps;
   const scope = { stack, context: localContext(deps, { id: 'shoal', role: 'guest' }) };
-  const { history, mask } = pastOf(deps, scope);
+  const { history, mask } = pastOf(deps, stack);
   return {
     ...scope,
     history,
@@ -113,7 +112,7 @@ export function diffRevision(deps: StacksDeps, stack: string, number: number): R
       throw new ShoalError('not-found', msg('stacks.revision-not-stored', { stack, revision }));
     const changes = readChanges(deps, stack, operationId);
     const { apps } = declaredDocumentOf(changes);
-    return { apps, baselines: baselinesOf(deps.records, scope, changes), source: changes.source };
+    return { apps, baselines: changes.baselines, source: changes.source };
   };
   const to = read(number);
   const from = number === 1 ? { apps: [], baselines: [], source: EMPTY_SOURCE } : read(number - 1);

@@ -12,7 +12,6 @@ import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
 import { reviewBuiltImage } from './built-images.ts';
 import type { PinnedApp, PinnedDocument } from './core/change-set.ts';
-import { adaptToRelease } from './core/compose-parity.ts';
 import { errorsOf } from './core/draft.ts';
 import { adaptToFork } from './core/fork-document.ts';
 import { applyPins } from './core/image-pins.ts';
@@ -89,9 +88,9 @@ export async function resolveDocument(
   if (given === undefined) return { notices };
   const forked = adaptToFork(deps.records, stack, given);
   const confined = adaptToPreview(deps.records, stack, forked.document, (parent) => latestStackApps(deps, parent));
-  const { document, notices: ofRelease } = adaptToRelease(deps.records, stack, confined.document);
+  const { document } = confined;
   const { apps, notices: ofRoutes } = await resolveRoutes(deps, stack, document.apps);
-  notices.push(...forked.notices, ...confined.notices, ...ofRelease, ...ofRoutes);
+  notices.push(...forked.notices, ...confined.notices, ...ofRoutes);
   if (apps === undefined) return { notices };
   const limiter = new Limiter(RESOLVES_AT_ONCE);
   const resolve = async (declared: StackApp) => {

@@ -86,7 +86,7 @@ export function readRunningStack(deps: StacksDeps, stack: string) {
       const routes = live
         ?.filter((record) => !isOfPort(record))
         .map((record) => {
-          const { kind: _kind, stack: _stack, app: _app, ...route } = restorationOf(record, undefined, true);
+          const { kind: _kind, stack: _stack, app: _app, ...route } = restorationOf(record);
           return route;
         });
       return { ...merged, ...(routes && { routes }) };

@@ -1,12 +1,10 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { STACK_SOURCES } from '../../../protocol/features.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../protocol/route-syntax.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
-import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
 import { encryptPlugin } from '../../storage/volumes/plugin-options.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
 import { localContext, predictVerdict } from '../../workloads/apps/local-decisions.ts';
@@ -135,8 +133,6 @@ export class StackPlanner {
       ? { document: given, notices: [], source: withoutFiles(readableSource(deps, stack)) }
       : await (await import('./source/load-request.ts')).loadRequest(deps, stack, request, context);
     const { document, notices } = await resolveDocument(deps, stack, { ...options, ...loaded }, context);
-    if (!given && !isFeatureUsable(deps.records, STACK_SOURCES))
-      notices.push(notice('warning', msg('sources.needs-upgrade')));
     return { ...state, ...loaded, document, notices, options };
   }
 
@@ -145,7 +141,7 @@ export class StackPlanner {
     const { stack, document, options: request, notices, basedOn, readDirectory: read } = resolved;
     if (document === undefined || notices.some(isError)) throw invalid(notices);
     if (resolved.unbuilt?.length) throw new ShoalError('invalid-request', msg('stacks.build-needs-cli'));
-    const source = isFeatureUsable(records, STACK_SOURCES) ? resolved.source : undefined;
+    const { source } = resolved;
     const summary = source && summaryOf(this.#deps, source, resolved.settingsId);
     const command = {
       ...({ kind: 'stack.deploy', stack, isRollback: request.isRollback === true && !request.reset } as const),

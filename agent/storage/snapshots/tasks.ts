@@ -1,8 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { POINT_IN_TIME } from '../../../protocol/features.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
-import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
 import { counted } from '../../foundation/lib/archive-file.ts';
 import { dataSinceOf } from '../volumes/core/copies.ts';
 import type { PointInTimeCopy } from '../volumes/point-in-time.ts';
@@ -33,9 +31,7 @@ export async function snapshotTask({ store, catalog }: TaskDeps, context: TaskCo
   const origin = isScheduled ? 'scheduled' : 'manual';
   const named = { id, stack, volume, origin, createdAt: operation.createdAt, createdBy: operation.actor } as const;
   const dataSince = dataSinceOf(records, stack, volume);
-  // Members of release 0.2.0 cannot read the newer fields.
-  const ifReadable = <T>(fields: T) => (isFeatureUsable(records, POINT_IN_TIME) ? fields : {});
-  store.checkQuota({ ...named, ...ifReadable(dataSince && { dataSince }) }, 1);
+  store.checkQuota({ ...named, ...(dataSince && { dataSince }) }, 1);
   if (exec !== undefined && !(await runCommand(current, exec, signal)))
     throw new ShoalError('conflict', msg('snapshots.exec-no-container'));
   const usage = await volumeFiles.measure(current, signal);
@@ -44,9 +40,9 @@ export async function snapshotTask({ store, catalog }: TaskDeps, context: TaskCo
   const copy = temporary.use(live ? undefined : await takeCopy(context));
   const { dockerName = current, isEmpty = usage.isEmpty } = copy?.volumes[0] ?? {};
   const paused = copy && { pausedMs: copy.pausedMs };
-  report({ bytes: 0, ...ifReadable(paused) });
+  report({ bytes: 0, ...paused });
   const { sizeBytes } = await store.add(
-    { ...named, ...ifReadable({ isEmpty, ...paused, ...(dataSince && { dataSince }) }) },
+    { ...named, isEmpty, ...paused, ...(dataSince && { dataSince }) },
     async (write) => {
       const read = () => write(counted(volumeFiles.archive(dockerName, signal), (bytes) => report({ bytes })));
       await (stop && copy === undefined ? context.whileStopped(read) : read());

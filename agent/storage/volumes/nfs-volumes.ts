@@ -70,7 +70,7 @@ export async function checkNfsVolume(
   signal: AbortSignal,
 ): Promise<void> {
   const pinned = await pinnedShares(context, stack, share);
-  // A container of 0.2.0, or from before its stack had a team, mounts the name.
+  // A container from before its stack had a team mounts the name.
   const mounted = dockerName.endsWith(suffixOf(share))
     ? pinned[0]
     : pinned.find((each) => dockerName.endsWith(suffixOf(each)));

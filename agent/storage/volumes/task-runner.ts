@@ -1,5 +1,4 @@
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
-import { POINT_IN_TIME } from '../../../protocol/features.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { problemOfError } from '../../../protocol/problem.ts';
@@ -12,7 +11,6 @@ import {
 import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
-import { isFeatureUsable } from '../../foundation/hosts/core/usable-feature.ts';
 import { type Controller, type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { type LimitSlot, SharedLimit } from '../../foundation/lib/shared-limit.ts';
@@ -270,7 +268,7 @@ export class TaskRunner {
         signal.throwIfAborted();
         const replaced = kind === 'volume-restore' ? currentCopy(records, stack, name) : undefined;
         await write([
-          activation(records, dataSince && isFeatureUsable(records, POINT_IN_TIME) ? { ...copy, dataSince } : copy),
+          activation(records, dataSince ? { ...copy, dataSince } : copy),
           ...(replaced ? [expiry(replaced, clock.nowMs() + KEEP_REPLACED_MS)] : []),
         ]);
       },

@@ -7,7 +7,7 @@ import { meshResource, type Resource } from '../../foundation/catalog/core/permi
 import { onCluster, onHost } from '../../foundation/hosts/commands.ts';
 import { clusterRecords } from '../../foundation/hosts/records.ts';
 import { acquireName } from './core/acquire-name.ts';
-import { grantOf, setGrant } from './core/grants.ts';
+import { setGrant } from './core/grants.ts';
 import { keyOfNamed } from './core/names.ts';
 import { addHost, removeHost, requestHost } from './core/private-clusters.ts';
 import { addOrInvite, answerInvitation, removeOrWithdraw } from './core/team-invitations.ts';
@@ -140,7 +140,11 @@ export const teamCommands = [
     decide: setGrant,
     event: (command) => ({
       kind: 'team.grant-set',
-      message: msg('teams.event-grant-set', grantOf(command)),
+      message: msg('teams.event-grant-set', {
+        team: command.team,
+        cluster: command.cluster,
+        privileges: command.privileges,
+      }),
     }),
   }),
   defineCommand('cluster.request-host', {

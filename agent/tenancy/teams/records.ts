@@ -1,10 +1,5 @@
 import type { OwnedKind } from '../../../protocol/schemas/tenancy/team.ts';
-import {
-  GrantRecord,
-  HostRequestRecord,
-  TeamInvitation,
-  UsedName,
-} from '../../../protocol/schemas/tenancy/team-requests.ts';
+import { Grant, HostRequestRecord, TeamInvitation, UsedName } from '../../../protocol/schemas/tenancy/team-requests.ts';
 import { teamRecords } from '../../foundation/access/records.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
@@ -13,7 +8,7 @@ export const TEAMS_STEWARD_KEY = teamRecords.prefix();
 
 export const grantRecords = defineRecordKind({
   name: 'grants',
-  schema: GrantRecord,
+  schema: Grant,
   path: (team: string, cluster: string) => `${team}/${cluster}`,
   idOf: ({ team, cluster }) => [team, cluster] as const,
   topics: ['members'],

@@ -39,7 +39,6 @@ import {
 import { certificateRoutes, consoleNameRoutes, issuerRoutes } from './routes.ts';
 import { ServedCertificates } from './served-certificates.ts';
 import type { Signer } from './signer.ts';
-import { UnusableUploads } from './unusable-uploads.ts';
 
 export const certificatesModule = {
   records: [authorityRecords, issuedRecords, uploadRecords, orderRecords, acmeRecord, consoleRecord],
@@ -71,10 +70,8 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
   let domain: string | undefined;
   let names: ReadonlySet<string> = new Set();
   const consoleNames = () => [catalog.get(consoleRecord.key())?.value.name ?? []].flat();
-  const unusable = new UnusableUploads();
   const zones = deps.challengeZones;
-  const inventory = () =>
-    readInventory(catalogViewOf(catalog), names, clock.nowMs(), (upload) => unusable.reasonOf(upload), zones().list());
+  const inventory = () => readInventory(catalogViewOf(catalog), names, clock.nowMs(), zones().list());
   const served = new ServedCertificates({ ...deps, inventory });
   const meshCa = new MeshCa({ ...deps, inventory });
   const orders = new AcmeOrders({ ...deps, inventory, zones });
@@ -130,14 +127,6 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
     stewardKey: () => AUTHORITY_STEWARD_KEY,
     requires: ['synced'],
     reconcile: () => meshCa.removeNewerAuthorities(),
-  });
-  controllers.define({
-    name: 'uploaded-certificates',
-    watches: [watchRecords(catalog, [uploadRecords], (key) => [nameIn(key)])],
-    keys: () => catalog.keys(uploadRecords.prefix()).map(nameIn),
-    stewardKey: uploadRecords.key,
-    requires: ['synced'],
-    reconcile: (name) => unusable.report(catalog.get(uploadRecords.key(name))?.value, deps.events),
   });
   controllers.define({
     name: 'served-certificates',

@@ -56,7 +56,7 @@ export function parseCertificate(upload: CertificateUpload, nowMs: number): Keye
  * Returns why nginx cannot load a chain, or undefined if it can. OpenSSL decides, at the security level that it has on Debian.
  * Debian's OpenSSL also refuses weak signatures, except a root's own. That of Node.js does not, so they are checked here.
  */
-export function whyUnloadable(certPem: string): Message | undefined {
+function whyUnloadable(certPem: string): Message | undefined {
   try {
     createSecureContext({ ciphers: 'DEFAULT:@SECLEVEL=2', cert: certPem });
     const weak = blocksOf(certPem)

@@ -1,7 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { copyDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
-import { effectiveOptions } from '../../../protocol/route-options.ts';
 import { ruleNamesOf } from '../../../protocol/route-policies.ts';
 import type { Route, RouteOptions, RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
@@ -58,9 +57,8 @@ export interface IngressReaderDeps {
 
 const WARNINGS_MAX = 8;
 
-/** Returns the options as the API shows them: those in effect, without password hashes. */
-function shownOptions(stored: RouteOptions): RouteOptions {
-  const options = effectiveOptions(stored);
+/** Returns the options as the API shows them, without password hashes. */
+function shownOptions(options: RouteOptions): RouteOptions {
   const policies = options.policies?.map(({ basicAuth, ...rules }) => ({
     ...rules,
     ...(basicAuth && { basicAuth: basicAuth.map(({ name }) => ({ name })) }),
@@ -206,7 +204,7 @@ export function createIngressReader({
       if (!plan.ok) throw new ShoalError(plan.code, plan.codedDetail, { fieldErrors: plan.fieldErrors });
       const [current, ids] = [routesOfApp(catalog, stack, app), plan.routes.map(({ id }) => id)];
       const awaited = portsToAwait([...current.filter(({ id }) => !ids.includes(id)), ...plan.routes], ids);
-      return { routes: plan.routes.map(describer(plan.routes)), ...awaitedPortsField(catalog, current, awaited) };
+      return { routes: plan.routes.map(describer(plan.routes)), ...awaitedPortsField(current, awaited) };
     },
 
     async status() {

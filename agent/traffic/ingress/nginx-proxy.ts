@@ -10,7 +10,7 @@ import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
 import { readIfPresent, writePrivateFile } from '../../foundation/lib/local-files.ts';
 import { readStartError } from '../../foundation/lib/start-error.ts';
-import { encodeState, replacedRoutes, skipRoute } from './core/encode-state.ts';
+import { encodeState, replacedRoutes } from './core/encode-state.ts';
 import {
   canBind,
   formatListeners,
@@ -31,7 +31,7 @@ const MAX_STATE_BYTES = 16 * 2 ** 20;
 const DIGEST_BYTES = 128;
 const TIMEOUT_MS = 10_000;
 const RELOAD_POLL_MS = 20;
-/** Updates are folded into a whole state after this size or time. The code of 0.2.0 does not read them after a rollback. */
+/** Updates are folded into a whole state after this size or time. */
 const FOLD_AFTER = { sizeBytes: 2 ** 20, delayMs: 30_000 };
 
 /** A state that nginx has, with the updates that have led to it. */
@@ -71,10 +71,10 @@ export class NginxProxy implements HttpProxy {
         this.#loaded = before && (await this.#update(before, state, deadline).catch(() => undefined));
         if (this.#loaded !== undefined) return this.#loaded.result;
         const { digest, listeners, stream } = await this.#call('/status', responses.status, deadline);
-        const { served, problem } = this.#supported(state, stream !== undefined);
-        const loadedDigest = await this.#load(served, digest, deadline);
-        const bindable = problem === undefined ? served : { ...served, passthroughs: [] };
-        const takenPorts = await this.#listen(bindable, { listeners, stream: stream ?? '' }, deadline);
+        const problem = this.#problemWith(state);
+        const loadedDigest = await this.#load(state, digest, deadline);
+        const bindable = problem === undefined ? state : { ...state, passthroughs: [] };
+        const takenPorts = await this.#listen(bindable, { listeners, stream }, deadline);
         this.#loaded = { state, digest: loadedDigest, result: { takenPorts, ...(problem && { problem }) } };
         return this.#loaded.result;
       }),
@@ -88,7 +88,7 @@ export class NginxProxy implements HttpProxy {
       const known = this.#counters;
       const { version, ...stats } = await this.#call(`/stats?version=${known.version}`, responses.stats, deadline);
       if (version === known.version) return { ...stats, routes: known.routes };
-      this.#counters = { version: version ?? '', routes: stats.routes };
+      this.#counters = { version, routes: stats.routes };
       return stats;
     });
   }
@@ -128,9 +128,7 @@ export class NginxProxy implements HttpProxy {
     if (routes.length === 0) {
       if (before.result.takenPorts.length > 0 || before.result.problem !== undefined) return undefined;
       const { digest, listeners, stream } = await this.#call('/status', responses.status, signal);
-      return digest === before.digest && stream !== undefined && listeners + stream === this.#listeners
-        ? before
-        : undefined;
+      return digest === before.digest && listeners + stream === this.#listeners ? before : undefined;
     }
     const digest = digestOf(before.digest + JSON.stringify(routes));
     const line = `${JSON.stringify({ after: before.digest, digest, routes })}\n`;
@@ -143,18 +141,9 @@ export class NginxProxy implements HttpProxy {
     return { ...before, state, digest, updates };
   }
 
-  /** Leaves out what this host's nginx cannot serve. The code of 0.2.0 would ignore policies, and so serve protected routes openly. */
-  #supported(state: ProxyState, isCurrent: boolean): { served: ProxyState; problem?: Message } {
-    const { passthroughs, proxyProtocolPorts, ...rest } = state;
-    if (isCurrent) {
-      const lacksModule = passthroughs !== undefined && !existsSync(join(this.#directory, 'stream-module.so'));
-      return { served: state, ...(lacksModule && { problem: msg('proxy.no-stream-module') }) };
-    }
-    const routes = state.routes.map((route) => (route.policies ? skipRoute(route, 'the proxy is out of date') : route));
-    const isAffected =
-      (passthroughs ?? proxyProtocolPorts ?? state.trustedProxies ?? state.routes.find(({ policies }) => policies)) !==
-      undefined;
-    return { served: { ...rest, routes }, ...(isAffected && { problem: msg('proxy.outdated') }) };
+  #problemWith({ passthroughs }: ProxyState): Message | undefined {
+    const lacksModule = passthroughs !== undefined && !existsSync(join(this.#directory, 'stream-module.so'));
+    return lacksModule ? msg('proxy.no-stream-module') : undefined;
   }
 
   async #load(state: ProxyState, loadedDigest: string, signal: AbortSignal): Promise<string> {
@@ -175,8 +164,8 @@ export class NginxProxy implements HttpProxy {
 
   /** Reloads nginx if its listeners must change. Returns the ports left out, since one that cannot be bound fails a whole reload. */
   async #listen(state: ProxyState, loaded: ListenerConfig, signal: AbortSignal): Promise<number[]> {
-    const isLoaded = (config: ListenerConfig, status: Partial<ListenerConfig> = loaded) =>
-      config.listeners === status.listeners && config.stream === (status.stream ?? '');
+    const isLoaded = (config: ListenerConfig, status = loaded) =>
+      config.listeners === status.listeners && config.stream === status.stream;
     const wanted = listenersOf(state);
     this.#listeners = loaded.listeners + loaded.stream;
     if (isLoaded(formatListeners(state, wanted, this.#hasIpv6 ?? true, loaded))) return [];

@@ -19,12 +19,11 @@ export const PathCountsSchema = Type.Unsafe<PathCounts>(
 export const UnitActivitySchema = Type.Object({ idleMs: Type.Optional(Count), isHeld: Type.Optional(Type.Boolean()) });
 /** The responses of nginx/control.lua. */
 export const responses = {
-  /** `stream` is absent while nginx still runs the code of 0.2.0. */
   status: Compile(
     Type.Object({
       digest: Type.String(),
       listeners: Type.String(),
-      stream: Type.Optional(Type.String()),
+      stream: Type.String(),
       isReloading: Type.Optional(Type.Boolean()),
     }),
   ),
@@ -32,7 +31,7 @@ export const responses = {
   stats: Compile(
     Type.Object({
       bootId: Type.String(),
-      version: Type.Optional(Type.String()),
+      version: Type.String(),
       routes: Type.Array(RouteStats),
       breakers: Type.Array(Type.Object(Breaker)),
       transitions: Type.Array(Type.Object({ sequence: Count, ...Breaker })),

@@ -15,7 +15,7 @@ import { occupiedPortsOf, type RouteTable } from './core/route-table.ts';
 import type { PortQueries, PortQueriesDeps } from './port-queries.ts';
 
 const PORTS_MAX = 64;
-/** A host of 0.2.0 does not know the call, so several hosts are tried. */
+/** Several hosts are tried, because one may not respond. */
 const HOSTS_MAX = 3;
 
 const Ports = Type.Array(Type.Integer({ minimum: 1, maximum: 65_535 }), { maxItems: PORTS_MAX });

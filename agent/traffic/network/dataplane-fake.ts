@@ -18,8 +18,8 @@ import type {
 /** A network service in memory. Like the real one, it outlives the agent. */
 export class FakeDataplane implements Dataplane {
   model: NetworkModel | undefined;
-  /** Set it to 0 for a restart, or to undefined for a service of 0.2.0. */
-  sequence: number | undefined = 0;
+  /** Set it to 0 for a restart. */
+  sequence = 0;
   /** How many times the state has changed. */
   reconfigurations = 0;
   isDown = false;
@@ -61,7 +61,7 @@ export class FakeDataplane implements Dataplane {
       mtu: this.mtu,
       resolvConfPath: '/run/resolv.conf',
       hasState: this.model !== undefined,
-      ...(this.sequence !== undefined && { sequence: this.sequence }),
+      sequence: this.sequence,
       ...(this.problem && { problem: this.problem }),
     };
   }
@@ -71,16 +71,15 @@ export class FakeDataplane implements Dataplane {
     return this.state;
   }
 
-  async apply(state: NetworkState): Promise<number | undefined> {
+  async apply(state: NetworkState): Promise<number> {
     this.#checkUp();
     if (!isDeepStrictEqual(state, this.state)) this.reconfigurations += 1;
     this.model = new NetworkModel(state);
-    return this.sequence === undefined ? undefined : ++this.sequence;
+    return ++this.sequence;
   }
 
   async update(after: number, update: NetworkUpdate): Promise<number | undefined> {
     this.#checkUp();
-    if (this.sequence === undefined) throw new ShoalError('not-ready', verbatim('unknown method'));
     if (after !== this.sequence || update.settings.subnet) return undefined;
     if (!isEmptyUpdate(update)) this.reconfigurations += 1;
     this.model?.apply(update);

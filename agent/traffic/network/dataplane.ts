@@ -12,12 +12,12 @@ export interface DataplaneStatus {
   readonly mtu: number;
   /** The file that containers mount as `/etc/resolv.conf`. It exists once a state has been applied. */
   readonly resolvConfPath: string;
-  /** The host's own DNS servers. Absent if the service is of 0.2.0. */
+  /** The host's own DNS servers. */
   readonly resolvers?: readonly string[];
   /** False until the first state after a reboot is applied. */
   readonly hasState: boolean;
-  /** The number of the last state or update, or 0 after a restart. Absent if the service is of 0.2.0, which takes no updates. */
-  readonly sequence?: number;
+  /** The number of the last state or update, or 0 after a restart. */
+  readonly sequence: number;
   /** Why the state cannot be applied at the moment. */
   readonly problem?: Message;
   /** Why a side task keeps failing, such as the monitor of the firewall. Traffic still flows. */
@@ -71,7 +71,7 @@ export interface Dataplane {
   /** Returns the state that was applied last, or undefined after a reboot. */
   lastState(signal: AbortSignal): Promise<NetworkState | undefined>;
   /** Resolves to the new `sequence` once the state is in effect. Applying an unchanged state reconfigures nothing. */
-  apply(state: NetworkState, signal: AbortSignal): Promise<number | undefined>;
+  apply(state: NetworkState, signal: AbortSignal): Promise<number>;
   /** Like `apply`, for a difference to the state with the number `after`. Resolves to undefined if it needs the whole state instead. */
   update(after: number, update: NetworkUpdate, signal: AbortSignal): Promise<number | undefined>;
   /** Probes the host with this subnet, which may be this host. A quick probe takes at most a second, and starts no program. */

@@ -15,7 +15,6 @@ import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/i
 import { bypassDockerResolver } from './bypass-docker-resolver.ts';
 import { networkCommands } from './commands.ts';
 import { checkAttachments } from './core/check-attachments.ts';
-import { legacyAccessChecks } from './core/egress-policy.ts';
 import { createNetworkApi } from './create-api.ts';
 import type { Dataplane } from './dataplane.ts';
 import { DesiredServices } from './desired-services.ts';
@@ -108,7 +107,6 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   const networkReport = (): NetworkReport | undefined => (isOn ? health.report : { hasOwnFault: true });
   const network: NetworkHandle = controller;
   const diagnostics = new NetworkDiagnostics({ ...deps, controller, isOn });
-  diagnostics.add(async () => legacyAccessChecks(catalogView, deps.view.nameOf(deps.hostId)));
   const adds: Implementations<typeof networkModule.adds> = {
     attachmentsValid: (command) => checkAttachments(command, catalogView),
   };

@@ -47,7 +47,6 @@ export interface NatPathsDeps {
   readonly hosts: Pick<NetworkHosts, 'all' | 'changed'>;
   readonly view: MeshView;
   readonly catalog: Pick<Catalog, 'get'>;
-  readonly canRelay: (hostId: HostId) => boolean;
   readonly hostChanges: HostChanges;
   readonly calls: Calls;
   readonly clock: Clock;
@@ -220,12 +219,13 @@ export class NatPaths {
 
   /** Probes the possible relays, and some of the paths. */
   async #probe(signal: AbortSignal): Promise<Result> {
-    const { hostId: self, hosts, view, canRelay, clock } = this.#deps;
+    const { hostId: self, hosts, view, clock } = this.#deps;
     const candidates = relayCandidates(
       [...hosts.all()].flatMap(([hostId, { condition }]) => {
         const host = view.host(hostId);
         const isGone = condition === 'lost' || host?.record?.isShuttingDown;
-        if (hostId === self || isGone || this.#isBehindNat(hostId) || !canRelay(hostId)) return [];
+        // A relay can read the traffic that it forwards, so a worker must not be one.
+        if (hostId === self || isGone || this.#isBehindNat(hostId) || view.isWorker(hostId)) return [];
         return { hostId, isInOwnZone: host?.labels.zone === view.host(self)?.labels.zone };
       }),
     );

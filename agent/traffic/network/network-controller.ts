@@ -81,7 +81,7 @@ export class NetworkController implements NetworkHandle {
   #settings: HostSettings | undefined;
   #applied: (Applied & { readonly services: Map<string, ServiceState> }) | undefined;
   /** Present while the network service is known to have the applied state. */
-  #sent: { readonly sequence: number | undefined } | undefined;
+  #sent: { readonly sequence: number } | undefined;
   #publicDnsSource: ((served: PublicDns | undefined) => PublicDns | undefined) | undefined;
   #publicDns: PublicDns | undefined;
   #statusDueMs = 0;
@@ -282,7 +282,7 @@ export class NetworkController implements NetworkHandle {
   /** An update shows whether the service has restarted, so it needs no status of its own. */
   async #readStatus(signal: AbortSignal): Promise<DataplaneStatus> {
     const { dataplane, clock } = this.#deps;
-    if (this.#applied && this.#sent?.sequence && clock.monotonicMs() < this.#statusDueMs) return this.#applied.status;
+    if (this.#applied && this.#sent && clock.monotonicMs() < this.#statusDueMs) return this.#applied.status;
     const status = await dataplane.status(signal);
     this.#statusDueMs = clock.monotonicMs() + STATUS_EVERY_MS;
     if (!status.hasState || status.sequence !== this.#sent?.sequence) this.#sent = undefined;
@@ -300,7 +300,7 @@ export class NetworkController implements NetworkHandle {
     if (this.#sent !== undefined && this.#applied !== undefined) {
       const update = { settings: changedSettings(this.#applied.state, settings), services };
       if (isEmptyUpdate(update) && status.problem === undefined) return;
-      if (this.#sent.sequence !== undefined) sequence = await dataplane.update(this.#sent.sequence, update, signal);
+      sequence = await dataplane.update(this.#sent.sequence, update, signal);
     }
     this.#sent = { sequence: sequence ?? (await dataplane.apply(joinState(settings, desired.states), signal)) };
   }

@@ -35,7 +35,7 @@ export class SocketDataplane implements Dataplane {
     return this.#call({ method: 'lastState' }, signal);
   }
 
-  apply(state: NetworkState, signal: AbortSignal): Promise<number | undefined> {
+  apply(state: NetworkState, signal: AbortSignal): Promise<number> {
     return this.#call({ method: 'apply', state }, signal, APPLY_TIMEOUT_MS);
   }
 

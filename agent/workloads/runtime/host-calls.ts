@@ -107,11 +107,11 @@ export class HostCalls {
     return this.#calls.call(hostId, releaseCall, { reservationId });
   }
 
-  /** Resolves to false if the host does not respond, and to `unsupported` if it runs 0.2.0. */
-  revoke(hostId: HostId, reservationId: ReservationId): Promise<boolean | 'unsupported'> {
+  /** Resolves to false if the host does not respond. */
+  revoke(hostId: HostId, reservationId: ReservationId): Promise<boolean> {
     return this.#calls.call(hostId, revokeCall, { reservationId }).catch((error: unknown) => {
       if (!(error instanceof ShoalError)) throw error;
-      return error.codedMessage.code === 'mesh.unknown-method' && 'unsupported';
+      return false;
     });
   }
 

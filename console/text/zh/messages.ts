@@ -137,7 +137,6 @@ export const zh: Messages = {
   'certificate.source.uploaded': '已上传',
   'certificate.state.active': '使用中',
   'certificate.state.expired': '已过期',
-  'certificate.state.unusable': '无法使用',
   'certificate.state.standby': '备用',
   'certificate.state.unused': '未使用',
   'certificate.tooLarge': '文件过大，不可能是证书或私钥',

@@ -227,7 +227,7 @@ export const HostRecord = Type.Object(
     name: Name,
     /** The multiaddrs of its agent, without the peer id. */
     addresses: Type.Array(Type.String({ maxLength: 256 }), { maxItems: limits.addresses }),
-    /** The `ADDRESS:PORT` of its HTTP API. This is a loopback address if the API listens on no other. Older agents omit it. */
+    /** The `ADDRESS:PORT` of its HTTP API. This is a loopback address if the API listens on no other. */
     api: Type.Optional(apiAddress),
     agentVersion: Type.String({ maxLength: 64 }),
     protocolVersion: Type.Integer({ minimum: 1 }),

@@ -60,11 +60,6 @@ export const SignInPolicy = Type.Object(
 );
 export type SignInPolicy = Type.Static<typeof SignInPolicy>;
 
-/** `since` is when the limit was turned on. It stands in for a sign-in that an older agent did not record. */
-export const SignInPolicyRecord = Type.Object({
-  isSecondFactorRequired,
-  sso: Type.Optional(Type.Object({ maxAgeMs: ssoMaxAgeMs, since: Timestamp })),
-});
 export const SignInPolicyUpdate = requestBody(
   'SignInPolicyUpdate',
   { isSecondFactorRequired: Type.Optional(isSecondFactorRequired), ssoMaxAgeMs: Type.Optional(orNull(ssoMaxAgeMs)) },

@@ -59,7 +59,7 @@ const DeliveryState = Type.Object({
 });
 export type DeliveryState = Type.Static<typeof DeliveryState>;
 
-/** The state of one channel, as one sender last wrote it. Agents of 0.2.0 store it and pass it on. */
+/** The state of one channel, as one sender last wrote it. */
 export const DeliveryRecord = Type.Object({
   team: Type.Optional(Name),
   /** Tells the channel from an earlier one with its name. */

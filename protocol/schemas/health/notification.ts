@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { channelFormatNames } from '../../channel-formats.ts';
+import { type ChannelFormat, channelFormatNames } from '../../channel-formats.ts';
 import { EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { DeliveryStatus } from './delivery.ts';
@@ -55,11 +55,6 @@ export const ChannelRecord = Type.Object({
   teamCreatedAt: Type.Optional(Timestamp),
 });
 export type ChannelRecord = Type.Static<typeof ChannelRecord>;
-
-/** The ids of the current incidents that need no further delivery to a channel. */
-export const NotifiedRecord = Type.Object({
-  ids: Type.Array(Type.String({ maxLength: 400 }), { maxItems: notificationLimits.incidents }),
-});
 
 export const NotificationChannelChange = requestBody(
   'NotificationChannelChange',

@@ -139,10 +139,7 @@ export const LogRequest = Type.Object({
   extra: Type.Optional(ExtraName),
   follow: Type.Boolean(),
   since: Type.Optional(Timestamp),
-  /**
-   * Overrides `since` with a duration, which the host applies to its own clock, the clock of the line timestamps. Older agents
-   * use `since`.
-   */
+  /** Overrides `since` with a duration, which the host applies to its own clock, the clock of the line timestamps. */
   agoMs: Type.Optional(Type.Number({ minimum: 0 })),
   /** Like `since`, but excludes a line with exactly this timestamp. */
   after: Type.Optional(Timestamp),

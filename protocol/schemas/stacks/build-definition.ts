@@ -169,8 +169,7 @@ export const BuildDefinitionSpec = requestBody('BuildDefinitionSpec', {
         additionalApps: Type.Optional(
           Type.Array(AppName, {
             maxItems: 15,
-            description:
-              'They get the same image, each in its own rollout. If omitted while `app` stays the same, the stored list is kept.',
+            description: 'They get the same image, each in its own rollout.',
           }),
         ),
         cluster: Type.Optional(Type.String({ ...Name, description: 'Required if the app runs in several clusters.' })),

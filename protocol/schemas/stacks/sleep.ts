@@ -4,7 +4,7 @@ import { Timestamp } from '../foundation/common.ts';
 
 const range = { minimum: SLEEP_AFTER_MS.min, maximum: SLEEP_AFTER_MS.max };
 
-export const storedSleepAfterMs = Type.Optional(range);
+export const storedSleepAfterMs = Type.Optional(Type.Integer(range));
 
 export const sleepAfterMsChange = Type.Optional(
   Type.Union([Type.Integer(range), Type.Literal(0)], {

@@ -40,7 +40,7 @@ export const StackRisk = Type.Object({
 });
 export type StackRisk = Type.Static<typeof StackRisk>;
 
-/** The parts of a plan that users review. They are absent if the files have errors, or the agent runs 0.2.0. */
+/** The parts of a plan that users review. They are absent if the files have errors. */
 export const StackReview = Type.Object({
   diff: Type.Optional(Type.Array(FieldChange, { description: 'What changes in the apps that exist and stay.' })),
   overrides: Type.Optional(

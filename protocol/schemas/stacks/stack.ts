@@ -103,7 +103,7 @@ export const Stack = Type.Object(
     /** Absent if the stack follows a repository, and has nothing deployed. */
     operationId: Type.Optional(OperationIdSchema),
     git: Type.Optional(GitSummary),
-    /** Whether the stack's files are stored. They are not after a deploy with Shoal 0.2.0, or of a `document`. */
+    /** Whether the stack's files are stored. They are not after the deploy of a `document`. */
     hasSource: Type.Optional(Type.Boolean()),
     preview: Type.Optional(PreviewOrigin),
     fork: Type.Optional(ForkOrigin),

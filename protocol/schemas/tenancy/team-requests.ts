@@ -1,11 +1,5 @@
 import Type from 'typebox';
-import {
-  acquirableKinds,
-  firstPrivileges,
-  namedPrivilegeKinds,
-  type Privilege,
-  privileges,
-} from '../../team-values.ts';
+import { acquirableKinds, namedPrivilegeKinds, type Privilege, privileges } from '../../team-values.ts';
 import { AppName, Description, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
 import { command, orNull, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
 import { Destinations } from '../traffic/egress.ts';
@@ -36,14 +30,6 @@ const Privileges = Type.Array(PrivilegeSchema, { maxItems: 64 });
 /** What a mesh admin allows a team in one cluster. */
 export const Grant = Type.Object({ team: Name, cluster: Name, privileges: Privileges }, { $id: 'Grant' });
 export type Grant = Type.Static<typeof Grant>;
-
-/** A grant as it is stored. An agent of 0.2.0 rejects a record with an unknown name in `privileges`. */
-export const GrantRecord = Type.Object({
-  ...Grant.properties,
-  privileges: Type.Array(Type.Enum(firstPrivileges), { maxItems: firstPrivileges.length }),
-  laterPrivileges: Type.Optional(Privileges),
-});
-export type GrantRecord = Type.Static<typeof GrantRecord>;
 
 /** A deployment, run, route or running build that uses privileges which its team does not have. */
 export const GrantUse = Type.Object(
@@ -118,7 +104,7 @@ export const teamCommands = [
   command('owner.claim', { type: AcquirableKind, name: OwnedName, team: Name }),
   command('owner.set', { type: OwnedKind, name: OwnedName, team: Name, from: orNull(Name) }),
   command('owner.delete', { type: OwnedKind, name: OwnedName }),
-  command('grant.set', GrantRecord.properties),
+  command('grant.set', Grant.properties),
   command('cluster.request-host', clusterHost),
   command('cluster.add-host', clusterHost),
   command('cluster.remove-host', clusterHost),

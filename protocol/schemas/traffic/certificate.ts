@@ -119,20 +119,13 @@ export const Certificate = Type.Object(
     source: Type.Union([Type.Literal('uploaded'), Type.Literal('acme'), Type.Literal('mesh-ca')]),
     challenge: Type.Optional(ChallengeType),
     state: Type.Union(
-      [
-        Type.Literal('active'),
-        Type.Literal('standby'),
-        Type.Literal('unused'),
-        Type.Literal('expired'),
-        Type.Literal('unusable'),
-      ],
+      [Type.Literal('active'), Type.Literal('standby'), Type.Literal('unused'), Type.Literal('expired')],
       {
         description:
-          '`active`: served for a route. `standby`: another certificate takes precedence. `unused`: no route has any of its names. ' +
-          '`unusable`: the proxy cannot load it, and `problem` says why.',
+          '`active`: served for a route. `standby`: another certificate takes precedence. `unused`: no route has any of its names.',
       },
     ),
-    /** Why an upload is unusable, or why ACME does not order this name. */
+    /** Why ACME does not order this name. */
     problem: Type.Optional(detailOf(certificateLimits.detailLength)),
     issuer: Issuer,
     notBefore: Timestamp,

@@ -68,7 +68,7 @@ export const containerNetworkFields = {
   address: Type.Optional(Ipv4),
   /** Its address on a macvlan network. */
   lanAddress: Type.Optional(Ipv4),
-  /** Absent if it has the name of its host, or was created by Shoal 0.2.0. */
+  /** Absent if it has the name of its host. */
   hostname: Type.Optional(Type.String({ maxLength: 1_024 })),
   ...networkSpecFields,
 };

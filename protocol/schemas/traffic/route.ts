@@ -12,9 +12,6 @@ import { AddressRange, policyLimits, RoutePolicy } from './route-policy.ts';
 
 const closed = { additionalProperties: false } as const;
 
-/** The feature of everything that routes and the ingress settings have gained since 0.2.0. */
-export const ROUTE_POLICIES = 'route-policies';
-
 export { NO_TIMEOUT_MS };
 
 export const routeLimits = {
@@ -112,8 +109,6 @@ const optionFields = {
 export const RouteOptions = Type.Object({
   ...optionFields,
   fallback: Type.Optional(RouteFallback),
-  /** Only stored. It tells a limit that a user has chosen from the equal default of 0.2.0. */
-  isMaxBodyChosen: Type.Optional(Type.Boolean()),
 });
 export type RouteOptions = Type.Static<typeof RouteOptions>;
 

@@ -228,7 +228,7 @@ it('resets an override once its removal is confirmed, and compares stacks', asyn
   expect(deploy.mock.lastCall?.[1]).toEqual({ reset, acceptedRisks: ['a'] });
 });
 
-it('explains that a stack of 0.2.0 has no stored source', async () => {
+it('explains that a stack that was deployed from a document has no stored source', async () => {
   await page.goto(`${url}/#/stacks/shop/source`);
   await page.getByText('Shoal has no files of this stack').waitFor();
   expect(await button('Promote').or(button('Export')).count()).toBe(0);

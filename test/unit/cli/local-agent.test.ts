@@ -1,8 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { localAgent } from '../../../agent/cli/client/local-agent.ts';
 import { createApi } from '../../../agent/daemon/api.ts';
 import { listenSocket } from '../../../agent/foundation/http/socket-listener.ts';
 import { silentLog } from '../../../agent/foundation/lib/log.ts';
@@ -46,16 +45,6 @@ it('never falls back to the port, under any of its names', async () => {
       stderr: expect.stringContaining('api.sock: the agent is not running'),
     });
   expect(seen.onPort).toBe(0);
-});
-
-it('follows a downgrade to a release without the socket', async () => {
-  const { path } = await host();
-  mkdirSync(path('bin'));
-  for (const program of ['shoal', 'shoal-ports']) writeFileSync(path(`bin/${program}`), '');
-  const { socketPathOf, url } = localAgent({ SHOAL_DATA_DIR: path('.') }, path('.'));
-  expect(socketPathOf(new URL(url))).toBe(path('api.sock'));
-  rmSync(path('bin/shoal-ports'));
-  expect(socketPathOf(new URL(url))).toBeUndefined();
 });
 
 it("does not send root's token to another plain address", async () => {

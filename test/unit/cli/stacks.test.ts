@@ -110,7 +110,7 @@ test('a directory is imported only if the plan asks for it, and its snapshot is 
   api.json(PLAN, { ...plan, seeds: [name] }).problem(DEPLOY, 409, 'in-progress', 'busy');
   expect((await compose('up')).stderr).toContain('busy');
   expect(String(execFileSync('tar', ['-xzO', './a.txt'], { input: bodies(IMPORT)[0] as Buffer }))).toBe('first');
-  expect(bodies(DEPLOY)[1]).toMatchObject({ document: { volumes: [{ seed: { snapshot: 'snap_1' } }] } });
+  expect(bodies(DEPLOY)[1]).toMatchObject({ compose: { directories: [{ snapshot: 'snap_1' }] } });
   expect(api.asked('DELETE /v1/stacks/shop/volume-snapshots/snap_1')).toHaveLength(1);
 });
 
@@ -149,7 +149,7 @@ test('a service is built on the mesh and deployed by digest, unless its build fa
     recipe: { dockerfile: '.uploaded.Dockerfile', args: { A: '1' } },
     limits: { memoryBytes: 2 ** 31 },
   });
-  expect(bodies(DEPLOY)).toMatchObject([{ document: { apps: [{ spec: { image: `shop/web@${DIGEST}` } }] } }]);
+  expect(bodies(DEPLOY)).toMatchObject([{ compose: { images: [{ image: `shop/web@${DIGEST}` }] } }]);
 });
 
 test.each([
@@ -162,7 +162,7 @@ test.each([
   api.json(`GET ${PATH}`, { ...stack, apps: [{ ...web, image: 'shop/web@sha256:old' }] });
   api.list('GET /v1/builds', [{ source: { type: 'upload', contextHash }, result: { digest: 'sha256:old' } }]);
   await compose('up shop');
-  expect(bodies(DEPLOY)).toMatchObject([{ document: { apps: [{ spec: { image: `shop/web@${digest}` } }] } }]);
+  expect(bodies(DEPLOY)).toMatchObject([{ compose: { images: [{ image: `shop/web@${digest}` }] } }]);
 });
 
 test('services with the same build share one image', async () => {
@@ -170,8 +170,8 @@ test('services with the same build share one image', async () => {
   write('Dockerfile', 'FROM scratch');
   buildsEnd('succeeded');
   await compose('up shop');
-  const apps = ['a', 'a', 'c'].map((name) => ({ spec: { image: `shop/${name}@${DIGEST}` } }));
-  expect(bodies(DEPLOY)).toMatchObject([{ document: { apps } }]);
+  const images = ['a', 'a', 'c'].map((name) => ({ image: `shop/${name}@${DIGEST}` }));
+  expect(bodies(DEPLOY)).toMatchObject([{ compose: { images } }]);
 });
 
 test('a service with a setting that the mesh lacks is built locally', async () => {
@@ -215,7 +215,7 @@ test('a locally built image is deployed by digest, and build arguments stay off 
   write('Dockerfile', 'FROM scratch');
   write('docker', `#!/bin/sh\necho "$@" >>"$0.log"; echo "got $TOKEN, digest: ${DIGEST}"`);
   expect((await compose('stack deploy shop --registry h1:5443')).stderr).toContain('got hunter2');
-  expect(bodies(DEPLOY)).toMatchObject([{ document: { apps: [{ spec: { image: `shop/web@${DIGEST}` } }] } }]);
+  expect(bodies(DEPLOY)).toMatchObject([{ compose: { images: [{ image: `shop/web@${DIGEST}` }] } }]);
   const calls = readFileSync(join(directory, 'docker.log'), 'utf8');
   expect(calls).toContain('push -- h1:5443/shop/web:');
   expect(calls).not.toMatch(/hunter2|login/);
@@ -235,6 +235,7 @@ test('stack ls, show, logs and rollback work on a deployed stack', async () => {
   expect((await run('stack show shop')).stdout).toMatch(/web +replicated +1\/2 +nginx +http/);
   expect((await run('stack logs shop')).stdout).toBe('shop-web-0 hello\n');
   expect((await run('stack logs shop db')).stderr).toContain('has no app db');
+  api.json(`POST ${PATH}/rollback/plan`, { ...plan, revision: 2 });
   await run('stack rollback shop --to 2');
   expect(bodies(`POST ${PATH}/rollback`)).toEqual([{ to: 2 }]);
 });
@@ -281,17 +282,4 @@ test('stack rm deletes volumes only after a confirmation', async () => {
 
 test('deploy -f points to stack deploy for a Compose file', async () => {
   expect((await compose('deploy shop/web')).stderr).toContain('next: shoal stack deploy NAME -f');
-});
-
-test('up leaves out the newer settings only for a mesh that runs 0.2.0, and says so', async () => {
-  api.on(PLAN, (response, { body }) => {
-    const isRefused = JSON.stringify(body).includes('"compose":true');
-    const problem = { code: 'invalid-request', status: 400, title: 'Invalid', detail: 'unknown field' };
-    response.writeHead(isRefused ? 400 : 200).end(JSON.stringify(isRefused ? problem : plan));
-  });
-  api.list('GET /v1/hosts', [{ features: ['compose-parity'] }]);
-  expect((await compose('up')).stderr).toContain('unknown field');
-  api.list('GET /v1/hosts', [{ features: [] }]);
-  expect(await compose('up')).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('still run Shoal 0.2.0') });
-  expect(JSON.stringify(bodies(DEPLOY))).not.toContain('"compose":true');
 });

@@ -1,13 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { canOpen, expiryTone } from '../../../console/screens/traffic/network/display.ts';
 import { changeOf, draftOf, type RouteDraft } from '../../../console/screens/traffic/network/route-draft.ts';
-import { effectiveOptions } from '../../../protocol/route-options.ts';
 import { defaultRouteOptions, NO_TIMEOUT_MS } from '../../../protocol/schemas/traffic/route.ts';
 
 describe('the route dialog', () => {
   const address = { host: 'shop.example.com', targetPort: 80 };
   const fallback = { status: 200, body: 'Soon', contentType: 'text/html' };
-  const options = effectiveOptions({ ...defaultRouteOptions, timeoutMs: 1_500, fallback });
+  const options = { ...defaultRouteOptions, timeoutMs: 1_500, fallback };
   const initial = draftOf({ ...address, default: true, options });
   const valid = (value: object) => ({ value, faults: new Map() });
 
@@ -19,7 +18,8 @@ describe('the route dialog', () => {
     [{ redirect: 'auto' }, { options: { autoRedirectHttps: true } }],
     [{ redirect: 'always' }, { options: { redirectHttps: true } }],
     [{ accessLog: 'off' }, { options: { accessLog: 'off' } }],
-    [{ breakerStatuses: '502, 503' }, { options: { breakerStatuses: ['502', '503'], breakerTimeouts: true } }],
+    [{ breakerStatuses: '502, 503' }, { options: { breakerStatuses: ['502', '503'] } }],
+    [{ breakerTimeouts: true }, { options: { breakerTimeouts: true } }],
     [
       { breakerSlowMs: '2s', breakerErrorPercent: '50' },
       { options: { breakerSlowMs: 2_000, breakerErrorPercent: 50 } },
@@ -30,7 +30,7 @@ describe('the route dialog', () => {
       { options: { fallback: { app: 'static', port: 80 } } },
     ],
     [{ fallbackKind: 'none' }, { options: { fallback: null } }],
-  ])('sends only what changed in a route from 0.2.0 with %j', (change, sent) => {
+  ])('sends only what changed in a route with %j', (change, sent) => {
     expect(changeOf({ ...initial, ...change }, initial)).toEqual(valid({ ...address, ...sent }));
   });
 

@@ -71,7 +71,7 @@ async function showWhatIf(session: Session, _flags: object, [subject]: readonly 
     );
 }
 
-/** Shows on standard error what the mesh lacks without a host. A drain goes ahead even if this fails, as it does on an older agent. */
+/** Shows on standard error what the mesh lacks without a host. A drain goes ahead even if this fails. */
 export async function noteLoss(session: Session, host: string): Promise<void> {
   if (session.options.json === true || session.options.quiet === true) return;
   try {

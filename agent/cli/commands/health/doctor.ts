@@ -306,7 +306,7 @@ function detailIn(text: string): string {
   return text.slice(0, 200);
 }
 
-/** Skips a check that needs a mesh-wide role or a newer agent, so that the others still run. */
+/** Skips a check that needs a mesh-wide role, so that the others still run. */
 async function ifPermitted<T>(response: Promise<T>, empty: NoInfer<T>): Promise<T> {
   try {
     return await response;

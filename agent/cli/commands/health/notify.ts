@@ -102,7 +102,6 @@ async function setChannel(session: Session, flags: ChannelFlags, args: readonly 
   const url = urlFile && (await readUrl(session, urlFile));
   const secret = secretFile && (await readPassword(session, secretFile, '--secret-file'));
   const settings = { url, secret, recipients, chatId, topicId, priority };
-  // An agent of 0.2.0 requires the format.
   const format = flags.slack ? 'slack' : (flags.format ?? detectFormat(settings));
   const api = await session.api();
   const body = { ...settings, format };

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
-import { hasCode, usageError } from '../../cli-error.ts';
+import { usageError } from '../../cli-error.ts';
 import type { Handle } from '../../command-module.ts';
 import { type ConfirmFlags, withConfirmFlags } from '../../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
@@ -67,12 +67,9 @@ async function rollBack(
   const params = { stack: parseName(name, 'stack') };
   const body = { to: flags.to, healthyDeadlineMs: flags.healthyDeadline };
   const api = await session.api();
-  // An agent of 0.2.0 cannot plan a rollback. If the revision is what is missing, the rollback itself says so.
-  const plan = await api
-    .call('planStackRollback', { params, body, isSafeToRetry: true })
-    .catch((error: unknown) => (hasCode(error, 'not-found') && !flags.dryRun ? undefined : Promise.reject(error)));
-  if (plan && !show(session, flags, plan)) return;
-  const confirmed = plan && { to: plan.revision, acceptedRisks: await confirmPlan(session, flags, params.stack, plan) };
+  const plan = await api.call('planStackRollback', { params, body, isSafeToRetry: true });
+  if (!show(session, flags, plan)) return;
+  const confirmed = { to: plan.revision, acceptedRisks: await confirmPlan(session, flags, params.stack, plan) };
   const response = await api.send('rollbackStack', { params, body: { ...body, ...confirmed } });
   await followOperation(session, flags, response, `stack ${params.stack} rolled back`);
 }

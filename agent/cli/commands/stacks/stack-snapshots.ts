@@ -129,7 +129,7 @@ async function removeSnapshot(session: Session, flags: ConfirmFlags, args: reado
   session.done(`snapshot ${id} deleted`);
 }
 
-/** Says that a removed stack still has snapshots. The stack may be gone, and an older agent has no such route. */
+/** Says that a removed stack still has snapshots. The stack may be gone. */
 export async function mentionKeptSnapshots(session: Session, stack: string): Promise<void> {
   const { length } = await fetchSnapshots(session, stack).catch(() => []);
   if (length > 0) session.info(`it keeps ${count(length, 'snapshot')}; to list them: shoal stack snapshots ${stack}`);

@@ -61,8 +61,6 @@ async function revoke(session: Session, { cluster, stop }: GrantFlags, [team = '
   const { result, summary } = await change(session, team, cluster, (before) =>
     before.filter((each) => !given.includes(each)),
   );
-  // An agent of 0.2.0 cannot list uses.
-  if (result.uses === undefined && !stop) return session.done(summary, result);
   const api = await session.api();
   const params = { team, cluster };
   const stopUses = () => api.call('stopGrantUses', { params, body: { privileges: given } });

@@ -207,7 +207,7 @@ async function noteDomain(session: Session, route: Route): Promise<void> {
   const { json, quiet } = session.options;
   if (json === true || quiet === true || route.state !== 'active' || routeNameOf(route) === undefined) return;
   const api = await session.api();
-  // The route exists, so a failed check must not fail the command. Agents of 0.2.0 have no check.
+  // The route exists, so a failed check must not fail the command.
   const lines = await api
     .call('checkRouteDns', { params: paramsOf(route) })
     .then(domainLines, () => ['dns: not checked']);

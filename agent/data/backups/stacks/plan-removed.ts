@@ -111,7 +111,7 @@ function definitionOf(deps: StackBackupsDeps, { stack, records }: SavedStack) {
   const overridden = apps.map((app) => {
     const { ports: _, ...merged } = running.withImages(running.withOverrides(app));
     const routes = records.list(routeRecords.prefix(stack, app.name)).map(({ value }) => {
-      const { kind: _kind, stack: _stack, app: _app, ...route } = restorationOf(value, undefined, true);
+      const { kind: _kind, stack: _stack, app: _app, ...route } = restorationOf(value);
       return route;
     });
     return withPins({ ...merged, routes }, inventoryOf(records, stack).pins);

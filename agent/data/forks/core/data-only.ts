@@ -28,5 +28,6 @@ export function withoutApps(changes: ChangeSet, { variables }: StoredSource, kep
     undoLast: [],
     before,
     rollsBack,
+    existingVolumes: [],
   };
 }

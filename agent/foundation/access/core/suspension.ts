@@ -32,10 +32,10 @@ export function suspendedActor(
 ): Actor | undefined {
   const powerless = { id: user.name, role: 'member', teams: [] } as const;
   if (session !== undefined && isSetupRequired(view, user)) return { ...powerless, suspension: 'setup-required' };
-  const limit = user.oidc && view.get(signInPolicyRecord.key())?.sso;
-  if (limit === undefined) return undefined;
-  const signedInAt = session?.createdAt ?? view.get(lastSignInRecords.key(user.id))?.signedInAt ?? limit.since;
-  return nowMs < Date.parse(signedInAt) + limit.maxAgeMs ? undefined : { ...powerless, suspension: 'sso-expired' };
+  const maxAgeMs = user.oidc && view.get(signInPolicyRecord.key())?.ssoMaxAgeMs;
+  if (maxAgeMs === undefined) return undefined;
+  const signedInAt = session?.createdAt ?? view.get(lastSignInRecords.key(user.id))?.signedInAt ?? user.createdAt;
+  return nowMs < Date.parse(signedInAt) + maxAgeMs ? undefined : { ...powerless, suspension: 'sso-expired' };
 }
 
 /** Returns why a suspended actor may not perform an action. A session without its required factor can set it up, or sign out. */

@@ -1,19 +1,17 @@
-import { HARDENING } from '../../../../protocol/features.ts';
 import type { Tenant } from '../../../../protocol/schemas/foundation/tenant.ts';
 import { teamCountOf, tenantOf } from '../../access/core/tenants.ts';
 import { findUser, userActor } from '../../access/core/users.ts';
 import { credentialRecords } from '../../access/records.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { isFeatureUsable } from '../../hosts/core/usable-feature.ts';
 import type { Attempt } from './attempt.ts';
 
 /** All clients that are not signed in count as one team, with one user for each address. */
 const ANONYMOUS = '(anonymous)';
 
-/** Returns whose share an entry uses, or undefined if the log is not divided. Older members cannot copy the surplus chain. */
+/** Returns whose share an entry uses, or undefined if the log is not divided. */
 export function tenantOfAttempt(view: CatalogView, { actor, source = '' }: Attempt): Tenant | undefined {
   const teamCount = teamCountOf(view);
-  if (teamCount <= 1 || !isFeatureUsable(view, HARDENING)) return undefined;
+  if (teamCount <= 1) return undefined;
   if (actor === undefined) return { user: source, teams: [ANONYMOUS], isAdmin: false, teamCount };
   const robotTeam = /^robot:([^/]+)/.exec(actor)?.[1];
   if (robotTeam !== undefined) return { user: actor, teams: [robotTeam], isAdmin: false, teamCount };

@@ -18,7 +18,7 @@ import {
   type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { channelIdOf, channelRecords, notifiedRecords, smtpRecord } from '../records.ts';
+import { channelIdOf, channelRecords, smtpRecord } from '../records.ts';
 
 /** Returns what an actor must administer to manage a channel. */
 export const channelResource = ({ team }: { readonly team?: string | undefined }): Resource =>
@@ -37,13 +37,7 @@ export function channelView(record: ChannelRecord): NotificationChannel {
 /** Returns an SMTP server without its password. */
 export const smtpView = ({ encryptedPassword: _password, ...settings }: SmtpRecord): SmtpSettings => settings;
 
-/** Returns the writes that delete what has been, or is still to be, sent to a channel. */
-const deliveryDeletion = (channelId: string): Write[] => [{ key: notifiedRecords.key(channelId), value: undefined }];
-
-export const channelDeletion = (channelId: string): [Write, ...Write[]] => [
-  { key: channelRecords.key(channelId), value: undefined },
-  ...deliveryDeletion(channelId),
-];
+export const channelDeletion = (channelId: string): Write => ({ key: channelRecords.key(channelId), value: undefined });
 
 export function putChannel(
   { kind: _kind, channel: name, ...settings }: CommandOf<'notification.put'>,
@@ -68,11 +62,5 @@ export function putChannel(
     );
   const createdAt = before?.createdAt ?? timestamp(context);
   const value = { name, ...settings, createdAt, ...(owner && { teamCreatedAt: owner.createdAt }) };
-  const id = channelIdOf(value);
-  const replacesOrphan = before === undefined && view.get(channelRecords.key(id)) !== undefined;
-  return accept(
-    channelView(value),
-    { key: channelRecords.key(id), value },
-    ...(replacesOrphan ? deliveryDeletion(id) : []),
-  );
+  return accept(channelView(value), { key: channelRecords.key(channelIdOf(value)), value });
 }

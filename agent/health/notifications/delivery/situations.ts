@@ -23,7 +23,7 @@ interface SituationDeps {
 }
 
 /** Returns a function that reads the part of a situation that is the same for all channels. */
-export function readSituations(deps: SituationDeps): () => Omit<Situation, 'lastLookMs' | 'team' | 'alreadySent'> {
+export function readSituations(deps: SituationDeps): () => Omit<Situation, 'lastLookMs' | 'team'> {
   const { catalog, view, clock } = deps;
   const records = catalogViewOf(catalog);
   let cache = { sinceMs: clock.monotonicMs(), volumes: new Map<string, VolumeFacts[]>() };

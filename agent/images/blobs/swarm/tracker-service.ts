@@ -93,7 +93,7 @@ export class TrackerService {
     const { digest, sizeBytes, have, origin, passedOver, relayed } = request;
     const { peers } = this.#deps;
     const zone = peers.zoneOf(from);
-    const inCharge = passedOver === undefined ? peers.hostId : peers.trackerOf(digest, passedOver);
+    const inCharge = peers.trackerOf(digest, passedOver);
     const effects = this.#step({
       type: 'join',
       from,

@@ -15,7 +15,7 @@ export interface StoredSegment {
 }
 
 /**
- * `KEY.STARTED.SEQUENCE[.oOWNER]`, and then `.log` or `.SIZE.OLDEST.NEWEST.zst`. Release 0.2.0 wrote the shortest form.
+ * `KEY.STARTED.SEQUENCE[.oOWNER]`, and then `.log` or `.SIZE.OLDEST.NEWEST.zst`.
  * The last two times are in base 36, because a name has at most 128 characters.
  */
 const FILE_NAME =

@@ -11,7 +11,6 @@ import {
   type LogEntry,
   type LogRecord,
   type LogRequest,
-  type LogScope,
 } from '../../../../protocol/schemas/inspection/logs.ts';
 import { dropOldest } from '../../../foundation/lib/core/drop-oldest.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
@@ -50,7 +49,6 @@ const never = new AbortController().signal;
 export interface HistorySourceDeps extends HistorySearchDeps {
   readonly calls: Calls;
   readonly writer: HistoryWriter;
-  readonly scopeOf: (app: { readonly stack: string; readonly app: string }, isGuest: boolean) => LogScope;
   readonly containerNames: () => ReadonlySet<string>;
 }
 
@@ -128,11 +126,9 @@ export class HistorySource {
   }
 
   /** Lists removed containers in the order of their removal. Those of an app are limited to the last hour. */
-  async removed({ containerId, stack, app, replica, scope: given }: LastOutputFilter): Promise<readonly LastOutput[]> {
-    const { writer, files, clock, scopeOf } = this.#deps;
+  async removed({ containerId, stack, app, replica, scope = {} }: LastOutputFilter): Promise<readonly LastOutput[]> {
+    const { writer, files, clock } = this.#deps;
     const named = stack === undefined || app === undefined ? undefined : { stack, app };
-    // A member of release 0.2.0 sends no scope.
-    const scope = given ?? (named && scopeOf(named, true)) ?? {};
     const prefix = named === undefined ? '' : keyPrefixOf({ ...named, ...scope });
     const parts = (await writer.keys())
       .filter((key) => key.startsWith(prefix) && isKind(key, 'removed'))

@@ -13,7 +13,7 @@ import { type LogStorage, SegmentStore } from './segment-store.ts';
 
 type LogHistoryDeps = Omit<
   HistoryWriterDeps & HistoryCollectorDeps & HistorySourceDeps & HistoryReaderDeps,
-  'files' | 'writer' | 'source' | 'ownerOfApp' | 'scopeOf' | 'containerNames'
+  'files' | 'writer' | 'source' | 'ownerOfApp' | 'containerNames'
 > &
   Pick<CatalogServices, 'catalog'> & { readonly openFolder: OpenFolder };
 
@@ -41,7 +41,7 @@ export function createLogHistory(base: LogHistoryDeps, storage: LogStorage) {
     ...deps,
     ownerOfApp: (container) => (uidOf(container) === container.appUid ? ownerOf(container.stack) : undefined),
   });
-  const source = new HistorySource({ ...deps, writer, scopeOf });
+  const source = new HistorySource({ ...deps, writer });
   const collector = new HistoryCollector({ ...deps, writer });
   return { writer, collector, source, scopeOf, reader: new HistoryReader({ ...deps, source }) };
 }

@@ -46,7 +46,7 @@ export function totalOf(histories: readonly UsageHistory[], stepMs: number, nowM
   return namedColumns({ stepMs, atMs, values });
 }
 
-/** Removes the points from `untilMs` on. An agent of 0.2.0 returns them, and so does the history of a container. */
+/** Removes the points from `untilMs` on. The history of a container includes them. */
 export function endAt(history: UsageHistory, untilMs = Number.POSITIVE_INFINITY): UsageHistory {
   const atMs = history.atMs.filter((at) => at < untilMs);
   const columns = [...usageFields.map((field) => history[field]), history.memoryPeakBytes ?? history.memoryBytes];

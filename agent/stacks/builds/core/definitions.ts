@@ -22,13 +22,6 @@ export const secretsOf = ({ git, recipe }: BuildDefinitionSpec): string[] =>
 
 const imageInputs = ({ git, recipe }: BuildDefinitionSpec) => canonicalJson([git.url, git.submodules === true, recipe]);
 
-/** The CLI of 0.2.0 sends back only the fields that it knows, so a missing list does not remove the further apps. */
-function withAdditionalApps(spec: BuildDefinitionSpec, before?: BuildDefinitionSpec): BuildDefinitionSpec {
-  const { app, additionalApps } = before?.deploy ?? {};
-  if (spec.deploy === undefined || spec.deploy.app !== app || !additionalApps?.length) return spec;
-  return { ...spec, deploy: { additionalApps, ...spec.deploy } };
-}
-
 /** Creates or replaces a definition. Its revision increases only if the same commit could give a different image. */
 export function putDefinition(
   { stack, name, spec }: CommandOf<'build-definition.put'>,
@@ -47,7 +40,7 @@ export function putDefinition(
     name,
     uid: before?.uid ?? ulid(context.nowMs, context.rng),
     revision: before === undefined ? 1 : before.revision + Number(imageInputs(before.spec) !== imageInputs(spec)),
-    spec: withAdditionalApps(spec, before?.spec),
+    spec,
     createdAt: before?.createdAt ?? timestamp(context),
     updatedAt: timestamp(context),
     updatedBy: context.actor.id,

@@ -1,11 +1,9 @@
 import { deployedApps, deploysOf } from '../../../../protocol/build-summary.ts';
 import { errors, ShoalError } from '../../../../protocol/errors.ts';
-import { STACK_SOURCES } from '../../../../protocol/features.ts';
 import { resolvedImage } from '../../../../protocol/image-reference.ts';
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { BuildDeploy } from '../../../../protocol/schemas/stacks/build.ts';
-import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
 import { localContext, predictVerdict } from '../../../workloads/apps/local-decisions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
@@ -101,8 +99,8 @@ async function startRollout(task: TriggerTask, build: GitBuild, deploy: BuildDep
 /** Deploys one replica with the stack's defaults. A push does not bring back an app that a user has deleted. */
 async function createApp(task: TriggerTask, build: GitBuild, command: CommandOf<'app.deploy'>): Promise<DeployStep> {
   const { stack, name } = task.definition;
-  // Another member may just have created the app. An older steward would take the condition for a mismatch.
-  const condition = isFeatureUsable(task.deps.records, STACK_SOURCES) ? { ifMatch: '' } : {};
+  // Another member may just have created the app.
+  const condition = { ifMatch: '' };
   if (build.trigger === 'manual' || !hasDeployedTo(task.deps.records, task.definition, command.app))
     return submit(task, build, command, condition);
   return { state: 'failed', reason: msg('triggers.app-deleted', { definition: `${stack}/${name}` }) };

@@ -34,8 +34,6 @@ export interface Baseline {
   readonly kept: readonly string[];
   /** The number of the version that it deployed. */
   readonly version: number;
-  /** Whether each route redirects to HTTPS automatically by default. Routes from 0.2.0 do not. */
-  readonly autoRedirects: Readonly<Record<string, boolean>>;
 }
 
 /** The alternatives for one route, best first. A later one is used if another stack has taken the address since the plan. */
@@ -68,7 +66,7 @@ export type StoredSource = StackSource & {
 /** Everything that a deploy does, and how to undo it. Any steward can perform it without planning again. */
 export interface ChangeSet {
   readonly document: PinnedDocument;
-  /** What the document was loaded from. Absent in the revisions of 0.2.0. */
+  /** What the document was loaded from. */
   readonly source?: StoredSource;
   /** Present in the first deploy of a fork. */
   readonly fork?: ForkChanges;
@@ -81,9 +79,8 @@ export interface ChangeSet {
   readonly staleJobs?: readonly string[];
   /** The apps that have overrides in `document`, as their source has them. */
   readonly declared?: readonly PinnedApp[];
-  /** Absent in the revisions of 0.2.0. */
-  readonly baselines?: readonly Baseline[];
-  /** The digests of `editableStateOf` when the deploy was planned. Absent in the revisions of 0.2.0. */
+  readonly baselines: readonly Baseline[];
+  /** The digests of `editableStateOf` when the deploy was planned. */
   readonly plannedOn?: Readonly<Record<string, string>>;
   readonly rollsBack: boolean;
   /** Run before and after the apps are reverted. */
@@ -91,8 +88,8 @@ export interface ChangeSet {
   readonly undoLast: readonly Command[];
   /** What the stack consisted of before. */
   readonly before: Objects;
-  /** The names of the stack's volumes before the deploy. Absent in the revisions of 0.2.0. */
-  readonly existingVolumes?: readonly string[];
+  /** The names of the stack's volumes before the deploy. */
+  readonly existingVolumes: readonly string[];
 }
 
 /** Returns the document of a deploy without its overrides. */

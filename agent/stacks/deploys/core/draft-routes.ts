@@ -2,9 +2,8 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { describeRemovedRules } from '../../../../protocol/route-policies.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
-import { ROUTE_POLICIES, type RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
+import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import { hasAccessRule } from '../../../../protocol/schemas/traffic/route-policy.ts';
-import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import { findBypasses } from '../../../traffic/ingress/core/bypasses.ts';
 import type { UsedPorts } from '../../../traffic/ingress/core/route-decisions.ts';
 import { readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
@@ -65,7 +64,7 @@ function commandOf(draft: Draft, put: Put, drifts: Drifts, leaving: readonly Rou
   const command = old ? mergeRoute(put, old, drifts.get(old.app)) : put;
   if (stored === undefined) return command;
   if (stored.appUid === readApp(draft.view, put.stack, put.app)?.uid) return command;
-  const restored = restorationOf(stored, undefined, isFeatureUsable(draft.before, ROUTE_POLICIES));
+  const restored = restorationOf(stored);
   const setsRedirect = command.options?.redirectHttps !== undefined && restored.options?.autoRedirectHttps;
   const options = { ...restored.options, ...(setsRedirect && { autoRedirectHttps: false }), ...command.options };
   return { ...restored, ...command, ...(restored.options && { options }) };
@@ -148,21 +147,20 @@ export function draftRoutes(
   });
   const chosen = all.flatMap((choices) => choices.slice(0, 1));
   const deletions = [...unwanted, ...deleteAll(ownedBut(new Set(chosen.map(inventoryIdOf))))];
-  const canUseNewFields = isFeatureUsable(draft.before, ROUTE_POLICIES);
   // An app that is created again loses its routes, also those that were added by hand.
   const carried = old
     .filter(
       (route) =>
         isKept(route) && !isOwned(route) && current(route)?.appUid !== readApp(draft.view, stack, route.app)?.uid,
     )
-    .map((route) => restorationOf(route, undefined, canUseNewFields))
+    .map((route) => restorationOf(route))
     .filter((put) => draft.apply(put));
   reportAccess(draft, stack, old, chosen);
   const changed = [...all, ...carried.map((put) => [put])]
     .filter(([put]) => put !== undefined && hasChanged(draft, put))
     .sort(([a], [b]) => protectedFirst(a, b));
   const added = changed.flat().filter((put) => !old.map(idOf).includes(inventoryIdOf(put)));
-  const restorations = old.map((route) => restorationOf(route, current(route), canUseNewFields)).sort(protectedFirst);
+  const restorations = old.map((route) => restorationOf(route, current(route))).sort(protectedFirst);
   return {
     changed,
     protections: changed.flatMap(([put]) => (put ? earlyProtectionOf(draft, put) : [])),

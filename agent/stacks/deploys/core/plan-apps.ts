@@ -99,7 +99,7 @@ export function settingsOf(app: App, { cluster, replicas, autoscale }: Deploymen
   };
 }
 
-/** Removes a metrics endpoint only if there is one, because the field needs a feature. */
+/** Removes a metrics endpoint only if there is one. */
 const metricsChange = (wanted: App['metrics'], current: App['metrics']) =>
   (wanted ?? current) && { metrics: wanted ?? null };
 

@@ -11,7 +11,7 @@ export function withAwaitedPorts({ before, view }: Draft, definition: PinnedApp,
   const { stack, app } = changes.deploy;
   const namedIds = (definition.routes ?? []).map((route) => routeIdOf({ stack, app }, route));
   const ports = portsToAwait(routesOfApp(view, stack, app), namedIds);
-  const field = awaitedPortsField(before, routesOfApp(before, stack, app), ports);
+  const field = awaitedPortsField(routesOfApp(before, stack, app), ports);
   if (!('awaitedPorts' in field)) return changes;
   return {
     ...changes,

@@ -1,10 +1,8 @@
 import { extrasOf } from '../../../../protocol/extra-containers.ts';
-import { POINT_IN_TIME, STACK_SOURCES } from '../../../../protocol/features.ts';
 import { parseImageReference, upstreamOf } from '../../../../protocol/image-reference.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { containerMounts } from '../../../storage/volumes/core/mounts.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
@@ -71,10 +69,7 @@ export function draftReleases(
     );
     // The data of a preview is disposable.
     const snapshotsKept = previewParentOf(draft.view, stack) === undefined && release.snapshotsKept;
-    if (snapshotsKept && !isFeatureUsable(draft.view, POINT_IN_TIME))
-      draft.report('error', msg('release-commands.snapshot-needs-upgrade'), release.at);
-    else if (snapshotsKept)
-      draft.report('note', msg('release-commands.snapshot-planned', { name: turn.app }), release.at);
+    if (snapshotsKept) draft.report('note', msg('release-commands.snapshot-planned', { name: turn.app }), release.at);
     return { ...turn, deploy, ...(snapshotsKept && { snapshotsKept }) };
   });
   // An orphan, or an app of an inactive profile, keeps its job.
@@ -88,11 +83,8 @@ export function draftReleases(
 function checkRelease(draft: Draft, stack: string, { name, release }: PinnedApp): boolean {
   const job = releaseJobOf(name);
   const isTaken = readApp(draft.view, stack, job) !== undefined && !hasReleaseJob(draft.view, stack, name);
-  const error = isFeatureUsable(draft.view, STACK_SOURCES)
-    ? isTaken && msg('release-commands.name-taken', { name, job })
-    : msg('release-commands.needs-upgrade');
-  if (error) draft.report('error', error, release?.at);
-  return !error;
+  if (isTaken) draft.report('error', msg('release-commands.name-taken', { name, job }), release?.at);
+  return !isTaken;
 }
 
 const imageOf = ({ resolvedImage, spec }: Version): string => resolvedImage ?? spec.image;

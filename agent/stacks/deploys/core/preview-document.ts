@@ -1,9 +1,7 @@
-import { SCALE_TO_ZERO } from '../../../../protocol/features.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import { SLEEP_AFTER_MS } from '../../../../protocol/sleep.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import { ingressSettingsRecord, routeRecords } from '../../../traffic/ingress/records.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
@@ -76,7 +74,7 @@ export function adaptToPreview(
     const env = { ...previewVariablesOf(stack, number, domain), ...spec.env };
     const routes = routesOf(app.name);
     const isSite = routes.length > 0 && (app.mode ?? 'replicated') === 'replicated' && !app.schedule;
-    const sleep = isSite && isFeatureUsable(view, SCALE_TO_ZERO) && { sleepAfterMs: SLEEP_AFTER_MS.ofPreviews };
+    const sleep = isSite && { sleepAfterMs: SLEEP_AFTER_MS.ofPreviews };
     return { ...sleep, ...app, spec: { ...spec, env, ...(networks && { networks }) }, routes };
   });
   for (const { name, valueBase64, at } of document.secrets ?? [])

@@ -1,5 +1,4 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { effectiveOptions } from '../../../../protocol/route-options.ts';
 import { ruleNamesOf } from '../../../../protocol/route-policies.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { StackApp, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
@@ -35,7 +34,7 @@ const siteOf = ({ app, route }: Entry): string => normalizeAddress(route).host ?
 /** Copies a parent's route without its policies, which the ingress applies as they are at each moment. */
 function copyOf(record: RouteRecord): Route {
   if (record.options === undefined) return normalizeAddress(record);
-  const { stripPrefix, sticky, timeoutMs, maxBodyBytes } = effectiveOptions(record.options);
+  const { stripPrefix, sticky, timeoutMs, maxBodyBytes } = record.options;
   return {
     ...normalizeAddress(record),
     ...(record.role && { role: record.role }),

@@ -40,7 +40,7 @@ async function take(
   const { app } = deploy;
   const hadData = () =>
     stackDataOf(deps.records, stack).volumes.some(
-      ({ volume, database }) => database ?? existingVolumes?.includes(volume.name),
+      ({ volume, database }) => database ?? existingVolumes.includes(volume.name),
     );
   const command = { kind: 'stack-snapshot.create', stack, release: { app: owner, keep } } as const;
   const dueMs = deps.clock.monotonicMs() + BUSY_MS;

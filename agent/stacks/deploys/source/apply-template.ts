@@ -3,13 +3,11 @@ import { replacesFiles } from '../../../../protocol/compose/source/load-source.t
 import { applySettings } from '../../../../protocol/compose/source/settings.ts';
 import { hasFiles, type StackSource, type StoredVariable } from '../../../../protocol/compose/source/stack-source.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { TEMPLATES } from '../../../../protocol/features.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { TemplateChoice } from '../../../../protocol/schemas/stacks/template.ts';
 import { COMPOSE_FILE, convertTemplate } from '../../../../protocol/templates/convert-template.ts';
 import { digestOf } from '../../../../protocol/templates/header.ts';
-import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { declaredDocumentOf } from '../core/change-set.ts';
 import type { Risk } from '../core/review/risk.ts';
@@ -43,10 +41,9 @@ const riskOf = (kind: Risk['kind'], message: Message): Risk => ({
 });
 
 /** @throws ShoalError if the template or the request is invalid */
-function convert({ deps }: StackLoader, { id, text }: TemplateChoice, { compose = {}, promote }: PlanRequest) {
+function convert({ id, text }: TemplateChoice, { compose = {}, promote }: PlanRequest) {
   if (promote ?? compose.files ?? compose.entries ?? compose.keepFiles ?? compose.composeFiles)
     throw new ShoalError('invalid-request', msg('templates.with-files'));
-  if (!isFeatureUsable(deps.records, TEMPLATES)) throw new ShoalError('conflict', msg('templates.needs-upgrade'));
   const converted = convertTemplate(text);
   if ('error' in converted) {
     const { at, ...error } = converted.error;
@@ -110,7 +107,7 @@ function withValues(variables: readonly StoredVariable[], values: ReadonlyMap<st
  */
 export async function applyTemplate(loader: StackLoader, given: PlanRequest, context: PlanContext): Promise<Applied> {
   const { deps, stack, stored, changes } = loader;
-  const install = given.template && convert(loader, given.template, given);
+  const install = given.template && convert(given.template, given);
   const inherited = given.promote ? readOrigin(deps, given.promote).source.template : stored.template;
   const definition = install?.template ?? (given.tree ? undefined : inherited);
   if (definition === undefined) {

@@ -1,6 +1,6 @@
 import type { DataLoss } from '../../../../protocol/schemas/storage/snapshot.ts';
 
-/** What retention knows about one snapshot or backup of a volume. Those of release 0.2.0 have no optional fields. */
+/** What retention knows about one snapshot or backup of a volume. */
 export interface DataPoint {
   readonly createdAt: string;
   readonly sizeBytes: number;

@@ -100,7 +100,6 @@ send() { # live|final [staged]
 
 send_tar() {
   echo tar
-  # A receiver of release 0.2.0 closes the connection.
   read -r _
   write_tar
   socat -u /dev/null FD:1,shut-down

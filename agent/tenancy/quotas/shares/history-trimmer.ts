@@ -30,7 +30,7 @@ export type HistoryTrimmerDeps = Pick<CatalogServices, 'catalog' | 'steward'> &
 
 /**
  * Deletes the oldest operations and stored responses if the mesh has too many, or a team or user is near its share. One member decides
- * and writes tombstones, because members of older releases would bring back what a local retention rule had dropped.
+ * and writes tombstones, so that all members drop the same records.
  *
  * @param shareState returns undefined while no shares apply
  */

@@ -57,7 +57,7 @@ export class LargeWrites {
       await calls.call(steward, reserveCall, reservation);
     } catch (error) {
       if (!(error instanceof ShoalError) || error.code === 'quota-exceeded') throw error;
-      // That member is unreachable, or runs an older release.
+      // That member is unreachable.
       this.#decide(reservation);
     }
   }

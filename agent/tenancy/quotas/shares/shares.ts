@@ -1,5 +1,4 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { HARDENING } from '../../../../protocol/features.ts';
 import type { Event } from '../../../../protocol/schemas/foundation/event.ts';
 import { type SharedLimitStatus, sharedLimitNames } from '../../../../protocol/schemas/tenancy/shared-limit.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
@@ -9,7 +8,6 @@ import type { Refused, Write } from '../../../foundation/catalog/core/verdict.ts
 import { retrySlotRecords } from '../../../foundation/catalog/records.ts';
 import type { SentCommand, ShareGuard } from '../../../foundation/catalog/steward.ts';
 import type { EventShares } from '../../../foundation/events/event-recorder.ts';
-import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import type { CatalogRecord } from '../../../foundation/mesh/core/records/record.ts';
 import { chunkRecords, deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { accountOf, type Holder, holderOf } from './core/accounts.ts';
@@ -79,8 +77,8 @@ export class Shares implements ShareGuard, EventShares {
   hasSurplusEvents(holder: Holder): boolean {
     const state = this.#state();
     const used = excessOf(state, { limit: 'events', holder, amount: 1 })?.used ?? 0;
-    // The mesh's own events can keep the timeline full, so each holder has a minimum. Older agents never drop surplus events.
-    return used >= capacityOf(state.view, 'events') / 2 / state.teamCount && isFeatureUsable(state.view, HARDENING);
+    // The mesh's own events can keep the timeline full, so each holder has a minimum.
+    return used >= capacityOf(state.view, 'events') / 2 / state.teamCount;
   }
 
   #isExempt({ command, actor }: SentCommand): boolean {

@@ -1,4 +1,3 @@
-import { isLegacyApp } from '../../../../protocol/ids.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView, Refused } from '../../../foundation/catalog/core/verdict.ts';
@@ -16,7 +15,7 @@ export interface AppTarget {
   readonly defaultMemoryBytes?: number;
 }
 
-/** Refuses options above the ceilings. A deployment keeps those that it has, because 0.2.0 allowed them without a grant. */
+/** Refuses options above the ceilings. A deployment keeps those that it has, until a mesh admin stops it for them. */
 export function refuseExcesses(view: CatalogView, spec: VersionSpec, target: AppTarget): Refused | undefined {
   const excesses = excessesOf(
     spec,
@@ -35,7 +34,7 @@ function deployedSettings(view: CatalogView, { stack, app, cluster }: AppTarget)
   const record = view.get(appRecords.key(stack, app));
   if (record === undefined || record.revokedGrants?.includes('kernel-tuning')) return [];
   // A job's deployment outlives its runs, so a job that is idle during a revocation would keep its values for ever.
-  if (isJob(record) && !isLegacyApp(record.uid)) return [];
+  if (isJob(record)) return [];
   return record.deployments
     .filter((deployment) => deployment.cluster === (cluster ?? deployment.cluster))
     .flatMap((deployment) => [deployment.version, earlierVersion(deployment) ?? deployment.version])

@@ -4,8 +4,7 @@ import { type CatalogView, type Refused, refuse } from '../../../foundation/cata
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { type AppTarget, refuseExcesses } from './check-ceilings.ts';
-import { adoptedVolumesOf, refuseNeeds } from './check-spec.ts';
-import { refuseGpuVariable } from './confinement.ts';
+import { adoptedVolumesOf, gpuVariablesOf, refuseNeeds } from './check-spec.ts';
 import { refuseUngranted } from './grants.ts';
 
 type DeploymentTarget = AppTarget & { readonly cluster: string };
@@ -16,7 +15,7 @@ export function refuseStart(view: CatalogView, spec: VersionSpec, target: Deploy
   const adopted = revokedGrants.includes('adopt-volumes') ? adoptedVolumesOf(view, spec, target.stack) : [];
   return (
     refuseNeeds(view, spec, target) ??
-    refuseGpuVariable(view, spec, target) ??
+    refuseUngranted(view, target, 'gpus', gpuVariablesOf(spec)) ??
     refuseExcesses(view, spec, target) ??
     refuseUngranted(view, target, 'adopt-volumes', adopted)
   );

@@ -1,17 +1,12 @@
-import { isLegacyApp } from '../../../../protocol/ids.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
-import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { isNamedPrivilege, type Privilege } from '../../../../protocol/team-values.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
-import type { Accepted, CatalogView, Refused } from '../../../foundation/catalog/core/verdict.ts';
+import type { Accepted, CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { previewParentOf } from '../../../workloads/apps/core/stacks.ts';
-import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';
+import { versionRecords } from '../../../workloads/apps/records.ts';
 import type { ContainerIdentity } from '../../../workloads/runtime/core/container.ts';
-import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
-import { privilegesOf, refuseUngranted } from './grants.ts';
-
-const keepsGpus = ({ uid, revokedGrants }: Pick<App, 'uid' | 'revokedGrants'>): boolean =>
-  isLegacyApp(uid) && !revokedGrants?.includes('gpus');
+import { needsOfSpec } from './check-spec.ts';
+import { privilegesOf } from './grants.ts';
 
 /** Adds the held path and device grants that a version uses to those that it has recorded. */
 function grantsUsed(
@@ -33,7 +28,6 @@ export function confineNewVersion(accepted: Accepted, view: CatalogView): Accept
   const team = version && ownerOf(view, 'stack', version.stack);
   if (version === undefined || team === undefined) return accepted;
   const confinedTo = grantsUsed(view, version, privilegesOf(view, team));
-  // The field activates a feature, which rules out a downgrade.
   if (confinedTo.length === 0) return accepted;
   const writes = accepted.writes.map((each) =>
     each === write ? { ...each, value: { ...version, confinedTo } } : each,
@@ -43,11 +37,11 @@ export function confineNewVersion(accepted: Accepted, view: CatalogView): Accept
 
 /**
  * Returns the `confinedTo` of a new replica. A grant can be newer than the version, and `host-access` needs no checks.
- * An empty list only hides GPUs, on which an app from 0.2.0 may depend without requesting them.
+ * An empty list only hides GPUs.
  */
 export function confinementOf(
   view: CatalogView,
-  { stack, app, appUid, cluster, spec }: Pick<ContainerIdentity, 'stack' | 'app' | 'appUid' | 'cluster' | 'spec'>,
+  { stack, cluster, spec }: Pick<ContainerIdentity, 'stack' | 'cluster' | 'spec'>,
   awardedTeam?: string,
 ): string[] | undefined {
   if (previewParentOf(view, stack) !== undefined) return [];
@@ -55,16 +49,5 @@ export function confinementOf(
   const held = team === undefined ? [] : privilegesOf(view, team, cluster);
   if (held.includes('host-access')) return undefined;
   const used = grantsUsed(view, { stack, spec, confinedTo: spec.confinedTo ?? [] }, held);
-  const isExempt = team === undefined || keepsGpus({ ...view.get(appRecords.key(stack, app)), uid: appUid });
-  return used.length > 0 || !isExempt ? used : undefined;
-}
-
-/** Refuses NVIDIA's variable without the grant `gpus`, unless the app is from 0.2.0. */
-export function refuseGpuVariable(
-  view: CatalogView,
-  spec: VersionSpec,
-  target: { readonly team: string; readonly stack: string; readonly app: string; readonly cluster: string },
-): Refused | undefined {
-  const app = view.get(appRecords.key(target.stack, target.app));
-  return app && keepsGpus(app) ? undefined : refuseUngranted(view, target, 'gpus', gpuVariablesOf(spec));
+  return used.length > 0 || team !== undefined ? used : undefined;
 }

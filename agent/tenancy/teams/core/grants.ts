@@ -3,9 +3,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { Grant, GrantRecord } from '../../../../protocol/schemas/tenancy/team-requests.ts';
 import {
-  firstPrivileges,
   includesOnAllHosts,
   includesPrivilege,
   isNamedPrivilege,
@@ -23,28 +21,16 @@ import { noSuchTeam } from './teams.ts';
 /** Ports below this one need the grant `low-ports`. */
 export const FIRST_UNPRIVILEGED_PORT = 1_024;
 
-/** Converts a grant to the form of its command and record. */
-export function grantRecordOf({ team, cluster, privileges: given }: Grant): GrantRecord {
-  const privileges = firstPrivileges.filter((each) => given.includes(each)).sort();
-  const later = new Set(given.map(withoutTrailingSlash)).difference(new Set(privileges));
-  return { team, cluster, privileges, ...(later.size > 0 && { laterPrivileges: [...later].sort() }) };
-}
-
-export const grantOf = ({ team, cluster, privileges, laterPrivileges = [] }: GrantRecord): Grant => ({
-  team,
-  cluster,
-  privileges: [...privileges, ...laterPrivileges],
-});
-
 /** Lists a team's privileges in one cluster, or in any cluster. */
 export const privilegesOf = (view: CatalogView, team: string, cluster?: string): Privilege[] =>
   view
     .list(grantRecords.prefix(team))
-    .flatMap(({ value }) => (value.cluster === (cluster ?? value.cluster) ? grantOf(value).privileges : []));
+    .flatMap(({ value }) => (value.cluster === (cluster ?? value.cluster) ? value.privileges : []));
 
 /** Replaces what a team is granted in a cluster. */
 export function setGrant(command: CommandOf<'grant.set'>, view: CatalogView): Verdict {
-  const { team, cluster, privileges } = grantOf(command);
+  const { team, cluster } = command;
+  const privileges = [...new Set(command.privileges.map(withoutTrailingSlash))].sort();
   if (view.get(teamRecords.key(team)) === undefined) return noSuchTeam(team);
   if (privileges.length > 0 && cluster !== 'default' && view.get(clusterRecords.key(cluster)) === undefined)
     return refuse('not-found', msg('hosts.cluster-not-found', { cluster }));
@@ -60,11 +46,11 @@ export function setGrant(command: CommandOf<'grant.set'>, view: CatalogView): Ve
     );
   }
   const key = grantRecords.key(team, cluster);
-  const grant = grantRecordOf({ team, cluster, privileges });
+  const grant = { team, cluster, privileges };
   return {
     ok: true,
     writes: [{ key, value: privileges.length === 0 ? undefined : grant }],
-    body: grantOf(grant),
+    body: grant,
     primaryKey: key,
   };
 }
@@ -85,7 +71,7 @@ export const hasAddedHost = (view: CatalogView, team: string, cluster: string): 
  */
 export const grantedClusters = (view: CatalogView, team: string, privilege: Privilege): string[] =>
   view.list(grantRecords.prefix(team)).flatMap(({ value }) => {
-    const { cluster, privileges } = grantOf(value);
+    const { cluster, privileges } = value;
     if (!includesPrivilege(privileges, privilege)) return [];
     return includesOnAllHosts(privileges, privilege) || hasAddedHost(view, team, cluster) ? cluster : [];
   });

@@ -10,7 +10,6 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { activeMember } from '../../../foundation/hosts/core/members.ts';
 import { hostIntentRecords } from '../../../foundation/hosts/records.ts';
 import { grantRecords, hostRequestRecords } from '../records.ts';
-import { grantOf } from './grants.ts';
 import { teamOwnerOf } from './teams.ts';
 
 /** Lists the selected teams as the API returns them. It reads each record kind once, however many teams there are. */
@@ -34,7 +33,7 @@ export function listTeams(view: CatalogView, isSelected: (team: string) => boole
         ...(owner && { owner }),
         members: current,
         owned: owned.get(team.name) ?? [],
-        grants: (grants.get(team.name) ?? []).map(grantOf),
+        grants: grants.get(team.name) ?? [],
         hosts: hosts.get(team.name) ?? [],
       };
     });

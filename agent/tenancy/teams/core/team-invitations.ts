@@ -1,4 +1,3 @@
-import { HARDENING } from '../../../../protocol/features.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
@@ -11,7 +10,6 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import { TEAM_INVITATION_MS, teamInvitationRecords } from '../records.ts';
 import { accept, deleteMember, isMember, putMember } from './teams.ts';
 
@@ -43,8 +41,7 @@ export function addOrInvite(command: CommandOf<'membership.put'>, view: CatalogV
   const { team, user, role } = command;
   const { actor, nowMs } = context;
   const added = putMember(command, view, context);
-  // Nobody could accept an invitation until all hosts are upgraded.
-  if (!added.ok || actor.role === 'admin' || isMember(view, team, user) || !isFeatureUsable(view, HARDENING))
+  if (!added.ok || actor.role === 'admin' || isMember(view, team, user))
     return withoutInvitation(added, view, team, user);
   const max = limits.invitationsPerTeam;
   if (pendingInvitations(view, nowMs, team).filter((each) => each.user !== user).length >= max)

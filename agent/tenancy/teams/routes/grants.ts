@@ -12,7 +12,6 @@ import { query, ref, responses } from '../../../foundation/http/schemas.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import type { TeamsPlatform } from '../api.ts';
 import { type StoppableUse, stopCommands } from '../core/grant-uses.ts';
-import { grantRecordOf } from '../core/grants.ts';
 import { NAMED_MAX } from '../core/teams.ts';
 
 const path = '/v1/teams/:team/grants/:cluster';
@@ -51,7 +50,7 @@ export const grantRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
     },
     async (request, reply) => {
       const before = heldBy(request.params);
-      const grant = grantRecordOf({ ...request.params, ...request.body });
+      const grant = { ...request.params, ...request.body };
       const { body } = await run(platform, request, reply, { kind: 'grant.set', ...grant });
       return {
         ...(body as Grant),

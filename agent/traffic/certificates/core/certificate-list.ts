@@ -1,4 +1,4 @@
-import { copyDetail, type Message, toDetail } from '../../../../protocol/messages/message.ts';
+import { copyDetail, toDetail } from '../../../../protocol/messages/message.ts';
 import {
   type Certificate,
   certificateLimits,
@@ -27,7 +27,6 @@ export function listCertificates(inventory: Inventory): readonly Certificate[] {
         active.has(upload),
         upload.names.some((name) => wanted.has(name)),
       ),
-      ...problemOf(inventory.unusable.get(upload.name)),
     }),
   );
   const issuedNames = new Set(view.list(issuedRecords.prefix()).map(({ value }) => value.name));
@@ -36,9 +35,6 @@ export function listCertificates(inventory: Inventory): readonly Certificate[] {
   const served = new Set(withoutUpload.map((name) => automaticFor(inventory, name)?.name));
   return [...uploaded, ...automatic.map((issued) => describeIssued(inventory, issued, served.has(issued.name)))];
 }
-
-const problemOf = (reason: Message | undefined) =>
-  reason && ({ state: 'unusable', problem: toDetail(reason, certificateLimits.detailLength) } as const);
 
 function describeIssued(inventory: Inventory, issued: IssuedRecord, isActive: boolean): Certificate {
   const { name, source } = issued;

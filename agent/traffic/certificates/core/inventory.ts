@@ -1,4 +1,3 @@
-import type { Message } from '../../../../protocol/messages/message.ts';
 import type {
   AcmeRecord,
   AuthorityRecord,
@@ -39,8 +38,6 @@ export interface Inventory {
   readonly acme: AcmeRecord | undefined;
   /** All uploads. The one that expires last is first, so it wins if several list the same name. */
   readonly uploads: readonly UploadRecord[];
-  /** Why the proxy cannot load an upload, by its name. Release 0.2.0 accepted such uploads. They are never served. */
-  readonly unusable: ReadonlyMap<string, Message>;
   /** The preferred unexpired upload for each name or wildcard that one lists. */
   readonly uploadsByName: ReadonlyMap<string, UploadRecord>;
 }
@@ -49,7 +46,6 @@ export function readInventory(
   view: CatalogView,
   names: ReadonlySet<string>,
   nowMs: number,
-  whyUnusable: (upload: UploadRecord) => Message | undefined = () => undefined,
   zones: readonly ChallengeZone[] = [],
 ): Inventory {
   const acme = view.get(acmeRecord.key());
@@ -57,13 +53,7 @@ export function readInventory(
     .list(uploadRecords.prefix())
     .map(({ value }) => value)
     .sort((a, b) => compareText(b.notAfter, a.notAfter) || compareText(a.name, b.name));
-  const unusable = new Map(
-    uploads.flatMap((upload) => {
-      const reason = whyUnusable(upload);
-      return reason === undefined ? [] : [[upload.name, reason] as const];
-    }),
-  );
-  const usable = uploads.filter((upload) => !isExpired(upload, nowMs) && !unusable.has(upload.name));
+  const usable = uploads.filter((upload) => !isExpired(upload, nowMs));
   return {
     view,
     nowMs,
@@ -72,7 +62,6 @@ export function readInventory(
     authority: authoritiesOf(view)[0],
     acme: acme?.isEnabled ? acme : undefined,
     uploads,
-    unusable,
     uploadsByName: new Map(usable.toReversed().flatMap((upload) => upload.names.map((name) => [name, upload]))),
   };
 }
@@ -117,8 +106,7 @@ export function automaticFor(inventory: Inventory, name: string): IssuedRecord |
  * certificate of a name is left out if an upload or an ACME wildcard covers that name.
  */
 export function selectServed(inventory: Inventory): readonly (UploadRecord | IssuedRecord)[] {
-  const { unusable, names, nowMs } = inventory;
-  const uploads = inventory.uploads.filter(({ name }) => !unusable.has(name));
+  const { uploads, names, nowMs } = inventory;
   const automatic = [...names]
     .filter((name) => uploadFor(inventory, name) === undefined)
     .flatMap((name) => automaticFor(inventory, name) ?? []);

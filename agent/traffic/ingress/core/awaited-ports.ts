@@ -1,8 +1,7 @@
 import { isAwaitedRoute } from '../../../../protocol/route-ports.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
-import { ROUTE_POLICIES, type RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
+import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { routeRecords } from '../records.ts';
@@ -30,10 +29,10 @@ export function portsToWake(routes: readonly RouteRecord[]): number[] {
       );
 }
 
-/** Returns the field that makes a deploy wait for these ports. It is left out if it changes nothing, or an older member could not read it. */
-export function awaitedPortsField(view: CatalogView, current: readonly RouteRecord[], awaitedPorts: number[]) {
+/** Returns the field that makes a deploy wait for these ports. It is left out if it changes nothing. */
+export function awaitedPortsField(current: readonly RouteRecord[], awaitedPorts: number[]) {
   const isDefault = portsToAwait(current).join() === awaitedPorts.join();
-  return isDefault || !isFeatureUsable(view, ROUTE_POLICIES) ? {} : { awaitedPorts };
+  return isDefault ? {} : { awaitedPorts };
 }
 
 /** Checks whether requests are waiting for a container whose version has run before. */
@@ -57,8 +56,5 @@ export function awaitedPortsOf(
   const isDeploy = operation?.kind === 'deploy' || operation?.kind === 'upgrade';
   if (!isDeploy && record?.sleep?.ports !== undefined) return record.sleep.ports;
   if (!isDeploy || operation.version !== version || operation.runId !== undefined) return [];
-  if (operation.awaitedPorts !== undefined) return operation.awaitedPorts;
-  // While older members exist, a deploy cannot say that it changes the port of a route, so the routes may be out of date.
-  const ports = portsToAwait(routesOfApp(view, stack, app));
-  return ports.length > 0 && isFeatureUsable(view, ROUTE_POLICIES) ? ports : [];
+  return operation.awaitedPorts ?? portsToAwait(routesOfApp(view, stack, app));
 }

@@ -1,4 +1,3 @@
-import { effectiveOptions } from '../../../../protocol/route-options.ts';
 import {
   defaultRouteOptions,
   type RouteOptions,
@@ -165,7 +164,7 @@ export function changedSleepers(
 function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute {
   const { table, services, gateway } = input;
   const { id, stack, app, assignedPort } = route;
-  const options = effectiveOptions(route.options ?? defaultRouteOptions);
+  const options = route.options ?? defaultRouteOptions;
   const host = nameOf(route, table.settings.domain);
   const backend = (name: string, port: number, role?: string) =>
     backendOf(route, inRole(services.get(serviceOf({ stack, app: name })), role), port, input.locality);

@@ -7,7 +7,7 @@ const utf8 = new TextEncoder();
 const sizeOf = (value: unknown): number => utf8.encode(JSON.stringify(value)).length;
 
 /** Returns a route that keeps its address and responds with 503, so that no wider route gets its requests. */
-export function skipRoute(route: ProxyRoute, skipReason: string): ProxyRoute {
+function skipRoute(route: ProxyRoute, skipReason: string): ProxyRoute {
   const { policies: _, fallback: __, ...address } = route;
   return { ...address, backend: { port: route.backend.port, endpoints: [] }, skipReason };
 }

@@ -1,4 +1,3 @@
-import { hasLegacyBreaker, LEGACY_MAX_BODY_BYTES } from '../../../../protocol/route-options.ts';
 import { policyPathOf } from '../../../../protocol/route-policies.ts';
 import {
   defaultRouteOptions,
@@ -29,41 +28,24 @@ function normalizePolicies(policies: readonly RoutePolicy[], before: readonly Ro
     .sort((a, b) => compareText(policyPathOf(a), policyPathOf(b)));
 }
 
-/**
- * Applies a request's options to those of the stored route. Fields that 0.2.0 lacks are stored only if they have an effect.
- *
- * @param canUseNewDefaults false while a member runs 0.2.0. A new route then gets the defaults of a route from that release
- */
+/** Applies a request's options to those of the stored route. Optional fields that are turned off are left out. */
 export function mergeOptions(
   before: RouteOptions | undefined,
   change: NonNullable<RouteRequest['options']>,
-  canUseNewDefaults: boolean,
 ): RouteOptions {
   const merged = { ...defaultRouteOptions, ...before, ...change };
-  const {
-    fallback,
-    policies = [],
-    autoRedirectHttps: _,
-    isMaxBodyChosen: wasChosen,
-    accessLog = 'on',
-    ...rest
-  } = merged;
+  const { fallback, policies = [], autoRedirectHttps: _, accessLog = 'on', ...rest } = merged;
   const { breakerSlowMs, breakerErrorPercent, ...plain } = rest;
   const isAuto =
     change.autoRedirectHttps ??
-    (change.redirectHttps === undefined && (before === undefined ? canUseNewDefaults : before.autoRedirectHttps));
-  const isMaxBodyChosen =
-    change.maxBodyBytes === undefined ? wasChosen : change.maxBodyBytes === LEGACY_MAX_BODY_BYTES && canUseNewDefaults;
-  const options: RouteOptions = {
+    (change.redirectHttps === undefined && (before === undefined || before.autoRedirectHttps));
+  return {
     ...plain,
     ...(fallback ? { fallback } : {}),
     ...(isAuto ? { autoRedirectHttps: true, redirectHttps: false } : {}),
-    ...(isMaxBodyChosen ? { isMaxBodyChosen } : {}),
     ...(breakerSlowMs ? { breakerSlowMs } : {}),
     ...(breakerErrorPercent ? { breakerErrorPercent } : {}),
     ...(accessLog === 'on' ? {} : { accessLog }),
     ...(policies.length > 0 ? { policies: normalizePolicies(policies, before?.policies ?? []) } : {}),
   };
-  const wouldLookLegacy = hasLegacyBreaker(options) && !(before !== undefined && hasLegacyBreaker(before));
-  return wouldLookLegacy && canUseNewDefaults ? { ...options, breakerStatuses: [] } : options;
 }

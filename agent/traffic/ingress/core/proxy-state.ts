@@ -241,7 +241,7 @@ export interface ProxyStats {
     readonly requests: number;
     /** Responses with a 5xx status, except a maintenance page. */
     readonly errors: number;
-    /** `errors` by their reason. A proxy of 0.2.0 does not report them. */
+    /** `errors` by their reason. */
     readonly failures?: Readonly<Partial<Record<FailureReason, number>>>;
     readonly fallbacks: number;
     readonly latencySumMs: number;

@@ -4,7 +4,6 @@ import { formatRoute, isDnsName } from '../../../../protocol/route-syntax.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import {
   type IngressSettings,
-  ROUTE_POLICIES,
   type RoutePlanRequest,
   type RouteRecord,
   type RouteRequest,
@@ -19,7 +18,6 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { activeApp, readApp } from '../../../workloads/apps/core/apps.ts';
@@ -125,9 +123,7 @@ function decideRoute(
     ...(forkOf(view, stack) && { isOfFork: true }),
     ...(request.default === undefined ? {} : { default: request.default }),
     ...(request.proxyProtocol === undefined ? {} : { proxyProtocol: request.proxyProtocol }),
-    ...(address.protocol === 'http'
-      ? { options: mergeOptions(before?.options, request.options ?? {}, isFeatureUsable(view, ROUTE_POLICIES)) }
-      : {}),
+    ...(address.protocol === 'http' ? { options: mergeOptions(before?.options, request.options ?? {}) } : {}),
   };
   const refused = validatePolicies(wanted, request.options?.policies ?? [], view) ?? refuseSharedTlsName(wanted, table);
   if (refused !== undefined) return refused;

@@ -1,10 +1,9 @@
 import { isMetadata, parseDestination } from '../../../../protocol/egress.ts';
 import type { FieldError } from '../../../../protocol/errors.ts';
-import { isLegacyApp } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { NetworkExceptions } from '../../../../protocol/schemas/traffic/egress.ts';
-import { DEFAULT_NETWORK, type NetworkCheck } from '../../../../protocol/schemas/traffic/network.ts';
+import { DEFAULT_NETWORK } from '../../../../protocol/schemas/traffic/network.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { allowListOf } from '../../../foundation/access/core/allow-lists.ts';
 import { allowListRecords, teamRecords } from '../../../foundation/access/records.ts';
@@ -12,11 +11,7 @@ import { type CatalogView, type Refused, refuse, type Verdict } from '../../../f
 import { hasForkLimit } from '../../../workloads/apps/core/stacks.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { exceptionRecords, networkRecords } from '../records.ts';
-import { checkOf } from './network-checks.ts';
 import type { NetworkContainer } from './network-state.ts';
-
-/** This many of the longest names fit into one check's detail. */
-const APPS_PER_CHECK = 6;
 
 interface AppIdentity {
   readonly stack: string;
@@ -30,17 +25,13 @@ function storedExceptions(view: CatalogView, { stack, app, appUid }: AppIdentity
   return stored?.appUid === appUid ? stored : {};
 }
 
-/** An app from 0.2.0 may depend on its host's cloud credentials. Without a team, only a mesh admin can have deployed it. */
-const keepsMetadata = (view: CatalogView, { stack, appUid }: AppIdentity): boolean =>
-  isLegacyApp(appUid) && ownerOf(view, 'stack', stack) === undefined;
-
 /** Returns the exceptions that are in effect for an app. */
 export function exceptionsOf(
   view: CatalogView,
   app: AppIdentity,
   stored = storedExceptions(view, app),
 ): Required<NetworkExceptions> {
-  const { canReachMetadata = keepsMetadata(view, app), canUseAnyAddress = false } = stored;
+  const { canReachMetadata = false, canUseAnyAddress = false } = stored;
   return { canReachMetadata, canUseAnyAddress };
 }
 
@@ -58,19 +49,6 @@ export function policyOf(
     ...networks.map((name) => allowListOf(view, 'network', name)),
   ].filter((list) => list !== undefined);
   return { egress: { canReachMetadata, allowLists }, ...(canUseAnyAddress && { canUseAnyAddress }) };
-}
-
-/** Warns of the apps that can reach metadata addresses although no admin has allowed it. */
-export function legacyAccessChecks(view: CatalogView, hostName: string): NetworkCheck[] {
-  const names = view
-    .list(appRecords.prefix())
-    .map(({ value: { stack, name, uid } }) => ({ stack, app: name, appUid: uid }))
-    .filter((app) => keepsMetadata(view, app) && storedExceptions(view, app).canReachMetadata === undefined)
-    .map(({ stack, app }) => `${stack}/${app}`);
-  return [...Map.groupBy(names, (_name, index) => Math.floor(index / APPS_PER_CHECK)).values()].map((apps) => ({
-    ...checkOf('egress', hostName, true, msg('egress.check-legacy-apps', { apps })),
-    isWarning: true,
-  }));
 }
 
 /** Changes the exceptions of an app, and responds with those in effect. */

@@ -125,7 +125,7 @@ export interface NetworkContainer {
   readonly isHostMode: boolean;
   /** A mesh admin lets it send from other addresses than its own. */
   readonly canUseAnyAddress?: boolean;
-  /** Only local containers have it. A state from 0.2.0 has none and limits nothing, so an upgrade interrupts no app that keeps its access. */
+  /** Only local containers have it. */
   readonly egress?: EgressPolicy;
   readonly stack: string;
   readonly app: string;

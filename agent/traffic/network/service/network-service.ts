@@ -151,11 +151,7 @@ export class NetworkService implements Dataplane {
   /** Stops serving DNS. The kernel keeps its configuration, so traffic continues. */
   async stop(): Promise<void> {
     await this.#controllers.stop();
-    await this.#inTurn(async () => {
-      // After a rollback, the older service reads no journal.
-      if (this.#loaded.current !== undefined) await this.#saved.write(this.#loaded.current.model);
-      await this.#dns.stop();
-    });
+    await this.#inTurn(() => this.#dns.stop());
   }
 
   async status(): Promise<DataplaneStatus> {

@@ -10,7 +10,7 @@ const SLACK_BYTES = 2 ** 20;
 
 /**
  * Keeps the state across restarts of the service: whole in `state.json`, and the updates since then in a journal.
- * Release 0.2.0 writes only the first file, so the journal starts with the hash of the state that it continues.
+ * A crash can come between the writes of the two files, so the journal starts with the hash of the state that it continues.
  */
 export class SavedState {
   readonly #statePath: string;

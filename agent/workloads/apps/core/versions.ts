@@ -1,4 +1,3 @@
-import { COMPOSE_PARITY } from '../../../../protocol/features.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
@@ -15,7 +14,6 @@ import {
   type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { isFeatureUsable } from '../../../foundation/hosts/core/usable-feature.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { resolvedSpec } from '../../placement/core/resolved-spec.ts';
 import { appRecords, versionRecords } from '../records.ts';
@@ -91,8 +89,6 @@ export function nextVersion(
   const spec = withQuotaLimits(requested, stack, quotaOfOwner(view, 'stack', app.stack));
   const { stored: kept, writes: contents, fieldErrors: fileErrors } = storeSpec(view, app, spec, context);
   const fieldErrors = [...validateSpec(spec, stack?.defaultMemoryBytes), ...fileErrors];
-  if (spec.hostname?.includes('{{') && !isFeatureUsable(view, COMPOSE_PARITY))
-    fieldErrors.push({ pointer: '/spec/hostname', detail: msg('apps.field-template-needs-upgrade') });
   if (fieldErrors.length > 0) {
     const errors = fieldErrors.map(({ pointer, detail }) => msg('common.labelled', { label: pointer, text: detail }));
     return refuse('invalid-request', msg('apps.invalid-spec', { errors }), fieldErrors);

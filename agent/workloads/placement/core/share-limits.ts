@@ -101,7 +101,6 @@ export function shareLimits(ledger: Ledger, request: Ask, facts: ShareFacts, por
     slotsUnheld: all,
   } as const;
   return [...counted, open].map(({ name, slots, slotsUnheld, ...numbers }) => ({
-    // Older members know no rule for shares.
     rule: 'too-many-containers',
     slots,
     slotsUnheld,

@@ -22,7 +22,6 @@ export function replicaSpec(identity: ContainerIdentity, host: TemplateHost): Re
     return {
       ...container,
       env: { ...variables, ...Object.fromEntries(own) },
-      // A version from 0.2.0 keeps its data in a directory that has the braces in its name.
       ...(binds && spec.compose && { binds: binds.map((bind) => expandTemplates(bind, values)) }),
     };
   };

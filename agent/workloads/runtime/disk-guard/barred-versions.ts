@@ -28,7 +28,7 @@ export class BarredVersions {
     this.#untilMs.set(`${PREFIX}${appUid}/${revisionOf(version, specHash)}`, this.#clock.monotonicMs() + BARRED_MS);
   }
 
-  /** An older steward sends no revision, so all versions of the app match. */
+  /** Without a revision, all versions of the app match. */
   has({ appUid, revision = '' }: Requirement): boolean {
     const nowMs = this.#clock.monotonicMs();
     return [...this.#untilMs].some(([key, ms]) => ms > nowMs && key.startsWith(`${PREFIX}${appUid}/${revision}`));

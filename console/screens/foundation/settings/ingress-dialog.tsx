@@ -11,7 +11,7 @@ import { ConstraintRows } from '../../workloads/fields/common-rows.tsx';
 import { ListField } from '../../workloads/fields/rows.tsx';
 import { controlOf, draftOf, type IngressDraft, settingsOf } from './ingress-draft.ts';
 
-/** Edits the ingress settings. It sends only those that changed, because members of 0.2.0 do not know all of them. */
+/** Edits the ingress settings. It sends only those that changed, which keeps concurrent changes to the others. */
 export function IngressDialog({ ingress }: { readonly ingress: Ingress }) {
   const initial = draftOf(ingress);
   const { draft, bind, submit } = useForm<IngressDraft>(initial);

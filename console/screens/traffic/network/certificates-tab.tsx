@@ -21,7 +21,7 @@ import { AcmePanel } from './acme-panel.tsx';
 import { expiryTone } from './display.ts';
 import { UploadDialog } from './upload-dialog.tsx';
 
-const tones = { active: 'ok', standby: 'idle', unused: 'idle', expired: 'bad', unusable: 'bad' } as const;
+const tones = { active: 'ok', standby: 'idle', unused: 'idle', expired: 'bad' } as const;
 
 /** An upload may have the same name as an automatic certificate. */
 const keyOf = ({ source, name }: Certificate): string => `${source} ${name}`;

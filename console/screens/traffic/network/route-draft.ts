@@ -122,8 +122,8 @@ function readOptions(draft: RouteDraft, reader: FieldReader): OptionChange[] {
     { timeoutMs: isNone(draft.timeoutMs) ? NO_TIMEOUT_MS : duration('timeoutMs') },
     { breakerFailures: reader.integer('breakerFailures', draft.breakerFailures, 1_000, 0) },
     { breakerOpenMs: duration('breakerOpenMs') },
-    // A route from 0.2.0 only implies both, and would stop counting timeouts if it got the statuses alone.
-    { breakerStatuses, breakerTimeouts: draft.breakerTimeouts },
+    { breakerStatuses },
+    { breakerTimeouts: draft.breakerTimeouts },
     { breakerSlowMs: isNone(draft.breakerSlowMs) ? 0 : duration('breakerSlowMs') },
     { breakerErrorPercent: reader.integer('breakerErrorPercent', draft.breakerErrorPercent.trim() || '0', 100, 0) },
     { fallback: readFallback(draft, reader) },
@@ -131,8 +131,7 @@ function readOptions(draft: RouteDraft, reader: FieldReader): OptionChange[] {
 }
 
 /**
- * Builds a request with only the settings that the user changed. That keeps concurrent changes to the others, and a mesh with
- * members of 0.2.0 refuses any option that is newer.
+ * Builds a request with only the settings that the user changed. That keeps concurrent changes to the others.
  */
 export function changeOf(draft: RouteDraft, initial: RouteDraft): ReadForm<RouteRequest> {
   const reader = new FieldReader();

@@ -248,7 +248,6 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.field-one-health-check': 'command、http、tcp 和 none 必须且只能指定一个',
   'apps.field-hidden-value': '“{value}”是访客看到的占位符；请填写真实的值，或以管理员身份导出配置',
   'apps.field-unknown-capability': '“{value}”不是 Linux 能力；请使用 ALL 或 capabilities(7) 中的名称，例如 NET_ADMIN',
-  'apps.field-template-needs-upgrade': '所有主机都升级后才能使用模板',
   'apps.field-option-syntax': '“{value}”无效，应为 {syntax}',
   'apps.field-reserved-label': '以“{prefix}”开头的标签由 Shoal 保留',
   'apps.field-path-parent': '不能包含“..”',

@@ -3,7 +3,6 @@ import type { certificates as english } from '../../../../protocol/messages/cert
 export const certificates: Record<keyof typeof english, string> = {
   // Timeline events
   'certificates.weak-signature': '其中一张证书使用 {algorithm} 签名',
-  'certificates.not-served': '证书 {name} 未被使用，其域名改用自动证书。{reason}',
   'certificates.not-loadable':
     '代理无法加载此证书链：{reason}。签名须使用 SHA-256 或更强的算法，RSA 密钥至少为 2,048 位。请向 CA 申请新的证书链。',
   'certificates.uploaded': '已上传证书 {name}',

@@ -10,8 +10,6 @@ export const egress: Record<keyof typeof english, string> = {
   'egress.event-limited': '{subject} 的出站流量已限制为 {count} 个目标。',
   'egress.event-unlimited': '{subject} 的出站限制已移除。',
   'egress.event-exceptions-set': '{stack}/{app} 的网络例外已更改：{changes}。',
-  'egress.check-legacy-apps':
-    '以下应用由 0.2.0 部署，仍可访问云元数据：{apps}。请用 `shoal network exempt STACK/APP --no-metadata` 逐个阻止，或用 `shoal network exempt STACK/APP --metadata` 确认保留。',
   'egress.build-unguarded': '此主机无法隔离构建步骤的网络：{reason}',
   'egress.build-network-off':
     '此主机设置了 SHOAL_NETWORK=off，无法对构建应用团队的出站限制。请给主机添加标签 builds=off，然后重新运行构建。',

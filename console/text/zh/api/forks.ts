@@ -1,5 +1,4 @@
 export const forks = {
-  'forks.needs-upgrade': '分叉需要所有主机都运行更新版本的 Shoal。请完成升级：shoal upgrade',
   'forks.name-taken': '名称“{name}”已被使用。请为分叉选择其他名称。',
   'forks.other-team': '堆栈“{source}”或其分叉的名称现在属于另一个团队。分叉不会离开其所属团队。',
   'forks.not-a-fork': '堆栈“{stack}”不是分叉，因此没有限制。请检查名称：shoal stack ls',

@@ -53,8 +53,6 @@ export const hosts: Record<keyof typeof english, string> = {
   'hosts.event-inbound-lost':
     '其他主机无法通过 {address} 连接 {host}，因此它现在被视为位于 NAT 之后。它继续提供 HTTP 路由，但除非入口选择器匹配，DNS 区域不再包含它。请运行 `shoal doctor`',
   'hosts.event-reachable': '{host} 可通过 {address} 访问',
-  'hosts.nat-unsupported':
-    '{host} 位于 NAT 之后，以下旧版主机无法与其传输镜像或卷：{hosts}。请升级它们：shoal mesh upgrade RELEASE',
   'hosts.event-cordoned': '{host} 已封锁，不再接收新容器',
   'hosts.event-uncordoned': '{host} 已解除封锁，重新接收新容器',
   'hosts.event-labelled': '已更改 {host} 的标签：{labels}',

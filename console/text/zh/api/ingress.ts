@@ -59,7 +59,7 @@ export const ingress: Record<keyof typeof english, string> = {
   'ingress.probe-partial': '未从其他主机检查 {host} 的全部路由端口：跳过了 {count} 个',
   'ingress.probe-alone': '没有其他在线主机，因此未检查 {host} 的防火墙。请从另一台机器尝试连接 TCP 端口 {ports}',
   'ingress.probe-no-response':
-    '所询问的主机版本较旧或没有响应，因此未检查 {host} 的防火墙。请从另一台机器尝试连接 TCP 端口 {ports}',
+    '所询问的主机没有响应，因此未检查 {host} 的防火墙。请从另一台机器尝试连接 TCP 端口 {ports}',
   'ingress.probe-ipv4-only': 'TCP 和 UDP 路由仅支持 IPv4，但 {host} 公布的是 IPv6 地址。请连接该主机的 IPv4 地址',
   'ingress.proxy-failed': '{host} 无法更新其 HTTP 路由。{reason}',
   'ingress.route-skipped': '{host} 上的代理无法加载 {app} 的路由 {route}，该路由将返回 503：{reason}',

@@ -18,8 +18,7 @@ export const mapping = {
   'mapping.volume-template':
     'Shoal 无法在此处展开该模板。如需每个副本拥有独立数据，请使用名称中带有 .Task.Slot 的本地卷。',
   'mapping.volume-per-replica': '每个副本在卷“{volume}”中保存各自的数据。',
-  'mapping.path-template':
-    '每个副本挂载展开模板后的 {path}。如果 Shoal 0.2.0 曾写入名称中带花括号的目录，请先迁移其中的数据。',
+  'mapping.path-template': '每个副本挂载展开模板后的 {path}。',
   'mapping.job': '该服务是任务：运行至结束。',
   'mapping.job-disabled': '该任务的副本数为 0，因此不会部署，其他服务也不会等待它。',
   'mapping.sidecar-order': '这些服务共用网络，因此会一起启动，不等待健康检查。',

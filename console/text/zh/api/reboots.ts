@@ -3,7 +3,7 @@ import type { reboots as english } from '../../../../protocol/messages/reboots.t
 export const reboots: Record<keyof typeof english, string> = {
   'reboots.operation': '滚动重启',
   'reboots.in-progress': '已有滚动重启在进行。查看进度：shoal op watch {id}',
-  'reboots.offline': '以下成员没有响应或版本较旧：{hosts}。请启动或升级它们，或使用 shoal host reboot --skip-offline',
+  'reboots.offline': '以下成员没有响应：{hosts}。请启动它们，或使用 shoal host reboot --skip-offline',
   'reboots.no-host': 'Shoal 无法重启 {hosts}。主机必须在线，并且由 install.sh 安装在 systemd 之下。',
   'reboots.must-wait': '未重启任何主机。请等待{what}，然后重试。',
   'reboots.no-window': '没有设置重启窗口。',

@@ -5,7 +5,6 @@ export const releaseCommands = {
     '“{name}”的发布命令不带边车容器、初始化容器和按主机划分的卷，因此运行时没有 {names}。',
   'release-commands.name-taken':
     '“{name}”的发布命令作为任务 {job} 运行，但另一个应用已使用该名称。请重命名或删除该应用。',
-  'release-commands.needs-upgrade': '部分主机不支持发布命令。请升级：shoal mesh upgrade',
   'release-commands.refused': '“{name}”的发布命令无法与其副本同时运行：{reason}',
   'release-commands.timeout-alone': '该应用没有发布命令。',
   'release-commands.logs': '输出：shoal job logs {job}',
@@ -16,7 +15,6 @@ export const releaseCommands = {
   'release-commands.undeclared': '命令运行时 {names} 尚未启动。如果需要其中的应用，请将其加入“{name}”的 depends_on。',
   'release-commands.full-output': '查看完整输出：shoal job logs {job} {id}',
   'release-commands.snapshot-invalid': '应为 true、false，或只含“keep”（1 到 {max} 的数字）的映射。',
-  'release-commands.snapshot-needs-upgrade': '并非所有主机都支持堆栈快照。请升级：shoal mesh upgrade',
   'release-commands.snapshot-planned': '如果堆栈有数据，将在“{name}”的发布命令之前为其创建快照。',
   'release-commands.snapshot-waiting': '等待创建快照：{reason}',
   'release-commands.snapshot-taking': '正在创建快照 {id}',

@@ -1,8 +1,7 @@
 export const sources = {
   'sources.none':
-    '堆栈“{stack}”没有已存储的文件，因为它上次由 Shoal 0.2.0 或通过 document 部署。请在其目录中部署一次：shoal stack deploy {stack}',
+    '堆栈“{stack}”没有已存储的文件，因为它上次通过 document 部署。请在其目录中部署一次：shoal stack deploy {stack}',
   'sources.not-deployed': '堆栈“{stack}”尚未部署。要为首次部署保存变量，请使用 shoal stack env set {stack} --no-deploy',
-  'sources.needs-upgrade': '部分主机仍在运行 Shoal 0.2.0，因此不会存储此次部署的文件和变量。下次部署时请再次提供。',
   'sources.newer-revision': '堆栈“{stack}”在修订 {revision} 之后已被部署。请重新加载并再次修改。',
   'sources.event-saved': '已保存堆栈 {stack} 的变量或选项',
   'sources.invalid-line': '变量的第 {line} 行不是 NAME=VALUE，或引用了未知变量。包含 $ 的值请放在单引号中。',

@@ -23,7 +23,7 @@ export const stacks = {
   'stacks.directory-conflict':
     '不会从 {path} 复制任何内容，因为应用已更改或删除：{names}。如需用你的文件替换，请使用 shoal stack deploy --overwrite {path}',
   'stacks.directory-untracked':
-    '不会从 {path} 复制任何内容。其卷没有你所提供文件的记录（例如由 Shoal 0.2.0 创建，或网格经过恢复），因此视为已被应用更改。存在差异：{names}。如需用你的文件替换，请使用 shoal stack deploy --overwrite {path}',
+    '不会从 {path} 复制任何内容。其卷没有你所提供文件的记录（例如网格经过恢复），因此视为已被应用更改。存在差异：{names}。如需用你的文件替换，请使用 shoal stack deploy --overwrite {path}',
   'stacks.directory-unchecked': '不会从 {path} 复制任何内容，因为无法与其卷比较：{reason}',
   'stacks.directory-slow': '比较耗时过长。请重试，或不经比较直接复制：shoal stack deploy --overwrite {path}',
   'stacks.directory-expired': '该修订版本中 {path} 的文件已不再保存，因此其卷保持不变。如需恢复，请重新部署这些文件。',
@@ -53,22 +53,12 @@ export const stacks = {
   'stacks.finished-not-repeated': '此应用已结束且没有变化，因此不会再次运行。如需运行：shoal restart {stack}/{name}',
   'stacks.no-fit': '没有主机能容纳 {names}。{reasons*；}',
   'stacks.no-memory': '{app} 需要 {needed} 内存，仅剩 {left}',
-  'stacks.cpu-needs-upgrade': '在所有主机升级之前，CPU 预留会被忽略。升级后请重新部署。',
   'stacks.no-cpu': '{app} 需要 {needed} 个 CPU，仅剩 {left}',
   'stacks.no-port': '端口 {port} 已被占用',
   'stacks.max-per-host': '{app} 每台主机最多 {max} 个',
   'stacks.last-output': '最后的输出：{output}',
   'stacks.clash': '{reason}\n如需改用空闲端口，请使用 shoal stack deploy --auto-ports。',
   'stacks.protected-route-removed': '{app} 的路由 {route} 及其访问策略将被删除。请确认没有开放的路由处理它的请求。',
-  'stacks.parity-needs-upgrade':
-    '部分主机仍在运行 Shoal 0.2.0，因此沿用其规则：挂载的文件只读，目录只复制一次，退出或不健康的应用会被重启，dnsrr 不生效。请在升级后重新部署。',
-  'stacks.parity-begins':
-    '以下应用将被替换一次，使其行为与 Docker Compose 一致：{names}。它们将获得固定的主机名，自身名称解析为其副本，不带 :ro 的挂载可写，遵循重启策略，不健康的容器继续运行。其中的任务会再次运行。',
-  'stacks.client-too-old':
-    '此请求来自 Shoal 0.2.0 的 CLI，其挂载、名称和重启规则将取代 {names} 的当前规则。请升级 CLI。',
-  'stacks.route-needs-upgrade': '在所有主机都支持路由策略之前，不会创建路由 {route}。请升级主机：shoal mesh upgrade',
-  'stacks.policy-needs-upgrade':
-    '在所有主机都支持路由策略之前，路由 {route} 不会应用标头和压缩。请升级主机：shoal mesh upgrade',
   'stacks.free-port': '{app} 发布在端口 {port} 上，而不是 {address}。',
   'stacks.default-route': '{app} 是入口的默认路由，支持 HTTP 和 HTTPS。',
   'stacks.together': '{names} 共享卷“{volume}”，因此一起运行在 {host} 上。',

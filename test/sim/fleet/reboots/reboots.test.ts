@@ -192,7 +192,7 @@ describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
     onMesh(hosts(3), async (mesh) => {
       await shutDown(mesh, mesh.host(3));
       await mesh.advance(1_000);
-      await expect(start(mesh)).rejects.toThrow('older release: h3');
+      await expect(start(mesh)).rejects.toThrow('do not respond: h3');
       await expect(start(mesh, { skipOffline: true })).rejects.toThrow('no majority');
     }));
 

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
+import { activeFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
 import {
   type ReleaseManifest,
   releaseLimits,
@@ -183,9 +184,10 @@ it('has each host check the signer, because the key and the archives can change 
 
 it('refuses a confirmed downgrade to a release that lacks a feature in use', () =>
   onInstalledMesh(1, async (mesh) => {
-    await pin(mesh, publisher.publicKey);
-    await verify(mesh, NEW);
-    await expect(start(mesh, { allowDowngrade: true })).rejects.toThrow(/lacks features.*hardening/);
+    const { catalog } = mesh.host(1).services;
+    const write = { key: activeFeatureRecords.key('colours'), value: { feature: 'colours' } };
+    await mesh.settle(catalog.commit(catalog.draft([write])));
+    await expect(start(mesh, { allowDowngrade: true })).rejects.toThrow(/lacks features.*colours/);
   }));
 
 it('refuses a downgrade of any host until an admin confirms it', () =>

@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
-import { hostIntentRecords, supportedFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
+import { hostIntentRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { FakeIdentity } from '../../../../agent/foundation/mesh/identity-fake.ts';
-import { FEATURES, WORKER_HOSTS } from '../../../../protocol/features.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
@@ -38,8 +37,8 @@ let mesh: MemoryMesh;
 
 const hostsOf = (app: string) => [...new Set(onEngines(mesh, app).map((line) => /@(\w+)/.exec(line)?.[1]))].sort();
 const refused = (result: Promise<unknown>, code: string) => expect(result).rejects.toMatchObject({ code });
-const grant = (...laterPrivileges: string[]) =>
-  mesh.run(1, { kind: 'grant.set', team: 'red', cluster: 'lab', privileges: [], laterPrivileges } as Command);
+const grant = (...privileges: string[]) =>
+  mesh.run(1, { kind: 'grant.set', team: 'red', cluster: 'lab', privileges } as Command);
 const containerOf = (app: string) => mesh.host(1).platform.containers({ app })[0] ?? expect.fail(`${app} runs`);
 
 beforeAll(async () => {
@@ -227,7 +226,7 @@ it("lets a team's admins manage only the team's own hosts, which stay in its clu
 it('never lets own-hosts put host options on a member, whatever is revoked or made public', async () => {
   const privileged = deployOf('escape', 1, { privileged: true });
   await mesh.run(1, { kind: 'cluster.put', cluster: 'spare', selector: [] }, red);
-  const ofSpare = { kind: 'grant.set', team: 'red', cluster: 'spare', privileges: [], laterPrivileges: ['own-hosts'] };
+  const ofSpare = { kind: 'grant.set', team: 'red', cluster: 'spare', privileges: ['own-hosts'] };
   await mesh.run(1, ofSpare as Command);
   await refused(mesh.run(1, { ...privileged, cluster: 'spare' }, red), 'forbidden');
 
@@ -241,16 +240,6 @@ it('never lets own-hosts put host options on a member, whatever is revoked or ma
   expect((await mesh.finished(1, operationId)).state).toBe('failed');
   expect(hostsOf('escape')).toEqual([]);
 });
-
-it('refuses workers until every member supports them', () =>
-  onMesh({ hosts: 2 }, async (older) => {
-    const { catalog } = older.host(1).services;
-    const features = FEATURES.filter((feature) => feature !== WORKER_HOSTS);
-    const write = { key: supportedFeatureRecords.key(older.host(2).id), value: { features } };
-    await older.settle(catalog.commit(catalog.draft([write])));
-    const creating = older.run(1, { kind: 'token.create', worker: true, expiresInMs: 60_000, maxUses: 1 });
-    await expect(creating).rejects.toThrow(/worker-hosts.*h2|h2.*worker-hosts/);
-  }));
 
 it('advises a worker if an app that runs only on workers would lose its host', async () => {
   const small = await MemoryMesh.start({ hosts: 2, workers: [2], latencyMs: 1 });

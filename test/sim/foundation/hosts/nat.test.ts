@@ -2,15 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { assemble } from '../../../../agent/daemon/assemble.ts';
 import { eventRecords } from '../../../../agent/foundation/events/records.ts';
 import { MeshView } from '../../../../agent/foundation/hosts/mesh-view.ts';
-import {
-  activeFeatureRecords,
-  reachabilityRecords,
-  supportedFeatureRecords,
-} from '../../../../agent/foundation/hosts/records.ts';
+import { reachabilityRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
 import type { FakeSite } from '../../../../agent/foundation/mesh/nat-fake.ts';
 import { dnsHosts } from '../../../../agent/traffic/dns/dns-hosts.ts';
-import { NAT_TRAVERSAL } from '../../../../protocol/features.ts';
 import type { CreatedToken } from '../../../../protocol/schemas/foundation/join-token.ts';
 import { shortIdOf } from '../../../../protocol/schemas/traffic/nat-paths.ts';
 import { parseJoinToken } from '../../../../protocol/token.ts';
@@ -51,8 +46,6 @@ const settled = async (mesh: MemoryMesh, ...behindNat: number[]) => {
   await mesh.until('the detection', () => isDetected() && allAlive(mesh));
   await mesh.advance(3_000);
 };
-const isFeatureActive = (mesh: MemoryMesh) =>
-  mesh.host(1).services.catalog.get(activeFeatureRecords.key(NAT_TRAVERSAL)) !== undefined;
 const ingressHosts = async (mesh: MemoryMesh) =>
   (await mesh.settle(mesh.host(1).platform.ingress.status())).hosts.flatMap((h) => (h.selected ? h.hostName : []));
 const move = (mesh: MemoryMesh, number: number, site: FakeSite) => mesh.network.place(mesh.host(number).id, site);
@@ -78,7 +71,6 @@ describe.each(seeds(1))('hosts behind NAT, seed %i', (seed) => {
       expect(addresses).toEqual([`/ip4/203.0.113.1/tcp/7421/p2p/${mesh.host(1).id}`]);
 
       expect(await ingressHosts(mesh)).toEqual(['h1']);
-      expect(isFeatureActive(mesh)).toBe(true);
       expect(eventKinds(mesh)).not.toContain('catalog.conflict');
     }));
 
@@ -93,7 +85,6 @@ describe.each(seeds(1))('hosts behind NAT, seed %i', (seed) => {
       expect(await ingressHosts(mesh)).toEqual(['h1', 'h2']);
       const view = new MeshView({ ...mesh.host(1).services, liveness: ALL_ALIVE, clock: systemClock });
       expect(dnsHosts(view, { selector: [] }).map(({ isIngress }) => isIngress)).toEqual([true, false]);
-      expect(isFeatureActive(mesh)).toBe(false);
 
       mesh.kill(2);
       await mesh.restart(2, (adapters) => assemble({ ...adapters, natSettings: { isBehindNat: true } }));
@@ -141,7 +132,7 @@ describe.each(seeds(1))('hosts behind NAT, seed %i', (seed) => {
     onSites(seed, [home(1), home(1, 3)], async (mesh) => {
       move(mesh, 2, { ...home(1, 3), isFirewalled: true });
       await mesh.advance(5_000);
-      expect([recordOf(mesh, 2), isFeatureActive(mesh)]).toEqual([undefined, false]);
+      expect(recordOf(mesh, 2)).toBeUndefined();
       mesh.kill(2);
       const natSettings = { isBehindNat: true, publicAddresses: ['203.0.113.80'] };
       await mesh.restart(2, (adapters) => assemble({ ...adapters, natSettings }));
@@ -150,21 +141,5 @@ describe.each(seeds(1))('hosts behind NAT, seed %i', (seed) => {
       mesh.kill(2);
       await mesh.restart(2, (adapters) => assemble({ ...adapters, natSettings: { isBehindNat: false } }));
       await mesh.until('the end of the declaration', () => hostOf(mesh, 2)?.isBehindNat === undefined, 5_000);
-    }));
-
-  it('name the members that are too old for them', () =>
-    onSites(seed, [server(1), home(1)], async (mesh) => {
-      await settled(mesh, 2);
-      const { catalog } = mesh.host(2).services;
-      const key = supportedFeatureRecords.key(mesh.host(1).id);
-      await mesh.settle(catalog.commit(catalog.draft([{ key, value: { features: [] } }])));
-      await mesh.run(1, { kind: 'host.set', hostId: mesh.host(1).id, labels: { old: 'yes' } });
-      await mesh.advance(1_000);
-      expect(
-        mesh
-          .host(2)
-          .services.controllers.queues()
-          .flatMap(({ failures }) => failures.list()),
-      ).toMatchObject([{ reason: { code: 'hosts.nat-unsupported', params: { host: 'h2', hosts: ['h1'] } } }]);
     }));
 });

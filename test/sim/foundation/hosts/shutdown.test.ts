@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { eventRecords } from '../../../../agent/foundation/events/records.ts';
-import { supportedFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onEngines, onMesh, seeds, settledAt } from '../../framework/agent-scenario.ts';
 import { onHost, reached, runOf } from '../../inspection/jobs/job-scenario.ts';
@@ -165,14 +164,5 @@ describe.each(seeds(5))('a clean shutdown, seed %i', (seed) => {
       void shutDown(mesh, 2);
       await mesh.until('the host has shut down', () => seenBy(mesh, 1, 2)?.status === 'left', 110_000);
       await settledAt(mesh, 'web', 2, [mesh.host(1)]);
-    }));
-
-  it('is not announced to a member that would ignore host loss policies', () =>
-    onMesh(hosts(2), async (mesh) => {
-      const { catalog } = mesh.host(2).services;
-      const key = supportedFeatureRecords.key(mesh.host(1).id);
-      await mesh.settle(catalog.commit(catalog.draft([{ key, value: { features: [] } }])));
-      await mesh.settle(shutDown(mesh, 2));
-      await mesh.until('the host is dead', () => seenBy(mesh, 1, 2)?.status === 'dead');
     }));
 });

@@ -1,7 +1,5 @@
 import { expect, it } from 'vitest';
 import { secondFactorRecords } from '../../../../agent/foundation/access/records.ts';
-import { activeFeatureRecords, supportedFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
-import { FEATURES, HARDENING } from '../../../../protocol/features.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { onMesh } from '../../framework/agent-scenario.ts';
 import { addAnn, enrol, tryCode } from './enrol.ts';
@@ -10,7 +8,7 @@ const [USED, WRONG, LOCKED] = ['users.code-used', 'users.wrong-code', 'users.cod
 const options = { hosts: 3, latencyMs: 5 };
 const ann = (mesh: MemoryMesh) => mesh.host(1).platform.users.secondFactors.ownerOf('ann');
 
-/** Sends the command of a sign-in as 0.2.0 does. */
+/** Sends the command of a sign-in without a code. */
 async function passwordAlone(mesh: MemoryMesh, host: number): Promise<string> {
   const { token, secretHash } = mesh.host(host).platform.users.newSecret();
   await mesh.run(host, { kind: 'session.create', ...ann(mesh), passwordHash: '', secretHash });
@@ -72,38 +70,12 @@ it('a healed partition leaves no session without the factor, no used recovery co
     expect(platform.users.secondFactors.status('ann').isEnabled).toBe(false);
   }));
 
-it('cannot be set up or required beside a 0.2.0 member, and keeps such members out afterwards', () =>
+it('refuses a password alone once the user has a factor', () =>
   onMesh(options, async (mesh) => {
-    const { catalog } = mesh.host(1).services;
-    const key = supportedFeatureRecords.key(mesh.host(3).id);
-    const support = (features: readonly string[]) =>
-      mesh.settle(catalog.commit(catalog.draft([{ key, value: { features } }])));
-    await support([]);
     const session = await addAnn(mesh);
     await passwordAlone(mesh, 2);
-    await expect(enrol(mesh, session)).rejects.toThrow('h3');
-    await expect(mesh.run(1, { kind: 'sign-in-policy.set', isSecondFactorRequired: true })).rejects.toThrow('h3');
-    await support(FEATURES);
-    await mesh.advance(3_000);
     await enrol(mesh, session);
-    expect(catalog.get(activeFeatureRecords.key(HARDENING))).toBeDefined();
     await expect(passwordAlone(mesh, 3)).rejects.toMatchObject({ code: 'code-required' });
-  }));
-
-it('sign-ins and the removal of a user without a factor leave a rollback to 0.2.0 possible', () =>
-  onMesh(options, async (mesh) => {
-    await addAnn(mesh);
-    await passwordAlone(mesh, 2);
-    const { secretHash } = mesh.host(1).platform.users.newSecret();
-    await mesh.run(1, {
-      kind: 'session.create-oidc',
-      user: 'sso',
-      oidc: { issuer: 'https://id.test', subject: '1' },
-      secretHash,
-    });
-    await mesh.run(1, { kind: 'user.delete', user: 'sso' });
-    await mesh.advance(3_000);
-    expect(mesh.host(1).services.catalog.get(activeFeatureRecords.key(HARDENING))).toBeUndefined();
   }));
 
 it('stores the secret encrypted, and moves it to a new mesh key', () =>

@@ -1,9 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
-import { activeFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
 import type { Incident, Notification } from '../../../../agent/health/notifications/core/incidents.ts';
 import type { WebhookResponse } from '../../../../agent/health/notifications/post-webhook.ts';
-import { ALERT_DELIVERY } from '../../../../protocol/features.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -66,7 +64,6 @@ it.each(seeds(6))('sends one message about a failover, and one when the host is 
     await mesh.advance(200_000);
     expect(titlesOf(ops).slice(1)).toEqual([`Resolved: host ${source.name} is back`]);
     expect(ops.messages[1]).toMatchObject({ state: 'resolved', incidents: [], resolved: [{ kind: 'host.lost' }] });
-    expect(source.services.catalog.get(activeFeatureRecords.key(ALERT_DELIVERY))).toBeUndefined();
   }),
 );
 

@@ -186,7 +186,7 @@ it('names the start of a flood as a possible gap, but not a burst that Docker st
   });
 });
 
-it('the lines of a host of release 0.2.0 come from Docker, and the host is named', async () => {
+it('the lines of a host whose history cannot be searched come from Docker, and the host is named', async () => {
   await withWriter(async (mesh, write) => {
     await mesh.stopAgent(2);
     await mesh.restart(2, (adapters) => {

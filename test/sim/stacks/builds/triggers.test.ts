@@ -290,8 +290,6 @@ describe('deploy on success', () => {
           .map(({ app, state }) => `${app} ${state} ${onEngines(mesh, app).length}`);
       await deployed(mesh, via, deployOf('web', 2));
       await define({ deploy: { app: 'worker', additionalApps: ['web'] } });
-      // The CLI of 0.2.0 updates a definition without the list.
-      await define({ deploy: { app: 'worker' } });
       await ship(first, { trigger: 'poll' });
       expect(outcome()).toEqual(['worker succeeded 1', 'web succeeded 2']);
       await mesh.run(via, { kind: 'app.delete', stack: 'team', app: 'worker' });

@@ -42,7 +42,7 @@ function stackOn(mesh: MemoryMesh) {
       await deployed(mesh, 1, await command(...args));
       return [apps[0]?.change, ...notices.map(({ detail }) => detail)].join('\n');
     },
-    /** Fills a volume as 0.2.0 did. */
+    /** Fills a volume without a record of the files. */
     async seedUntracked(path: string, texts: Texts) {
       const name = hashedName(path);
       await mesh.settle(snapshots.import('shop', name, packSeed(itemsOfTexts(texts)), context.actor, context.signal));
@@ -115,12 +115,12 @@ it(
 );
 
 it(
-  'volumes that 0.2.0 seeded count as changed, and stay separate',
+  'volumes without a record of their files count as changed, and stay separate',
   scenario(async ({ up, seedUntracked, files, mounts }) => {
     await seedUntracked('./data', { a: '1' });
     await seedUntracked('./data/logs', { line: 'app' });
     const options = { mounts: './data:/data, ./data/logs:/logs, ./data/b:/b:ro' };
-    expect(await up({ a: '1', b: '2' }, options)).toMatch(/0\.2\.0.*differ: b\..*logs keeps its data/s);
+    expect(await up({ a: '1', b: '2' }, options)).toMatch(/no record.*differ: b\..*logs keeps its data/s);
     expect(files()).toEqual({ a: '1' });
     expect(mounts()?.map(({ name }) => name)).toEqual(['./data', './data/logs'].map(hashedName));
     await up({ a: '1', b: '2' }, { ...options, overwrite: ['./data'] });

@@ -1,15 +1,11 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { idempotencyRecords } from '../../../../agent/foundation/catalog/records.ts';
-import { activeFeatureRecords, supportedFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { canonicalJson } from '../../../../agent/foundation/lib/core/canonical-json.ts';
-import { routeRecords } from '../../../../agent/traffic/ingress/records.ts';
-import { FEATURES } from '../../../../protocol/features.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
-import { LEGACY_MAX_BODY_BYTES } from '../../../../protocol/route-options.ts';
 import { NO_TIMEOUT_MS } from '../../../../protocol/schemas/traffic/route.ts';
-import { begin, deployed } from '../../framework/agent-scenario.ts';
-import { context, named, routed, scenario, stackOn, withPassword } from './stack-scenario.ts';
+import { begin } from '../../framework/agent-scenario.ts';
+import { named, routed, scenario, stackOn, withPassword } from './stack-scenario.ts';
 
 const hash = '$apr1$H6uskkkW$IgXLP6ewTrSuBkTrqE8wj/';
 const labelled = (middleware: string) =>
@@ -166,54 +162,7 @@ describe('the routes of a stack', () => {
       expect(stack.options()).toMatchObject({ timeoutMs: NO_TIMEOUT_MS });
     }),
   );
-
-  it(
-    'work as in 0.2.0 while a member runs it, and do not change with the upgrade',
-    scenario(async (stack, mesh) => {
-      const { catalog } = mesh.host(1).services;
-      const write = (key: string, value: object) => mesh.settle(catalog.commit(catalog.draft([{ key, value }])));
-      const supported = supportedFeatureRecords.key(mesh.host(2).id);
-      await write(supported, { features: [] });
-      await stack.up({ web: labelled('compress=true'), wiki: labelledUser.replace('a.test', 'b.test') });
-      expect(stack.routes().map(({ host, options }) => [host, options?.policies])).toEqual([['a.test', undefined]]);
-      await expect(stack.commandOf({ web: routed(withPassword) })).rejects.toThrow(/a.test:80: .*h2/);
-      const old = { web: routed('fallbackStatus: 503, redirectHttps: true'), api: 'ports: ["80:80"]' };
-      await stack.up(old);
-      expect(catalog.list(activeFeatureRecords.prefix())).toEqual([]);
-      for (const { key, value } of catalog.list(routeRecords.prefix()))
-        await write(key, {
-          ...value,
-          options: { ...value.options, maxBodyBytes: LEGACY_MAX_BODY_BYTES, timeoutMs: 300_000 },
-        });
-
-      await write(supported, { features: ['route-policies'] });
-      expect((await stack.plan(old)).apps).toMatchObject([{ change: 'unchanged' }, { change: 'unchanged' }]);
-      await stack.up({ web: routed('fallbackStatus: 502') });
-      expect(stack.options()).toMatchObject({ redirectHttps: false, maxBodyBytes: 0, breakerStatuses: ['5xx'] });
-      expect(stack.options()?.autoRedirectHttps).toBeUndefined();
-    }),
-  );
 });
-
-it(
-  'plans say that the rules of 0.2.0 apply until the upgrade ends, and then what the next deploy changes',
-  scenario(async (stack, mesh) => {
-    const { catalog } = mesh.host(1).services;
-    const key = supportedFeatureRecords.key(mesh.host(2).id);
-    const support = (features: readonly string[]) =>
-      mesh.settle(catalog.commit(catalog.draft([{ key, value: { features } }])));
-    const services = { web: 'deploy: { endpoint_mode: dnsrr }' };
-    const plan = async () => JSON.stringify(await stack.plan(services));
-    await support([]);
-    await stack.up(services);
-    expect(await plan()).toMatch(/"unchanged".*still run Shoal 0.2.0/);
-    await expect(stack.commandOf({ web: 'hostname: "a{{.Task.Slot}}"' })).rejects.toThrow('all hosts are upgraded');
-    await support(FEATURES);
-    expect(await plan()).toMatch(/"update".*replaced once.*: web/);
-    await stack.up(services);
-    expect(await plan()).not.toMatch(/"update"|replaced once/);
-  }),
-);
 
 it(
   'a restart keeps the order of the file, so that two databases never share a host path',
@@ -225,16 +174,5 @@ it(
       expect(running.length).toBeLessThan(2);
       return mesh.host(1).platform.operation(id)?.state === 'succeeded';
     });
-  }),
-);
-
-it(
-  'a client of 0.2.0 cannot take a writable file from its service',
-  scenario(async (_stack, mesh) => {
-    const { stacks } = mesh.host(1).platform;
-    const files = { 'compose.yaml': 'services: { web: { image: "test:1", volumes: ["./a:/a"] } }', a: 'text' };
-    await deployed(mesh, 1, await mesh.settle(stacks.deployCommand('shop', { compose: { files } }, context)));
-    const document = { apps: [{ name: 'web', spec: { image: 'test:1' } }] };
-    await expect(mesh.settle(stacks.deployCommand('shop', { document }, context))).rejects.toThrow('Upgrade the CLI');
   }),
 );

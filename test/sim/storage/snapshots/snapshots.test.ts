@@ -1,5 +1,4 @@
 import { expect, it, vi } from 'vitest';
-import { supportedFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { stewardKeyOf } from '../../../../agent/storage/volumes/records.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
@@ -218,21 +217,6 @@ it('a snapshot pauses the app, and needs --stop or --live if the temporary copy 
     await deployed(mesh, 1, { ...take, live: true });
     await deployed(mesh, 1, { ...take, stop: true });
     expect([listed(mesh).length, host.engine.calls.get('pause'), host.engine.calls.get('stop')]).toEqual([4, 1, 2]);
-  }));
-
-it('snapshots and resets work while a member lacks the feature of point-in-time copies', () =>
-  onMesh(three, async (mesh) => {
-    const { catalog } = mesh.host(1).services;
-    const key = supportedFeatureRecords.key(mesh.host(3).id);
-    await mesh.settle(catalog.commit(catalog.draft([{ key, value: { features: [] } }])));
-    await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
-    const { host, files } = onlyReplica(mesh);
-    files.set('row', 'saved');
-    await deployed(mesh, 1, take);
-    expect([host.engine.calls.get('pause'), listed(mesh)[0]?.pausedMs]).toEqual([1, undefined]);
-    await deployed(mesh, 1, { kind: 'volume.reset', ...onData, toHostId: host.id });
-    await deployed(mesh, 1, restoreOn(host));
-    await runsSaved(mesh, host);
   }));
 
 it("a team's slow snapshots do not delay those of another team", () =>

@@ -3,9 +3,7 @@ import { expect, it, vi } from 'vitest';
 import { idOfHash } from '../../../../agent/foundation/access/core/token-actor.ts';
 import { ownerRecords } from '../../../../agent/foundation/access/records.ts';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
-import { activeFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { appRecords } from '../../../../agent/workloads/apps/records.ts';
-import { HARDENING } from '../../../../protocol/features.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
@@ -178,7 +176,7 @@ it(
   scenario(async (mesh) => {
     const [path, where] = ['path:/srv/a', { team: 'red', cluster: 'default' }] as const;
     const deploy = (spec: Parameters<typeof deployOf>[2]) => ({ ...deployOf('web', 1, spec), stack: 'red' });
-    await mesh.run(1, { kind: 'grant.set', ...where, privileges: [], laterPrivileges: [path] });
+    await mesh.run(1, { kind: 'grant.set', ...where, privileges: [path] });
     await refused(mesh.run(1, deploy({ env: { NVIDIA_VISIBLE_DEVICES: 'all' } }), bob), 'forbidden');
     await succeeds(mesh, deploy({ binds: ['/srv/a:/a:ro'] }), bob);
     await mesh.run(1, { kind: 'grant.set', ...where, privileges: [] });
@@ -201,28 +199,20 @@ it(
 );
 
 it(
-  "a team's app gets only the GPUs that it requests, and only a new grant rules out a downgrade",
+  "a team's app gets only the GPUs that it requests",
   scenario(async (mesh) => {
     const deploy = (spec = {}) => succeeds(mesh, { ...deployOf('web', 1, spec), stack: 'red' }, bob);
     const variables = () =>
       mesh.hosts.flatMap(({ engine }) =>
         engine.containers.map(({ engineId }) => engine.startedWith(engineId).env.NVIDIA_VISIBLE_DEVICES),
       );
-    const isActive = () => mesh.host(1).services.catalog.get(activeFeatureRecords.key(HARDENING)) !== undefined;
     const grant = { kind: 'grant.set', team: 'red', cluster: 'default' } as const;
-    await mesh.run(1, { ...grant, privileges: ['nfs'] });
-    await mesh.run(
-      1,
-      { kind: 'membership.put', team: 'blue', user: 'bob', role: 'guest' },
-      as('robot:blue/ci', 'admin', 'blue'),
-    );
-    await mesh.run(1, { kind: 'membership.answer', team: 'blue', user: 'bob', isAccepted: true }, bob);
     await deploy();
-    expect([variables(), isActive()]).toEqual([['void'], false]);
-    await mesh.run(1, { ...grant, privileges: [], laterPrivileges: ['gpus'] });
+    expect(variables()).toEqual(['void']);
+    await mesh.run(1, { ...grant, privileges: ['gpus'] });
     await deploy({ gpus: 'all' });
     await settledAt(mesh, 'web', 1);
-    expect([variables(), isActive()]).toEqual([[undefined], true]);
+    expect(variables()).toEqual([undefined]);
   }),
 );
 

@@ -1,12 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { routeRequest } from '../../../../agent/cli/parse/route.ts';
-import { assemble, type Services } from '../../../../agent/daemon/assemble.ts';
-import { supportedFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
-import { x509Signer } from '../../../../agent/traffic/certificates/x509-signer.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { RouteRecord, RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
-import { chainWith } from '../../../framework/certificate-chain.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onEngines, onMesh, scaleOf } from '../../framework/agent-scenario.ts';
 
@@ -113,30 +109,6 @@ describe('a deploy', () => {
   );
 
   it(
-    'neither waits nor uses a new field while a member is older',
-    withApp(async (mesh) => {
-      let services: Services | undefined;
-      await mesh.stopAgent(2);
-      await mesh.restart(2, (adapters) => {
-        services = assemble(adapters);
-        return services;
-      });
-      await mesh.advance(5_000);
-      const { catalog } = services ?? expect.unreachable();
-      await catalog.commit(
-        catalog.draft([{ key: supportedFeatureRecords.key(mesh.host(2).id), value: { features: [] } }]),
-      );
-      await mesh.advance(2_000);
-      const request = { routes: [routeRequest('shop.test:8080')] };
-      expect(
-        await mesh.settle(mesh.host(1).platform.ingress.plan('team', 'web', request, context.actor)),
-      ).not.toHaveProperty('awaitedPorts');
-      await add(mesh, 'shop.test:8080');
-      await deployed(mesh, 1, upgrade);
-    }),
-  );
-
-  it(
     'of a stack waits for the routes of its file, not for those that they replace',
     withApp(async (mesh) => {
       const up = async (version: string, targetPort: number) => {
@@ -223,27 +195,5 @@ it(
     mesh.host(2).proxy.skipped = [];
     await mesh.advance(5_000);
     expect(await shown()).not.toContain('bad ');
-  }),
-);
-
-it(
-  'a stored chain that nginx cannot load gives way to the automatic certificate',
-  withApp(async (mesh) => {
-    await add(mesh, 'weak.test:80');
-    const { platform } = mesh.host(1);
-    const nowMs = mesh.clock.nowMs();
-    const validity = { notBeforeMs: nowMs - 1_000, notAfterMs: nowMs + 90 * 86_400_000 };
-    const sound = await x509Signer.issue(await x509Signer.createAuthority('CA', validity), 'weak.test', validity);
-    const { names, stored } = platform.certificates.prepareUpload('weak', sound);
-    const { certPem } = chainWith('sha1');
-    await mesh.run(1, { kind: 'certificate.put', certificate: 'weak', names, stored: { ...stored, certPem } });
-    await mesh.advance(130_000);
-    expect(platform.certificates.list()).toMatchObject([
-      { name: 'weak', state: 'unusable' },
-      { source: 'mesh-ca', state: 'active' },
-    ]);
-    for (const { proxy } of mesh.hosts)
-      expect(proxy.state?.certificates).toMatchObject([{ keyPem: 'private key of weak.test' }]);
-    expect(eventsOf(mesh, /^certificate.skipped$/)).toMatchObject([{ message: expect.stringContaining('SHA1') }]);
   }),
 );

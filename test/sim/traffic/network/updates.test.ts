@@ -50,11 +50,11 @@ it("a host's failure converts only its own containers again", async () => {
   });
 });
 
-it('the network service gets everything after a gap, a rollback to 0.2.0 and an upgrade', async () => {
+it('the network service gets everything after a gap and a restart', async () => {
   await onMesh(two, async (mesh) => {
     await deployed(mesh, 1, deployOf('web', 1));
     const { dataplane } = mesh.host(2);
-    for (const [index, sequence] of [1_000, undefined, 0].entries()) {
+    for (const [index, sequence] of [1_000, 0].entries()) {
       dataplane.sequence = sequence;
       await scaleWeb(mesh, index + 2);
       await mesh.advance(1_000);
@@ -64,7 +64,7 @@ it('the network service gets everything after a gap, a rollback to 0.2.0 and an 
     }
     dataplane.model?.apply({ settings: {}, services: [['team/web', { containers: [] }]] });
     dataplane.sequence = 0;
-    await mesh.until('the lost service', () => endpointsOn2(mesh).length === 4, 6_000);
+    await mesh.until('the lost service', () => endpointsOn2(mesh).length === 3, 6_000);
   });
 });
 

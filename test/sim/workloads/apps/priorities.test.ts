@@ -79,13 +79,7 @@ it('lets only a critical replica with a grant displace another team, and names n
     const core = { ...sized('core', 'critical', 1, 512), stack: 'red' };
     const actor = adminOf('red');
     await expect(mesh.run(1, core, { actor })).rejects.toThrow(/needs the grant critical/);
-    await mesh.run(1, {
-      kind: 'grant.set',
-      team: 'red',
-      cluster: 'default',
-      privileges: [],
-      laterPrivileges: ['critical'],
-    });
+    await mesh.run(1, { kind: 'grant.set', team: 'red', cluster: 'default', privileges: ['critical'] });
     await mesh.finished(1, (await mesh.run(1, core, { actor })).operationId ?? '');
     expect(counts(mesh, 'train', 'site', 'core')).toEqual([0, 1, 1]);
     const seenBy = (stack: string) =>

@@ -87,7 +87,7 @@ it.each([
   await host.status();
 });
 
-it('resumes its updates after a crash, unless an older release has saved a state since', async () => {
+it('resumes its updates after a crash, unless they continue another state', async () => {
   const restartAfter = async (change: () => void) => {
     await host.service.kill();
     change();
@@ -99,7 +99,7 @@ it('resumes its updates after a crash, unless an older release has saved a state
   expect(await endpointsNow()).toMatchObject([{ address: '10.208.2.2' }]);
   expect(host.service.output()).not.toContain('restoring');
 
-  const older = JSON.stringify(bed.stateOf(host, { mtu: 1_400 }));
-  await restartAfter(() => writeFileSync(join(host.directory, 'state.json'), older));
+  const other = JSON.stringify(bed.stateOf(host, { mtu: 1_400 }));
+  await restartAfter(() => writeFileSync(join(host.directory, 'state.json'), other));
   expect(await endpointsNow()).toBeUndefined();
 });

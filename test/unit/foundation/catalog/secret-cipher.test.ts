@@ -1,4 +1,3 @@
-import { createCipheriv } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { keyIdOf, SecretCipher } from '../../../../agent/foundation/catalog/secret-cipher.ts';
 
@@ -17,9 +16,6 @@ it('a rewrapped value needs only the new key, and text that imitates one is left
   expect(() => new SecretCipher(first).decrypt(encrypted, 'test')).toThrow();
 });
 
-it('a value without a header is decrypted with the first key', () => {
-  const nonce = Buffer.alloc(12);
-  const gcm = createCipheriv('aes-256-gcm', first, nonce).setAAD(Buffer.from('test'));
-  const encrypted = Buffer.concat([nonce, gcm.update('value'), gcm.final(), gcm.getAuthTag()]).toString('base64');
-  expect(new SecretCipher(first).decrypt(encrypted, 'test')).toBe('value');
+it('a value without a header is refused', () => {
+  expect(() => new SecretCipher(first).decrypt(btoa('value'), 'test')).toThrow('decrypt');
 });

@@ -5,7 +5,6 @@ import { text } from 'node:stream/consumers';
 import { TOTP } from 'otpauth';
 import { afterAll, expect, it } from 'vitest';
 import { createApi } from '../../../../agent/daemon/api.ts';
-import { activeFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import openApi from '../../../../protocol/openapi.json' with { type: 'json' };
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -81,7 +80,6 @@ it('lists sessions with their addresses, and ends the other ones with their stre
   expect(stdout).toContain('10.0.0.1');
   await expectStreamToEnd(other, () => cli(session, 'user end-sessions'));
   expect((await ask(session, 'GET me')).status).toBe(200);
-  expect(services.catalog.list(activeFeatureRecords.prefix())).toEqual([]);
 });
 
 it('once a factor is required, a password opens only its setup, and tokens keep working', async () => {

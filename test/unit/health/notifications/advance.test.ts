@@ -48,7 +48,6 @@ class Channel {
         team: undefined,
         incidents,
         silences: [],
-        alreadySent: new Set(),
         minoritySender: undefined,
         ageMs: (atMs) => nowMs - atMs,
         teamOf: (stack) => stack,
@@ -137,13 +136,6 @@ it('silences the effects of a silenced host, but neither a loss of data nor othe
       .pass(10, ...incidents)
       .titles.slice(2),
   ).toEqual(['Host h2 was lost']);
-});
-
-it('does not repeat what 0.2.0 has sent, and reports its end', () => {
-  const incidents = [lost, dbDown, failure('job', 'shop')];
-  const channel = new Channel().with({ alreadySent: new Set(incidents.map(({ id }) => id)) }).pass(10, ...incidents);
-  expect(channel.with({}).pass(600, ...incidents).titles).toEqual([]);
-  expect(channel.pass(140).titles).toEqual(['Resolved: host h2 is back', `Resolved: ${dbDown.message}`]);
 });
 
 it('fits in a record, drops only the messages of the team that floods it, and says so', () => {

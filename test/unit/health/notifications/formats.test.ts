@@ -89,7 +89,7 @@ it.each([
   expect(requestOf(format, { title: output, notes: [output], incidents: [incident(output)] }).text).not.toMatch(active);
 });
 
-it('keeps the JSON body of 0.2.0, and does not list a resolved incident as a new one', () => {
+it('sends a JSON body, and does not list a resolved incident as a new one', () => {
   expect(requestOf('json').json).toMatchObject({ incidents: [incident('web is down')], mesh: 'shoal.example.com' });
   expect(requestOf('json', { state: 'resolved' }).json).toMatchObject({ incidents: [], resolved: [{ id: 'a' }] });
 });

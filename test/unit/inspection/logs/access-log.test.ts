@@ -52,7 +52,6 @@ describe.each([false, true])("a host's log of several files (compressed: %s)", (
       const lines = times.map((timeMs) =>
         line({ timeMs: baseMs + timeMs, status: timeMs === 5 ? 500 : 200, target: 'x'.repeat(1_100) }),
       );
-      // These are the files of release 0.2.0.
       const name = `${key}.${String(baseMs + (batch + 1) * 1_000).padStart(15, '0')}.${batch}.log`;
       await folder.append(name, Buffer.from(header + lines.join('')));
     }

@@ -3,7 +3,7 @@ import { type DataPoint, lastWithData } from '../../../../agent/storage/snapshot
 
 const day = (number: number) => `2027-01-${String(number).padStart(2, '0')}T00:00:00.000Z`;
 
-/** Reads one point per day, as its size in MiB. `!` marks the first one after a reset, and `?` one of release 0.2.0. */
+/** Reads one point per day, as its size in MiB. `!` marks the first one after a reset, and `?` one without the optional fields. */
 function pointsOf(history: string): DataPoint[] {
   let dataSince = day(1);
   return history.split(' ').map((text, index) => {

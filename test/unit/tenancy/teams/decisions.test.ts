@@ -6,7 +6,6 @@ import type { CatalogView } from '../../../../agent/foundation/catalog/core/verd
 import { copyRecords } from '../../../../agent/storage/volumes/records.ts';
 import { confinementOf } from '../../../../agent/tenancy/teams/core/confinement.ts';
 import { grantUses, stopCommands } from '../../../../agent/tenancy/teams/core/grant-uses.ts';
-import { grantRecordOf } from '../../../../agent/tenancy/teams/core/grants.ts';
 import { listTeams } from '../../../../agent/tenancy/teams/core/list-teams.ts';
 import { routeIdOf } from '../../../../agent/traffic/ingress/core/route-decisions.ts';
 import { routeRecords } from '../../../../agent/traffic/ingress/records.ts';
@@ -40,7 +39,9 @@ const give = (type: OwnedKind, name: string, team: string, from: string | null =
 const claim = (type: AcquirableKind, name: string): Command => ({ kind: 'owner.claim', type, name, team: 'red' });
 const grant = (cluster: string, ...privileges: Privilege[]): Command => ({
   kind: 'grant.set',
-  ...grantRecordOf({ team: 'red', cluster, privileges }),
+  team: 'red',
+  cluster,
+  privileges,
 });
 const nfs = { server: 'nas', path: '/' };
 const macvlan = { parent: 'eth0', subnet: '192.168.1.0/24', range: '192.168.1.128/25' };
@@ -151,15 +152,10 @@ describe("a developer's command", () => {
     expect(outcome(world, 'bob', deploy(spec))).toBe('forbidden');
   });
 
-  it.each([
-    ['app_1', 'forbidden', []],
-    ['ap_1', 'ok', undefined],
-  ])('keeps GPUs without a grant only for an app from 0.2.0 (%s)', (uid, code, confinedTo) => {
+  it('hides GPUs from an app without the grant', () => {
     const world = twoTeams();
-    const key = appRecords.key('red', 'web');
-    world.apply([{ key, value: { ...world.get(key), uid } }]);
-    expect(outcome(world, 'bob', deploy({ env: { NVIDIA_VISIBLE_DEVICES: 'all' } }))).toBe(code);
-    expect(confinementOf(world, { ...deploy(), spec: { image: 'nginx' }, appUid: uid })).toEqual(confinedTo);
+    expect(outcome(world, 'bob', deploy({ env: { NVIDIA_VISIBLE_DEVICES: 'all' } }))).toBe('forbidden');
+    expect(confinementOf(world, { ...deploy(), spec: { image: 'nginx' } })).toEqual([]);
   });
 
   it("gets no GPUs on a host that has not received the stack's owner", () => {
@@ -204,26 +200,30 @@ describe("a developer's command", () => {
 describe.each<[Privilege, Partial<VersionSpec>, string]>([
   ['host-access', { privileged: true }, 'forbidden'],
   ['gpus', { gpus: 'all' }, 'forbidden'],
-  ['gpus', { env: { NVIDIA_VISIBLE_DEVICES: 'all' } }, 'ok'],
+  ['gpus', { env: { NVIDIA_VISIBLE_DEVICES: 'all' } }, 'forbidden'],
   ['kernel-tuning', { cpuShares: 4_096 }, 'ok'],
   ['adopt-volumes', { volumes: [{ name: 'data', target: '/data' }] }, 'ok'],
-])('an app from 0.2.0 that was stopped for %s (%j)', (privilege, spec, outcomeBefore) => {
+])('an app that was stopped for %s (%j)', (privilege, spec, outcomeBefore) => {
   const old = { stack: 'red', app: 'old', cluster: 'default' };
   const redeploy = { ...deploy(spec), ...old };
 
-  function stopped(command: Command): World {
+  function running(command: Command): World {
     const world = twoTeams();
-    const key = appRecords.key('red', 'old');
     world.do(command);
-    world.apply([
-      { key, value: { ...world.get(key), uid: 'ap_1' } },
-      { key: `${copyRecords.prefix('red', 'data')}1`, value: { isAdopted: true } },
-    ]);
-    expect(outcome(world, 'bob', redeploy)).toBe(outcomeBefore);
+    world.apply([{ key: `${copyRecords.prefix('red', 'data')}1`, value: { isAdopted: true } }]);
+    return world;
+  }
+
+  function stopped(command: Command): World {
+    const world = running(command);
     const uses = grantUses(world, { team: 'red', cluster: 'default', privileges: [privilege] }, () => []);
     for (const stop of uses.flatMap(stopCommands)) world.do(stop);
     return world;
   }
+
+  it('could be deployed again before that only if it keeps the privilege', () => {
+    expect(outcome(running(redeploy), 'bob', redeploy)).toBe(outcomeBefore);
+  });
 
   it('needs the grant to resume or run as a cron job', () => {
     const world = stopped({ ...redeploy, mode: 'cron', schedule: '@daily', startsRun: true });
@@ -347,7 +347,7 @@ describe('the ceilings', () => {
     }
   });
 
-  it('apply to every run of a job that is newer than 0.2.0', () => {
+  it('apply to every run of a job', () => {
     const world = twoTeams();
     const run = { ...deploy({ cpuShares: 4_096 }), app: 'batch', mode: 'job', startsRun: true } as const;
     world.do(run);

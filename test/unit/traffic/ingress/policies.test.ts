@@ -1,18 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { ownerRecords } from '../../../../agent/foundation/access/records.ts';
-import { activeFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { findBypasses } from '../../../../agent/traffic/ingress/core/bypasses.ts';
 import { mergeOptions } from '../../../../agent/traffic/ingress/core/merge-options.ts';
 import { readRouteTable } from '../../../../agent/traffic/ingress/core/route-table.ts';
 import { createPasswordHasher } from '../../../../agent/traffic/ingress/password-hasher.ts';
 import { isAddressRange } from '../../../../protocol/address-range.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
-import { effectiveOptions, LEGACY_MAX_BODY_BYTES } from '../../../../protocol/route-options.ts';
-import {
-  defaultRouteOptions,
-  type RouteOptions,
-  type RouteRequest,
-} from '../../../../protocol/schemas/traffic/route.ts';
+import { defaultRouteOptions, type RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { add, put, worldWithApps } from './fixtures.ts';
 
@@ -30,48 +24,24 @@ it.each([
 });
 
 describe('the options of a route', () => {
-  const from020: RouteOptions = { ...defaultRouteOptions, maxBodyBytes: LEGACY_MAX_BODY_BYTES };
-  const fallback = { status: 503 };
-  const merged = (before: RouteOptions | undefined, change: NonNullable<RouteRequest['options']>) =>
-    effectiveOptions(mergeOptions(before, change, true));
-
-  it('have no body limit unless a user sets one, even if it equals the old default', () => {
-    expect(merged(undefined, {}).maxBodyBytes).toBe(0);
-    expect(merged(from020, { sticky: true }).maxBodyBytes).toBe(0);
-    expect(merged({ ...from020, maxBodyBytes: 1_024 }, {}).maxBodyBytes).toBe(1_024);
-    const chosen = mergeOptions(from020, { maxBodyBytes: LEGACY_MAX_BODY_BYTES }, true);
-    expect(merged(chosen, { sticky: true }).maxBodyBytes).toBe(LEGACY_MAX_BODY_BYTES);
+  it('have no body limit unless a user sets one', () => {
+    expect(mergeOptions(undefined, {}).maxBodyBytes).toBe(0);
+    expect(mergeOptions({ ...defaultRouteOptions, maxBodyBytes: 1_024 }, { sticky: true }).maxBodyBytes).toBe(1_024);
   });
 
-  it.each([
-    ['a plain route from 0.2.0', from020, {}, false],
-    ['one with a fallback', { ...from020, fallback }, { sticky: true }, true],
-    ['one with its own breaker', { ...from020, breakerFailures: 2 }, {}, true],
-    ['one that gets its fallback now', from020, { fallback }, false],
-    ['one that is told to stop', { ...from020, fallback }, { breakerStatuses: [] }, false],
-    ['a new route with a fallback', undefined, { fallback, breakerFailures: 2 }, false],
-  ])('%s counts statuses: $3', (_which, before, change, isCounted) => {
-    expect(merged(before, change).breakerStatuses ?? []).toEqual(isCounted ? ['5xx'] : []);
+  it('count no statuses for a fallback alone', () => {
+    expect(mergeOptions(undefined, { fallback: { status: 503 }, breakerFailures: 2 }).breakerStatuses).toBeUndefined();
   });
 
-  it('redirect automatically only on a new route whose user has not decided', () => {
-    const created = mergeOptions(undefined, {}, true);
-    expect(merged(created, { sticky: true }).autoRedirectHttps).toBe(true);
+  it('redirect automatically unless a user has decided', () => {
+    const created = mergeOptions(undefined, {});
+    expect(mergeOptions(created, { sticky: true }).autoRedirectHttps).toBe(true);
     for (const options of [
-      merged(from020, {}),
-      merged(undefined, { redirectHttps: false }),
-      merged(created, { redirectHttps: true }),
+      mergeOptions(defaultRouteOptions, {}),
+      mergeOptions(undefined, { redirectHttps: false }),
+      mergeOptions(created, { redirectHttps: true }),
     ])
       expect(options).not.toHaveProperty('autoRedirectHttps');
-  });
-
-  it('use no new field by default while a member runs 0.2.0', () => {
-    const change = { fallback, maxBodyBytes: LEGACY_MAX_BODY_BYTES };
-    expect(mergeOptions(undefined, change, false)).toEqual({ ...defaultRouteOptions, ...change });
-    const world = worldWithApps();
-    expect(add(world, 'shop', 'a.test:80').options).toEqual(defaultRouteOptions);
-    world.apply([{ key: activeFeatureRecords.key('route-policies'), value: { feature: 'route-policies' } }]);
-    expect(add(world, 'shop', 'b.test:80').options?.autoRedirectHttps).toBe(true);
   });
 });
 

@@ -1,36 +1,31 @@
 import { expect, it } from 'vitest';
 import { roleNeededFor } from '../../../../agent/foundation/access/core/roles.ts';
-import { legacyAccessChecks, policyOf } from '../../../../agent/traffic/network/core/egress-policy.ts';
+import type { CatalogView } from '../../../../agent/foundation/catalog/core/verdict.ts';
+import { policyOf } from '../../../../agent/traffic/network/core/egress-policy.ts';
 import { deleteNetwork } from '../../../../agent/traffic/network/core/networks.ts';
+import { appRecords } from '../../../../agent/workloads/apps/records.ts';
 import { newWorld } from '../../../framework/model-world.ts';
 
 const names = { stack: 'web', app: 'shop' };
-const legacy = { ...names, appUid: 'ap_01' };
 const transfer = { kind: 'owner.set', type: 'stack', name: 'web', team: 'red', from: null } as const;
 
 function setUp() {
   const world = newWorld();
   world.do({ kind: 'team.put', team: 'red' });
   world.do({ kind: 'network.create', network: 'backend' });
-  for (const app of ['shop', 'new']) world.do({ kind: 'app.put', stack: 'web', app });
-  world.change('apps/web/shop', { uid: legacy.appUid });
-  return { world, egress: () => policyOf(world, legacy, ['default', 'backend']).egress };
+  world.do({ kind: 'app.put', ...names });
+  const appUid = (world as CatalogView).get(appRecords.key(names.stack, names.app))?.uid ?? '';
+  return { world, egress: () => policyOf(world, { ...names, appUid }, ['default', 'backend']).egress };
 }
 
-it.each([
-  ['an admin confirms it', { kind: 'network-exceptions.set', ...names, canReachMetadata: true }, true],
-  ['an admin blocks it', { kind: 'network-exceptions.set', ...names, canReachMetadata: false }, false],
-  ['it gets a team', transfer, false],
-] as const)('reports the metadata access of an app from 0.2.0 until %s', (_what, command, canReachMetadata) => {
+it('lets an app reach metadata addresses only while an admin allows it', () => {
   const { world, egress } = setUp();
-  world.do({ kind: 'network-exceptions.set', ...names, canUseAnyAddress: true });
-  expect(egress()?.canReachMetadata).toBe(true);
-  expect(legacyAccessChecks(world, 'h1')).toMatchObject([
-    { isWarning: true, detail: expect.stringContaining(': web/shop.') },
-  ]);
-  world.do(command);
-  expect(egress()?.canReachMetadata).toBe(canReachMetadata);
-  expect(legacyAccessChecks(world, 'h1')).toEqual([]);
+  expect(egress()?.canReachMetadata).toBe(false);
+  for (const canReachMetadata of [true, false]) {
+    world.do({ kind: 'network-exceptions.set', ...names, canReachMetadata });
+    world.do({ kind: 'network-exceptions.set', ...names, canUseAnyAddress: true });
+    expect(egress()?.canReachMetadata).toBe(canReachMetadata);
+  }
 });
 
 it("does not let a team lift its list or its network's", () => {

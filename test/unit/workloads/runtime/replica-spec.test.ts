@@ -60,7 +60,7 @@ describe('the environment of a replica', () => {
   });
 });
 
-it('expands a host path for a Compose service, and leaves a version from 0.2.0 with its data', () => {
+it('expands a host path only for a Compose service', () => {
   const binds = ['/srv/{{.Task.Slot}}:/data'];
   expect(specOf({ binds, compose: true }).binds).toEqual(['/srv/3:/data']);
   expect(specOf({ binds }).binds).toEqual(binds);

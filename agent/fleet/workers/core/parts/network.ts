@@ -17,7 +17,6 @@ import {
   networkSettingsRecord,
   reachabilityRecords,
   subnetRecords,
-  supportedFeatureRecords,
 } from '../../../../foundation/hosts/records.ts';
 import { routesOfApp } from '../../../../traffic/ingress/core/awaited-ports.ts';
 import { routeRecords } from '../../../../traffic/ingress/records.ts';
@@ -83,7 +82,7 @@ function peerRecords({ catalog }: WorkerScope, hostId: HostId): ViewRecord[] {
       key: reachabilityRecords.key(hostId),
       value: isBehindNat ? { isBehindNat } : { ...(observedAddress && { observedAddress }) },
     },
-    ...recordsAt(catalog, [subnetRecords.key(hostId), ...(worker ? [] : [supportedFeatureRecords.key(hostId)])]),
+    ...recordsAt(catalog, [subnetRecords.key(hostId)]),
   ];
 }
 

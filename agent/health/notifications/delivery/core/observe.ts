@@ -1,7 +1,7 @@
 import type { DeliveryState, TrackedAlert } from '../../../../../protocol/schemas/health/delivery.ts';
 import type { Incident } from '../../core/incidents.ts';
 import { clip, sizeBytesOf } from './queue.ts';
-import { hasEnded, isFailure, isHostDown, isVisible, partsOfApp, type Situation } from './situation.ts';
+import { isFailure, isHostDown, isVisible, partsOfApp, type Situation } from './situation.ts';
 
 /** A condition must last this long to be reported. */
 const GRACE_MS = 30_000;
@@ -72,7 +72,7 @@ function updated(alert: TrackedAlert, isPresent: boolean, { nowMs, lastLookMs, a
  * Every channel tracks every host that is down. The side of a partition with the majority then always writes a newer record.
  */
 export function observe({ alerts: before, past }: DeliveryState, situation: Situation, maxBytes: number) {
-  const { team, alreadySent } = situation;
+  const { team } = situation;
   const incidents = situation.incidents.filter(({ isIncluded }) => !isIncluded);
   const live = new Set(incidents.map(({ id }) => id));
   const lasting = new Set(situation.incidents.map(({ id }) => id));
@@ -107,9 +107,5 @@ export function observe({ alerts: before, past }: DeliveryState, situation: Situ
     known.add(incident.id);
     alerts.push(alert);
   }
-  const adopted = alerts.map((alert): TrackedAlert => {
-    if (alert.state === 'sent' || hasEnded(alert) || !alreadySent.has(alert.incident.id)) return alert;
-    return { ...alert, state: 'sent', ...(alert.host && { outage: alert.incident.id }) };
-  });
-  return { alerts: adopted, untracked };
+  return { alerts, untracked };
 }

@@ -42,8 +42,6 @@ export interface Situation {
   /** The current incidents of all teams, and the recent failures. */
   readonly incidents: readonly Incident[];
   readonly silences: readonly Silence[];
-  /** The incidents that an agent of 0.2.0 has sent. */
-  readonly alreadySent: ReadonlySet<string>;
   /** The name of the sender, if it sees no majority. */
   readonly minoritySender: string | undefined;
   /** Returns the time since a stored time, which may be from another host's clock. */

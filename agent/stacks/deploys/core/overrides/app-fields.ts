@@ -48,10 +48,6 @@ export interface LiveApp {
   readonly fields: Fields;
 }
 
-/** Checks whether a route redirects to HTTPS automatically if its source says nothing about that. */
-export const hasAutoRedirect = (route: RouteRecord, baseline: Baseline | undefined): boolean =>
-  baseline?.autoRedirects[routeKeyOf(route)] ?? route.options?.autoRedirectHttps === true;
-
 export function readLiveApp(view: CatalogView, stack: string, name: string, baseline?: Baseline): LiveApp | undefined {
   const app = readApp(view, stack, name);
   if (app?.state !== 'active') return undefined;
@@ -87,7 +83,7 @@ export function readLiveApp(view: CatalogView, stack: string, name: string, base
     ...Object.fromEntries(
       routes.map((route) => {
         const key = routeKeyOf(route);
-        return [key, liveRouteFields(route, hasAutoRedirect(route, baseline), partOf(declared[key]))];
+        return [key, liveRouteFields(route, partOf(declared[key]))];
       }),
     ),
   };

@@ -4,8 +4,8 @@ import type { CatalogView, DecideContext } from '../../../../foundation/catalog/
 import { storeSpec } from '../../../../workloads/apps/core/extra-containers.ts';
 import { readStack } from '../../../../workloads/apps/core/stacks.ts';
 import { quotaOfOwner, withQuotaLimits } from '../../../../workloads/apps/core/team-quota.ts';
-import type { Baseline, ChangeSet, Put } from '../change-set.ts';
-import { choicesOf, readRoute, wantedRoutes } from '../plan-routes.ts';
+import type { Baseline, Put } from '../change-set.ts';
+import { choicesOf, wantedRoutes } from '../plan-routes.ts';
 import { declaredFields } from './app-fields.ts';
 import { type Change, changesBetween, type Fields, fieldsOf } from './fields.ts';
 import { routeFields, routeKeyOf } from './route-fields.ts';
@@ -58,7 +58,6 @@ export const emptyBaseline = (name: string): Baseline => ({
   applied: [],
   kept: [],
   version: 0,
-  autoRedirects: {},
 });
 
 export const secretFields = ({ context }: Scope, secrets: StackDocument['secrets'] = []): Fields =>
@@ -66,18 +65,3 @@ export const secretFields = ({ context }: Scope, secrets: StackDocument['secrets
     Object.fromEntries(secrets.map(({ name, valueBase64: value }) => [name, value && context.hash(value)])),
     'secret.',
   );
-
-/** Returns the baselines of a deploy. Those of 0.2.0 come from its own document, so a newer mapping makes no overrides. */
-export function baselinesOf(
-  view: CatalogView,
-  scope: Scope,
-  { baselines, document, apps }: ChangeSet,
-): readonly Baseline[] {
-  if (baselines !== undefined) return baselines;
-  const ofApps = document.apps.map((app, index) => {
-    const [undo] = apps[index]?.undo ?? [];
-    const version = 1 + ((undo?.kind === 'app.deploy' && undo.version) || 0);
-    return { ...baselineOf(view, scope, app, (put) => readRoute(view, put) !== undefined), version };
-  });
-  return [...ofApps, { ...emptyBaseline(STACK), declared: secretFields(scope, document.secrets) }];
-}

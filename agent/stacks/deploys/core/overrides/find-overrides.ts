@@ -1,5 +1,4 @@
 import type { OverrideSelector } from '../../../../../protocol/schemas/stacks/stack-review.ts';
-import { defaultRouteOptions, NO_TIMEOUT_MS } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import type { Baseline } from '../change-set.ts';
 import { inventoryOf } from '../inventory.ts';
@@ -44,12 +43,7 @@ export type Drifts = ReadonlyMap<string, Drift>;
 
 const NEVER_OVERRIDDEN = /^(image|mode|compose|description|labels\.stack\.shoal\..*)$/;
 
-/** Checks for a Compose port that 0.2.0 has created. It has kept the default timeout. */
-export const isLegacyTimeout = ({ path, from, to }: Change): boolean =>
-  path.at(-1) === 'timeoutMs' && from === String(NO_TIMEOUT_MS) && to === String(defaultRouteOptions.timeoutMs);
-
-function isByUser(change: Change, fields: Fields, pinnedHosts: readonly string[]): boolean {
-  const { path, from, to } = change;
+function isByUser({ path, from, to }: Change, fields: Fields, pinnedHosts: readonly string[]): boolean {
   const key = path.at(-1) ?? '';
   if (key === 'replicas') return fields.autoscale === undefined || to === '0' || from === '0';
   if (key === 'cluster' || key === 'stopFirst' || key.startsWith('secret.')) return to !== undefined;
@@ -57,7 +51,7 @@ function isByUser(change: Change, fields: Fields, pinnedHosts: readonly string[]
   if (key === 'constraints.host' && to === undefined)
     return !pinnedHosts.some((host) => String(from).includes(`"${host}"`));
   if (isUserWithoutPassword(key, from)) return to === undefined;
-  return !NEVER_OVERRIDDEN.test(key) && !isLegacyTimeout(change);
+  return !NEVER_OVERRIDDEN.test(key);
 }
 
 /** Checks whether one of `causes` has set the value that a field has. */

@@ -3,7 +3,6 @@ import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.
 import type { RoutePolicy } from '../../../../../protocol/schemas/traffic/route-policy.ts';
 import { withoutUndefined } from '../../../../../protocol/setting-reader.ts';
 import type { Put } from '../change-set.ts';
-import { hasAutoRedirect } from './app-fields.ts';
 import {
   type Change,
   changesBetween,
@@ -14,13 +13,13 @@ import {
   parseValue,
   partOf,
 } from './fields.ts';
-import { type Drift, isLegacyTimeout } from './find-overrides.ts';
+import type { Drift } from './find-overrides.ts';
 import {
   isPolicyKey,
   isUserWithoutPassword,
   liveRouteFields,
   policiesOf,
-  routeDefaults,
+  ROUTE_DEFAULTS,
   routeFields,
   routeKeyOf,
 } from './route-fields.ts';
@@ -69,12 +68,10 @@ function policiesFor(put: Put, old: RouteRecord, merged: Fields, live: Fields): 
  */
 export function mergeRoute(put: Put, old: RouteRecord, drift: Drift | undefined): Put {
   const base = partOf(drift?.baseline.declared[routeKeyOf(old)]);
-  const isAuto = hasAutoRedirect(old, drift?.baseline);
-  const [next, live] = [routeFields(put), liveRouteFields(old, isAuto, base)];
-  const overrides = [...overridesOf(old, live, drift), ...changesBetween(base, live).filter(isLegacyTimeout)];
+  const [next, live] = [routeFields(put), liveRouteFields(old, base)];
+  const overrides = overridesOf(old, live, drift);
   const merged = withoutOpenings(mergeFields(base, next, overrides), next, live);
-  // Only options that are in use are named, because a mesh with members of 0.2.0 refuses a command with a newer one.
-  const resets = filterFields(routeDefaults(isAuto), (key) => key in live);
+  const resets = filterFields(ROUTE_DEFAULTS, (key) => key in live);
   const settings = parseValue(filterFields({ ...resets, ...merged }, (key) => !isPolicyKey(key)));
   const {
     targetPort,

@@ -1,4 +1,3 @@
-import { effectiveOptions } from '../../../../../protocol/route-options.ts';
 import { policyPathOf } from '../../../../../protocol/route-policies.ts';
 import {
   defaultRouteOptions,
@@ -27,9 +26,14 @@ export const RESETS: Required<Options> = {
 /** Matches `policy.teamOnly` and `policy[/admin].allow.10.0.0.1`. */
 const POLICY_KEY = /^policy(?:\[([^\]]*)\])?\.(\w+)(?:\.(.+))?$/;
 
-/** Returns the values of a route that sets nothing. Routes from 0.2.0 have no automatic redirect. */
-export const routeDefaults = (hasAutoRedirect: boolean): Fields =>
-  fieldsOf({ ...RESETS, default: false, proxyProtocol: false, role: null, redirectHttps: hasAutoRedirect && 'auto' });
+/** The values of a route that sets nothing. */
+export const ROUTE_DEFAULTS = fieldsOf({
+  ...RESETS,
+  default: false,
+  proxyProtocol: false,
+  role: null,
+  redirectHttps: 'auto',
+});
 
 /** Identifies a route among the fields of its app, as `routeIdOf` does in the catalog. */
 export function routeKeyOf(route: RouteRequest): string {
@@ -81,14 +85,9 @@ export function routeFields({
 }
 
 /** Returns the settings of a stored route that differ from the defaults, or that its source names. */
-export function liveRouteFields(route: RouteRecord, hasAutoRedirect: boolean, declared: Fields = {}): Fields {
-  const defaults = routeDefaults(hasAutoRedirect);
-  const { isMaxBodyChosen: _, ...options } = route.options ?? { isMaxBodyChosen: false };
-  // 0.2.0 stored its default limit in every route.
-  const limit = route.options &&
-    !declared.maxBodyBytes && { maxBodyBytes: effectiveOptions(route.options).maxBodyBytes };
-  const all = { ...defaults, ...routeFields({ ...route, options: { ...options, ...limit } }) };
-  return filterFields(all, (key, value) => key in declared || value !== defaults[key]);
+export function liveRouteFields(route: RouteRecord, declared: Fields = {}): Fields {
+  const all = { ...ROUTE_DEFAULTS, ...routeFields(route) };
+  return filterFields(all, (key, value) => key in declared || value !== ROUTE_DEFAULTS[key]);
 }
 
 /** Checks for a user whom the source lists without a password, so that it can be set by hand. */

@@ -12,7 +12,7 @@ import type { Mask } from './mask.ts';
 export interface Revision {
   readonly apps: readonly PinnedApp[];
   readonly baselines: readonly Baseline[];
-  /** Absent in the revisions of 0.2.0. */
+  /** Absent if no source was stored. */
   readonly source?: StackSource | undefined;
 }
 

@@ -1,10 +1,8 @@
 import { msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import type { StackReview, StackRisk } from '../../../../../protocol/schemas/stacks/stack-review.ts';
-import { ROUTE_POLICIES } from '../../../../../protocol/schemas/traffic/route.ts';
-import { isFeatureUsable } from '../../../../foundation/hosts/core/usable-feature.ts';
 import type { Baseline, PinnedApp, PinnedDocument, Put } from '../change-set.ts';
 import type { Draft } from '../draft.ts';
-import { hasAutoRedirect, readLiveApp } from '../overrides/app-fields.ts';
+import { readLiveApp } from '../overrides/app-fields.ts';
 import { baselineOf, emptyBaseline, STACK, secretFields } from '../overrides/baselines.ts';
 import { type Change, changesBetween, type Fields, fieldNameOf, isSame, valueAt } from '../overrides/fields.ts';
 import { type Drift, liveSecretFields, type OverridesInput } from '../overrides/find-overrides.ts';
@@ -37,16 +35,11 @@ function reviewApp(draft: Draft, input: ReviewInput, app: PinnedApp, drift: Drif
   const isChosen = (put: Put) => readRoute(draft.view, put) !== undefined || staysRemoved(put, drift);
   const fresh = baselineOf(draft.before, input, app, isChosen);
   const before = drift?.live ?? readLiveApp(draft.before, stack, name);
-  const known = Object.fromEntries(
-    before?.routes.map((route) => [routeKeyOf(route), hasAutoRedirect(route, drift?.baseline)]) ?? [],
-  );
   const oldRoutes = Object.entries(drift?.baseline.declared ?? {}).filter(([key]) => isRouteKey(key));
   const others = Object.entries(fresh.declared).filter(([key]) => !isRouteKey(key));
   const declared = Object.fromEntries([...others, ...oldRoutes]);
-  const after = readLiveApp(draft.view, stack, name, { ...fresh, declared, autoRedirects: known });
+  const after = readLiveApp(draft.view, stack, name, { ...fresh, declared });
   if (after === undefined) return [];
-  const isUpgraded = isFeatureUsable(draft.before, ROUTE_POLICIES);
-  const autoRedirects = Object.fromEntries(after.routes.map(routeKeyOf).map((key) => [key, known[key] ?? isUpgraded]));
   // A new app gets its routes last, so a failure can leave it without them.
   const missing = before?.app.uid === after.app.uid ? [] : after.routes.map((route) => ({ path: [routeKeyOf(route)] }));
   const changes = before ? changesBetween(before.fields, after.fields) : [];
@@ -57,7 +50,7 @@ function reviewApp(draft: Draft, input: ReviewInput, app: PinnedApp, drift: Drif
         msg('overrides.other-cluster', { app: `${stack}/${name}`, cluster, version: after.version.number }),
         at,
       );
-  const baseline = { ...fresh, autoRedirects, version: after.version.number, applied: [...changes, ...missing] };
+  const baseline = { ...fresh, version: after.version.number, applied: [...changes, ...missing] };
   return [{ baseline, diff: before ? visibleChanges(before, after) : [], after: after.fields }];
 }
 

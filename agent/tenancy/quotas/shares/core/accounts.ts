@@ -69,7 +69,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('idempotency', byRequest),
   ...each('deleted history', (path, fields) => accountOf(path.slice(0, -1).join('/'), fields)),
   // Only mesh admins and hosts add these.
-  ...each('settings credentials removedusers quotas grants usage forwards notified', byAdmins),
+  ...each('settings credentials removedusers quotas grants usage forwards', byAdmins),
   ...each('templatelibraries templatechunks machinepools machines machinepoolstates', byAdmins),
   ...each(
     'members evictions tokens hosts restarts moves features reachability subnets adoptions releases upgrades reboots',

@@ -25,8 +25,7 @@ export function PreviewsDialog({ stack, previews }: { readonly stack: string; re
     maxPreviews: /^[1-9]\d*$/.test(max) ? Number(max) : undefined,
     ttlMs: parseDuration(ttl),
     variables: changesOf(edits, rows),
-    // A mesh with older members refuses the field.
-    ...(copiesData !== (previews.copiesData === true) && { copiesData }),
+    copiesData,
   };
   const errorOf = (value: number | undefined) => (value === undefined ? t('form.invalid') : undefined);
   return (
