@@ -2,7 +2,7 @@ import type { HostId } from '../../protocol/ids.ts';
 import { createDrillsModule, drillsModule } from '../data/backups/drills/index.ts';
 import { backupsModule, createBackupsModule } from '../data/backups/index.ts';
 import { createOffsiteModule, type OffsiteAdapters, offsiteModule } from '../data/backups/offsite/index.ts';
-import { createRecoveryModule, recoveryModule } from '../data/backups/recovery/index.ts';
+import { createOffsiteRestoreModule, offsiteRestoreModule } from '../data/backups/offsite-restore/index.ts';
 import { createStackBackupsModule, stackBackupsModule } from '../data/backups/stacks/index.ts';
 import { createDatabasesModule, databasesModule } from '../data/databases/index.ts';
 import { createForksModule, forksModule } from '../data/forks/index.ts';
@@ -211,8 +211,8 @@ export const modules = ModuleList.of<Base>()
   )
   .add('data/backups/offsite', offsiteModule, createOffsiteModule)
   .add('data/backups', backupsModule, createBackupsModule)
-  .add('data/backups/recovery', recoveryModule, (deps, _earlier, platform) =>
-    createRecoveryModule({ ...deps, platform }),
+  .add('data/backups/offsite-restore', offsiteRestoreModule, (deps, _earlier, platform) =>
+    createOffsiteRestoreModule({ ...deps, platform }),
   )
   .add('data/backups/stacks', stackBackupsModule, (deps, _earlier, platform) =>
     createStackBackupsModule({ ...deps, platform, isDeployedByBuild }),

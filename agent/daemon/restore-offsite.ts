@@ -7,7 +7,11 @@ import type { Repository } from '../../protocol/schemas/data/backup-target.ts';
 import { problemOfRepository } from '../data/backups/offsite/core/address.ts';
 import { listBackups } from '../data/backups/offsite/manifests.ts';
 import { ContainerRestic } from '../data/backups/offsite/restic/container-restic.ts';
-import { type Offsite, readOffsiteBackup, recoverMesh } from '../data/backups/recovery/read-offsite-backup.ts';
+import {
+  type Offsite,
+  readOffsiteBackup,
+  restoreFromOffsite,
+} from '../data/backups/offsite-restore/read-offsite-backup.ts';
 import { DockerEngine } from '../foundation/docker/dockerode/docker-engine.ts';
 import { makePrivateDirectory } from '../foundation/lib/local-files.ts';
 import { loadIdentity } from '../foundation/mesh/libp2p/identity.ts';
@@ -70,11 +74,11 @@ export const restoreOffsite = (config: AgentConfig, restore: OffsiteRestore) =>
     const { hostId } = await loadIdentity(dataFiles.identity(dataDir));
     // The old mesh would take this host for its own member.
     if (backup.records.some(({ key }) => key.endsWith(`/${hostId}`)))
-      throw new ShoalError('conflict', msg('recovery.host-not-fresh', { dataDir }));
+      throw new ShoalError('conflict', msg('offsite-restore.host-not-fresh', { dataDir }));
     const store = await openImages(dataDir);
     const member = firstMember(config, hostId);
-    const records = await recoverMesh(offsite, backup, member, store, recordKinds, restore.onImages).finally(() =>
-      store.close(),
+    const records = await restoreFromOffsite(offsite, backup, member, store, recordKinds, restore.onImages).finally(
+      () => store.close(),
     );
     await writeKeys(dataDir, backup);
     const meshId = randomBytes(10).toString('hex') as MeshId;

@@ -9,8 +9,8 @@ import { DEFAULT_NETWORK_RANGE } from '../../protocol/schemas/traffic/network.ts
 import { parseJoinToken } from '../../protocol/token.ts';
 import { rejoinedRecords } from '../data/backups/core/rejoined-records.ts';
 import { restoredRecords, valuesOf } from '../data/backups/core/restored-records.ts';
+import { offsiteRestoreRecord } from '../data/backups/offsite-restore/records.ts';
 import { decryptBackup, readBackup } from '../data/backups/read-backup.ts';
-import { recoveryRecord } from '../data/backups/recovery/records.ts';
 import { networkSettingsRecord } from '../foundation/hosts/records.ts';
 import { KEYS_FOLDER } from '../foundation/keys/key-ring.ts';
 import { DiskFolder } from '../foundation/lib/disk-folder.ts';
@@ -106,8 +106,8 @@ export async function rejoinMesh(config: AgentConfig, tokenText: string, newName
   const isRelated = Buffer.compare(meshKey, (await readMeshKey(dataDir)) ?? new Uint8Array()) === 0;
   const downloaded = isRelated ? await downloadCatalog(dataDir, meshId, token.addresses) : [];
   if (valuesOf(downloaded, restoreRecord).length === 0) {
-    const isOffsite = valuesOf(downloaded, recoveryRecord).length > 0;
-    throw new ShoalError('conflict', msg(isOffsite ? 'recovery.no-rejoin' : 'backups.unrelated-mesh', { name }));
+    const isOffsite = valuesOf(downloaded, offsiteRestoreRecord).length > 0;
+    throw new ShoalError('conflict', msg(isOffsite ? 'offsite-restore.no-rejoin' : 'backups.unrelated-mesh', { name }));
   }
   const records = rejoinedRecords(own, [...initial, ...downloaded]);
   if (before.isRejoining !== true) await keepCopy(own, `${path}.before-rejoin`);

@@ -1398,9 +1398,9 @@ export const en = {
   'standby.failOverDescription':
     'The apps of {names} start on the standby on {host}. They lose the writes after {time}, which stay in the old copy.',
   'oldCopy.actions': 'Actions',
-  'oldCopy.recover': 'Recover as a volume',
+  'oldCopy.convert': 'Convert to a volume',
   'oldCopy.newName': 'Name of the new volume',
-  'oldCopy.recoverDescription':
+  'oldCopy.convertDescription':
     'The old copy becomes a new volume on {host}. Mount it or take a snapshot of it to get its files.',
   'oldCopy.delete': 'Delete old copy',
   'oldCopy.deleteDescription': 'This permanently deletes the old copy on {host}.',

@@ -21,7 +21,7 @@ interface Schemas {
   Backup: Static<typeof import('../schemas/data/offsite-backup.ts').Backup>;
   BackupHostCheck: Static<typeof import('../schemas/data/offsite-backup.ts').BackupHostCheck>;
   BackupOperationRequest: Static<typeof import('../schemas/data/offsite-backup.ts').BackupOperationRequest>;
-  BackupRestoreRequest: Static<typeof import('../schemas/data/recovery.ts').BackupRestoreRequest>;
+  BackupRestoreRequest: Static<typeof import('../schemas/data/offsite-restore.ts').BackupRestoreRequest>;
   BackupScheduleRequest: Static<typeof import('../schemas/data/offsite-backup.ts').BackupScheduleRequest>;
   BackupStatus: Static<typeof import('../schemas/data/offsite-backup.ts').BackupStatus>;
   BackupSummary: Static<typeof import('../schemas/data/offsite-backup.ts').BackupSummary>;
@@ -147,7 +147,7 @@ interface Schemas {
   OidcRequest: Static<typeof import('../schemas/foundation/user.ts').OidcRequest>;
   OidcSettings: Static<typeof import('../schemas/foundation/user.ts').OidcSettings>;
   OidcStart: Static<typeof import('../schemas/foundation/user.ts').OidcStart>;
-  OldCopyRecovery: Static<typeof import('../schemas/storage/standby.ts').OldCopyRecovery>;
+  OldCopyConversion: Static<typeof import('../schemas/storage/standby.ts').OldCopyConversion>;
   Operation: Static<typeof import('../schemas/foundation/operation.ts').Operation>;
   OwnerChange: Static<typeof import('../schemas/tenancy/team-requests.ts').OwnerChange>;
   Ownership: Static<typeof import('../schemas/tenancy/team.ts').Ownership>;
@@ -170,7 +170,6 @@ interface Schemas {
   RebootWindowStatus: Static<typeof import('../schemas/fleet/reboot.ts').RebootWindowStatus>;
   RecentTraffic: Static<typeof import('../schemas/traffic/traffic.ts').RecentTraffic>;
   RecoveryCodes: Static<typeof import('../schemas/foundation/second-factor.ts').RecoveryCodes>;
-  RecoveryReport: Static<typeof import('../schemas/data/recovery.ts').RecoveryReport>;
   ReleaseArchive: Static<typeof import('../schemas/fleet/release.ts').ReleaseArchive>;
   ReleaseKey: Static<typeof import('../schemas/fleet/release.ts').ReleaseKey>;
   ReleaseSignature: Static<typeof import('../schemas/fleet/release.ts').ReleaseSignature>;
@@ -179,6 +178,7 @@ interface Schemas {
   Repository: Static<typeof import('../schemas/images/image.ts').Repository>;
   RepositoryChange: Static<typeof import('../schemas/images/image-requests.ts').RepositoryChange>;
   RestartRequest: Static<typeof import('../schemas/workloads/app.ts').RestartRequest>;
+  RestoreReport: Static<typeof import('../schemas/data/offsite-restore.ts').RestoreReport>;
   RestoreRequest: Static<typeof import('../schemas/storage/snapshot.ts').RestoreRequest>;
   RestoreStatus: Static<typeof import('../schemas/data/backup.ts').RestoreStatus>;
   RevisionDiff: Static<typeof import('../schemas/stacks/stack-review.ts').RevisionDiff>;
@@ -415,6 +415,10 @@ export interface RouteTypes {
   connectStack: {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['GitStackRequest'] };
     response: Schemas['GitStack'];
+  };
+  convertOldCopy: {
+    request: { params: { stack: string | number; volume: string | number; copy: string | number }; query?: never; body: Schemas['OldCopyConversion'] };
+    response: undefined;
   };
   createAccessToken: {
     request: { params?: never; query?: never; body: Schemas['PersonalTokenRequest'] };
@@ -964,10 +968,6 @@ export interface RouteTypes {
     request: { params?: never; query?: { apps?: string }; body?: never };
     response: Schemas['RecentTraffic'];
   };
-  getRecoveryReport: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['RecoveryReport'];
-  };
   getReleaseKey: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['ReleaseKey'];
@@ -979,6 +979,10 @@ export interface RouteTypes {
   getRestore: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['RestoreStatus'];
+  };
+  getRestoreReport: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['RestoreReport'];
   };
   getRoute: {
     request: { params: { stack: string | number; app: string | number; route: string | number }; query?: never; body?: never };
@@ -1577,10 +1581,6 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: Schemas['RebootRequest'] };
     response: Schemas['RebootPlan'] | Schemas['Operation'];
   };
-  recoverOldCopy: {
-    request: { params: { stack: string | number; volume: string | number; copy: string | number }; query?: never; body: Schemas['OldCopyRecovery'] };
-    response: undefined;
-  };
   refreshPreviews: {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Previews'];
@@ -1986,6 +1986,7 @@ export const routes = {
   confirmPush: { method: 'POST', path: '/v1/stacks/{stack}/git/pushes/{push}/confirm', hasBody: true, hasIdempotencyKey: true },
   connectDnsZone: { method: 'PUT', path: '/v1/ingress/dns/{zone}/provider', hasBody: true },
   connectStack: { method: 'PUT', path: '/v1/stacks/{stack}/git', hasBody: true },
+  convertOldCopy: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}/convert', hasBody: true, hasIdempotencyKey: true },
   createAccessToken: { method: 'POST', path: '/v1/access-tokens', hasBody: true },
   createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
   createDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases', hasBody: true, hasIdempotencyKey: true },
@@ -2126,10 +2127,10 @@ export const routes = {
   getQuota: { method: 'GET', path: '/v1/teams/{team}/quota' },
   getRebootWindow: { method: 'GET', path: '/v1/reboot-window' },
   getRecentTraffic: { method: 'GET', path: '/v1/traffic' },
-  getRecoveryReport: { method: 'GET', path: '/v1/restore/report' },
   getReleaseKey: { method: 'GET', path: '/v1/release-key' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
   getRestore: { method: 'GET', path: '/v1/restore' },
+  getRestoreReport: { method: 'GET', path: '/v1/restore/report' },
   getRoute: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}' },
   getRun: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/runs/{run}' },
   getSecondFactor: { method: 'GET', path: '/v1/me/second-factor' },
@@ -2263,7 +2264,6 @@ export const routes = {
   readStackLogs: { method: 'GET', path: '/v1/stacks/{stack}/logs' },
   rebalance: { method: 'POST', path: '/v1/rebalance', hasBody: true, hasIdempotencyKey: true },
   rebootHosts: { method: 'POST', path: '/v1/reboots', hasBody: true, hasIdempotencyKey: true },
-  recoverOldCopy: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}/recover', hasBody: true, hasIdempotencyKey: true },
   refreshPreviews: { method: 'POST', path: '/v1/stacks/{stack}/previews/refresh', hasBody: true, hasIdempotencyKey: true },
   releaseAppAddress: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/floating-address' },
   releaseIngressAddress: { method: 'DELETE', path: '/v1/ingress/floating-address' },

@@ -52,6 +52,7 @@ import { metrics } from './metrics.ts';
 import { network } from './network.ts';
 import { notifications } from './notifications.ts';
 import { offsite } from './offsite.ts';
+import { offsiteRestore } from './offsite-restore.ts';
 import { operations } from './operations.ts';
 import { overrides } from './overrides.ts';
 import { placement } from './placement.ts';
@@ -151,6 +152,7 @@ export const english = {
   ...network,
   ...notifications,
   ...offsite,
+  ...offsiteRestore,
   ...operations,
   ...overrides,
   ...placement,

@@ -51,5 +51,5 @@ export const standbys = {
   'standbys.event-retired':
     'The standby of volume {volume} on {host} is kept as an old copy, because its data may exist nowhere else',
   'standbys.event-copy-deleted': 'old copy {id} of volume {volume} was deleted',
-  'standbys.event-copy-recovered': 'old copy {id} of volume {volume} became the volume {name}',
+  'standbys.event-copy-converted': 'old copy {id} of volume {volume} became the volume {name}',
 } as const;

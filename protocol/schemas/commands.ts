@@ -6,8 +6,8 @@ import { databaseLinkCommands } from './data/database-link.ts';
 import { drillCommands } from './data/drill.ts';
 import { forkCommands } from './data/fork.ts';
 import { offsiteBackupCommands } from './data/offsite-backup.ts';
+import { offsiteRestoreCommands } from './data/offsite-restore.ts';
 import { previewCommands } from './data/preview.ts';
-import { recoveryCommands } from './data/recovery.ts';
 import { stackBackupCommands } from './data/stack-backup.ts';
 import { machinePoolCommands } from './fleet/machine-pool.ts';
 import { rebootCommands } from './fleet/reboot.ts';
@@ -62,8 +62,8 @@ export const Command = Type.Union([
   ...drillCommands,
   ...forkCommands,
   ...offsiteBackupCommands,
+  ...offsiteRestoreCommands,
   ...previewCommands,
-  ...recoveryCommands,
   ...stackBackupCommands,
   ...machinePoolCommands,
   ...rebootCommands,

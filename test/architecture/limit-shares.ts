@@ -76,7 +76,7 @@ export const notShared = {
     snapshotsPerStack stackDataOperationsPerTeam drill.history drill.notices drill.noticeLength drill.detailLength
     upstreams volumesPerStack team.membersPerTeam team.teamsPerUser team.claims team.namesPerTeam
     channel.channelsPerTeam channel.teamMailsPerHour`,
-  'only mesh admins and hosts use it': `recovery.detailLength recovery.meshIds recovery.notes
+  'only mesh admins and hosts use it': `offsiteRestore.detailLength offsiteRestore.meshIds offsiteRestore.notes
     workerConnections workerCalls workerStreams workerCallBytes
     nonMemberConnections members addresses quarantine joinTokens machinePools machinesPerPool credentials team.teams
     certificate.uploads logForward.forwards meshKey.keys meshKey.excluded notification.channels release.archives

@@ -13,7 +13,7 @@ const allowed = {
     data/databases/phases foundation/docker/dockerode/docker-engine inspection/files/mesh-files foundation/http/event-stream images/registry/mesh-registry images/registry/server/request-context
     images/registry/upstream-images images/registry/upstream/stall-watch inspection/logs/access/access-reader inspection/ssh/container-gate inspection/terminal/bridge-socket
     data/backups/stacks/read-stack data/backups/stacks/restore-image
-    data/backups/recovery/restore-task storage/volumes/local-point-in-time storage/volumes/rsync/local-clones storage/volumes/rsync/transfer-server
+    data/backups/offsite-restore/restore-task storage/volumes/local-point-in-time storage/volumes/rsync/local-clones storage/volumes/rsync/transfer-server
     storage/volumes/workers/step-client`,
   'housekeeping in the image thread': 'images/blobs/blob-store/last-use-times images/blobs/blob-store/uploads',
   'the watchdogs of the process': 'daemon/notify-systemd daemon/watchdog images/registry/thread/start-image-thread',

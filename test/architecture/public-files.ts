@@ -80,7 +80,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
 /** Lists the files that only the daemon may import: adapters, and what it needs to connect modules and restore a backup. */
 export const daemonOnlyFiles: Readonly<Record<string, string>> = {
   'data/backups':
-    'offsite/restic/container-restic offsite/core/address offsite/manifests recovery/read-offsite-backup read-backup core/rejoined-records core/restored-records',
+    'offsite/restic/container-restic offsite/core/address offsite/manifests offsite-restore/read-offsite-backup read-backup core/rejoined-records core/restored-records',
   'stacks/builds': `deps builder/docker-image-builder source/git-program source/resolve-through-firewall
     triggers/core/deploy-target`,
   'traffic/certificates': 'http-acme x509-signer',

@@ -165,9 +165,9 @@ export class FakePlatform implements Platform {
     backups: () => [],
   };
   exportBackup: Platform['exportBackup'] = async function* () {};
-  recovery: Platform['recovery'] = {
+  offsiteRestore: Platform['offsiteRestore'] = {
     backupsOf: async () => [],
-    sourceOf: ({ volume }) => Promise.reject(new ShoalError('not-found', msg('recovery.no-backup', { volume }))),
+    sourceOf: ({ volume }) => Promise.reject(new ShoalError('not-found', msg('offsite-restore.no-backup', { volume }))),
     report: () => Promise.reject(new ShoalError('not-found', msg('backups.not-restored'))),
   };
   stackBackups: Platform['stackBackups'] = {

@@ -37,7 +37,7 @@ const resumeCommand = defineCommand('restore.resume', {
   references: () => [],
   decide(_command, view, context) {
     const [key, pause] = [outsidePauseRecord.key(), outsidePauseOf(view)];
-    if (pause === undefined) return refuse('conflict', msg('recovery.not-paused'));
+    if (pause === undefined) return refuse('conflict', msg('offsite-restore.not-paused'));
     return {
       ok: true,
       writes: [{ key, value: { ...pause, resumedAt: timestamp(context) } }],
@@ -45,7 +45,7 @@ const resumeCommand = defineCommand('restore.resume', {
       primaryKey: key,
     };
   },
-  event: () => ({ kind: 'restore.resumed', message: msg('recovery.event-resumed') }),
+  event: () => ({ kind: 'restore.resumed', message: msg('offsite-restore.event-resumed') }),
 });
 
 /** Paused controllers would carry these out, so their callers would wait without a reason. */

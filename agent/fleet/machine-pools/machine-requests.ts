@@ -109,7 +109,7 @@ export class MachineRequests {
   #decide({ id, isDryRun, ...asked }: RequestOf<typeof requestCall>): MachineReply {
     const { records, view, clock } = this.#deps;
     if (!view.conditions().majority) return { isWaiting: false, reason: msg('machine-pools.no-majority') };
-    if (outsidePauseOf(records)) return { isWaiting: false, reason: msg('recovery.paused') };
+    if (outsidePauseOf(records)) return { isWaiting: false, reason: msg('offsite-restore.paused') };
     const nowMs = clock.monotonicMs();
     for (const [key, { lastMs }] of this.#demands) if (nowMs - lastMs > REMEMBERED_MS) this.#demands.delete(key);
     const { firstMs = nowMs, useless = new Map<string, number>() } = this.#demands.get(id) ?? {};

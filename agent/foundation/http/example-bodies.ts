@@ -125,7 +125,7 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   createVolume: { name: 'data', host: 'h1' },
   updateVolume: { multiWriter: true },
   moveVolume: { to: 'h2' },
-  recoverOldCopy: { name: 'data-old' },
+  convertOldCopy: { name: 'data-old' },
   resetVolume: { to: 'h2' },
   createSnapshot: { stop: true },
   createStackSnapshot: { stop: false },

@@ -3,7 +3,7 @@ import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { copyRecords, stewardKeyOf, volumeRecords } from '../volumes/records.ts';
-import { deleteOldCopy, failOver, recoverOldCopy } from './core/failover.ts';
+import { convertOldCopy, deleteOldCopy, failOver } from './core/failover.ts';
 
 interface Target {
   readonly stack: string;
@@ -43,13 +43,13 @@ export const standbyCommands = [
       stack,
     }),
   }),
-  defineCommand('volume-copy.recover', {
+  defineCommand('volume-copy.convert', {
     ...onVolume,
     action: 'volume.create',
-    decide: recoverOldCopy,
+    decide: convertOldCopy,
     event: ({ stack, volume, copy: id, name }) => ({
-      kind: 'volume.copy-recovered',
-      message: msg('standbys.event-copy-recovered', { volume: `${stack}/${volume}`, id, name: `${stack}/${name}` }),
+      kind: 'volume.copy-converted',
+      message: msg('standbys.event-copy-converted', { volume: `${stack}/${volume}`, id, name: `${stack}/${name}` }),
       stack,
     }),
   }),

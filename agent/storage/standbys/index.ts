@@ -25,7 +25,7 @@ import { Witness } from './witness.ts';
 export const standbysModule = {
   commands: standbyCommands,
   routes: [standbyRoutes],
-  adds: { failoverIsPossible: commandCheck('volume.failover'), oldHostIsUp: commandCheck('volume-copy.recover') },
+  adds: { failoverIsPossible: commandCheck('volume.failover'), oldHostIsUp: commandCheck('volume-copy.convert') },
 };
 
 /** Creates the services that keep standby copies of volumes on other hosts, and fail over to them. */

@@ -2,7 +2,7 @@ import Type from 'typebox';
 import { Name, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
-import { OldCopyRecovery } from '../../../protocol/schemas/storage/standby.ts';
+import { OldCopyConversion } from '../../../protocol/schemas/storage/standby.ts';
 import { CopyId } from '../../../protocol/schemas/storage/volume.ts';
 import { run } from '../../foundation/http/command.ts';
 import { requires } from '../../foundation/http/permission.ts';
@@ -53,20 +53,20 @@ export const standbyRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
   );
 
   app.post(
-    `${path}/old-copies/:copy/recover`,
+    `${path}/old-copies/:copy/convert`,
     {
       config: requires('volume.create', 'stack'),
       schema: {
-        operationId: 'recoverOldCopy',
+        operationId: 'convertOldCopy',
         description: 'Turns an old copy into a new volume on the same host, which apps can mount.',
         tags,
         params: ofCopy,
-        body: ref(OldCopyRecovery),
+        body: ref(OldCopyConversion),
         response: responses({ 204: Type.Null() }),
       },
     },
     async (request, reply) => {
-      await run(platform, request, reply, { kind: 'volume-copy.recover', ...request.params, ...request.body });
+      await run(platform, request, reply, { kind: 'volume-copy.convert', ...request.params, ...request.body });
       return reply.code(204).removeHeader('etag').send();
     },
   );

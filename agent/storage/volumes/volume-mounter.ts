@@ -99,7 +99,10 @@ export class VolumeMounter {
     const { records } = this.#context;
     const { stack } = identity;
     if (outsidePauseOf(records) && changesRemote(records, stack, mount))
-      throw new ShoalError('create-failed', msg('recovery.volume-paused', { volume: `${stack}/${mount.volume}` }));
+      throw new ShoalError(
+        'create-failed',
+        msg('offsite-restore.volume-paused', { volume: `${stack}/${mount.volume}` }),
+      );
     if (!this.#isHere(stack, mount.volume)) await this.#askSteward(identity, mount, signal);
     const { nfs, plugin } = readVolume(records, stack, mount.volume) ?? {};
     if (plugin !== undefined) return this.#plugins.provide(stack, mount.volume, plugin, signal);

@@ -83,7 +83,7 @@ export class LanContainers {
     const lan = this.#lanOf(identity);
     if (lan === undefined) return undefined;
     if (outsidePauseOf({ get: (key) => catalog.get(key)?.value }))
-      throw new ShoalError('create-failed', msg('recovery.lan-paused', { network: lan.name }));
+      throw new ShoalError('create-failed', msg('offsite-restore.lan-paused', { network: lan.name }));
     this.adopt(identity.containerId);
     return leases.acquire(lan.name, identity.containerId, signal);
   }

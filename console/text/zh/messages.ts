@@ -1369,9 +1369,9 @@ export const zh: Messages = {
   'standby.failOverDescription':
     '{names} 的应用将在 {host} 上的备用副本上启动。{time} 之后的写入会丢失，只保留在旧拷贝中。',
   'oldCopy.actions': '操作',
-  'oldCopy.recover': '恢复为卷',
+  'oldCopy.convert': '转换为卷',
   'oldCopy.newName': '新卷的名称',
-  'oldCopy.recoverDescription': '旧拷贝将成为 {host} 上的新卷。挂载它或为其创建快照即可获取其中的文件。',
+  'oldCopy.convertDescription': '旧拷贝将成为 {host} 上的新卷。挂载它或为其创建快照即可获取其中的文件。',
   'oldCopy.delete': '删除旧拷贝',
   'oldCopy.deleteDescription': '这将永久删除 {host} 上的旧拷贝。',
   'volume.oldCopies': '旧拷贝',

@@ -55,7 +55,7 @@ export const RestoreStatus = Type.Object(
     state: Type.Union([Type.Literal('none'), Type.Literal('waiting'), Type.Literal('finished')]),
     backedUpAt: Type.Optional(Timestamp),
     hasReport: Type.Optional(
-      Type.Boolean({ description: 'True after a restore from an off-site backup. See `getRecoveryReport`.' }),
+      Type.Boolean({ description: 'True after a restore from an off-site backup. See `getRestoreReport`.' }),
     ),
     missingHosts: Type.Array(Name, { description: 'Hosts of the backup that have not rejoined.' }),
     missingWorkers: Type.Optional(Type.Array(Name, { description: 'Those of them that need a token for a worker.' })),

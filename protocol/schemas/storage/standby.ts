@@ -3,7 +3,7 @@ import { AppName, Name, VolumeName } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { CopyId } from './volume.ts';
 
-export const OldCopyRecovery = requestBody('OldCopyRecovery', {
+export const OldCopyConversion = requestBody('OldCopyConversion', {
   name: Type.String({ ...AppName, description: 'The name of the new volume, in the same stack.' }),
 });
 
@@ -13,5 +13,5 @@ const standbyCommand = <K extends string, P extends Type.TProperties>(kind: K, p
 export const standbyCommands = [
   standbyCommand('volume.failover', {}),
   standbyCommand('volume-copy.delete', { copy: CopyId }),
-  standbyCommand('volume-copy.recover', { copy: CopyId, name: AppName }),
+  standbyCommand('volume-copy.convert', { copy: CopyId, name: AppName }),
 ] as const;

@@ -145,7 +145,11 @@ it('restores an off-site backup under another name, and resumes a restored mesh'
     dns,
     delegation: [],
   };
-  mesh.recovery = { backupsOf: async () => [source], sourceOf: async () => ({ source }), report: async () => report };
+  mesh.offsiteRestore = {
+    backupsOf: async () => [source],
+    sourceOf: async () => ({ source }),
+    report: async () => report,
+  };
   mesh.restoreStatus = () => ({ state: 'none', hasReport: true, missingHosts: [], adopted: 0, unmatched: [] });
   await visit('volumes');
   await button('Restore a backup').click();

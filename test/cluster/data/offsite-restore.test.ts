@@ -2,7 +2,7 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { RecoveryReport } from '../../../protocol/schemas/data/recovery.ts';
+import type { RestoreReport } from '../../../protocol/schemas/data/offsite-restore.ts';
 import { BackupServers } from '../../framework/backup-servers.ts';
 import { PostgresWriter } from '../../framework/postgres-writer.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
@@ -82,7 +82,7 @@ describe('a mesh that is restored from an SFTP server', { timeout: 300_000 }, ()
     await h2.start('agent');
     const shown = await run('h2', 'shoal backup restore status --wait');
     expect(shown).toMatch(new RegExp(`shop.example.com +${h2.ip}`));
-    const { report }: { report: RecoveryReport } = JSON.parse(await run('h2', 'shoal backup restore status --json'));
+    const { report }: { report: RestoreReport } = JSON.parse(await run('h2', 'shoal backup restore status --json'));
     expect(report, shown).toMatchObject({ volumeCount: 1, volumesLeft: 0, unfinished: [], isPaused: true });
 
     await writer.verify({ hosts: [h2], app: 'shop/db' }, backedUpMs);

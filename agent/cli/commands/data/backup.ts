@@ -8,8 +8,8 @@ import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confir
 import { readText, systemReason } from '../../local-file.ts';
 import type { Session } from '../../session.ts';
 import { printable } from '../../view/format.ts';
-import { followRecovery, printRecovery } from '../../view/recovery-report.ts';
 import { PAUSED_WORK } from '../../view/restore-pause.ts';
+import { followRestore, printRestoreReport } from '../../view/restore-report.ts';
 import { fieldLines } from '../../view/table.ts';
 import { toCliError } from '../foundation/agent.ts';
 import { saveFile } from '../storage/volume-snapshots.ts';
@@ -160,10 +160,10 @@ async function restoreBackup(session: Session, flags: RestoreFlags, args: readon
 async function showStatus(session: Session, flags: { readonly wait?: boolean }): Promise<void> {
   const api = await session.api();
   const status = await api.call('getRestore');
-  const readReport = () => (flags.wait ? followRecovery(session, api) : api.call('getRecoveryReport'));
+  const readReport = () => (flags.wait ? followRestore(session, api) : api.call('getRestoreReport'));
   const report = status.hasReport ? await readReport() : undefined;
   if (session.options.json === true) return session.json({ ...status, ...(report && { report }) });
-  if (report !== undefined) printRecovery(session, report);
+  if (report !== undefined) printRestoreReport(session, report);
   else if (status.state === 'none') session.info('this mesh was not restored from a backup');
   if (status.state === 'none') return;
   const fields = [

@@ -43,8 +43,8 @@ export function addStandbyCommands(volume: Command, handle: Handle): void {
       .description(description)
       .argument('<stack/volume>')
       .argument('[copy]', 'Its id or its host, if there are several');
-  const recover = onCopy('recover', 'Turn an old copy into a new volume, to mount or export its files');
-  handle(recover.requiredOption('--as <name>', 'Name of the new volume, in the same stack'), recoverOldCopy);
+  const convert = onCopy('convert', 'Turn an old copy into a new volume, to mount or export its files');
+  handle(convert.requiredOption('--as <name>', 'Name of the new volume, in the same stack'), convertOldCopy);
   handle(withConfirmFlags(onCopy('rm', 'Delete an old copy')), removeOldCopy);
 }
 
@@ -80,14 +80,14 @@ async function findOldCopy(session: Session, args: readonly string[]) {
   return { text, hostName: copy.hostName, params: { ...params, copy: copy.id } };
 }
 
-async function recoverOldCopy(
+async function convertOldCopy(
   session: Session,
   flags: { readonly as: string },
   args: readonly string[],
 ): Promise<void> {
   const name = parseAppName(flags.as, 'volume');
   const { params, hostName } = await findOldCopy(session, args);
-  await (await session.api()).call('recoverOldCopy', { params, body: { name } });
+  await (await session.api()).call('convertOldCopy', { params, body: { name } });
   session.done(`the old copy on ${hostName} is now the volume ${params.stack}/${name}`);
 }
 

@@ -4,10 +4,10 @@ import type { BlobsServices } from '../../../images/blobs/index.ts';
 import type { DeploysModuleDeps } from '../../../stacks/deploys/deps.ts';
 import type { StackRestores } from '../../../stacks/deploys/snapshots/index.ts';
 import type { ForksApi } from '../../forks/api.ts';
-import type { RecoveryModuleDeps } from '../recovery/deps.ts';
+import type { OffsiteRestoreModuleDeps } from '../offsite-restore/deps.ts';
 
 export type StackBackupsModuleDeps = BlobsServices &
-  RecoveryModuleDeps &
+  OffsiteRestoreModuleDeps &
   DeploysModuleDeps & { readonly blobs: Blobs; readonly stackRestores: StackRestores; readonly platform: ForksApi };
 
 export type StackBackupsDeps = StackBackupsModuleDeps & { readonly records: CatalogView };

@@ -10,7 +10,7 @@ import { repositoryRecords } from '../../../images/registry/records.ts';
 import { deployStack } from '../../../stacks/deploys/core/stacks.ts';
 import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { isProven } from '../drills/core/history.ts';
-import { fillFromBackup } from '../recovery/restore-task.ts';
+import { fillFromBackup } from '../offsite-restore/restore-task.ts';
 import type { StackBackupsApi } from './api.ts';
 import { backupsOf } from './core/saved-stack.ts';
 import type { StackBackupsModuleDeps } from './deps.ts';

@@ -11,7 +11,7 @@ import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { keyOfVolume } from '../offsite/core/tasks.ts';
-import { recentLosses } from '../recovery/core/recent-losses.ts';
+import { recentLosses } from '../offsite-restore/core/recent-losses.ts';
 import { about, backupsOf, type SavedStack, storedStackOf } from './core/saved-stack.ts';
 import type { StackBackupsDeps } from './deps.ts';
 import { planData } from './plan-data.ts';
@@ -66,7 +66,9 @@ function lossesIn({ records, meshId }: StackBackupsDeps, { backup }: SavedStack,
   return backup.volumes.flatMap((each) => {
     const volume = keyOfVolume(each);
     const earlier = replaced.has(volume) ? lossBefore(each) : undefined;
-    return earlier === undefined ? [] : msg('recovery.latest-lacks-data', { volume, earlier, latest: backup.id });
+    return earlier === undefined
+      ? []
+      : msg('offsite-restore.latest-lacks-data', { volume, earlier, latest: backup.id });
   });
 }
 

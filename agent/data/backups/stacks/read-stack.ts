@@ -89,7 +89,8 @@ export async function readSavedStack(
 ): Promise<SavedStack> {
   const { restic, cipher, clock, records: current } = deps;
   const target = current.get(targetRecords.key(backup.target));
-  if (target === undefined) throw new ShoalError('not-found', msg('recovery.no-target', { target: backup.target }));
+  if (target === undefined)
+    throw new ShoalError('not-found', msg('offsite-restore.no-target', { target: backup.target }));
   const late = new AbortController();
   using _timer = {
     [Symbol.dispose]: clock.every(READ_MS, () => late.abort(new ShoalError('timeout', msg('http.timeout')))),

@@ -20,5 +20,5 @@ export const resumedAtMs = (view: View): number => Date.parse(view.get(outsidePa
 
 /** Refuses work that would change an outside system. @throws ShoalError conflict during the pause */
 export function checkResumed(view: View): void {
-  if (outsidePauseOf(view) !== undefined) throw new ShoalError('conflict', msg('recovery.paused'));
+  if (outsidePauseOf(view) !== undefined) throw new ShoalError('conflict', msg('offsite-restore.paused'));
 }

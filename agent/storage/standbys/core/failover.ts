@@ -75,8 +75,8 @@ export function deleteOldCopy(
 }
 
 /** Makes an old copy the data of a new volume. No file is copied. */
-export function recoverOldCopy(
-  command: CommandOf<'volume-copy.recover'>,
+export function convertOldCopy(
+  command: CommandOf<'volume-copy.convert'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {

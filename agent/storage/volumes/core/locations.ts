@@ -36,7 +36,8 @@ export function problemOfCopy(
 ): { readonly status: 'missing' | 'unreachable'; readonly reason: Message } | undefined {
   const names = { volume: `${copy.stack}/${copy.volume}`, host: copy.hostName };
   if (copy.awaited !== undefined) {
-    const code = copy.awaited.source === undefined ? 'recovery.volume-not-backed-up' : 'recovery.volume-awaited';
+    const code =
+      copy.awaited.source === undefined ? 'offsite-restore.volume-not-backed-up' : 'offsite-restore.volume-awaited';
     return { status: 'missing', reason: msg(code, { volume: names.volume }) };
   }
   const [standby] = view
@@ -146,7 +147,7 @@ export function versionVolumes(
   const pinning = app.mode === 'global' ? [] : local;
   const pause = outsidePauseOf(view);
   const shared = pause && remote.find((mount) => changesRemote(view, stack, mount));
-  const paused = shared && waitFor(pause, msg('recovery.volume-paused', { volume: `${stack}/${shared.name}` }));
+  const paused = shared && waitFor(pause, msg('offsite-restore.volume-paused', { volume: `${stack}/${shared.name}` }));
   return {
     isExclusive: mounts.some((mount) => isExclusive(view, stack, mount)),
     isSoleWriter: mounts.some((mount) => isSoleWriter(view, stack, mount)),

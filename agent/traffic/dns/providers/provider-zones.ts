@@ -90,7 +90,7 @@ export function createProviderZones({ cipher, clock, dnsProvider, meshId, view, 
 
     /** Returns what is wrong with a zone, or undefined before its first update. */
     lastCheckOf(zone: DnsZoneRecord): { readonly problems: readonly DnsProblem[] } | undefined {
-      if (outsidePauseOf(catalog) !== undefined) return { problems: [warning(msg('recovery.paused'))] };
+      if (outsidePauseOf(catalog) !== undefined) return { problems: [warning(msg('offsite-restore.paused'))] };
       if (!view.conditions().majority)
         return { problems: [toDetail(msg('dns-sync.no-majority'), dnsSyncLimits.detailLength)] };
       const status = statusOf(zone);

@@ -12,7 +12,7 @@ import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
-import { RecoveryPanel } from './recovery-panel.tsx';
+import { RestoreReportPanel } from './restore-report-panel.tsx';
 
 const DOWNLOAD_MS = 600_000;
 
@@ -98,7 +98,7 @@ function RestorePanels() {
   const { value: status } = useItem('getRestore', { topics: ['members', 'containers'] });
   return (
     <>
-      {status?.hasReport && <RecoveryPanel />}
+      {status?.hasReport && <RestoreReportPanel />}
       {status && <RestorePanel status={status} />}
     </>
   );

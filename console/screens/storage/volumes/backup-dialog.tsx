@@ -4,7 +4,7 @@ import { call } from '../../../api/client.ts';
 import { formatDateTime } from '../../../format/time.ts';
 import { linkTo } from '../../../store/link.ts';
 import { goTo } from '../../../store/router.ts';
-import { recoveryText as text } from '../../../text/recovery-text.ts';
+import { offsiteRestoreText as text } from '../../../text/offsite-restore-text.ts';
 import { language, t } from '../../../text/text.ts';
 import { ActionDialog, openDialog, STAY_OPEN } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';

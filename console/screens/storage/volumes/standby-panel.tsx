@@ -70,12 +70,12 @@ interface CopyProps {
 
 const paramsOf = ({ volume, copy }: CopyProps) => ({ stack: volume.stack, volume: volume.name, copy: copy.id });
 
-/** The buttons that recover or delete an old copy. */
+/** The buttons that convert or delete an old copy. */
 export const OldCopyActions = (props: CopyProps) => (
   <span class="row">
     {can('volume.create') && (
-      <button type="button" onClick={() => openDialog(() => <Recover {...props} />)}>
-        {t('oldCopy.recover')}
+      <button type="button" onClick={() => openDialog(() => <Convert {...props} />)}>
+        {t('oldCopy.convert')}
       </button>
     )}
     {can('volume.delete') && (
@@ -86,20 +86,20 @@ export const OldCopyActions = (props: CopyProps) => (
   </span>
 );
 
-function Recover(props: CopyProps) {
+function Convert(props: CopyProps) {
   const [name, setName] = useState('');
   const onSubmit = async (): Promise<void> => {
-    await call('recoverOldCopy', { params: paramsOf(props), body: { name } });
+    await call('convertOldCopy', { params: paramsOf(props), body: { name } });
     goTo(linkTo(['volumes', props.volume.stack, name]));
   };
   return (
     <ActionDialog
-      title={t('oldCopy.recover')}
-      action={t('oldCopy.recover')}
+      title={t('oldCopy.convert')}
+      action={t('oldCopy.convert')}
       canSubmit={name !== ''}
       onSubmit={onSubmit}
     >
-      <p>{t('oldCopy.recoverDescription', { host: props.copy.hostName })}</p>
+      <p>{t('oldCopy.convertDescription', { host: props.copy.hostName })}</p>
       <TextField label={t('oldCopy.newName')} value={name} onText={setName} />
     </ActionDialog>
   );

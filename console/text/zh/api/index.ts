@@ -53,6 +53,7 @@ import { metrics } from './metrics.ts';
 import { network } from './network.ts';
 import { notifications } from './notifications.ts';
 import { offsite } from './offsite.ts';
+import { offsiteRestore } from './offsite-restore.ts';
 import { operations } from './operations.ts';
 import { overrides } from './overrides.ts';
 import { placement } from './placement.ts';
@@ -152,6 +153,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...network,
   ...notifications,
   ...offsite,
+  ...offsiteRestore,
   ...operations,
   ...overrides,
   ...placement,

@@ -47,5 +47,5 @@ export const standbys: Record<keyof typeof english, string> = {
   'standbys.event-fenced': '{host} 无法连接到能确认其拷贝的多数成员，已停止卷 {volume} 的写入者',
   'standbys.event-retired': '卷 {volume} 在 {host} 上的备用副本已作为旧拷贝保留，因为其数据可能没有其他副本',
   'standbys.event-copy-deleted': '删除了卷 {volume} 的旧拷贝 {id}',
-  'standbys.event-copy-recovered': '卷 {volume} 的旧拷贝 {id} 已成为卷 {name}',
+  'standbys.event-copy-converted': '卷 {volume} 的旧拷贝 {id} 已成为卷 {name}',
 };

@@ -133,7 +133,7 @@ describe('volumes on workers', () => {
     expect(await problemOf({ kind: 'backup.start', operation: 'backup-run' })).toBeUndefined();
     files.set('row', 'changed');
     await mesh.advance(1_000);
-    const found = await mesh.settle(mesh.host(1).platform.recovery.sourceOf(onData, 'team', admin, signal));
+    const found = await mesh.settle(mesh.host(1).platform.offsiteRestore.sourceOf(onData, 'team', admin, signal));
     await deployed(mesh, 1, { kind: 'volume.restore-backup', ...onData, toHostId: host.id, ...found });
     await runsOn(mesh, host, 'first');
     const { restic } = mesh.host(1);

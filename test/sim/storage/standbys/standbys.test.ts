@@ -207,7 +207,7 @@ describe('a manual failover', () => {
       const idOf = (name: string) => volumeOn(third, name).oldCopies[0]?.id ?? '';
       await mesh.advance(2_000);
       await mesh.run(third.number, { kind: 'volume-copy.delete', stack: 'team', volume: 'log', copy: idOf('log') });
-      await mesh.run(third.number, { kind: 'volume-copy.recover', ...onData, copy: idOf('data'), name: 'old' });
+      await mesh.run(third.number, { kind: 'volume-copy.convert', ...onData, copy: idOf('data'), name: 'old' });
       await deployed(mesh, third.number, deployOf('reader', 1, { volumes: [{ ...data, name: 'old' }] }));
       expect(Number(onlyReplica(mesh, 'reader').files.get('rows'))).toBeGreaterThan(rows ?? 0);
       expect([...source.engine.volumes.keys()]).toEqual(['team.data']);

@@ -11,8 +11,8 @@ import { brokenRuleOf, databaseKeyOf, storedLinksOf } from '../../../../traffic/
 import type { StoredStack } from '../../../forks/api.ts';
 import { backupRecordsOf, type IndexedBackup, withPages } from '../../offsite/core/backup-index.ts';
 import { backupOwnerOf, hasSameOwner } from '../../offsite/core/owners.ts';
-import { sourceOf } from '../../recovery/core/restore-volume.ts';
-import { recoveryRecord } from '../../recovery/records.ts';
+import { sourceOf } from '../../offsite-restore/core/restore-volume.ts';
+import { offsiteRestoreRecord } from '../../offsite-restore/records.ts';
 
 /** A stack as a backup has it. */
 export interface SavedStack extends ReturnType<typeof contentsOf> {
@@ -35,7 +35,7 @@ export function* backupsOf(
   actor: Actor,
 ): Generator<IndexedBackup> {
   // No other mesh has the keys of this one.
-  const meshIds = [meshId, ...(view.get(recoveryRecord.key())?.meshIds ?? [])];
+  const meshIds = [meshId, ...(view.get(offsiteRestoreRecord.key())?.meshIds ?? [])];
   const isAnyOwner = actor.role === 'admin' && (id !== undefined || backupOwnerOf(view, stack) === undefined);
   for (const record of backupRecordsOf(view)) {
     if (record.id !== (id ?? record.id) || !meshIds.includes(record.meshId)) continue;

@@ -5,7 +5,7 @@ import type { MemberRecord } from '../../../../../protocol/schemas/foundation/me
 import type { CatalogRecord } from '../../../../foundation/mesh/core/records/record.ts';
 
 /** What the first catalog of a restored mesh is made from. */
-export interface Recovery {
+export interface RestoreInput {
   readonly records: readonly CatalogRecord[];
   /** The chosen backup, then the earlier ones of the same mesh that have what it lacks, newest first. */
   readonly manifests: readonly [BackupManifest, ...BackupManifest[]];

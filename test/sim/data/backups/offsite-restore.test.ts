@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { readOffsiteBackup } from '../../../../agent/data/backups/recovery/read-offsite-backup.ts';
+import { readOffsiteBackup } from '../../../../agent/data/backups/offsite-restore/read-offsite-backup.ts';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
 import { subnetRecords } from '../../../../agent/foundation/hosts/records.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
@@ -8,14 +8,14 @@ import { lossOf } from '../../fleet/whatif/scenario.ts';
 import { begin, deployed, deployOf, MiB, onEngines, onMesh } from '../../framework/agent-scenario.ts';
 import { push, testImage } from '../../images/registry/image-scenario.ts';
 import { data, onData, onlyReplica, replicasOf, volumesOf } from '../../storage/volumes/scenario.ts';
+import { backUp, join, onRestored, restoredAgent, signal } from './offsite-restore-scenario.ts';
 import { putTarget, repository } from './offsite-scenario.ts';
-import { backUp, join, onRestored, restoredAgent, signal } from './recovery-scenario.ts';
 
 const admin: Actor = { id: 'admin', role: 'admin' };
 const developerOf = (team: string): Actor => ({ id: team, role: 'member', teams: [{ team, role: 'developer' }] });
 const pinnedTo = (host: string) => ({ constraints: [{ label: 'host', op: '==' as const, values: [host] }] });
 const rowOf = (mesh: MemoryMesh, app = 'db') => replicasOf(mesh, app)[0]?.files.get('row');
-const report = (mesh: MemoryMesh) => mesh.settle(mesh.host(1).platform.recovery.report(signal));
+const report = (mesh: MemoryMesh) => mesh.settle(mesh.host(1).platform.offsiteRestore.report(signal));
 const blockers = async (mesh: MemoryMesh) =>
   Object.fromEntries((await report(mesh)).unfinished.map(({ kind, name, detail }) => [`${kind} ${name}`, detail]));
 
@@ -48,8 +48,8 @@ describe('the restore of one volume', () => {
     from: typeof onData & { backup?: string } = target,
     actor = admin,
   ) {
-    const { recovery, volumes } = mesh.host(1).platform;
-    const found = await mesh.settle(recovery.sourceOf(from, target.stack, actor, signal));
+    const { offsiteRestore, volumes } = mesh.host(1).platform;
+    const found = await mesh.settle(offsiteRestore.sourceOf(from, target.stack, actor, signal));
     const toHostId = await mesh.settle(volumes.chooseHost(target.stack, target.volume, undefined, signal));
     const { operationId = '' } = await mesh.run(
       1,
@@ -124,7 +124,7 @@ describe('the restore of one volume', () => {
       const unknown = await refusalOf(shop, { ...shop, backup: 'op_none' });
       expect(unknown).toContain('No such off-site backup');
       expect([await refusalOf(shop, shop), await refusalOf(shop, { ...shop, backup })]).toEqual([unknown, unknown]);
-      expect(await mesh.settle(mesh.host(1).platform.recovery.backupsOf(shop, 10, blue, signal))).toEqual([]);
+      expect(await mesh.settle(mesh.host(1).platform.offsiteRestore.backupsOf(shop, 10, blue, signal))).toEqual([]);
     }),
   );
 });
@@ -139,7 +139,7 @@ describe('a backup from after a loss of data', () => {
       const latest = await backUp(old);
       const choose = (backup?: string) =>
         old.settle(
-          old.host(1).platform.recovery.sourceOf({ ...onData, ...(backup && { backup }) }, 'team', admin, signal),
+          old.host(1).platform.offsiteRestore.sourceOf({ ...onData, ...(backup && { backup }) }, 'team', admin, signal),
         );
       await expect(choose()).rejects.toThrow(`Name the backup to restore: ${good}, or the latest, ${latest}`);
       expect((await choose(latest)).source.backupId).toBe(latest);
@@ -183,7 +183,7 @@ describe('the restore of a mesh', () => {
           { ...onData, volume: 'data@h3' },
           { ...onData, volume: 'data@h1' },
         ];
-        const found = await mesh.settle(platform.recovery.sourceOf(from, 'team', admin, signal));
+        const found = await mesh.settle(platform.offsiteRestore.sourceOf(from, 'team', admin, signal));
         await deployed(mesh, 1, { kind: 'volume.restore-backup', ...to, toHostId, ...found });
         await mesh.until('the data', () => rowOf(mesh) === 'of h3');
         await join(mesh);

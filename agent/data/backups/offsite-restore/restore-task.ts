@@ -9,14 +9,14 @@ import type { TaskContext } from '../../../storage/volumes/volume-task.ts';
 import { runningPrune } from '../offsite/maintenance.ts';
 import { targetRecords } from '../offsite/records.ts';
 import { repositoryOf } from '../offsite/target-keys.ts';
-import type { RecoveryDeps } from './deps.ts';
+import type { OffsiteRestoreDeps } from './deps.ts';
 
 const MEASURE_MS = 2_000;
 /** A volume is measured for at most one part in this many of the time. */
 const MEASURE_SHARE = 10;
 
 /** Performs a `volume-restore` operation whose source is an off-site backup. */
-export async function restoreTask(deps: RecoveryDeps, context: TaskContext): Promise<void> {
+export async function restoreTask(deps: OffsiteRestoreDeps, context: TaskContext): Promise<void> {
   const { backup } = context.operation;
   assert(backup !== undefined);
   context.report({ totalBytes: backup.sizeBytes });
@@ -27,7 +27,7 @@ export async function restoreTask(deps: RecoveryDeps, context: TaskContext): Pro
 
 /** Writes the data of a backup to an empty Docker volume. restic always runs on this member. @throws ShoalError disk-full, and the errors of `Restic` */
 export const fillFromBackup = (
-  deps: RecoveryDeps,
+  deps: OffsiteRestoreDeps,
   backup: BackupSource,
   host: DataHost,
   dockerName: string,
@@ -37,7 +37,7 @@ export const fillFromBackup = (
   host.fillHere(dockerName, (here, limited) => restoreHere(deps, backup, here, onProgress, limited), signal);
 
 async function restoreHere(
-  deps: RecoveryDeps,
+  deps: OffsiteRestoreDeps,
   backup: BackupSource,
   dockerName: string,
   onProgress: (bytes: number) => void,
@@ -46,11 +46,12 @@ async function restoreHere(
   const { records, cipher, restic, name: host } = deps;
   const { snapshotId, sizeBytes, neededBytes = sizeBytes } = backup;
   const target = records.get(targetRecords.key(backup.target));
-  if (target === undefined) throw new ShoalError('not-found', msg('recovery.no-target', { target: backup.target }));
+  if (target === undefined)
+    throw new ShoalError('not-found', msg('offsite-restore.no-target', { target: backup.target }));
   const freeBytes = (await deps.freeDiskBytes()) ?? Number.POSITIVE_INFINITY;
   if (freeBytes < neededBytes) {
     const sizes = { free: formatBytes(freeBytes), needed: formatBytes(neededBytes) };
-    throw new ShoalError('disk-full', msg('recovery.disk-too-small', { host, ...sizes }));
+    throw new ShoalError('disk-full', msg('offsite-restore.disk-too-small', { host, ...sizes }));
   }
   const ended = new AbortController();
   const report = (bytes: number) => onProgress(Math.min(bytes, sizeBytes));
@@ -72,7 +73,7 @@ async function restoreHere(
 
 /** restic 0.14 reports no progress of a restore, so this measures the volume. */
 async function reportProgress(
-  { clock, volumeFiles }: RecoveryDeps,
+  { clock, volumeFiles }: OffsiteRestoreDeps,
   report: (bytes: number) => void,
   dockerName: string,
   signal: AbortSignal,

@@ -1,6 +1,6 @@
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { VolumeBackup } from '../../../../protocol/schemas/data/backup-source.ts';
-import type { RecoveryReport } from '../../../../protocol/schemas/data/recovery.ts';
+import type { RestoreReport } from '../../../../protocol/schemas/data/offsite-restore.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 
 /** Selects backups of one volume, which need not exist any more. */
@@ -12,8 +12,8 @@ export interface BackupQuery {
   readonly backup?: string | undefined;
 }
 
-export interface RecoveryApi {
-  readonly recovery: {
+export interface OffsiteRestoreApi {
+  readonly offsiteRestore: {
     /** Lists the newest backups of a volume that the actor may see, newest first. @throws ShoalError the errors of `Restic` */
     backupsOf(query: BackupQuery, limit: number, actor: Actor, signal: AbortSignal): Promise<VolumeBackup[]>;
     /** Finds the backup with which the actor may fill a volume of `stack`. @throws ShoalError not-found, forbidden */
@@ -24,6 +24,6 @@ export interface RecoveryApi {
       signal: AbortSignal,
     ): Promise<Pick<CommandOf<'volume.restore-backup'>, 'source' | 'settings'>>;
     /** @throws ShoalError not-found unless the mesh was restored from an off-site backup */
-    report(signal: AbortSignal): Promise<RecoveryReport>;
+    report(signal: AbortSignal): Promise<RestoreReport>;
   };
 }

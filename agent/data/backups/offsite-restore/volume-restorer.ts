@@ -17,7 +17,7 @@ import {
 } from '../../../storage/volumes/core/copies.ts';
 import { isContainerOf, linkedVolumes, usesOfAll } from '../../../storage/volumes/core/mounts.ts';
 import { copyRecords, stewardKeyOf } from '../../../storage/volumes/records.ts';
-import type { RecoveryDeps } from './deps.ts';
+import type { OffsiteRestoreDeps } from './deps.ts';
 
 const ACTOR = { id: 'shoal', role: 'admin' } as const;
 const CHECK_MS = 10_000;
@@ -40,13 +40,13 @@ type Step =
  * Fills the volumes of a restored mesh. Each has a *placeholder*: a current copy on a host of the old mesh, which keeps its replicas
  * from starting until another copy replaces it. All state is in the catalog, so any steward can continue.
  */
-export class VolumeRecovery {
-  readonly #deps: RecoveryDeps;
+export class VolumeRestorer {
+  readonly #deps: OffsiteRestoreDeps;
   readonly #byStack: RecordIndex<VolumeCopy>;
   /** The hosts on which this steward has started the restore of a volume, by the id of its placeholder. */
   readonly #attempts = new Map<string, { count: number; hostIds: HostId[] }>();
 
-  constructor(deps: RecoveryDeps) {
+  constructor(deps: OffsiteRestoreDeps) {
     this.#deps = deps;
     const { catalog, controllers, runningOperations, hostChanges } = deps;
     this.#byStack = new RecordIndex(catalog, copyRecords.prefix(), (copy) => (copy.awaited ? [copy.stack] : []));
@@ -99,7 +99,7 @@ export class VolumeRecovery {
     const isNewHost = 'hostId' in choice && count > 0 && !tried.includes(choice.hostId) && failed?.state === 'failed';
     if (failed && !isNewHost && elapsedMs(clock, failed.finishedAt ?? '') < Math.min(delayMs, RETRY_MS.max)) {
       const reason = failed.problem ? fromDetail(failed.problem) : msg('apps.cancelled');
-      return { kind: 'blocked', reason: msg('recovery.restore-failed', { reason }) };
+      return { kind: 'blocked', reason: msg('offsite-restore.restore-failed', { reason }) };
     }
     if ('reason' in choice) return { kind: 'blocked', ...choice };
     const neededBytes = pending.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
@@ -146,7 +146,9 @@ export class VolumeRecovery {
       if (reason === undefined) return { hostId };
       reasons.push(reason);
     }
-    return { reason: msg('common.lines', { lines: [msg('recovery.no-host'), ...reasons.slice(0, HOSTS_NAMED_MAX)] }) };
+    return {
+      reason: msg('common.lines', { lines: [msg('offsite-restore.no-host'), ...reasons.slice(0, HOSTS_NAMED_MAX)] }),
+    };
   }
 
   async #reconcile(stack: string, signal: AbortSignal): Promise<Result> {

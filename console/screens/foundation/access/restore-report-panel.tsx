@@ -1,9 +1,9 @@
-import type { UnfinishedItem } from '../../../../protocol/schemas/data/recovery.ts';
+import type { UnfinishedItem } from '../../../../protocol/schemas/data/offsite-restore.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
 import { formatDateTime } from '../../../format/time.ts';
 import { refresh, useItem } from '../../../store/resource.ts';
-import { recoveryText as text } from '../../../text/recovery-text.ts';
+import { offsiteRestoreText as text } from '../../../text/offsite-restore-text.ts';
 import { detailText, language } from '../../../text/text.ts';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { openDialog } from '../../../ui/dialog.tsx';
@@ -16,7 +16,7 @@ const ResumeDialog = () => (
     title={text('resume')}
     action={text('resume')}
     description={text('resumeDescription')}
-    onSubmit={() => call('resumeRestore').then(() => refresh('getRecoveryReport'))}
+    onSubmit={() => call('resumeRestore').then(() => refresh('getRestoreReport'))}
   />
 );
 
@@ -27,8 +27,8 @@ function stateOf(item: UnfinishedItem): string {
 }
 
 /** Shows the report of a restore from an off-site backup, and ends its pause. */
-export function RecoveryPanel() {
-  const result = useItem('getRecoveryReport', { topics: ['members', 'containers', 'volumes', 'operations'] });
+export function RestoreReportPanel() {
+  const result = useItem('getRestoreReport', { topics: ['members', 'containers', 'volumes', 'operations'] });
   const resume = result.value?.isPaused && (
     <button type="button" onClick={() => openDialog(ResumeDialog)}>
       {text('resume')}

@@ -6,8 +6,8 @@ import { DnsRecord } from '../traffic/dns-zone.ts';
 import { BackedUpVolume } from './backup-manifest.ts';
 import { BackupSource } from './backup-source.ts';
 
-export const recoveryLimits = { notes: 64, detailLength: 1_024, meshIds: 32 } as const;
-const Detail = detailOf(recoveryLimits.detailLength);
+export const offsiteRestoreLimits = { notes: 64, detailLength: 1_024, meshIds: 32 } as const;
+const Detail = detailOf(offsiteRestoreLimits.detailLength);
 
 const restored = {
   backupId: OperationIdSchema,
@@ -15,18 +15,18 @@ const restored = {
   /** How many volumes were to be restored. */
   volumeCount: Type.Integer({ minimum: 0 }),
   notes: Type.Array(Detail, {
-    maxItems: recoveryLimits.notes,
+    maxItems: offsiteRestoreLimits.notes,
     description: 'What the restore has changed, and what the backup lacked.',
   }),
 };
 
 /** Exists in a mesh that was restored from an off-site backup. */
-export const RecoveryRecord = Type.Object({
+export const OffsiteRestoreRecord = Type.Object({
   ...restored,
   /** The meshes that this one descends from, newest first. */
-  meshIds: Type.Array(Type.String({ maxLength: 64 }), { maxItems: recoveryLimits.meshIds }),
+  meshIds: Type.Array(Type.String({ maxLength: 64 }), { maxItems: offsiteRestoreLimits.meshIds }),
 });
-export type RecoveryRecord = Type.Static<typeof RecoveryRecord>;
+export type OffsiteRestoreRecord = Type.Static<typeof OffsiteRestoreRecord>;
 
 const UnfinishedItem = Type.Object({
   kind: Type.Union([Type.Literal('volume'), Type.Literal('app'), Type.Literal('ingress')]),
@@ -40,7 +40,7 @@ const UnfinishedItem = Type.Object({
 });
 export type UnfinishedItem = Type.Static<typeof UnfinishedItem>;
 
-export const RecoveryReport = Type.Object(
+export const RestoreReport = Type.Object(
   {
     ...restored,
     isPaused: Type.Boolean(),
@@ -55,9 +55,9 @@ export const RecoveryReport = Type.Object(
       description: "The records that must replace those of the old name servers, in the parents of the mesh's zones.",
     }),
   },
-  { $id: 'RecoveryReport' },
+  { $id: 'RestoreReport' },
 );
-export type RecoveryReport = Type.Static<typeof RecoveryReport>;
+export type RestoreReport = Type.Static<typeof RestoreReport>;
 
 export const BackupRestoreRequest = requestBody('BackupRestoreRequest', {
   backup: Type.Optional(
@@ -79,7 +79,7 @@ export const BackupRestoreRequest = requestBody('BackupRestoreRequest', {
   ),
 });
 
-export const recoveryCommands = [
+export const offsiteRestoreCommands = [
   command('volume.restore-backup', {
     stack: Name,
     volume: VolumeName,

@@ -45,4 +45,4 @@ const zh: typeof en = {
 };
 
 /** Works like `t`, for restores from off-site backups, which are not part of the first load. */
-export const recoveryText = (key: keyof typeof en): string => ({ en, zh })[language.value][key];
+export const offsiteRestoreText = (key: keyof typeof en): string => ({ en, zh })[language.value][key];

@@ -1,6 +1,6 @@
 import { type HostId, ulid } from '../../../../../protocol/ids.ts';
 import { msg, toDetail } from '../../../../../protocol/messages/message.ts';
-import { recoveryLimits } from '../../../../../protocol/schemas/data/recovery.ts';
+import { offsiteRestoreLimits } from '../../../../../protocol/schemas/data/offsite-restore.ts';
 import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
 import type { DnsZoneRecord } from '../../../../../protocol/schemas/traffic/dns.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
@@ -31,10 +31,10 @@ import { specHashOf } from '../../../../workloads/apps/core/versions.ts';
 import { appRecords, restoreRecord, versionRecords } from '../../../../workloads/apps/records.ts';
 import { restoredRecords, valuesOf } from '../../core/restored-records.ts';
 import { backupScheduleRecord, targetRecords, taskRecords } from '../../offsite/records.ts';
-import { recoveryRecord } from '../records.ts';
+import { offsiteRestoreRecord } from '../records.ts';
 import { restoredConstraints, withoutPins } from './drop-pins.ts';
-import type { Recovery } from './recovery.ts';
-import { listed, notesOf } from './recovery-notes.ts';
+import type { RestoreInput } from './restore-input.ts';
+import { listed, notesOf } from './restore-notes.ts';
 import { sourceOf } from './restore-volume.ts';
 
 /** These describe the hosts of the old mesh, or data that only they had. Subnets would make the tunnel contact those hosts. */
@@ -51,14 +51,14 @@ const droppedKinds = [
   taskRecords,
   restoreRecord,
   outsidePauseRecord,
-  recoveryRecord,
+  offsiteRestoreRecord,
 ];
 /** No Docker volume of this name has the label of a placeholder, so no host takes one for its own copy. */
 const PLACEHOLDER_NAME = 'not-restored';
 
 /** Returns the first catalog of a mesh that is restored from an off-site backup. It is paused, and names no old host. */
-export function recoveredRecords(recovery: Recovery, kinds: readonly AnyRecordKind[]): CatalogRecord[] {
-  const { records, manifests, member, target } = recovery;
+export function initialRecords(input: RestoreInput, kinds: readonly AnyRecordKind[]): CatalogRecord[] {
+  const { records, manifests, member, target } = input;
   const [{ id: backupId, startedAt: backedUpAt, meshId }] = manifests;
   const [hostId, restoredAt] = [member.hostId as HostId, member.joinedAt];
   const unpinned = new Set<string>();
@@ -66,27 +66,30 @@ export function recoveredRecords(recovery: Recovery, kinds: readonly AnyRecordKi
   const kept = restoredRecords({ records, backedUpAt }, member, kinds).flatMap((record) => {
     const key = parseHistoryKey(record.key)?.of ?? record.key;
     if (targetRecords.key(target.name) === key || droppedKinds.some((kind) => kind.owns(key))) return [];
-    const changes = record.deleted ? undefined : changesOf(key, record.value, { ...recovery, globals, unpinned });
+    const changes = record.deleted ? undefined : changesOf(key, record.value, { ...input, globals, unpinned });
     return changes === undefined
       ? record
       : { ...record, value: JSON.stringify({ ...JSON.parse(record.value), ...changes }) };
   });
-  const placeholders = placeholdersOf(recovery);
-  const pins = unpinned.size === 0 ? [] : [msg('recovery.note-pins', listed([...unpinned]))];
-  const notes = [...recovery.notes, ...pins, ...notesOf(recovery, placeholders)];
-  const shown = notes.slice(0, recoveryLimits.notes - 1);
-  if (shown.length < notes.length) shown.push(msg('recovery.note-more', { count: notes.length - shown.length }));
+  const placeholders = placeholdersOf(input);
+  const pins = unpinned.size === 0 ? [] : [msg('offsite-restore.note-pins', listed([...unpinned]))];
+  const notes = [...input.notes, ...pins, ...notesOf(input, placeholders)];
+  const shown = notes.slice(0, offsiteRestoreLimits.notes - 1);
+  if (shown.length < notes.length) shown.push(msg('offsite-restore.note-more', { count: notes.length - shown.length }));
   const writes = [
     { key: outsidePauseRecord.key(), value: { hostId, hostName: member.name, pausedAt: restoredAt } },
     { key: targetRecords.key(target.name), value: target },
     {
-      key: recoveryRecord.key(),
+      key: offsiteRestoreRecord.key(),
       value: {
         backupId,
         backedUpAt,
-        meshIds: [meshId, ...(valuesOf(records, recoveryRecord)[0]?.meshIds ?? [])].slice(0, recoveryLimits.meshIds),
+        meshIds: [meshId, ...(valuesOf(records, offsiteRestoreRecord)[0]?.meshIds ?? [])].slice(
+          0,
+          offsiteRestoreLimits.meshIds,
+        ),
         volumeCount: placeholders.filter(({ awaited }) => awaited?.source).length,
-        notes: shown.map((note) => toDetail(note, recoveryLimits.detailLength)),
+        notes: shown.map((note) => toDetail(note, offsiteRestoreLimits.detailLength)),
       },
     },
     ...placeholders.map((copy) => ({ key: copyKey(copy), value: copy })),
@@ -96,7 +99,7 @@ export function recoveredRecords(recovery: Recovery, kinds: readonly AnyRecordKi
   return [...kept, ...drafted.records];
 }
 
-interface Unpinning extends Pick<Recovery, 'hash' | 'member'> {
+interface Unpinning extends Pick<RestoreInput, 'hash' | 'member'> {
   /** The uids of the global apps. */
   readonly globals: ReadonlySet<string>;
   /** Receives the names of what had a pin. */
@@ -140,7 +143,7 @@ function changesOf(key: string, json: string, { hash, member, globals, unpinned 
 }
 
 /** Returns a placeholder for each volume that had data, whether or not a backup has that data. */
-function placeholdersOf({ records, manifests, target, member }: Recovery): VolumeCopy[] {
+function placeholdersOf({ records, manifests, target, member }: RestoreInput): VolumeCopy[] {
   const nameOf = ({ stack, name }: { readonly stack?: string; readonly name: string }) => `${stack}/${name}`;
   const filled = valuesOf(records, copyRecords).filter(
     ({ generation, isDisposable }) => generation > 0 && !isDisposable,

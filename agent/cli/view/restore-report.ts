@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RecoveryReport, UnfinishedItem } from '../../../protocol/schemas/data/recovery.ts';
+import type { RestoreReport, UnfinishedItem } from '../../../protocol/schemas/data/offsite-restore.ts';
 import type { Api } from '../client/api.ts';
 import type { Session } from '../session.ts';
 import { recordColumns } from './dns-records.ts';
@@ -16,10 +16,10 @@ const progressOf = ({ bytes = 0, totalBytes }: UnfinishedItem): string =>
   totalBytes ? ` (${formatBytes(bytes)} of ${formatBytes(totalBytes)})` : '';
 
 /** Prints the progress until all that is left needs another host or a user, and returns the last report. */
-export async function followRecovery(session: Session, api: Api): Promise<RecoveryReport> {
+export async function followRestore(session: Session, api: Api): Promise<RestoreReport> {
   let [shown, idlePolls] = ['', 0];
   for (;;) {
-    const report = await api.call('getRecoveryReport');
+    const report = await api.call('getRestoreReport');
     const { volumeCount, volumesLeft } = report;
     const working = report.unfinished.filter(isWorking);
     idlePolls = working.length === 0 ? idlePolls + 1 : 0;
@@ -32,7 +32,7 @@ export async function followRecovery(session: Session, api: Api): Promise<Recove
   }
 }
 
-export function printRecovery(session: Session, report: RecoveryReport): void {
+export function printRestoreReport(session: Session, report: RestoreReport): void {
   const { backupId, backedUpAt, volumeCount, volumesLeft, unfinished, notes, dns, delegation, isPaused } = report;
   const fields = [
     ['backup', `${backupId} of ${backedUpAt}`],
@@ -55,8 +55,8 @@ export function printRecovery(session: Session, report: RecoveryReport): void {
     notes.map(({ detail }) => `  ${detail}`),
   );
   const columns = [
-    { title: 'NAME', cell: ({ name }: RecoveryReport['dns'][number]) => name },
-    { title: 'NEW ADDRESS', cell: ({ addresses }: RecoveryReport['dns'][number]) => addresses.join(' ') },
+    { title: 'NAME', cell: ({ name }: RestoreReport['dns'][number]) => name },
+    { title: 'NEW ADDRESS', cell: ({ addresses }: RestoreReport['dns'][number]) => addresses.join(' ') },
   ];
   if (delegation.length > 0)
     section(

@@ -3,10 +3,10 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import {
-  type RecoveryReport,
-  recoveryLimits,
+  offsiteRestoreLimits,
+  type RestoreReport,
   type UnfinishedItem,
-} from '../../../../protocol/schemas/data/recovery.ts';
+} from '../../../../protocol/schemas/data/offsite-restore.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
 import { needsWorker } from '../../../../protocol/worker-labels.ts';
@@ -22,12 +22,12 @@ import { refusalMessage } from '../../../workloads/apps/core/messages.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { dataPathsOf, pathsLabelOf } from './core/drop-pins.ts';
-import type { RecoveryDeps } from './deps.ts';
-import { recoveryRecord } from './records.ts';
-import type { VolumeRecovery } from './volume-recovery.ts';
+import type { OffsiteRestoreDeps } from './deps.ts';
+import { offsiteRestoreRecord } from './records.ts';
+import type { VolumeRestorer } from './volume-restorer.ts';
 
 const HOSTS_NAMED_MAX = 3;
-const WORKING = { state: 'working', reason: msg('recovery.starting') } as const;
+const WORKING = { state: 'working', reason: msg('offsite-restore.starting') } as const;
 
 type Finding = { readonly state: UnfinishedItem['state']; readonly reason: Message };
 const blocked = (reason: Message): Finding => ({ state: 'blocked', reason });
@@ -35,20 +35,20 @@ const itemOf = (kind: UnfinishedItem['kind'], name: string, { state, reason }: F
   kind,
   name,
   state,
-  ...toDetail(reason, recoveryLimits.detailLength),
+  ...toDetail(reason, offsiteRestoreLimits.detailLength),
 });
 
-/** Implements `RecoveryApi.report`. All but its notes is computed on each call, so it follows the mesh. */
+/** Implements `OffsiteRestoreApi.report`. All but its notes is computed on each call, so it follows the mesh. */
 export async function buildReport(
-  deps: RecoveryDeps,
-  recovery: VolumeRecovery,
+  deps: OffsiteRestoreDeps,
+  offsiteRestore: VolumeRestorer,
   signal: AbortSignal,
-): Promise<RecoveryReport> {
+): Promise<RestoreReport> {
   const { records, platform } = deps;
-  const record = records.get(recoveryRecord.key());
+  const record = records.get(offsiteRestoreRecord.key());
   if (record === undefined) throw new ShoalError('not-found', msg('backups.not-restored'));
   const { backupId, backedUpAt, volumeCount, notes } = record;
-  const unfinished = await unfinishedVolumes(deps, recovery, signal);
+  const unfinished = await unfinishedVolumes(deps, offsiteRestore, signal);
   for (const { value: app } of records.list(appRecords.prefix()))
     for (const deployment of app.state === 'active' ? app.deployments : []) {
       const finding = await checkDeployment(deps, app, deployment, signal);
@@ -61,10 +61,11 @@ export async function buildReport(
     ...platform.ingress.routes({}).flatMap(({ host }) => host ?? []),
     ...[records.get(consoleRecord.key())?.name ?? []].flat(),
   ]);
-  if (selected.length === 0) unfinished.push(itemOf('ingress', 'ingress', blocked(msg('recovery.no-ingress-host'))));
+  if (selected.length === 0)
+    unfinished.push(itemOf('ingress', 'ingress', blocked(msg('offsite-restore.no-ingress-host'))));
   const addresses = selected.flatMap(({ address }) => address ?? []);
   const zones = platform.dnsZones.list().filter(({ provider }) => provider === 'mesh');
-  const awaited = recovery.units().flatMap((unit) => unit.filter((copy) => copy.awaited?.source));
+  const awaited = offsiteRestore.units().flatMap((unit) => unit.filter((copy) => copy.awaited?.source));
   return {
     backupId,
     backedUpAt,
@@ -78,26 +79,34 @@ export async function buildReport(
   };
 }
 
-async function unfinishedVolumes({ records, view }: RecoveryDeps, recovery: VolumeRecovery, signal: AbortSignal) {
+async function unfinishedVolumes(
+  { records, view }: OffsiteRestoreDeps,
+  offsiteRestore: VolumeRestorer,
+  signal: AbortSignal,
+) {
   const items: UnfinishedItem[] = [];
-  for (const unit of recovery.units()) {
-    const step = await recovery.nextStep(unit, signal);
+  for (const unit of offsiteRestore.units()) {
+    const step = await offsiteRestore.nextStep(unit, signal);
     for (const copy of unit) {
       const { stack, volume, awaited } = copy;
       const name = `${stack}/${volume}`;
       const operation = runningOperationOf(records, readVolume(records, stack, volume));
       if (operation !== undefined) {
-        const reason = msg('recovery.copying', { host: view.nameOf(operation.toHostId ?? operation.hostId) });
+        const reason = msg('offsite-restore.copying', { host: view.nameOf(operation.toHostId ?? operation.hostId) });
         const { bytes, totalBytes } = operation;
         items.push({ ...itemOf('volume', name, { state: 'working', reason }), bytes, totalBytes });
       } else if (!isCurrent(records, copy)) {
         if (step.kind === 'move') items.push(itemOf('volume', name, WORKING));
       } else if (isLeftBehind(records, stack, volume))
         items.push(
-          itemOf('volume', name, blocked(msg('recovery.volume-left-behind', { volume: name, host: copy.hostName }))),
+          itemOf(
+            'volume',
+            name,
+            blocked(msg('offsite-restore.volume-left-behind', { volume: name, host: copy.hostName })),
+          ),
         );
       else if (awaited?.source === undefined)
-        items.push(itemOf('volume', name, blocked(msg('recovery.volume-not-backed-up', { volume: name }))));
+        items.push(itemOf('volume', name, blocked(msg('offsite-restore.volume-not-backed-up', { volume: name }))));
       else items.push(itemOf('volume', name, step.kind === 'blocked' ? blocked(step.reason) : WORKING));
     }
   }
@@ -106,7 +115,7 @@ async function unfinishedVolumes({ records, view }: RecoveryDeps, recovery: Volu
 
 /** Returns why a deployment lacks replicas. A cron job is checked as if it had to run now. */
 async function checkDeployment(
-  deps: RecoveryDeps,
+  deps: OffsiteRestoreDeps,
   app: App,
   deployment: Deployment,
   signal: AbortSignal,
@@ -128,15 +137,15 @@ async function checkDeployment(
     const stuck = waiting.find(
       ({ phase, health }) => phase === 'failed' || phase === 'backoff' || health === 'unhealthy',
     );
-    if (stuck !== undefined) return blocked(stuck.reason ? fromDetail(stuck.reason) : msg('recovery.failing'));
+    if (stuck !== undefined) return blocked(stuck.reason ? fromDetail(stuck.reason) : msg('offsite-restore.failing'));
     return waiting.length > 0 ? WORKING : undefined;
   }
   const label = pathsLabelOf(app.stack, app.name);
   const needsPaths = version.spec.constraints?.filter((constraint) => constraint.label === label) ?? [];
   if (!view.hosts().some(({ labels }) => match(labels, needsPaths).ok))
-    return blocked(msg('recovery.needs-paths', { paths: dataPathsOf(version.spec), label }));
+    return blocked(msg('offsite-restore.needs-paths', { paths: dataPathsOf(version.spec), label }));
   if (needsWorker(version.spec) && !view.hosts().some(({ hostId }) => view.isWorker(hostId)))
-    return blocked(msg('recovery.needs-worker'));
+    return blocked(msg('offsite-restore.needs-worker'));
   if (app.mode === 'global' && !hasNoHost) return WORKING;
   const replicas = [...Array(Math.max(1, deployment.replicas)).keys()].filter(
     (number) => ![...own.map(({ replica }) => replica), ...finished, ...failed].includes(number),
@@ -148,6 +157,6 @@ async function checkDeployment(
   const displacing = displacingReplicas(records, app, request);
   const { missing, refusals, isTransient } = await auctioneer.dryRun({ ...request, displacing }, signal);
   if (missing.length === 0 || isTransient) return isJob(app) ? undefined : WORKING;
-  const lines = [msg('recovery.no-host'), ...refusals.slice(0, HOSTS_NAMED_MAX).map(refusalMessage)];
+  const lines = [msg('offsite-restore.no-host'), ...refusals.slice(0, HOSTS_NAMED_MAX).map(refusalMessage)];
   return blocked(msg('common.lines', { lines }));
 }

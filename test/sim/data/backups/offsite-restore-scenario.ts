@@ -2,7 +2,10 @@ import { vi } from 'vitest';
 import { assemble } from '../../../../agent/daemon/assemble.ts';
 import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import { resticError } from '../../../../agent/data/backups/offsite/core/restic-errors.ts';
-import { readOffsiteBackup, recoverMesh } from '../../../../agent/data/backups/recovery/read-offsite-backup.ts';
+import {
+  readOffsiteBackup,
+  restoreFromOffsite,
+} from '../../../../agent/data/backups/offsite-restore/read-offsite-backup.ts';
 import { memberRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { encodeJson } from '../../../../agent/foundation/mesh/codec/json.ts';
 import { replaceRecords, storedRecords } from '../../../../agent/foundation/mesh/mesh-disk.ts';
@@ -62,7 +65,7 @@ export async function onRestored(
     if (address !== undefined) member.addresses.push(`/ip4/${address}/tcp/7421`);
     await replaceRecords(
       fresh.disk,
-      await mesh.settle(recoverMesh(offsite, backup, member, fresh.layers, recordKinds)),
+      await mesh.settle(restoreFromOffsite(offsite, backup, member, fresh.layers, recordKinds)),
     );
     for (const key of backup.keys) await fresh.folder('keys').put(key.record.id, encodeJson(key));
     await mesh.restart(1, restoredAgent);

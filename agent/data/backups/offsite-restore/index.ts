@@ -7,15 +7,15 @@ import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { submitWithStack } from '../../../workloads/apps/submit-with-stack.ts';
-import type { RecoveryApi } from './api.ts';
+import type { OffsiteRestoreApi } from './api.ts';
 import { restoreVolume } from './core/restore-volume.ts';
-import type { RecoveryModuleDeps } from './deps.ts';
-import { recoveryRecord } from './records.ts';
+import type { OffsiteRestoreModuleDeps } from './deps.ts';
+import { offsiteRestoreRecord } from './records.ts';
 import { buildReport } from './report.ts';
 import { restoreTask } from './restore-task.ts';
-import { recoveryRoutes } from './routes.ts';
+import { offsiteRestoreRoutes } from './routes.ts';
 import { VolumeBackups } from './volume-backups.ts';
-import { VolumeRecovery } from './volume-recovery.ts';
+import { VolumeRestorer } from './volume-restorer.ts';
 
 /** It trusts its `source`. Whatever builds the command must check that the caller may read that backup. */
 const restoreCommand = defineCommand('volume.restore-backup', {
@@ -26,7 +26,7 @@ const restoreCommand = defineCommand('volume.restore-backup', {
   decide: restoreVolume,
   event: ({ stack, volume, toHostId, source }, hostName) => ({
     kind: 'volume.restore-requested',
-    message: msg('recovery.event-restore', {
+    message: msg('offsite-restore.event-restore', {
       volume: `${stack}/${volume}`,
       source: `${source.stack}/${source.volume}`,
       backup: source.backupId,
@@ -36,35 +36,38 @@ const restoreCommand = defineCommand('volume.restore-backup', {
   }),
 });
 
-export const recoveryModule = {
-  records: [recoveryRecord],
+export const offsiteRestoreModule = {
+  records: [offsiteRestoreRecord],
   commands: [restoreCommand],
-  routes: [recoveryRoutes],
+  routes: [offsiteRestoreRoutes],
   adds: { restoreVolume: commandHandler('volume.restore-backup') },
 };
 
 /** Creates the services that fill volumes from off-site backups, and that finish the restore of a whole mesh. */
-export function createRecoveryModule(base: RecoveryModuleDeps) {
+export function createOffsiteRestoreModule(base: OffsiteRestoreModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const backups = new VolumeBackups(deps);
-  const volumes = new VolumeRecovery(deps);
+  const volumes = new VolumeRestorer(deps);
   deps.volumeTasks.register('backup-restore', (context) => restoreTask(deps, context));
-  const recovery: RecoveryApi['recovery'] = {
+  const offsiteRestore: OffsiteRestoreApi['offsiteRestore'] = {
     backupsOf: async (...args) =>
       (await backups.list(...args)).map(({ source, lostAfter }) => ({ ...source, ...(lostAfter && { lostAfter }) })),
     async sourceOf(query, stack, actor, signal) {
       if (query.stack !== stack) deps.access.authorize(actor, 'snapshot.export', { type: 'stack', stack: query.stack });
       const [found] = await backups.list(query, 1, actor, signal);
       const volume = `${query.stack}/${query.volume}`;
-      if (found === undefined) throw new ShoalError('not-found', msg('recovery.no-backup', { volume }));
+      if (found === undefined) throw new ShoalError('not-found', msg('offsite-restore.no-backup', { volume }));
       const { source, settings, lostAfter: earlier } = found;
       if (earlier === undefined || query.backup !== undefined) return { source, settings };
-      throw new ShoalError('conflict', msg('recovery.latest-lacks-data', { volume, earlier, latest: source.backupId }));
+      throw new ShoalError(
+        'conflict',
+        msg('offsite-restore.latest-lacks-data', { volume, earlier, latest: source.backupId }),
+      );
     },
     report: (signal) => buildReport(deps, volumes, signal),
   };
-  const adds: Implementations<typeof recoveryModule.adds> = {
+  const adds: Implementations<typeof offsiteRestoreModule.adds> = {
     restoreVolume: (command, context) => submitWithStack(deps, command, context),
   };
-  return { api: { recovery }, adds };
+  return { api: { offsiteRestore }, adds };
 }

@@ -14,7 +14,7 @@ import { targetRecords } from '../offsite/records.ts';
 import type { Restic } from '../offsite/restic.ts';
 import { encryptKeys, repositoryOf } from '../offsite/target-keys.ts';
 import { readBackup, storeBlob } from '../read-backup.ts';
-import { recoveredRecords } from './core/recovered-records.ts';
+import { initialRecords } from './core/initial-records.ts';
 
 /** How far a restore looks back for what a partial backup lacks. */
 const EARLIER_BACKUPS_MAX = 200;
@@ -39,12 +39,12 @@ export async function readOffsiteBackup(offsite: Offsite, backupId: string | und
   const repositoryId = await restic.open(repository, false, signal);
   const all = await listBackups(restic, repository, signal);
   const chosen = all.find((backup) => backupId === undefined || backup.backupId === backupId);
-  if (chosen === undefined) throw new ShoalError('not-found', msg('recovery.backup-not-found', { address }));
+  if (chosen === undefined) throw new ShoalError('not-found', msg('offsite-restore.backup-not-found', { address }));
   const earlier = all.slice(all.indexOf(chosen) + 1);
   // A mesh that was restored has only later backups than the old one, unless both have run at the same time.
   const first = all.findLastIndex(({ meshId }) => meshId === chosen.meshId);
   if (backupId === undefined && all.slice(0, first).some(({ meshId }) => meshId !== chosen.meshId))
-    throw new ShoalError('conflict', msg('recovery.several-meshes', { address }));
+    throw new ShoalError('conflict', msg('offsite-restore.several-meshes', { address }));
   const manifest = await readManifest(restic, repository, chosen.snapshotId, signal);
   const backup = await readBackup(readCatalog(restic, repository, manifest, signal));
   const ofMesh = earlier.filter(({ meshId }) => meshId === chosen.meshId).slice(0, EARLIER_BACKUPS_MAX);
@@ -76,7 +76,7 @@ async function withEarlier(
 }
 
 /** Stores the images of a backup, and returns the first catalog of the restored mesh. */
-export async function recoverMesh(
+export async function restoreFromOffsite(
   offsite: Offsite,
   backup: OffsiteBackup,
   member: MemberRecord,
@@ -86,9 +86,9 @@ export async function recoverMesh(
 ) {
   const { blobs, notes } = await storeImages(offsite, backup.manifests, store, onProgress);
   const { target, isChanged } = targetOf(offsite.repository, backup, member.joinedAt);
-  if (isChanged) notes.push(msg('recovery.note-target', { target: target.name }));
+  if (isChanged) notes.push(msg('offsite-restore.note-target', { target: target.name }));
   const hash = (text: string) => createHash('sha256').update(text).digest('hex');
-  return recoveredRecords({ ...backup, target, blobs, notes, member, hash }, kinds);
+  return initialRecords({ ...backup, target, blobs, notes, member, hash }, kinds);
 }
 
 /** Damaged images do not stop the restore: every later backup may refer to the same snapshot, and images can be pushed again. */
@@ -120,7 +120,7 @@ async function storeImages(
     } catch (error) {
       if (!(error instanceof ShoalError) || !['conflict', 'not-found', 'invalid-request'].includes(error.code))
         throw error;
-      notes.push(msg('recovery.note-damaged-images', { reason: error.codedMessage }));
+      notes.push(msg('offsite-restore.note-damaged-images', { reason: error.codedMessage }));
     }
   }
   return { blobs, notes };

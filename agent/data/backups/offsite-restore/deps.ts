@@ -8,7 +8,7 @@ import type { AppsModuleDeps, AppsServices } from '../../../workloads/apps/index
 import type { RuntimeServices } from '../../../workloads/runtime/index.ts';
 import type { OffsiteAdapters } from '../offsite/index.ts';
 
-export type RecoveryModuleDeps = AccessServices &
+export type OffsiteRestoreModuleDeps = AccessServices &
   AppsModuleDeps &
   AppsServices &
   OffsiteAdapters &
@@ -16,4 +16,4 @@ export type RecoveryModuleDeps = AccessServices &
   VolumesAdapters &
   VolumesServices & { readonly meshId: MeshId; readonly platform: DnsApi & IngressApi };
 
-export type RecoveryDeps = RecoveryModuleDeps & { readonly records: CatalogView };
+export type OffsiteRestoreDeps = OffsiteRestoreModuleDeps & { readonly records: CatalogView };

@@ -13,8 +13,8 @@ import { repositoryOf } from '../offsite/target-keys.ts';
 import type { BackupQuery } from './api.ts';
 import { recentLosses } from './core/recent-losses.ts';
 import { sourceOf } from './core/restore-volume.ts';
-import type { RecoveryDeps } from './deps.ts';
-import { recoveryRecord } from './records.ts';
+import type { OffsiteRestoreDeps } from './deps.ts';
+import { offsiteRestoreRecord } from './records.ts';
 
 /** Each lookup runs restic. */
 const LOOKUPS_MAX = 4;
@@ -27,12 +27,12 @@ type Found = ReturnType<typeof sourceOf> & Pick<VolumeBackup, 'lostAfter'>;
 
 /** Finds the backups of a volume in the targets themselves, so it also finds those that the catalog does not know. */
 export class VolumeBackups {
-  readonly #deps: RecoveryDeps;
+  readonly #deps: OffsiteRestoreDeps;
   readonly #lookups = new SharedLimit('backup-lookups', LOOKUPS_MAX, { adminSlots: 1 });
   /** By the restic snapshot of their manifest, which never changes. */
   readonly #manifests = new Map<string, Awaited<ReturnType<typeof readVolumes>>>();
 
-  constructor(deps: RecoveryDeps) {
+  constructor(deps: OffsiteRestoreDeps) {
     this.#deps = deps;
   }
 
@@ -61,7 +61,7 @@ export class VolumeBackups {
   /** Lists this mesh and those that it was restored from. */
   #meshIds(): string[] {
     const { records, meshId } = this.#deps;
-    return [meshId, ...(records.get(recoveryRecord.key())?.meshIds ?? [])];
+    return [meshId, ...(records.get(offsiteRestoreRecord.key())?.meshIds ?? [])];
   }
 
   /** Returns the finished backups that have a snapshot of the volume, newest first. */
@@ -70,7 +70,7 @@ export class VolumeBackups {
     const all = records.list(targetRecords.prefix()).map(({ value }) => value);
     const targets = all.filter((target) => name === undefined || target.name === name);
     if (name !== undefined && targets.length === 0)
-      throw new ShoalError('not-found', msg('recovery.no-target', { target: name }));
+      throw new ShoalError('not-found', msg('offsite-restore.no-target', { target: name }));
     const meshIds = this.#meshIds();
     const candidates: { target: BackupTargetRecord; backup: StoredBackup }[] = [];
     for (const target of targets) {
@@ -98,7 +98,12 @@ export class VolumeBackups {
   }
 }
 
-async function readVolumes(deps: RecoveryDeps, target: BackupTargetRecord, snapshotId: string, signal: AbortSignal) {
+async function readVolumes(
+  deps: OffsiteRestoreDeps,
+  target: BackupTargetRecord,
+  snapshotId: string,
+  signal: AbortSignal,
+) {
   const { id, volumes } = await readManifest(deps.restic, repositoryOf(deps.cipher, target), snapshotId, signal);
   return { id, volumes };
 }

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { VolumeBackup } from '../../../../protocol/schemas/data/backup-source.ts';
-import { BackupRestoreRequest, RecoveryReport } from '../../../../protocol/schemas/data/recovery.ts';
+import { BackupRestoreRequest, RestoreReport } from '../../../../protocol/schemas/data/offsite-restore.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { VolumeParams } from '../../../../protocol/schemas/storage/snapshot.ts';
@@ -11,14 +11,14 @@ import { query, ref, responses } from '../../../foundation/http/schemas.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { VolumesPlatform } from '../../../storage/volumes/api.ts';
-import type { RecoveryApi } from './api.ts';
+import type { OffsiteRestoreApi } from './api.ts';
 
 const path = '/v1/stacks/:stack/volumes/:volume';
 const LOOKUP_MS = 120_000;
 const CHOOSE_HOST_MS = 15_000;
 const REPORT_MS = 20_000;
 
-export const recoveryRoutes: Routes<RecoveryApi & VolumesPlatform> = (app, { platform }) => {
+export const offsiteRestoreRoutes: Routes<OffsiteRestoreApi & VolumesPlatform> = (app, { platform }) => {
   app.get(
     `${path}/backups`,
     {
@@ -40,7 +40,7 @@ export const recoveryRoutes: Routes<RecoveryApi & VolumesPlatform> = (app, { pla
     async (request) => {
       const { count = '10', ...filter } = request.query;
       const [wanted, signal] = [{ ...request.params, ...filter }, deadlineAfter(LOOKUP_MS)];
-      return { backups: await platform.recovery.backupsOf(wanted, Number(count), actorOf(request), signal) };
+      return { backups: await platform.offsiteRestore.backupsOf(wanted, Number(count), actorOf(request), signal) };
     },
   );
 
@@ -61,7 +61,7 @@ export const recoveryRoutes: Routes<RecoveryApi & VolumesPlatform> = (app, { pla
       const { stack, volume } = request.params;
       const { to, fromStack = stack, fromVolume = volume, ...filter } = request.body;
       const wanted = { stack: fromStack, volume: fromVolume, ...filter };
-      const found = await platform.recovery.sourceOf(wanted, stack, actorOf(request), deadlineAfter(LOOKUP_MS));
+      const found = await platform.offsiteRestore.sourceOf(wanted, stack, actorOf(request), deadlineAfter(LOOKUP_MS));
       const toHostId = await platform.volumes.chooseHost(stack, volume, to, deadlineAfter(CHOOSE_HOST_MS));
       return runOperation(platform, request, reply, {
         kind: 'volume.restore-backup',
@@ -78,13 +78,13 @@ export const recoveryRoutes: Routes<RecoveryApi & VolumesPlatform> = (app, { pla
     {
       config: requires('restore.finish', 'mesh'),
       schema: {
-        operationId: 'getRecoveryReport',
+        operationId: 'getRestoreReport',
         summary: 'Get the report of a restore from an off-site backup',
         description: 'Lists what does not run yet and why, and the DNS records to change.',
         tags: ['members'],
-        response: responses({ 200: ref(RecoveryReport) }),
+        response: responses({ 200: ref(RestoreReport) }),
       },
     },
-    () => platform.recovery.report(deadlineAfter(REPORT_MS)),
+    () => platform.offsiteRestore.report(deadlineAfter(REPORT_MS)),
   );
 };

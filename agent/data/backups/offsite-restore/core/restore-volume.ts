@@ -32,7 +32,7 @@ export function restoreVolume(command: Restore, view: CatalogView, context: Deci
   const { stack, volume: name, toHostId: hostId, source, settings } = command;
   if (readStack(view, stack) === undefined) return noSuchStack(stack);
   if (command.replaces !== undefined && currentCopy(view, stack, name)?.id !== command.replaces)
-    return refuse('conflict', msg('recovery.already-replaced', { volume: `${stack}/${name}` }));
+    return refuse('conflict', msg('offsite-restore.already-replaced', { volume: `${stack}/${name}` }));
   const existing = readVolume(view, stack, name);
   if (existing === undefined && view.list(volumeRecords.prefix(stack)).length >= limits.volumesPerStack)
     return refuse('conflict', msg('snapshots.too-many-volumes', { max: limits.volumesPerStack }));

@@ -11,10 +11,10 @@ import { valuesOf } from '../../core/restored-records.ts';
 import { paths } from '../../offsite/core/layout.ts';
 import { keyOfVolume } from '../../offsite/core/tasks.ts';
 import { backupRecords, pageRecords } from '../../offsite/records.ts';
-import { recoveryRecord } from '../records.ts';
+import { offsiteRestoreRecord } from '../records.ts';
 import { pathsLabelOf, restoredConstraints } from './drop-pins.ts';
 import { recentLosses } from './recent-losses.ts';
-import type { Recovery } from './recovery.ts';
+import type { RestoreInput } from './restore-input.ts';
 
 const NAMES_MAX = 12;
 
@@ -25,19 +25,19 @@ export const listed = (names: readonly string[]) => ({
 });
 
 /** Names the volumes for which an earlier backup has data that the restored one may lack. */
-function lossNotes(records: Recovery['records'], [{ meshId, volumes }]: Recovery['manifests']): Message[] {
+function lossNotes(records: RestoreInput['records'], [{ meshId, volumes }]: RestoreInput['manifests']): Message[] {
   const index = records.flatMap(({ key, value, deleted }) =>
     !deleted && (backupRecords.owns(key) || pageRecords.owns(key)) ? { key, value: JSON.parse(value) } : [],
   );
-  const meshIds = [meshId, ...(valuesOf(records, recoveryRecord)[0]?.meshIds ?? [])];
+  const meshIds = [meshId, ...(valuesOf(records, offsiteRestoreRecord)[0]?.meshIds ?? [])];
   const lossBefore = recentLosses(overlay({ get: () => undefined, list: () => [] }, index), meshIds);
   return [...Map.groupBy(volumes, lossBefore)].flatMap(([backup, lost]) =>
-    backup === undefined ? [] : msg('recovery.note-losses', { backup, ...listed(lost.map(keyOfVolume)) }),
+    backup === undefined ? [] : msg('offsite-restore.note-losses', { backup, ...listed(lost.map(keyOfVolume)) }),
   );
 }
 
 /** Lists the global apps that have host paths, and do not wait for them. */
-function globalsWithPaths(records: Recovery['records']): string[] {
+function globalsWithPaths(records: RestoreInput['records']): string[] {
   const versions = Map.groupBy(valuesOf(records, versionRecords), ({ appUid }) => appUid);
   return valuesOf(records, appRecords).flatMap(({ stack, name, uid, mode, deployments }) => {
     const deployed = versions.get(uid)?.filter(({ number }) => deployments.some(({ version }) => version === number));
@@ -50,7 +50,7 @@ function globalsWithPaths(records: Recovery['records']): string[] {
 
 /** Says what the chosen backup lacks, and how to get the host paths that it has. */
 export function notesOf(
-  { records, manifests, target, blobs }: Recovery,
+  { records, manifests, target, blobs }: RestoreInput,
   placeholders: readonly VolumeCopy[],
 ): Message[] {
   const older = placeholders
@@ -74,18 +74,18 @@ export function notesOf(
     }
   return [
     ...[...Map.groupBy(older, ({ backupId }) => backupId)].map(([backup, sources]) =>
-      msg('recovery.note-older', {
+      msg('offsite-restore.note-older', {
         backup,
         at: sources[0]?.takenAt ?? '',
         ...listed(sources.map(({ stack, volume }) => `${stack}/${volume}`)),
       }),
     ),
     ...lossNotes(records, manifests),
-    ...(withPaths.length === 0 ? [] : [msg('recovery.note-global-paths', listed(withPaths))]),
-    ...(tags.length === 0 ? [] : [msg('recovery.note-images', listed(tags))]),
-    ...(snapshots.length === 0 ? [] : [msg('recovery.note-snapshots', { count: snapshots.length })]),
+    ...(withPaths.length === 0 ? [] : [msg('offsite-restore.note-global-paths', listed(withPaths))]),
+    ...(tags.length === 0 ? [] : [msg('offsite-restore.note-images', listed(tags))]),
+    ...(snapshots.length === 0 ? [] : [msg('offsite-restore.note-snapshots', { count: snapshots.length })]),
     ...[...hostPaths].map(([stored, { path, hostName: host, snapshotId, takenAt: at }]) =>
-      msg('recovery.note-host-path', {
+      msg('offsite-restore.note-host-path', {
         path,
         host,
         at,
