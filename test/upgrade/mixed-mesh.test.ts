@@ -1,10 +1,11 @@
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { hostIntentRecords } from '../../agent/foundation/hosts/records.ts';
 import { type Log, silentLog } from '../../agent/foundation/lib/log.ts';
 import { deployStateRecords } from '../../agent/stacks/deploys/records.ts';
 import { stewardKeyOf } from '../../agent/storage/volumes/records.ts';
 import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
 import type { MemoryMesh } from '../framework/memory-mesh.ts';
+import { newerBuild } from '../framework/newer-build.ts';
 import {
   begin,
   deployed,
@@ -18,12 +19,8 @@ import {
 import { watching } from '../sim/framework/watch-app.ts';
 import { onHost, powerOff, reached, runOf, starts } from '../sim/inspection/jobs/job-scenario.ts';
 import { data, insertRows, onData, onlyReplica } from '../sim/storage/volumes/scenario.ts';
-import { loadReleasedAgent } from './load-released-agent.ts';
-import { RELEASED } from './releases.ts';
 
-const cleanup = new AsyncDisposableStack();
-afterAll(() => cleanup.disposeAsync());
-const released = await loadReleasedAgent(cleanup);
+const newer = await newerBuild();
 
 const WEB = 'apps/team/web';
 const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal };
@@ -46,7 +43,7 @@ function rolesOf(mesh: MemoryMesh, key: string): Roles {
 
 async function upgrade(mesh: MemoryMesh, number: number): Promise<void> {
   await mesh.stopAgent(number);
-  await mesh.restart(number);
+  await mesh.restart(number, newer);
 }
 
 async function succeeded(mesh: MemoryMesh, id: string): Promise<void> {
@@ -70,11 +67,11 @@ function watchStaleRoutes(mesh: MemoryMesh): Set<string> {
   return stale;
 }
 
-describe.each([RELEASED.version, 'this build'])('a simulated mesh of both builds, with a steward of %s', (build) => {
+describe.each(['older', 'newer'])('a simulated mesh of both builds, with a steward of the %s one', (build) => {
   const oldHosts = ({ steward, twin, successor, other }: Roles) =>
-    build === RELEASED.version ? ([steward, twin] as const) : ([successor, other] as const);
+    build === 'older' ? ([steward, twin] as const) : ([successor, other] as const);
 
-  /** Starts four hosts of the release, and upgrades two. In the end, all must have the same catalog, and none may have logged a problem. */
+  /** Starts four hosts of the older build, and upgrades two. In the end, all must have the same catalog, and none may have logged a problem. */
   const scenario =
     (key: string | ((mesh: MemoryMesh) => string), play: (mesh: MemoryMesh, roles: Roles) => Promise<void>) =>
     async () => {
@@ -82,12 +79,12 @@ describe.each([RELEASED.version, 'this build'])('a simulated mesh of both builds
         const problems: unknown[] = [];
         const note = (...entry: unknown[]) => void problems.push(entry);
         const log: Log = { ...silentLog, warn: note, error: note, child: () => log };
-        await onMesh({ hosts: 4, latencyMs: 10, seed, log, build: released }, async (mesh) => {
+        await onMesh({ hosts: 4, latencyMs: 10, seed, log }, async (mesh) => {
           const roles = rolesOf(mesh, typeof key === 'string' ? key : key(mesh));
           for (const { number } of mesh.hosts) if (!oldHosts(roles).includes(number)) await upgrade(mesh, number);
           await mesh.advance(5_000);
           for (const { platform } of mesh.hosts)
-            expect(platform.hosts().filter(({ agentVersion }) => agentVersion === RELEASED.version)).toHaveLength(2);
+            expect(platform.hosts().filter(({ features }) => features?.includes('colours'))).toHaveLength(2);
           await play(mesh, roles);
           await mesh.until(
             'one catalog',
@@ -127,9 +124,9 @@ describe.each([RELEASED.version, 'this build'])('a simulated mesh of both builds
       await mesh.until('the first message', () => lost() === 1, 120_000);
       await mesh.stopAgent(roles.steward);
       await mesh.until('the message of the successor', () => lost() === 2, 120_000);
-      await mesh.restart(roles.steward);
+      await mesh.restart(roles.steward, newer);
       for (const number of [roles.successor, roles.twin]) await upgrade(mesh, number);
-      await mesh.restart(roles.other);
+      await mesh.restart(roles.other, newer);
       await mesh.advance(200_000);
       expect(lost()).toBe(2);
       expect(bodies.at(-1)).toMatchObject({ state: 'resolved', incidents: [] });
@@ -253,8 +250,7 @@ describe.each([RELEASED.version, 'this build'])('a simulated mesh of both builds
           );
         };
         await succeeded(mesh, await up(roles.twin, 'test:1'));
-        const upgraded = mesh.hosts.map(({ platform }) => platform.stacks).filter((stacks) => 'overrides' in stacks);
-        expect(upgraded[0]?.overrides('shop')).toEqual([]);
+        for (const { platform } of mesh.hosts) expect(platform.stacks.overrides('shop')).toEqual([]);
         const id = await up(roles.other, 'test:2');
         await mesh.until('the first new replica', () => versionsOf(mesh, 'web').includes('v2'));
         await finish(mesh, roles, id);

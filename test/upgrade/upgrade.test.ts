@@ -12,10 +12,10 @@ import { rootShell } from '../framework/root-shell.ts';
 import { TAKE_PORTS } from '../framework/take-ports.ts';
 import { startVotingTraffic, type VotingTraffic } from '../framework/voting-traffic.ts';
 import { waitFor } from '../framework/wait.ts';
-import { buildReleases, CURRENT_VERSION, RELEASED } from './releases.ts';
+import { buildReleases, NEWER_VERSION, OLDER_VERSION } from './releases.ts';
 
-// Installs the last release on three machines with systemd, fills the mesh as two teams would, and upgrades it to the working tree.
-// Each test continues where the one before it ended. Until the upgrade, the commands must be those of the release.
+// Installs this checkout on three machines with systemd, fills the mesh as two teams would, and upgrades it to a build that adds
+// the feature `colours`. Each test continues where the one before it ended.
 
 const HOSTS = ['h1', 'h2', 'h3'];
 const SHOP = 'shop.example.com';
@@ -48,7 +48,7 @@ async function stableContainers(): Promise<string[]> {
   return lines.filter((line) => /^\/\S*(shop|docs)/.test(line)).sort();
 }
 
-/** Lists the routes with the settings that this test gives them. Later releases may add others. */
+/** Lists the routes with the settings that this test gives them. */
 const routes = async () =>
   (await json<Route[]>('shoal route ls')).map(({ id, urls, options }) => ({
     id,
@@ -85,6 +85,13 @@ async function expectDeploysToWork(phase: string): Promise<void> {
   }
 }
 
+/** Deploys an app with the field that only the newer build knows, through an upgraded host. */
+async function deployColoured(): Promise<string> {
+  const upgraded = (await json<Host[]>('shoal host ls')).find(({ agentVersion }) => agentVersion === NEWER_VERSION);
+  const spec = JSON.stringify({ image: 'web:1', colour: 'red' });
+  return on(upgraded?.name ?? expect.unreachable(), `echo '${spec}' | shoal deploy paint/wall -f -`);
+}
+
 async function expectNoDisruption(phase: string): Promise<void> {
   expect(await traffic.endPhase(phase)).toEqual([]);
   await onAll('systemctl status load');
@@ -98,7 +105,7 @@ async function pauseAfter(count: number): Promise<void> {
   await waitFor('the turn of the next host', async () => /restarting|done/.test((await stepOf()) ?? ''), WAIT_MS);
   await on('h1', 'shoal mesh pause');
   await waitFor('its upgrade', async () => (await stepOf()) === 'done', WAIT_MS);
-  const expected = HOSTS.map((_, index) => (index < count ? CURRENT_VERSION : RELEASED.version));
+  const expected = HOSTS.map((_, index) => (index < count ? NEWER_VERSION : OLDER_VERSION));
   await expect.poll(async () => (await versions()).sort()).toEqual(expected.sort());
 }
 
@@ -129,11 +136,11 @@ beforeEach(({ onTestFailed }) =>
   ),
 );
 
-it(`installs ${RELEASED.version} on three hosts`, async () => {
-  const archive = `/mnt/released/shoal-${RELEASED.version}-linux-x64.tar.gz`;
+it(`installs ${OLDER_VERSION} on three hosts`, async () => {
+  const archive = `/mnt/older/shoal-${OLDER_VERSION}-linux-x64.tar.gz`;
   await on('h1', `tar -xf ${archive}; cd shoal*; INSTALL_SHOAL_ARCHIVE=${archive} ./install.sh`);
   for (const host of HOSTS.slice(1)) await on(host, await on('h1', 'shoal host add'));
-  await expect.poll(versions).toEqual(HOSTS.map(() => RELEASED.version));
+  await expect.poll(versions).toEqual(HOSTS.map(() => OLDER_VERSION));
   await on('h1', 'shoal image upstream set docker.io --url http://registry.test:5000');
 });
 
@@ -172,23 +179,33 @@ it('serves traffic through every host', async () => {
 });
 
 it.each([
-  [1, 'shoal mesh upgrade /mnt/current --detach'],
+  [1, 'shoal mesh upgrade /mnt/newer --detach'],
   [2, 'shoal mesh resume --detach'],
-])('deploys, builds and runs cron jobs while %i of 3 hosts are upgraded', async (count, command) => {
-  await on('h1', command);
-  await pauseAfter(count);
-  const phase = `mixed-${count}`;
-  for (const host of HOSTS) await on(host, DEPLOY_SHOP);
-  await Promise.all([expectDeploysToWork(phase), expectPushToGoLive(phase), expectNextTick()]);
-  await expectNoDisruption(phase);
-});
+])(
+  'deploys, builds and runs cron jobs, but refuses the new feature, while %i of 3 hosts are upgraded',
+  async (count, command) => {
+    await on('h1', command);
+    await pauseAfter(count);
+    await expect(deployColoured()).rejects.toThrow('"colours"');
+    const phase = `mixed-${count}`;
+    for (const host of HOSTS) await on(host, DEPLOY_SHOP);
+    await Promise.all([expectDeploysToWork(phase), expectPushToGoLive(phase), expectNextTick()]);
+    await expectNoDisruption(phase);
+  },
+);
 
 it('finishes the upgrade without restarting a container or failing a request', async () => {
   await on('h1', 'shoal mesh resume');
-  await expect.poll(versions).toEqual(HOSTS.map(() => CURRENT_VERSION));
+  await expect.poll(versions).toEqual(HOSTS.map(() => NEWER_VERSION));
   await Promise.all([expectDeploysToWork('after'), expectPushToGoLive('after'), expectNextTick()]);
   await expectNoDisruption('after the upgrade');
   expect(await routes()).toEqual(routesBefore);
+});
+
+it('accepts the new feature once every host has it', async () => {
+  await deployColoured();
+  for (const host of HOSTS) expect(await on(host, 'shoal app version show paint/wall')).toContain('colour: red');
+  await expectNoDisruption('with the new feature');
 });
 
 it('ran no tick of the cron job twice', async () => {
@@ -211,7 +228,7 @@ it('keeps the teams apart', async () => {
   await expect(on('h2', `${AS_BLOG} exec shop/db -- true </dev/null`)).rejects.toThrow(/not found|does not exist/);
 });
 
-it('protects a route from the release with a password, in the proxy that was reloaded', async () => {
+it('protects a route from before the upgrade with a password', async () => {
   await on('h2', `printf hunter2 | ${AS_BLOG} route policy set news.blog.localhost --basic-auth ann --password-stdin`);
   const status = "curl -s -m 5 -o /dev/null -w '%{http_code}' news.blog.localhost";
   for (const host of HOSTS) await eventually(host, `${status}; ${status} -u ann:hunter2`).toBe('401200');
@@ -236,11 +253,10 @@ it('has every acknowledged row, also after a redeploy and a reboot of every host
       .toEqual([]);
   await expectAllRows();
   expect(JSON.parse(await on('h1', `${AS_SHOP} stack show shop --json`)).overrides).toEqual([]);
-  expect(await on('h1', `${DEPLOY_SHOP} --dry-run 2>&1`)).toMatch(/replaced once.*\bdb\b/);
-  expect(await stableContainers()).toEqual(containersBefore);
+  expect(await on('h1', `${DEPLOY_SHOP} --dry-run 2>&1`)).not.toMatch(/update/);
   await on('h1', DEPLOY_SHOP);
+  expect(await stableContainers()).toEqual(containersBefore);
   await expectAllRows();
-  expect(await on('h1', `${DEPLOY_SHOP} --dry-run 2>&1`)).not.toMatch(/replaced once|update/);
   // The shutdown may end the command before it returns.
   await Promise.all(HOSTS.map((host) => runInCluster(cluster, host, ['systemctl', 'reboot'])));
   await waitFor(

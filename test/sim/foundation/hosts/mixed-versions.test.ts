@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { assemble } from '../../../../agent/daemon/assemble.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { newerBuild } from '../../../framework/newer-build.ts';
 import { deployed, deployOf, onMesh, settledAt } from '../../framework/agent-scenario.ts';
-import { newerBuild } from './newer-build.ts';
 
 const newer = await newerBuild();
 const coloured = deployOf('paint', 2, { colour: 'red' } as object);

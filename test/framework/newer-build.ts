@@ -1,10 +1,10 @@
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import type { assemble } from '../../../../agent/daemon/assemble.ts';
-import { requiresFeature } from '../../../../protocol/features.ts';
+import type { assemble } from '../../agent/daemon/assemble.ts';
+import { requiresFeature } from '../../protocol/features.ts';
 
-const root = join(import.meta.dirname, '../../../..');
+const root = join(import.meta.dirname, '../..');
 
 /** What the next release might add: the feature `colours` with the spec field `colour`, and the record kind `notes`. */
 const insertions: Readonly<Record<string, readonly [after: RegExp, text: string]>> = {
@@ -19,18 +19,28 @@ const insertions: Readonly<Record<string, readonly [after: RegExp, text: string]
   ],
 };
 
+/** Returns a source file with its insertion, or undefined if it has none. */
+async function patched(file: string): Promise<string | undefined> {
+  const [after, text] = insertions[file] ?? [];
+  if (after === undefined) return undefined;
+  const source = await readFile(join(root, file), 'utf8');
+  if (source.search(after) < 0) throw new Error(`${file} no longer matches ${after}`);
+  return source.replace(after, (found) => found + text);
+}
+
+/** Turns a copy of this checkout into the sources of the newer build. */
+export async function patchCheckout(copy: string): Promise<void> {
+  for (const file of Object.keys(insertions)) await writeFile(join(copy, file), (await patched(file)) ?? '');
+}
+
 const patch: Plugin = {
   name: 'patch',
   setup({ onLoad, onResolve }) {
     // The simulator's fakes throw errors of this class to both builds.
     onResolve({ filter: /protocol\/errors\.ts$/ }, () => ({ path: join(root, 'protocol/errors.ts'), external: true }));
     onLoad({ filter: /\.ts$/ }, async ({ path }) => {
-      const insertion = insertions[relative(root, path)];
-      if (insertion === undefined) return undefined;
-      return {
-        contents: (await readFile(path, 'utf8')).replace(insertion[0], (found) => found + insertion[1]),
-        loader: 'ts',
-      };
+      const contents = await patched(relative(root, path));
+      return contents === undefined ? undefined : { contents, loader: 'ts' };
     });
   },
 };
