@@ -1,6 +1,6 @@
+import { appNamesOf } from './app-names.ts';
 import { parseImageReference } from './image-reference.ts';
 import type { DatabaseEngine, DatabaseRecord } from './schemas/data/database.ts';
-import { serviceNamesOf } from './service-names.ts';
 
 interface EngineFacts {
   readonly label: string;
@@ -79,7 +79,7 @@ export function connectionStringOf(
   password: string,
 ): string {
   const { scheme, port } = databaseEngines[engine];
-  const host = serviceNamesOf({ stack, app: name }).internal;
+  const host = appNamesOf({ stack, app: name }).internal;
   const query = engine === 'mongodb' ? '?authSource=admin' : '';
   return `${scheme}://${user}:${encodeURIComponent(password)}@${host}:${port}/${databaseName}${query}`;
 }

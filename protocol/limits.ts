@@ -254,7 +254,7 @@ export const limits = {
   /** The files and directories that a stack stores with one revision. */
   stackSourceEntries: 8_192,
   sidecars: 8,
-  /** Role checks of one app. Each has a service address. */
+  /** Role checks of one app. Each has an app address. */
   roles: 4,
   initContainers: 8,
   /** Distinct scratch volumes of one replica. The pause image has a directory for each. */

@@ -33,7 +33,7 @@ export const isSecretName = (text: string): boolean => secretName.test(text);
 /** The name of an HTTP header, by the token rule of RFC 9110, section 5.6.2. */
 export const HEADER_NAME = "^[A-Za-z0-9!#$%&'*+.^_`|~-]{1,128}$";
 
-/** Checks for a variable that Shoal gives to previews. Every service gets those, and their values are public. */
+/** Checks for a variable that Shoal gives to previews. Every app gets those, and their values are public. */
 export const isPreviewVariable = (text: string): boolean => /^SHOAL_(PULL_REQUEST|PREVIEW_(HOST|URL))$/.test(text);
 
 /** The name of a replica role. `tasks.APP` is another DNS name, and `none` removes the role of a route. */

@@ -23,7 +23,7 @@ const texts = {
   networks: { en: 'Named networks', zh: '命名网络' },
   routes: { en: 'Routes and their ports', zh: '路由及其端口' },
   'floating-addresses': { en: 'Floating addresses on the LAN', zh: '局域网中的浮动地址' },
-  'service-addresses': { en: 'One address per app', zh: '每个应用一个地址' },
+  'app-addresses': { en: 'One address per app', zh: '每个应用一个地址' },
   namespaces: { en: 'Image namespaces with settings', zh: '带有设置的镜像命名空间' },
   repositories: { en: 'Repositories with settings', zh: '带有设置的仓库' },
   'image-operations': { en: 'Running image operations', zh: '正在运行的镜像操作' },

@@ -9,6 +9,7 @@ interface Schemas {
   AcmeSettings: Static<typeof import('../schemas/traffic/certificate.ts').AcmeSettings>;
   Alert: Static<typeof import('../schemas/health/alert.ts').Alert>;
   App: Static<typeof import('../schemas/workloads/app.ts').App>;
+  AppAddress: Static<typeof import('../schemas/traffic/network.ts').AppAddress>;
   AppAddressRequest: Static<typeof import('../schemas/traffic/floating.ts').AppAddressRequest>;
   AppChange: Static<typeof import('../schemas/workloads/app.ts').AppChange>;
   AppUsageHistory: Static<typeof import('../schemas/inspection/usage.ts').AppUsageHistory>;
@@ -201,7 +202,6 @@ interface Schemas {
   SecretChange: Static<typeof import('../schemas/workloads/secret.ts').SecretChange>;
   SecretUpdate: Static<typeof import('../schemas/workloads/secret.ts').SecretUpdate>;
   SelectedApp: Static<typeof import('../schemas/workloads/app-selection.ts').SelectedApp>;
-  Service: Static<typeof import('../schemas/traffic/network.ts').Service>;
   SessionRequest: Static<typeof import('../schemas/foundation/user.ts').SessionRequest>;
   SharedLimitStatus: Static<typeof import('../schemas/tenancy/shared-limit.ts').SharedLimitStatus>;
   ShellRequest: Static<typeof import('../schemas/inspection/shell.ts').ShellRequest>;
@@ -765,6 +765,10 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['App'];
   };
+  getAppAddress: {
+    request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
+    response: Schemas['AppAddress'];
+  };
   getAppMetrics: {
     request: { params: { stack: string | number; app: string | number }; query?: { since?: string; until?: string; step?: '5s' | '30s' | '5m' | '1h' }; body?: never };
     response: Schemas['AppUsageHistory'];
@@ -1000,10 +1004,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number; secret: string | number }; query?: never; body?: never };
     response: Schemas['Secret'];
   };
-  getService: {
-    request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
-    response: Schemas['Service'];
-  };
   getSharedLimits: {
     request: { params?: never; query?: never; body?: never };
     response: { limits: Array<Schemas['SharedLimitStatus']> };
@@ -1109,6 +1109,11 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Alert']>; nextCursor?: string };
     item: Schemas['Alert'];
+  };
+  listAppAddresses: {
+    request: { params?: never; query?: { stack?: string; limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['AppAddress']>; nextCursor?: string };
+    item: Schemas['AppAddress'];
   };
   listApps: {
     request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; selector?: string }; body?: never };
@@ -1298,11 +1303,6 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
     response: { items: Array<Schemas['Secret']>; nextCursor?: string };
     item: Schemas['Secret'];
-  };
-  listServices: {
-    request: { params?: never; query?: { stack?: string; limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['Service']>; nextCursor?: string };
-    item: Schemas['Service'];
   };
   listShells: {
     request: { params: { container: string | number }; query?: never; body?: never };
@@ -2075,6 +2075,7 @@ export const routes = {
   forwardPort: { method: 'GET', path: '/v1/containers/{container}/port-forward' },
   getAcme: { method: 'GET', path: '/v1/acme' },
   getApp: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}' },
+  getAppAddress: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/address' },
   getAppMetrics: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/metrics' },
   getAppRequests: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/requests' },
   getAuditSettings: { method: 'GET', path: '/v1/audit/settings' },
@@ -2135,7 +2136,6 @@ export const routes = {
   getRun: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/runs/{run}' },
   getSecondFactor: { method: 'GET', path: '/v1/me/second-factor' },
   getSecret: { method: 'GET', path: '/v1/stacks/{stack}/secrets/{secret}' },
-  getService: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/service' },
   getSharedLimits: { method: 'GET', path: '/v1/shared-limits' },
   getSignInMethods: { method: 'GET', path: '/v1/sign-in' },
   getSignInPolicy: { method: 'GET', path: '/v1/sign-in-policy' },
@@ -2162,6 +2162,7 @@ export const routes = {
   linkDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/link', hasBody: true },
   listAccessTokens: { method: 'GET', path: '/v1/access-tokens' },
   listAlerts: { method: 'GET', path: '/v1/alerts' },
+  listAppAddresses: { method: 'GET', path: '/v1/app-addresses' },
   listApps: { method: 'GET', path: '/v1/apps' },
   listAudit: { method: 'GET', path: '/v1/audit' },
   listAutoscalers: { method: 'GET', path: '/v1/autoscalers' },
@@ -2200,7 +2201,6 @@ export const routes = {
   listRoutes: { method: 'GET', path: '/v1/routes' },
   listRuns: { method: 'GET', path: '/v1/runs' },
   listSecrets: { method: 'GET', path: '/v1/secrets' },
-  listServices: { method: 'GET', path: '/v1/services' },
   listShells: { method: 'GET', path: '/v1/containers/{container}/shells' },
   listSilences: { method: 'GET', path: '/v1/silences' },
   listSnapshotSchedules: { method: 'GET', path: '/v1/snapshot-schedules' },

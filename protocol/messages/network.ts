@@ -16,12 +16,12 @@ export const network = {
   'network.subnets-exhausted': 'All host subnets in {range} are in use. Remove a host that you no longer need.',
   'network.container-addresses-exhausted':
     "All {count} addresses in this host's subnet {subnet} are in use. Run the replica on another host.",
-  'network.service-addresses-exhausted':
-    '{app} has no service address, because all addresses in {range} are in use. Delete an app that you no longer need.',
+  'network.app-addresses-exhausted':
+    '{app} has no app address, because all addresses in {range} are in use. Delete an app that you no longer need.',
   'network.subnet-conflict':
     '{host} and {winner} both claimed the subnet {lost}. {winner} claimed it first, so {host} moves to {subnet} and recreates its containers',
-  'network.service-address-conflict':
-    '{app} and {winner} both claimed the service address {lost}. {winner} claimed it first, so {app} now has {address}',
+  'network.app-address-conflict':
+    '{app} and {winner} both claimed the app address {lost}. {winner} claimed it first, so {app} now has {address}',
   'network.not-found': 'Network "{name}" does not exist.',
   'network.default-needs-stack': 'Each stack has its own default network. Name the stack, as in STACK/default.',
   'network.default-undeletable': "A stack's default network cannot be deleted. It is removed with the stack.",

@@ -36,7 +36,7 @@ await until('all hosts are ready', () => mesh.hosts.every(({ platform }) => plat
 await until('all hosts route to all replicas', () =>
   mesh.hosts.every(
     ({ dataplane }) =>
-      dataplane.model?.services.values().reduce((sum, { service }) => sum + (service?.endpoints.length ?? 0), 0) ===
+      dataplane.model?.apps.values().reduce((sum, { app }) => sum + (app?.endpoints.length ?? 0), 0) ===
       apps * replicas,
   ),
 );

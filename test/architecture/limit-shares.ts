@@ -17,7 +17,7 @@ export const catalogLimits: Readonly<Record<SharedLimitName, string>> = {
   clusters: 'clusters',
   networks: 'network.networks',
   routes: 'route.routes route.firstPort route.lastPort',
-  'service-addresses': '',
+  'app-addresses': '',
   'floating-addresses': '',
   namespaces: 'namespaces',
   repositories: 'repositories',

@@ -67,8 +67,8 @@ export const publicFiles: Readonly<Record<string, string>> = {
     source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
     resolve-document stack-planner core/inventory core/linked-variables core/release-jobs core/stack-actor
     fork-steps present running-stack source/apply-template core/change-set core/fork-changes core/fork-document
-    core/plan-objects core/plan-services snapshots/core/plan-restore snapshots/core/stack-data
-    deploy-service last-output stored-revisions core/plan-stack core/route-changes snapshots/core/start-operations`,
+    core/plan-objects core/plan-apps snapshots/core/plan-restore snapshots/core/stack-data
+    deploy-app last-output stored-revisions core/plan-stack core/route-changes snapshots/core/start-operations`,
   'storage/standbys': 'core/sets',
   'tenancy/teams': 'core/acquire-name core/check-fork core/names',
   'storage/volumes': `core/database-owners plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing

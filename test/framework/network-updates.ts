@@ -4,15 +4,15 @@ import type { NetworkUpdate } from '../../agent/traffic/network/core/network-sta
 import { splitTraffic } from '../../agent/traffic/network/core/traffic-split.ts';
 import type { ContainerId, HostId } from '../../protocol/ids.ts';
 
-// Few values, so that services often share networks, aliases, ports and even addresses. The local subnet is 10.208.1.0/24.
+// Few values, so that apps often share networks, aliases, ports and even addresses. The local subnet is 10.208.1.0/24.
 export const APPS = ['web', 'db', 'cache'];
 export const ADDRESSES = ['10.208.1.2', '10.208.1.3', '10.208.1.4', '10.208.2.2', '10.208.2.3'];
-export const SERVICE_ADDRESSES = ['10.216.0.1', '10.216.0.2', '10.216.0.3'];
+export const APP_ADDRESSES = ['10.216.0.1', '10.216.0.2', '10.216.0.3'];
 
 const few = <T>(item: fc.Arbitrary<T>) => fc.array(item, { maxLength: 3 });
 const plain = { noNullPrototype: true };
 const networks = fc.subarray(['a', 'shop-default', 'shop/default']);
-const service = fc.constantFrom(...APPS.map((app) => `shop/${app}`));
+const appKey = fc.constantFrom(...APPS.map((app) => `shop/${app}`));
 const port = fc.constantFrom(80, 81);
 
 const container = fc.record({
@@ -23,15 +23,15 @@ const container = fc.record({
   egress: fc.record({ canReachMetadata: fc.boolean(), allowLists: fc.subarray([['192.0.2.0/24'], []]) }, plain),
 });
 
-const serviceState = fc
+const appState = fc
   .tuple(
     fc.constantFrom(...APPS),
     few(container),
     networks,
-    fc.constantFrom(...SERVICE_ADDRESSES, 'none', 'deleted'),
+    fc.constantFrom(...APP_ADDRESSES, 'none', 'deleted'),
     fc.boolean(),
   )
-  .map(([app, list, names, address, isDnsrr]): NetworkUpdate['services'][number] => {
+  .map(([app, list, names, address, isDnsrr]): NetworkUpdate['apps'][number] => {
     const containers = list
       .map((each, replica) => ({
         ...each,
@@ -51,7 +51,7 @@ const serviceState = fc
       containers.filter(({ isReady }) => isReady),
     );
     const own = { stack: 'shop', app, isDnsrr, endpoints, networks: names.map((name) => ({ name, aliases: ['any'] })) };
-    return [`shop/${app}`, { containers, service: address === 'none' ? own : { ...own, address } }];
+    return [`shop/${app}`, { containers, app: address === 'none' ? own : { ...own, address } }];
   });
 
 const peer = { hostId: 'host2' as HostId, publicKey: `${'B'.repeat(42)}E=`, subnet: '10.208.2.0/24' };
@@ -63,8 +63,8 @@ const settings = fc.record(
       [{ ...peer, isLost: true }],
       [{ ...peer, isLost: false, isWorker: true }],
     ),
-    portForwards: few(fc.record({ protocol: fc.constantFrom('tcp', 'udp'), port, service, targetPort: port }, plain)),
-    proxyRedirects: few(fc.record({ service, port, proxyPort: port }, plain)),
+    portForwards: few(fc.record({ protocol: fc.constantFrom('tcp', 'udp'), port, appKey, targetPort: port }, plain)),
+    proxyRedirects: few(fc.record({ appKey, port, proxyPort: port }, plain)),
     openPorts: fc.constantFrom(null, [80], [80, 81]),
     resolvers: fc.constantFrom(null, ['192.0.2.53']),
   },
@@ -74,5 +74,5 @@ const settings = fc.record(
 /** Any update of a small mesh's network. */
 export const networkUpdate: fc.Arbitrary<NetworkUpdate> = fc.record({
   settings: fc.oneof({ arbitrary: fc.constant({}), weight: 3 }, settings),
-  services: fc.uniqueArray(serviceState, { maxLength: 2, selector: ([key]) => key }),
+  apps: fc.uniqueArray(appState, { maxLength: 2, selector: ([key]) => key }),
 });

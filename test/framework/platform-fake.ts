@@ -18,7 +18,7 @@ import { autoscalersOf } from '../../agent/stacks/autoscaling/core/writes.ts';
 import { grantUses } from '../../agent/tenancy/teams/core/grant-uses.ts';
 import { listTeams } from '../../agent/tenancy/teams/core/list-teams.ts';
 import { pendingInvitations } from '../../agent/tenancy/teams/core/team-invitations.ts';
-import type { NetworkService } from '../../agent/traffic/network/core/network-state.ts';
+import type { NetworkApp } from '../../agent/traffic/network/core/network-state.ts';
 import { createNetworkApi } from '../../agent/traffic/network/create-api.ts';
 import { composeMoves } from '../../agent/workloads/apps/core/moves/compose-moves.ts';
 import { composeOperation } from '../../agent/workloads/apps/core/operation-view.ts';
@@ -494,17 +494,17 @@ export class FakePlatform implements Platform {
           nameOf: (hostId) => hostId,
         });
       });
-  /** The services with their endpoints, by `stack/app`. */
-  readonly liveServices = new Map<string, NetworkService>();
+  /** The addresses of the apps with their endpoints, by `stack/app`. */
+  readonly liveApps = new Map<string, NetworkApp>();
   readonly networkChecks: NetworkCheck[] = [];
   readonly #network = createNetworkApi(
     this.world,
-    { services: () => this.liveServices },
+    { apps: () => this.liveApps },
     { run: async () => this.networkChecks },
   );
   networks = this.#network.networks;
-  services = this.#network.services;
-  service = this.#network.service;
+  appAddresses = this.#network.appAddresses;
+  appAddress = this.#network.appAddress;
   teams: Platform['teams'] = (isSelected) => listTeams(this.world, isSelected);
   teamInvitations: Platform['teamInvitations'] = (team) =>
     pendingInvitations(this.world, this.world.context().nowMs, team);

@@ -10,7 +10,7 @@ import { LATENCY_BUCKETS_MS } from '../../agent/traffic/ingress/core/proxy-state
 import { readRouteTable } from '../../agent/traffic/ingress/core/route-table.ts';
 import { createIngressReader, type IngressReaderDeps } from '../../agent/traffic/ingress/ingress-reader.ts';
 import { createPasswordHasher } from '../../agent/traffic/ingress/password-hasher.ts';
-import { serviceAddressRecords } from '../../agent/traffic/network/records.ts';
+import { appAddressRecords } from '../../agent/traffic/network/records.ts';
 import {
   type AcmeRecord,
   type ConsoleSettings,
@@ -44,7 +44,7 @@ export function syntheticIngress(mesh: SyntheticMesh): IngressReader {
       latencyBuckets: [0, ...LATENCY_BUCKETS_MS].map((_, bucket) => [10, 8, 4, 2, 1][bucket] ?? 0),
     })),
     breakers: table().served.flatMap(({ id: routeId, stack, app }) => {
-      const address = mesh.liveServices.get('shop/web')?.endpoints[0]?.address;
+      const address = mesh.liveApps.get('shop/web')?.endpoints[0]?.address;
       return `${stack}/${app}` === 'shop/web' && address ? { routeId, address, state: 'open' as const } : [];
     }),
   });
@@ -62,10 +62,10 @@ export function syntheticIngress(mesh: SyntheticMesh): IngressReader {
       visitorAddressOf: (hostId) => hostOf(hostId)?.addresses[0]?.split('/')[2],
       nameOf: (hostId) => hostOf(hostId)?.name ?? hostId,
     },
-    network: { services: () => mesh.liveServices },
+    network: { apps: () => mesh.liveApps },
     ports: {
       withPortWarnings: async (routes) => [...routes],
-      ofServices: async () => new Map([['shop/web', { ports: [8080, 9090], loopbackPorts: [] }]]),
+      ofApps: async () => new Map([['shop/web', { ports: [8080, 9090], loopbackPorts: [] }]]),
     },
     queries: {
       statuses: async () => reports((index) => (index === 2 ? failed : { state: 'serving' as const })),
@@ -110,27 +110,25 @@ export const syntheticCertificates = ({ world }: SyntheticMesh): CertificatesApi
   newAcmeAccount: () => account,
 });
 
-/** Gives every app a service address, and its ready containers as endpoints. */
-function addServices(mesh: SyntheticMesh): void {
+/** Gives every app an app address, and its ready containers as endpoints. */
+function addApps(mesh: SyntheticMesh): void {
   for (const [index, { item }] of mesh.apps().entries()) {
     const { stack, name: app, uid: appUid, createdAt: claimedAt } = item;
     const address = `10.216.${Math.floor(index / 250)}.${(index % 250) + 1}`;
-    mesh.world.apply([
-      { key: serviceAddressRecords.key(stack, app), value: { stack, app, appUid, address, claimedAt } },
-    ]);
+    mesh.world.apply([{ key: appAddressRecords.key(stack, app), value: { stack, app, appUid, address, claimedAt } }]);
     const endpoints = mesh
       .containers({ stack, app })
       .flatMap(({ id: containerId, hostId, address, replica, version, ready }) =>
         ready && address ? { containerId, hostId, address, replica, version, weight: 1, isCanary: false } : [],
       );
-    mesh.liveServices.set(`${stack}/${app}`, { stack, app, address, networks: [{ name: 'default' }], endpoints });
+    mesh.liveApps.set(`${stack}/${app}`, { stack, app, address, networks: [{ name: 'default' }], endpoints });
   }
 }
 
 /** Adds each kind of network, route and certificate, including an upload that expires soon and a failing ACME order. */
 export function addSampleNetwork(mesh: SyntheticMesh): void {
   const { world } = mesh;
-  addServices(mesh);
+  addApps(mesh);
   world.do({ kind: 'network.create', network: 'backend', internal: true, description: 'Databases and queues' });
   const macvlan = { parent: 'eth1', subnet: '192.168.1.0/24', range: '192.168.1.192/27' };
   world.do({ kind: 'network.create', network: 'office', macvlan });

@@ -61,7 +61,7 @@ function watchStaleRoutes(mesh: MemoryMesh): Set<string> {
   mesh.clock.every(10, () => {
     const running = mesh.hosts.flatMap(({ engine }) => engine.containers.filter(({ state }) => state === 'running'));
     for (const { name, dataplane } of mesh.hosts)
-      for (const { address } of dataplane.state?.services.flatMap(({ endpoints }) => endpoints) ?? [])
+      for (const { address } of dataplane.state?.apps.flatMap(({ endpoints }) => endpoints) ?? [])
         if (!running.some(({ labels }) => labels[labelKeys.address] === address)) stale.add(`${name} to ${address}`);
   });
   return stale;
@@ -100,7 +100,7 @@ describe.each(['older', 'newer'])('a simulated mesh of both builds, with a stewa
     scenario(WEB, async (mesh, { other }) => {
       await deployed(mesh, other, deployOf('web', 4));
       await mesh.until('all endpoints', () =>
-        mesh.hosts.every(({ dataplane }) => dataplane.state?.services[0]?.endpoints.length === 4),
+        mesh.hosts.every(({ dataplane }) => dataplane.state?.apps[0]?.endpoints.length === 4),
       );
       const stale = watchStaleRoutes(mesh);
       const id = await begin(mesh, other, deployOf('web', 4, { image: 'test:2' }));

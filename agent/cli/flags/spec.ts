@@ -89,7 +89,7 @@ export function withSpecFlags(
     .addOption(
       new Option(
         '--endpoint-mode <mode>',
-        "Resolve the app's name to one service address (vip, the default) or to its replicas",
+        "Resolve the app's name to one app address (vip, the default) or to its replicas",
       ).choices(['vip', 'dnsrr']),
     )
     .addOption(

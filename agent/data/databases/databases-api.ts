@@ -1,8 +1,8 @@
+import { appNamesOf } from '../../../protocol/app-names.ts';
 import { connectionStringOf, databaseEngines } from '../../../protocol/database-engines.ts';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Database, DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
-import { serviceNamesOf } from '../../../protocol/service-names.ts';
 import { databaseOperationOf, readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
@@ -107,7 +107,7 @@ function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
     image: deployed?.version.spec.image ?? record.image,
     keptVolumes: keptVolumesOf(records, record),
     status: statusOf(),
-    host: serviceNamesOf({ stack, app: name }).internal,
+    host: appNamesOf({ stack, app: name }).internal,
     port: databaseEngines[engine].port,
     shellCommand: shellCommandOf(engine),
     ...(operationId && { operationId }),

@@ -1,7 +1,7 @@
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import { readZones, zoneOf } from '../../traffic/dns/core/zones.ts';
-import { hostPortOf, nameOf, readRouteTable, serviceOf } from '../../traffic/ingress/core/route-table.ts';
+import { appKeyOf, hostPortOf, nameOf, readRouteTable } from '../../traffic/ingress/core/route-table.ts';
 import type { PublicName } from './core/state.ts';
 import { coveringZone, suggestZone } from './core/zones.ts';
 import type { WhatIfDeps } from './deps.ts';
@@ -67,7 +67,7 @@ export async function readNames({ records, view, clock, resolveName, dnsClient, 
     return {
       name: name === undefined ? (hostPortOf(route) ?? route.id) : name + path,
       stack,
-      apps: [serviceOf(route), ...guards],
+      apps: [appKeyOf(route), ...guards],
       fallbackApp: fallback && 'app' in fallback ? `${stack}/${fallback.app}` : undefined,
       needsIngress: protocol === 'http' || protocol === 'tls',
       targets,

@@ -15,7 +15,7 @@ const WAITING_SCRAPES_MAX = 256;
 
 export interface AppEndpointsDeps {
   readonly records: CatalogView;
-  readonly network: Pick<NetworkHandle, 'services'>;
+  readonly network: Pick<NetworkHandle, 'apps'>;
   readonly scraper: Scraper;
 }
 
@@ -33,7 +33,7 @@ export function createAppEndpoints({
     if (app?.metrics === undefined || app.uid !== appUid || phase !== 'running' || !isReachable(container))
       return undefined;
     // A container in host mode reports no address.
-    const { endpoints = [], unreadyEndpoints = [] } = network.services().get(`${stack}/${name}`) ?? {};
+    const { endpoints = [], unreadyEndpoints = [] } = network.apps().get(`${stack}/${name}`) ?? {};
     const address =
       container.address ?? [...endpoints, ...unreadyEndpoints].find(({ containerId }) => containerId === id)?.address;
     return address === undefined ? undefined : { address, ...app.metrics };

@@ -20,14 +20,7 @@ import { routedEndpoints } from './core/desired-proxy.ts';
 import { withInherited } from './core/inherited-policies.ts';
 import { reportsOf, routeFindings } from './core/proxy-reports.ts';
 import { planRoutes } from './core/route-decisions.ts';
-import {
-  describeConflict,
-  inheritedBy,
-  isIngressHost,
-  nameOf,
-  type RouteTable,
-  serviceOf,
-} from './core/route-table.ts';
+import { appKeyOf, describeConflict, inheritedBy, isIngressHost, nameOf, type RouteTable } from './core/route-table.ts';
 import { urlsOf } from './core/route-urls.ts';
 import { sumRates, worstBreaker } from './core/traffic.ts';
 import type { HostQueries } from './host-queries.ts';
@@ -45,7 +38,7 @@ export interface IngressReaderDeps {
       'hostId' | 'name' | 'status' | 'labels' | 'record'
     >[];
   };
-  readonly network: Pick<NetworkHandle, 'services'>;
+  readonly network: Pick<NetworkHandle, 'apps'>;
   readonly locality?: () => Locality | undefined;
   readonly queries: HostQueries;
   readonly ports: PortQueries;
@@ -66,7 +59,7 @@ function shownOptions(options: RouteOptions): RouteOptions {
   return { ...options, ...(policies && { policies }) };
 }
 
-/** Creates the API's view of the routes from the catalog, the services and the reports of the hosts. */
+/** Creates the API's view of the routes from the catalog, the apps and the reports of the hosts. */
 export function createIngressReader({
   commandTable,
   locality,
@@ -91,8 +84,8 @@ export function createIngressReader({
       );
 
   function followsUndeclaredRole(route: RouteRecord): boolean {
-    const service = route.role === undefined ? undefined : network.services().get(serviceOf(route));
-    return service !== undefined && !service.roles?.some(({ name }) => name === route.role);
+    const app = route.role === undefined ? undefined : network.apps().get(appKeyOf(route));
+    return app !== undefined && !app.roles?.some(({ name }) => name === route.role);
   }
 
   /** `pending` are routes that the table may not have yet. */
@@ -112,8 +105,8 @@ export function createIngressReader({
       const { appUid: _, ...fields } = record;
       const conflict = conflicts.get(record.id);
       const isServed = conflict === undefined || conflict.field === 'default';
-      const [service, { role }] = [network.services().get(serviceOf(record)), record];
-      const endpoints = routedEndpoints(record, inRole(service, role)?.endpoints ?? [], locality?.());
+      const [appKey, { role }] = [network.apps().get(appKeyOf(record)), record];
+      const endpoints = routedEndpoints(record, inRole(appKey, role)?.endpoints ?? [], locality?.());
       const isRoleGone = role && !pending.includes(record) && followsUndeclaredRole(record);
       const warnings = bypasses.filter(({ routeIds }) => routeIds.includes(record.id)).slice(0, WARNINGS_MAX);
       const [problem, endpointWarning] = [findings.problemOf(record), findings.skippedEndpointOf(record)];
@@ -131,7 +124,7 @@ export function createIngressReader({
         ...(record.options && { options: shownOptions(record.options) }),
         ...(warnings.length > 0 && { warnings: warnings.map(({ message }) => toDetail(message, 1_024)) }),
         ...(problem && { problem }),
-        ...(isRoleGone && { problem: toDetail(msg('roles.undeclared', { app: serviceOf(record), role }), 1_024) }),
+        ...(isRoleGone && { problem: toDetail(msg('roles.undeclared', { app: appKeyOf(record), role }), 1_024) }),
         ...(endpointWarning && { endpointWarning }),
         ...(certificateWarning && { certificateWarning }),
         state: isServed ? 'active' : 'conflict',
@@ -153,12 +146,12 @@ export function createIngressReader({
 
     withPortWarnings: ports.withPortWarnings,
     listeningPortsOf: async (app) =>
-      (await ports.ofServices([serviceOf(app)])).get(serviceOf(app)) ?? { ports: [], loopbackPorts: [] },
+      (await ports.ofApps([appKeyOf(app)])).get(appKeyOf(app)) ?? { ports: [], loopbackPorts: [] },
 
     describe: (record) => describer([record])(record),
 
     signInUrl({ stack, app, route: id }, request, actor) {
-      const route = table().served.find((each) => each.id === id && serviceOf(each) === serviceOf({ stack, app }));
+      const route = table().served.find((each) => each.id === id && appKeyOf(each) === appKeyOf({ stack, app }));
       const key = cipher.derive(SIGN_IN_KEY_PURPOSE);
       if (key === undefined) throw new ShoalError('not-ready', msg('trust.key-missing'));
       return signInUrl(request, actor, route, { view: catalog, key, nowMs: clock.nowMs() });

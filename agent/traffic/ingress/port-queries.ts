@@ -11,7 +11,7 @@ import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineCall, QUERY_MS } from '../../foundation/mesh/define-call.ts';
 import { describeListening } from '../../workloads/runtime/core/describe-listening.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';
-import { serviceOf } from './core/route-table.ts';
+import { appKeyOf } from './core/route-table.ts';
 
 const perHost = { maxItems: limits.containersPerHost };
 const listeningCall = defineCall('ingress.listening', {
@@ -23,7 +23,7 @@ const listeningCall = defineCall('ingress.listening', {
 
 export interface PortQueriesDeps {
   readonly calls: Calls;
-  readonly network: Pick<NetworkHandle, 'services'>;
+  readonly network: Pick<NetworkHandle, 'apps'>;
   readonly listeningPorts: (containerId: ContainerId) => Promise<ListeningPorts | undefined>;
 }
 
@@ -32,14 +32,14 @@ export function createPortQueries({ calls, network, listeningPorts }: PortQuerie
   calls.serve(listeningCall, (ids) => Promise.all(ids.map(async (id) => (await listeningPorts(id)) ?? null)));
 
   /** Returns the ports of one ready replica of each `stack/app`, of its newest version. Apps whose ports are unknown are absent. */
-  async function ofServices(services: readonly string[]): Promise<ReadonlyMap<string, ListeningPorts>> {
-    const samples = [...new Set(services)].flatMap((service) => {
+  async function ofApps(apps: readonly string[]): Promise<ReadonlyMap<string, ListeningPorts>> {
+    const samples = [...new Set(apps)].flatMap((appKey) => {
       const [endpoint] =
         network
-          .services()
-          .get(service)
+          .apps()
+          .get(appKey)
           ?.endpoints.toSorted((a, b) => b.version - a.version) ?? [];
-      return endpoint === undefined ? [] : { ...endpoint, service };
+      return endpoint === undefined ? [] : { ...endpoint, appKey };
     });
     const found = new Map<string, ListeningPorts>();
     const byHost = [...Map.groupBy(samples, ({ hostId }) => hostId)];
@@ -47,7 +47,7 @@ export function createPortQueries({ calls, network, listeningPorts }: PortQuerie
       byHost.map(async ([hostId, own]) => {
         const ids = own.map(({ containerId }) => containerId);
         const response = await calls.tryCall(hostId, listeningCall, ids);
-        for (const [index, { service }] of own.entries()) if (response?.[index]) found.set(service, response[index]);
+        for (const [index, { appKey }] of own.entries()) if (response?.[index]) found.set(appKey, response[index]);
       }),
     );
     return found;
@@ -55,14 +55,14 @@ export function createPortQueries({ calls, network, listeningPorts }: PortQuerie
 
   /** Adds `portWarning` to each route whose app does not listen on its port. */
   async function withPortWarnings(routes: readonly Route[]): Promise<Route[]> {
-    const found = await ofServices(routes.filter(usesTcpPort).map(serviceOf));
+    const found = await ofApps(routes.filter(usesTcpPort).map(appKeyOf));
     return routes.map((route) => {
       const { targetPort } = route;
-      const listening = found.get(serviceOf(route));
+      const listening = found.get(appKeyOf(route));
       if (listening === undefined || !usesTcpPort(route) || listening.ports.includes(targetPort)) return route;
       const message = msg('health.port-closed', {
         route: formatRoute(route),
-        app: serviceOf(route),
+        app: appKeyOf(route),
         port: String(targetPort),
         listening: describeListening(targetPort, listening),
       });
@@ -70,7 +70,7 @@ export function createPortQueries({ calls, network, listeningPorts }: PortQuerie
     });
   }
 
-  return { ofServices, withPortWarnings };
+  return { ofApps, withPortWarnings };
 }
 
 export type PortQueries = ReturnType<typeof createPortQueries>;

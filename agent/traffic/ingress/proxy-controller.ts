@@ -9,7 +9,7 @@ import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
 import type { CertificateSource } from '../certificates/certificate-source.ts';
-import type { NetworkService } from '../network/core/network-state.ts';
+import type { NetworkApp } from '../network/core/network-state.ts';
 import type { Locality } from '../network/core/prefer-zone.ts';
 import type { NetworkExtension, NetworkHandle } from '../network/network-extension.ts';
 import {
@@ -18,7 +18,7 @@ import {
   type DesiredProxyInput,
   desiredProxy,
   kernelRules,
-  routesByService,
+  routesByApp,
 } from './core/desired-proxy.ts';
 import { isWebPort, publicPortsOf } from './core/listeners.ts';
 import type { ProxyState, Sleeper } from './core/proxy-state.ts';
@@ -46,7 +46,7 @@ export interface ProxyControllerDeps {
   readonly onDesired: (state: ProxyState) => void;
   /** Called when the proxy has been given another state. */
   readonly onApplied: () => void;
-  readonly network: Pick<NetworkHandle, 'wake' | 'services' | 'localityOf'>;
+  readonly network: Pick<NetworkHandle, 'wake' | 'apps' | 'localityOf'>;
 }
 
 export type ProxyStatus =
@@ -58,7 +58,7 @@ type Desired = { readonly input: DesiredProxyInput; readonly state: ProxyState }
 const indexOf = (table: RouteTable) => ({
   table,
   kernel: kernelRules(table),
-  routes: routesByService(table),
+  routes: routesByApp(table),
   hasSignIn: table.served.some(({ options }) => options?.policies?.some(({ teamOnly }) => teamOnly)),
 });
 
@@ -72,7 +72,7 @@ export class ProxyController implements NetworkExtension {
   #positions = new Map<string, number>();
   #applied: { readonly state: ProxyState; readonly atMs: number } | undefined;
   #index: ReturnType<typeof indexOf> | undefined;
-  /** The hosts that route to each service. A removed route still counts, because it may have requests in flight. */
+  /** The hosts that route to each app. A removed route still counts, because it may have requests in flight. */
   readonly #senders = new Map<string, 'all' | 'selected'>();
   #status: ProxyStatus = { state: 'starting' };
   #boundPorts: readonly number[] | undefined;
@@ -110,7 +110,7 @@ export class ProxyController implements NetworkExtension {
   }
 
   async apply(
-    services: ReadonlyMap<string, NetworkService>,
+    apps: ReadonlyMap<string, NetworkApp>,
     changed: readonly string[],
     gateway: string,
     signal: AbortSignal,
@@ -119,7 +119,7 @@ export class ProxyController implements NetworkExtension {
     const known = this.#desired;
     // After an error, the changes are lost, so the next call must compute everything.
     this.#desired = undefined;
-    const input = this.#inputOf(services, gateway);
+    const input = this.#inputOf(apps, gateway);
     const state = this.#compute(known, input, changed);
     this.#desired = { input, state };
     const isIdle = state.routes.length === 0 && !state.servesNames;
@@ -154,9 +154,9 @@ export class ProxyController implements NetworkExtension {
     return this.#deps.proxy.countRequests(addresses, signal);
   }
 
-  canSend(hostId: HostId, service: string): boolean {
+  canSend(hostId: HostId, appKey: string): boolean {
     const { settings } = this.#indexed().table;
-    const senders = this.#senders.get(service);
+    const senders = this.#senders.get(appKey);
     return (
       senders === 'all' ||
       (senders === 'selected' && isIngressHost(settings, this.#deps.view.host(hostId)?.labels ?? {}))
@@ -167,17 +167,17 @@ export class ProxyController implements NetworkExtension {
     const { table, network } = this.#deps;
     if (this.#index?.table === table()) return this.#index;
     this.#index = indexOf(table());
-    for (const service of this.#senders.keys()) if (!network.services().has(service)) this.#senders.delete(service);
-    for (const service of this.#index.routes.keys()) {
+    for (const appKey of this.#senders.keys()) if (!network.apps().has(appKey)) this.#senders.delete(appKey);
+    for (const appKey of this.#index.routes.keys()) {
       const isOnAll = this.#index.routes
-        .get(service)
+        .get(appKey)
         .some(({ protocol, internal }) => protocol === 'tcp' || protocol === 'udp' || internal);
-      this.#senders.set(service, isOnAll ? 'all' : (this.#senders.get(service) ?? 'selected'));
+      this.#senders.set(appKey, isOnAll ? 'all' : (this.#senders.get(appKey) ?? 'selected'));
     }
     return this.#index;
   }
 
-  #inputOf(services: ReadonlyMap<string, NetworkService>, gateway: string): DesiredProxyInput {
+  #inputOf(apps: ReadonlyMap<string, NetworkApp>, gateway: string): DesiredProxyInput {
     const { hostId, view, certificates, cipher } = this.#deps;
     const table = this.#deps.table();
     const self = view.host(hostId);
@@ -191,7 +191,7 @@ export class ProxyController implements NetworkExtension {
     return {
       table,
       locality: this.#locality,
-      services,
+      apps,
       sleepers: this.#deps.sleepers(),
       gateway,
       isSelected,
@@ -207,8 +207,8 @@ export class ProxyController implements NetworkExtension {
     const fields = Object.keys(input) as (keyof DesiredProxyInput)[];
     const isSame =
       known !== undefined && fields.every((field) => field === 'sleepers' || input[field] === known.input[field]);
-    const affected = [...changed, ...(isSame ? changedSleepers(known.input, input, changed) : [])].flatMap((service) =>
-      this.#indexed().routes.get(service),
+    const affected = [...changed, ...(isSame ? changedSleepers(known.input, input, changed) : [])].flatMap((appKey) =>
+      this.#indexed().routes.get(appKey),
     );
     const computed = isSame && changedRoutes(affected, known.state, input);
     if (computed) {

@@ -11,7 +11,7 @@ import type { NetworkHandle } from '../network/network-extension.ts';
 import { describeFailure, type ErrorHistory, intervalOf, nextHistory } from './core/failing-routes.ts';
 import { describeSkipped } from './core/proxy-reports.ts';
 import type { ProxyStats } from './core/proxy-state.ts';
-import { type RouteTable, serviceOf } from './core/route-table.ts';
+import { appKeyOf, type RouteTable } from './core/route-table.ts';
 import type { PortQueries } from './port-queries.ts';
 import type { ProxyStatus } from './proxy-controller.ts';
 
@@ -25,8 +25,8 @@ export interface ProxyHealthDeps {
   readonly view: Pick<MeshView, 'containersOf'>;
   readonly table: () => RouteTable;
   readonly status: () => ProxyStatus;
-  readonly network: Pick<NetworkHandle, 'services'>;
-  readonly ports: Pick<PortQueries, 'ofServices'>;
+  readonly network: Pick<NetworkHandle, 'apps'>;
+  readonly ports: Pick<PortQueries, 'ofApps'>;
   readonly clock: Clock;
   readonly hostRecordChanged: () => void;
 }
@@ -112,8 +112,8 @@ export class ProxyHealth {
       if (old === undefined && (now?.errors ?? 0) <= (then?.errors ?? 0)) continue;
       const versions = new Set(
         network
-          .services()
-          .get(serviceOf(route))
+          .apps()
+          .get(appKeyOf(route))
           ?.endpoints.map(({ version }) => version),
       );
       if (versions.size === 0 && this.#isStopped(route)) continue;
@@ -140,7 +140,7 @@ export class ProxyHealth {
     );
     if (due.length === 0) return;
     for (const each of due) each.lookedUpMs = nowMs;
-    const found = await this.#deps.ports.ofServices(due.map(({ route }) => serviceOf(route)));
-    for (const each of due) each.listening = found.get(serviceOf(each.route));
+    const found = await this.#deps.ports.ofApps(due.map(({ route }) => appKeyOf(route)));
+    for (const each of due) each.listening = found.get(appKeyOf(each.route));
   }
 }

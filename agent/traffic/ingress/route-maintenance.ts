@@ -10,7 +10,7 @@ import type { Clock } from '../../foundation/lib/clock.ts';
 import { type Controllers, watch } from '../../foundation/lib/controllers/controller.ts';
 import type { Emitter } from '../../foundation/lib/emitter.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
-import { assignAddress, type Conflict, describeConflict, type RouteTable, serviceOf } from './core/route-table.ts';
+import { appKeyOf, assignAddress, type Conflict, describeConflict, type RouteTable } from './core/route-table.ts';
 import { ingressSettingsRecord, routeRecords, routesOfAppKey } from './records.ts';
 
 /** The route of a recreated app can arrive before the app does. Until then, it looks like a route of the deleted app. */
@@ -62,9 +62,9 @@ function assignAddresses({ controllers, steward, table, tableChanged, events }: 
 }
 
 function conflictMessage(conflict: Conflict, isMoved: boolean) {
-  const params = { route: formatRoute(conflict.route), app: serviceOf(conflict.route) };
+  const params = { route: formatRoute(conflict.route), app: appKeyOf(conflict.route) };
   return isMoved
-    ? msg('ingress.conflict-moved', { ...params, what: conflict.what, winner: serviceOf(conflict.holder) })
+    ? msg('ingress.conflict-moved', { ...params, what: conflict.what, winner: appKeyOf(conflict.holder) })
     : msg('ingress.conflict-lost', { ...params, reason: describeConflict(conflict) });
 }
 

@@ -28,7 +28,7 @@ const call = defineCall('ingress.probe', {
 export interface RouteProbesDeps extends Pick<PortQueriesDeps, 'calls' | 'network'> {
   readonly view: Pick<MeshView, 'members' | 'visitorAddressOf' | 'isBehindNat' | 'nameOf'>;
   readonly prober: Pick<Prober, 'accepts'>;
-  readonly ports: Pick<PortQueries, 'ofServices'>;
+  readonly ports: Pick<PortQueries, 'ofApps'>;
   readonly table: () => RouteTable;
   readonly boundPorts: () => readonly number[];
 }
@@ -51,11 +51,11 @@ export function createRouteProbes(deps: RouteProbesDeps): () => Promise<NetworkC
   /** Leaves out the routes whose app accepts no connections, because that would look like a firewall. */
   async function forwardedPorts(): Promise<number[]> {
     const forwards = kernelRules(table()).portForwards.filter(
-      ({ protocol, service }) => protocol === 'tcp' && activeEndpoints(network.services().get(service)).length > 0,
+      ({ protocol, appKey }) => protocol === 'tcp' && activeEndpoints(network.apps().get(appKey)).length > 0,
     );
-    const listening = await deps.ports.ofServices(forwards.map(({ service }) => service));
-    return forwards.flatMap(({ service, port, targetPort }) =>
-      listening.get(service)?.ports.includes(targetPort) === false ? [] : port,
+    const listening = await deps.ports.ofApps(forwards.map(({ appKey }) => appKey));
+    return forwards.flatMap(({ appKey, port, targetPort }) =>
+      listening.get(appKey)?.ports.includes(targetPort) === false ? [] : port,
     );
   }
 

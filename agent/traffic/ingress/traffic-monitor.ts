@@ -9,7 +9,7 @@ import { dropOldest } from '../../foundation/lib/core/drop-oldest.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';
 import { describeSkipped } from './core/proxy-reports.ts';
 import type { BreakerState, ProxyStats, SkippedItem } from './core/proxy-state.ts';
-import { type RouteTable, serviceOf } from './core/route-table.ts';
+import { appKeyOf, type RouteTable } from './core/route-table.ts';
 import { addSample, newTransitions, ratesOf, recentRatesOf, type Sample } from './core/traffic.ts';
 import type { HttpProxy } from './proxy.ts';
 
@@ -36,7 +36,7 @@ export interface TrafficMonitorDeps {
   /** Whether this host has HTTP routes. The proxy is polled only then. */
   readonly hasRoutes: () => boolean;
   readonly table: () => RouteTable;
-  readonly network: Pick<NetworkHandle, 'services'>;
+  readonly network: Pick<NetworkHandle, 'apps'>;
   readonly events: Pick<EventRecorder, 'record'>;
   /** Gets the result of each poll. It is undefined while there are no routes or the proxy is down. */
   readonly onPoll: (stats: ProxyStats | undefined) => void;
@@ -91,7 +91,7 @@ export class TrafficMonitor {
     if (!rates) return byApp;
     const byRoute = new Map(rates.map(({ id, requests }) => [id, requests]));
     for (const route of table().served.filter(({ protocol }) => protocol === 'http'))
-      byApp.set(serviceOf(route), (byApp.get(serviceOf(route)) ?? 0) + (byRoute.get(route.id) ?? 0));
+      byApp.set(appKeyOf(route), (byApp.get(appKeyOf(route)) ?? 0) + (byRoute.get(route.id) ?? 0));
     return byApp;
   }
 
@@ -143,13 +143,13 @@ export class TrafficMonitor {
     const { hostId, name, table, network, events } = this.#deps;
     const route = table().served.find(({ id }) => id === routeId);
     if (route === undefined) return;
-    const service = serviceOf(route);
+    const appKey = appKeyOf(route);
     const endpoint = network
-      .services()
-      .get(service)
+      .apps()
+      .get(appKey)
       ?.endpoints.find((each) => each.address === address);
     events.record({
-      ...breakerEvents[state]({ host: name, route: formatRoute(route), app: service, address }),
+      ...breakerEvents[state]({ host: name, route: formatRoute(route), app: appKey, address }),
       host: hostId,
       stack: route.stack,
       app: route.app,

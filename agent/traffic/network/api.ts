@@ -1,13 +1,13 @@
-import type { Network, NetworkCheck, Service } from '../../../protocol/schemas/traffic/network.ts';
+import type { AppAddress, Network, NetworkCheck } from '../../../protocol/schemas/traffic/network.ts';
 import type { CatalogApi } from '../../foundation/catalog/api.ts';
 
 /** What routes use of the network module. */
 export interface NetworkApi {
   /** Lists the named networks, then the default network of each stack. */
   networks(): readonly Network[];
-  /** Lists the services of all apps, or of those in one stack. */
-  services(stack?: string): readonly Service[];
-  service(stack: string, app: string): Service | undefined;
+  /** Lists the addresses of all apps, or of those in one stack. */
+  appAddresses(stack?: string): readonly AppAddress[];
+  appAddress(stack: string, app: string): AppAddress | undefined;
   /** Checks this host's network service, and probes every other host through the tunnel. It takes up to 20 seconds. */
   checkNetwork(): Promise<readonly NetworkCheck[]>;
 }

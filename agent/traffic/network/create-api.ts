@@ -1,4 +1,4 @@
-import type { Service } from '../../../protocol/schemas/traffic/network.ts';
+import type { AppAddress } from '../../../protocol/schemas/traffic/network.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
@@ -8,19 +8,19 @@ import { exceptionsOf } from './core/egress-policy.ts';
 import { listNetworks } from './core/networks.ts';
 import type { NetworkDiagnostics } from './network-diagnostics.ts';
 import type { NetworkHandle } from './network-extension.ts';
-import { serviceAddressRecords } from './records.ts';
+import { appAddressRecords } from './records.ts';
 
 /** Creates the functions that the routes call. */
 export function createNetworkApi(
   catalog: CatalogView,
-  network: Pick<NetworkHandle, 'services'>,
+  network: Pick<NetworkHandle, 'apps'>,
   diagnostics: Pick<NetworkDiagnostics, 'run'>,
 ): NetworkApi {
   // Only the endpoints come from the controller, so that a host with the network turned off still reports the rest.
-  const serviceOf = (app: App): Service => {
+  const appAddressOf = (app: App): AppAddress => {
     const { stack, name } = app;
-    const allocation = catalog.get(serviceAddressRecords.key(stack, name));
-    const routed = network.services().get(`${stack}/${name}`);
+    const allocation = catalog.get(appAddressRecords.key(stack, name));
+    const routed = network.apps().get(`${stack}/${name}`);
     return {
       stack,
       app: name,
@@ -36,13 +36,13 @@ export function createNetworkApi(
   };
   return {
     networks: () => listNetworks(catalog),
-    services: (stack) =>
+    appAddresses: (stack) =>
       catalog
         .list(stack === undefined ? appRecords.prefix() : appRecords.prefix(stack))
-        .map(({ value }) => serviceOf(value)),
-    service(stack, name) {
+        .map(({ value }) => appAddressOf(value)),
+    appAddress(stack, name) {
       const app = catalog.get(appRecords.key(stack, name));
-      return app && serviceOf(app);
+      return app && appAddressOf(app);
     },
     checkNetwork: () => diagnostics.run(),
   };

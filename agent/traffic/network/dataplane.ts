@@ -87,7 +87,7 @@ export interface Dataplane {
   redirectResolver(redirect: ResolverRedirect, signal: AbortSignal): Promise<void>;
   /** Connects to a TCP port on a container's loopback. Returns the path of a single-use Unix socket for it, or undefined on failure. */
   relayToLoopback(namespacePath: string, port: number, signal: AbortSignal): Promise<string | undefined>;
-  /** Counts the established TCP connections that this host has sent to these containers through a service address or a forwarded port. */
+  /** Counts the established TCP connections that this host has sent to these containers through an app address or a forwarded port. */
   countConnections(addresses: readonly string[], signal: AbortSignal): Promise<number>;
   /**
    * Limits the bridge ports of these containers to their addresses, for as long as the ports exist.

@@ -59,7 +59,7 @@ export const egressRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
         operationId: 'setNetworkExceptions',
         summary: 'Exempt an app from network rules',
         description:
-          "Changes an app's exceptions without restarting it. They last until the app is deleted, and its service shows them.",
+          "Changes an app's exceptions without restarting it. They last until the app is deleted, and are shown with its address.",
         tags: ['networks'],
         params: Type.Object({ stack: Name, app: AppName }),
         body: ref(NetworkExceptions),

@@ -12,12 +12,13 @@ import type { MeshServices } from '../../foundation/mesh/index.ts';
 import { specCommands } from '../../workloads/apps/core/command-spec.ts';
 import type { ContainerNetwork } from '../../workloads/runtime/container-network.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
+import { AppAddresses } from './app-addresses.ts';
 import { bypassDockerResolver } from './bypass-docker-resolver.ts';
 import { networkCommands } from './commands.ts';
 import { checkAttachments } from './core/check-attachments.ts';
 import { createNetworkApi } from './create-api.ts';
 import type { Dataplane } from './dataplane.ts';
-import { DesiredServices } from './desired-services.ts';
+import { DesiredApps } from './desired-apps.ts';
 import { egressRoutes } from './egress-routes.ts';
 import { LanContainers } from './lan-containers.ts';
 import { LanLeases } from './lan-leases.ts';
@@ -29,17 +30,16 @@ import type { NetworkHandle } from './network-extension.ts';
 import { NetworkHealth } from './network-health.ts';
 import { NetworkHosts } from './network-hosts.ts';
 import { PortBinder } from './port-binder.ts';
-import { exceptionRecords, lanLeaseRecords, networkRecords, serviceAddressRecords } from './records.ts';
-import { networkRoutes, serviceRoutes } from './routes.ts';
-import { ServiceAddresses } from './service-addresses.ts';
+import { appAddressRecords, exceptionRecords, lanLeaseRecords, networkRecords } from './records.ts';
+import { appAddressRoutes, networkRoutes } from './routes.ts';
 import { SubnetAllocator } from './subnet-allocator.ts';
 import { Withdrawals } from './withdrawals.ts';
 import { WorkerSubnets } from './worker-subnets.ts';
 
 export const networkModule = {
-  records: [networkRecords, subnetRecords, serviceAddressRecords, lanLeaseRecords, allowListRecords, exceptionRecords],
+  records: [networkRecords, subnetRecords, appAddressRecords, lanLeaseRecords, allowListRecords, exceptionRecords],
   commands: networkCommands,
-  routes: [networkRoutes, serviceRoutes, egressRoutes],
+  routes: [networkRoutes, appAddressRoutes, egressRoutes],
   adds: { attachmentsValid: commandCheck(...specCommands) },
 };
 
@@ -66,7 +66,7 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   const subnets = new SubnetAllocator(deps);
   const attachedLocally = () => local.attached();
   const hosts = new NetworkHosts({ ...deps, subnets, isTunnelDown: (hostId) => health.isTunnelDown(hostId) });
-  const desired = new DesiredServices({ ...deps, addresses: new ServiceAddresses(deps), attachedLocally });
+  const desired = new DesiredApps({ ...deps, addresses: new AppAddresses(deps), attachedLocally });
   const nat = new NatPaths({ ...deps, hosts });
   const controller: NetworkController = new NetworkController({
     ...deps,

@@ -16,7 +16,7 @@ import { REPLICA_TTL_S } from './core/name-resolver.ts';
 import { keyOf } from './core/network-model.ts';
 import { BRIDGE, type DnsClient, DOCKER_NETWORK } from './core/network-state.ts';
 import { ownResolvConfPath } from './core/resolv-conf.ts';
-import type { DesiredServices } from './desired-services.ts';
+import type { DesiredApps } from './desired-apps.ts';
 import type { LanContainers } from './lan-containers.ts';
 import type { Applied, NetworkController } from './network-controller.ts';
 import type { PortBinder } from './port-binder.ts';
@@ -30,7 +30,7 @@ const STACK_POLL_MS = 50;
 const NOT_STARTED = { phase: 'creating', wanted: 'running', ready: false } as const;
 
 const findIn = (applied: Applied | undefined, identity: ContainerIdentity) =>
-  applied?.services.get(keyOf(identity))?.containers.find(({ id }) => id === identity.containerId);
+  applied?.apps.get(keyOf(identity))?.containers.find(({ id }) => id === identity.containerId);
 
 const exhausted = (subnet: string): Message =>
   msg('network.container-addresses-exhausted', { subnet, count: capacityOf(subnet) });
@@ -41,8 +41,8 @@ const hasDnsSettings = ({ dns, dnsSearch, dnsOptions }: ContainerIdentity['spec'
 export interface LocalContainersDeps {
   readonly catalog: Pick<Catalog, 'get'>;
   readonly engine: Pick<Engine, 'ensureNetwork'>;
-  readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing' | 'wake' | 'waitFor' | 'services'>;
-  readonly desired: Pick<DesiredServices, 'leaseChanged'>;
+  readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing' | 'wake' | 'waitFor' | 'apps'>;
+  readonly desired: Pick<DesiredApps, 'leaseChanged'>;
   readonly lan: Pick<LanContainers, 'attach' | 'adopt' | 'release' | 'connect' | 'addRoute'>;
   readonly ports: Pick<PortBinder, 'add' | 'remove' | 'guardStart'>;
   readonly withdrawals: Pick<Withdrawals, 'withdraw'>;
@@ -168,10 +168,10 @@ export class LocalContainers implements ContainerNetwork {
     const { controller, withdrawals, clock } = this.#deps;
     const container = findIn(controller.applied, identity);
     if (container === undefined) return;
-    const service = controller.services().get(keyOf(identity));
+    const app = controller.apps().get(keyOf(identity));
     // Without another replica, waiting for idle pooled connections would only lengthen the outage.
-    const hasOthers = service?.endpoints.some((endpoint) => endpoint.containerId !== container.id);
-    if (hasOthers && service?.isDnsrr) {
+    const hasOthers = app?.endpoints.some((endpoint) => endpoint.containerId !== container.id);
+    if (hasOthers && app?.isDnsrr) {
       // Clients may use an answer until it expires.
       await withdrawals.withdraw({ container, drainMs: 0 });
       await new Promise<void>((resolve) => clock.after(REPLICA_TTL_S * 1_000, resolve));

@@ -14,22 +14,22 @@ import { hostIntentRecords, networkSettingsRecord } from '../../foundation/hosts
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { type Controller, type Controllers, type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
-import { serviceRangeOf } from './core/address-plan.ts';
+import { appAddressRangeOf } from './core/address-plan.ts';
 import { type AttachedContainer, canSendTo, peerOf } from './core/desired-state.ts';
-import { changedSettings, isEmptyUpdate, joinState, keyOf, setService } from './core/network-model.ts';
+import { changedSettings, isEmptyUpdate, joinState, keyOf, setAppState } from './core/network-model.ts';
 import type {
+  AppNetworkState,
   DnsClient,
   HostSettings,
+  NetworkApp,
   NetworkContainer,
-  NetworkService,
   NetworkUpdate,
   Peer,
-  ServiceState,
 } from './core/network-state.ts';
 import type { Locality } from './core/prefer-zone.ts';
 import type { PublicDns } from './core/public-dns.ts';
 import type { Dataplane, DataplaneStatus } from './dataplane.ts';
-import type { DesiredServices } from './desired-services.ts';
+import type { DesiredApps } from './desired-apps.ts';
 import type { NatPaths } from './nat-paths.ts';
 import type { NetworkExtension, NetworkHandle } from './network-extension.ts';
 import type { NetworkHosts } from './network-hosts.ts';
@@ -53,7 +53,7 @@ export interface NetworkControllerDeps {
   readonly hostChanges: HostChanges;
   readonly hosts: NetworkHosts;
   readonly nat: Pick<NatPaths, 'changed' | 'settings' | 'resume'>;
-  readonly desired: DesiredServices;
+  readonly desired: DesiredApps;
   readonly attachedLocally: () => readonly AttachedContainer[];
   readonly dnsClients: () => readonly DnsClient[];
   readonly clock: Clock;
@@ -64,7 +64,7 @@ export interface NetworkControllerDeps {
 export interface Applied {
   readonly state: HostSettings;
   /** By `stack/app`. */
-  readonly services: ReadonlyMap<string, ServiceState>;
+  readonly apps: ReadonlyMap<string, AppNetworkState>;
   readonly status: DataplaneStatus;
 }
 
@@ -79,7 +79,7 @@ export class NetworkController implements NetworkHandle {
   #tunnel: { readonly peers: readonly Peer[]; readonly mtu: number } = { peers: [], mtu: Number.POSITIVE_INFINITY };
   /** Undefined when they must be computed again. */
   #settings: HostSettings | undefined;
-  #applied: (Applied & { readonly services: Map<string, ServiceState> }) | undefined;
+  #applied: (Applied & { readonly apps: Map<string, AppNetworkState> }) | undefined;
   /** Present while the network service is known to have the applied state. */
   #sent: { readonly sequence: number } | undefined;
   #publicDnsSource: ((served: PublicDns | undefined) => PublicDns | undefined) | undefined;
@@ -187,8 +187,8 @@ export class NetworkController implements NetworkHandle {
     });
   }
 
-  services(): ReadonlyMap<string, NetworkService> {
-    return this.#deps.desired.services;
+  apps(): ReadonlyMap<string, NetworkApp> {
+    return this.#deps.desired.apps;
   }
 
   localityOf(isSender: (hostId: HostId) => boolean): Locality | undefined {
@@ -242,8 +242,8 @@ export class NetworkController implements NetworkHandle {
     // While the network service is down, the proxy must still follow the endpoints.
     const status = await reading.catch((error: unknown) => this.#applied?.status ?? Promise.reject(error));
     if (this.#previous === undefined) {
-      const { containers = [], services = [], ...previous } = (await dataplane.lastState(signal)) ?? {};
-      desired.resume({ containers, services });
+      const { containers = [], apps = [], ...previous } = (await dataplane.lastState(signal)) ?? {};
+      desired.resume({ containers, apps });
       this.#previous = previous;
       this.#deps.nat.resume(this.#previous.nat);
       this.#publicDns = this.#previous.publicDns;
@@ -259,17 +259,17 @@ export class NetworkController implements NetworkHandle {
     const [keys, gateway] = [changes.map(([key]) => key), gatewayOf(settings.subnet)];
     const [kernel, ...extensions] = await Promise.allSettled([
       reading.then(() => this.#send(settings, changes, status, signal)),
-      ...this.#extensions.map((extension) => extension.apply?.(desired.services, keys, gateway, signal)),
+      ...this.#extensions.map((extension) => extension.apply?.(desired.apps, keys, gateway, signal)),
     ]);
     // A proxy that is down sends no traffic, so it must not hold up starts and stops.
     if (kernel.status === 'fulfilled') {
-      const services = this.#applied?.services ?? new Map<string, ServiceState>();
-      for (const [key, state] of changes) setService(services, key, state);
+      const apps = this.#applied?.apps ?? new Map<string, AppNetworkState>();
+      for (const [key, state] of changes) setAppState(apps, key, state);
       // The service takes its MTU from the routes to its peers.
       if (settings.peers !== this.#applied?.state.peers) this.#statusDueMs = 0;
       // A new name server reports the addresses that the firewall must open.
       if (!settings.publicDns !== !this.#applied?.state.publicDns) this.#statusDueMs = 0;
-      this.#applied = { state: settings, services, status };
+      this.#applied = { state: settings, apps, status };
       this.#failingSinceMs = undefined;
       for (const check of this.#waiters) check();
     } else {
@@ -291,14 +291,14 @@ export class NetworkController implements NetworkHandle {
 
   async #send(
     settings: HostSettings,
-    services: NetworkUpdate['services'],
+    apps: NetworkUpdate['apps'],
     status: DataplaneStatus,
     signal: AbortSignal,
   ): Promise<void> {
     const { dataplane, desired } = this.#deps;
     let sequence: number | undefined;
     if (this.#sent !== undefined && this.#applied !== undefined) {
-      const update = { settings: changedSettings(this.#applied.state, settings), services };
+      const update = { settings: changedSettings(this.#applied.state, settings), apps };
       if (isEmptyUpdate(update) && status.problem === undefined) return;
       sequence = await dataplane.update(this.#sent.sequence, update, signal);
     }
@@ -322,7 +322,7 @@ export class NetworkController implements NetworkHandle {
     const portForwards = rules.flatMap((each) => each.portForwards);
     this.#hasFloatingIngress = floating.some(({ proxyPorts }) => proxyPorts);
     desired.setBehindFloating(
-      new Set(portForwards.flatMap(({ address, service }) => (address || this.#hasFloatingIngress ? service : []))),
+      new Set(portForwards.flatMap(({ address, appKey }) => (address || this.#hasFloatingIngress ? appKey : []))),
     );
     const openPorts = rules.flatMap((each) => each.openPorts ?? []);
     // Until the engine's containers have been listed, those of the previous state keep their settings.
@@ -331,7 +331,7 @@ export class NetworkController implements NetworkHandle {
     this.#publicDns = this.#publicDnsSource?.(this.#publicDns);
     return {
       range: rangeOf(catalog),
-      serviceRange: serviceRangeOf(rangeOf(catalog)),
+      appAddressRange: appAddressRangeOf(rangeOf(catalog)),
       subnet,
       port,
       mtu: Math.min(mtu, this.#tunnel.mtu),

@@ -1,5 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
-import type { NetworkService, NetworkState } from './core/network-state.ts';
+import type { NetworkApp, NetworkState } from './core/network-state.ts';
 import type { Locality } from './core/prefer-zone.ts';
 import type { PublicDns, PublicDnsStatus } from './core/public-dns.ts';
 
@@ -16,21 +16,21 @@ export interface NetworkExtension {
     floatingAtStart: NetworkState['floating'],
   ): Pick<NetworkState, 'portForwards' | 'proxyRedirects' | 'openPorts' | 'floating'>;
   /**
-   * Makes it use these services, by `stack/app`. It is called in every round, whether or not something changed, and at least every
+   * Makes it use these apps, by `stack/app`. It is called in every round, whether or not something changed, and at least every
    * 5 seconds. It is not called before the view of the mesh is good enough to act on.
    *
-   * @param changed the services that may have changed since the last call
+   * @param changed the apps that may have changed since the last call
    * @param gateway this host's address on the container network
    * @throws ShoalError if that failed. The round is then retried.
    */
   apply?(
-    services: ReadonlyMap<string, NetworkService>,
+    apps: ReadonlyMap<string, NetworkApp>,
     changed: readonly string[],
     gateway: string,
     signal: AbortSignal,
   ): Promise<void>;
-  /** Checks whether it may send traffic from a host to a service. A planned stop waits for such hosts. */
-  canSend(hostId: HostId, service: string): boolean;
+  /** Checks whether it may send traffic from a host to an app. A planned stop waits for such hosts. */
+  canSend(hostId: HostId, appKey: string): boolean;
   /** Counts the requests in flight from this host to these containers, without WebSockets. A replica is stopped only after they end. */
   countRequests?(addresses: readonly string[], signal: AbortSignal): Promise<number>;
 }
@@ -47,8 +47,8 @@ export interface NetworkHandle {
   publicDns(): { readonly served: PublicDns | undefined; readonly status: PublicDnsStatus | undefined };
   /** Starts a round soon. */
   wake(): void;
-  /** Returns the current services, by `stack/app`. */
-  services(): ReadonlyMap<string, NetworkService>;
+  /** Returns the current apps, by `stack/app`. */
+  apps(): ReadonlyMap<string, NetworkApp>;
   /** Returns the zones of the hosts that get visitors, for `preferZone`. It is undefined if there is no zone to prefer. */
   localityOf(isSender: (hostId: HostId) => boolean): Locality | undefined;
 }

@@ -1,7 +1,7 @@
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { DatabaseLinkRecord } from '../../../protocol/schemas/data/database-link.ts';
 import { NetworkExceptionsRecord } from '../../../protocol/schemas/traffic/egress.ts';
-import { LanLeaseRecord, NetworkRecord, ServiceAddressRecord } from '../../../protocol/schemas/traffic/network.ts';
+import { AppAddressRecord, LanLeaseRecord, NetworkRecord } from '../../../protocol/schemas/traffic/network.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
 /** Named networks. The default network of a stack has no record. */
@@ -14,9 +14,9 @@ export const networkRecords = defineRecordKind({
 });
 
 /** The virtual IP address allocated to each app, and to each of its roles. */
-export const serviceAddressRecords = defineRecordKind({
+export const appAddressRecords = defineRecordKind({
   name: 'vips',
-  schema: ServiceAddressRecord,
+  schema: AppAddressRecord,
   path: (stack: string, app: string, role?: string | undefined) =>
     `${stack}/${app}${role === undefined ? '' : `/${role}`}`,
   idOf: ({ stack, app, role }): [string, string, (string | undefined)?] => [stack, app, role],
@@ -51,4 +51,4 @@ export const linkRecords = defineRecordKind({
 });
 
 /** Returns `stack/app` from the key of an app, or of its version, address or exceptions. */
-export const serviceOfKey = (key: string): string => key.split('/', 3).slice(1).join('/');
+export const appOfKey = (key: string): string => key.split('/', 3).slice(1).join('/');

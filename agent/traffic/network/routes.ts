@@ -4,11 +4,11 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { AppName, Name } from '../../../protocol/schemas/foundation/common.ts';
 import {
+  AppAddress,
   DEFAULT_NETWORK,
   Network,
   NetworkCheck,
   NetworkRequest,
-  Service,
 } from '../../../protocol/schemas/traffic/network.ts';
 import { run } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
@@ -124,46 +124,46 @@ export const networkRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
   );
 };
 
-/** Registers the routes that show each app's service address and endpoints. */
-export const serviceRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
+/** Registers the routes that show each app's address and endpoints. */
+export const appAddressRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
   app.get(
-    '/v1/services',
+    '/v1/app-addresses',
     {
       config: requires('read', 'stack'),
       schema: {
-        operationId: 'listServices',
-        description: "Lists each app's service address, networks and endpoints.",
+        operationId: 'listAppAddresses',
+        description: "Lists each app's address, networks and endpoints.",
         tags,
         querystring: query({ ...stackQuery, ...pageQuery }),
-        response: responses({ 200: pageOf(Service) }),
+        response: responses({ 200: pageOf(AppAddress) }),
       },
     },
     (request) =>
       pageOfItems(
-        inReadableStacks(request, platform.services(request.query.stack)),
+        inReadableStacks(request, platform.appAddresses(request.query.stack)),
         ({ stack, app }) => `${stack}/${app}`,
         request.query,
       ),
   );
 
   app.get(
-    '/v1/stacks/:stack/apps/:app/service',
+    '/v1/stacks/:stack/apps/:app/address',
     {
       config: requires('read', 'app'),
       schema: {
-        operationId: 'getService',
-        summary: "Get an app's service address and endpoints",
+        operationId: 'getAppAddress',
+        summary: "Get an app's address and endpoints",
         description:
-          "Returns an app's service address, networks and endpoints. A host with the container network turned off reports no endpoints.",
+          "Returns an app's address, networks and endpoints. A host with the container network turned off reports no endpoints.",
         tags,
         params: Type.Object({ stack: Name, app: AppName }),
-        response: responses({ 200: ref(Service) }),
+        response: responses({ 200: ref(AppAddress) }),
       },
     },
     ({ params: names }) => {
-      const service = platform.service(names.stack, names.app);
-      if (service === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', names));
-      return service;
+      const appAddress = platform.appAddress(names.stack, names.app);
+      if (appAddress === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', names));
+      return appAddress;
     },
   );
 };

@@ -118,7 +118,7 @@ export class Withdrawals {
     const isRouted = ({ id, hostId, phase }: NetworkContainer) =>
       hostId === from && phase === undefined && stopping.has(id);
     const applied = await controller.waitFor(
-      ({ services }) => !services.values().some(({ containers }) => containers.some(isRouted)),
+      ({ apps }) => !apps.values().some(({ containers }) => containers.some(isRouted)),
       APPLY_MS,
     );
     // A host that still routes to them has, in effect, a request in flight.

@@ -14,7 +14,7 @@ export const sharedLimitNames = [
   'clusters',
   'networks',
   'routes',
-  'service-addresses',
+  'app-addresses',
   'floating-addresses',
   'namespaces',
   'repositories',

@@ -117,7 +117,7 @@ export type Network = Type.Static<typeof Network>;
 
 export const NetworkRequest = requestBody('NetworkRequest', { name: Name, ...networkOptions });
 
-/** The address range of the mesh. The first half is divided into host subnets, and the second half holds service addresses. */
+/** The address range of the mesh. The first half is divided into host subnets, and the second half holds app addresses. */
 export const NetworkSettings = Type.Object({ range: Cidr });
 export type NetworkSettings = Type.Static<typeof NetworkSettings>;
 
@@ -135,7 +135,7 @@ export const SubnetRecord = Type.Object({
 export type SubnetRecord = Type.Static<typeof SubnetRecord>;
 
 /** The virtual IP address allocated to an app, or to one of its roles. */
-export const ServiceAddressRecord = Type.Object({
+export const AppAddressRecord = Type.Object({
   stack: Name,
   app: AppName,
   appUid: Type.String({ maxLength: 64 }),
@@ -144,7 +144,7 @@ export const ServiceAddressRecord = Type.Object({
   /** If two apps are allocated the same address, the older allocation wins. */
   claimedAt: Timestamp,
 });
-export type ServiceAddressRecord = Type.Static<typeof ServiceAddressRecord>;
+export type AppAddressRecord = Type.Static<typeof AppAddressRecord>;
 
 /** A container's lease of an address on a macvlan network. */
 export const LanLeaseRecord = Type.Object({
@@ -158,7 +158,7 @@ export const LanLeaseRecord = Type.Object({
 export type LanLeaseRecord = Type.Static<typeof LanLeaseRecord>;
 
 /** A ready replica that receives a service's traffic. */
-export const ServiceEndpoint = Type.Object(
+export const AppEndpoint = Type.Object(
   {
     containerId: ContainerIdSchema,
     hostId: HostIdSchema,
@@ -175,12 +175,12 @@ export const ServiceEndpoint = Type.Object(
       }),
     ),
   },
-  { $id: 'ServiceEndpoint' },
+  { $id: 'AppEndpoint' },
 );
-export type ServiceEndpoint = Type.Static<typeof ServiceEndpoint>;
+export type AppEndpoint = Type.Static<typeof AppEndpoint>;
 
 /** An app as other containers see it. */
-export const Service = Type.Object(
+export const AppAddress = Type.Object(
   {
     stack: Name,
     app: AppName,
@@ -189,20 +189,17 @@ export const Service = Type.Object(
     networks: Type.Array(NetworkAttachment),
     /** Present if its names resolve to the endpoints, not to `address`. */
     endpointMode: Type.Optional(Type.Literal('dnsrr')),
-    endpoints: Type.Array(ServiceEndpoint),
+    endpoints: Type.Array(AppEndpoint),
     roles: Type.Optional(
-      Type.Array(
-        Type.Object({ name: RoleName, address: Type.Optional(Ipv4), endpoints: Type.Array(ServiceEndpoint) }),
-        {
-          description: 'Where each name `ROLE.APP` leads.',
-        },
-      ),
+      Type.Array(Type.Object({ name: RoleName, address: Type.Optional(Ipv4), endpoints: Type.Array(AppEndpoint) }), {
+        description: 'Where each name `ROLE.APP` leads.',
+      }),
     ),
     ...NetworkExceptions.properties,
   },
-  { $id: 'Service' },
+  { $id: 'AppAddress' },
 );
-export type Service = Type.Static<typeof Service>;
+export type AppAddress = Type.Static<typeof AppAddress>;
 
 /** The result of one network check, run from the host that serves the request. */
 export const NetworkCheck = Type.Object(

@@ -6,7 +6,7 @@ import { command, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/req
 import { RoleName } from '../workloads/role.ts';
 import { VersionSpec } from '../workloads/version.ts';
 import { CertificateWarning } from './certificate.ts';
-import { Port, ServiceEndpoint } from './network.ts';
+import { AppEndpoint, Port } from './network.ts';
 import { AwaitedPorts } from './route-health.ts';
 import { AddressRange, policyLimits, RoutePolicy } from './route-policy.ts';
 
@@ -205,7 +205,7 @@ export const BreakerState = Type.Union([Type.Literal('closed'), Type.Literal('op
 
 export const RouteEndpoint = Type.Object(
   {
-    ...ServiceEndpoint.properties,
+    ...AppEndpoint.properties,
     hostName: Type.String(),
     /** Each host has its own breaker for the endpoint. This is the worst of their states. Present together with `stats`. */
     breaker: Type.Optional(BreakerState),

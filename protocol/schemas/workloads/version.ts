@@ -258,7 +258,7 @@ const MainSpec = Type.Object(
     ...networkSpecFields,
     endpointMode: Type.Optional(
       Type.Literal('dnsrr', {
-        description: "The app's names resolve to the addresses of its replicas. Default: to one service address.",
+        description: "The app's names resolve to the addresses of its replicas. Default: to one app address.",
       }),
     ),
     zoneRouting: Type.Optional(

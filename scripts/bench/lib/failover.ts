@@ -21,7 +21,7 @@ async function nextUpdate(cluster: RealCluster): Promise<{ source: RealHost; cli
   return waitFor('an update of the standby', hasUpdate, WAIT_MS);
 }
 
-/** Measures the time from a power cut until a client on a third host gets a response from the app's service address. */
+/** Measures the time from a power cut until a client on a third host gets a response from the app's address. */
 export async function measureFailover() {
   await using cleanup = new AsyncDisposableStack();
   const cluster = await RealCluster.up({ purpose: 'b', hosts: 3 });
@@ -30,8 +30,8 @@ export async function measureFailover() {
   const spec = { command: ['sh', '-c', APP], volumes: [{ name: 'data', target: '/data' }] };
   await deployed(cluster.host(1), 'bench/app', { spec });
   await cluster.host(1).exec('shoal', 'volume', 'update', 'bench/data', '--standby', '10s', '--auto-failover');
-  const services = await cluster.host(1).api<{ items: { address?: string }[] }>('GET', '/v1/services');
-  const url = `http://${services.body.items[0]?.address}/`;
+  const addresses = await cluster.host(1).api<{ items: { address?: string }[] }>('GET', '/v1/app-addresses');
+  const url = `http://${addresses.body.items[0]?.address}/`;
   const times = [];
   for (let run = 0; run < runs(3); run++) {
     const { source, client } = await nextUpdate(cluster);

@@ -158,15 +158,15 @@ it("leads from a request to its container's lines, searches a time range, and na
   await page.getByText('Includes earlier versions and removed containers.').waitFor();
 });
 
-it("shows an app's URLs, service address and names, and the addresses of its containers", async () => {
+it("shows an app's URLs, app address and names, and the addresses of its containers", async () => {
   await visit('apps/shop/web');
   await page.getByRole('list', { name: 'URLs' }).getByRole('link', { name: 'https://shop.example.com' }).waitFor();
   await row('10.208.0.2').getByRole('link').first().click();
   await page.locator('.crumbs').getByText('10.208.0.2').waitFor();
   await visit('apps/shop/web?tab=network');
-  const service = await page.getByRole('region', { name: 'Service' }).innerText();
-  expect(service).toContain(mesh.service('shop', 'web')?.address);
-  expect(service).toContain('web.shop.internal');
+  const app = await page.getByRole('region', { name: 'Address', exact: true }).innerText();
+  expect(app).toContain(mesh.appAddress('shop', 'web')?.address);
+  expect(app).toContain('web.shop.internal');
 });
 
 it('adds, edits and deletes a route, and keeps a concurrent change', async () => {
@@ -302,7 +302,7 @@ it('limits the egress of a network, and exempts an app', async () => {
   await button('Edit exceptions').click();
   await field('Send from any address').check();
   await submit('Save');
-  expect(mesh.service('shop', 'web')).toMatchObject({ canUseAnyAddress: true });
+  expect(mesh.appAddress('shop', 'web')).toMatchObject({ canUseAnyAddress: true });
 });
 
 it('warns about certificates, uploads and deletes one, and downloads the CA', async () => {

@@ -46,7 +46,7 @@ describe('two zones', { tags: 'long' }, () => {
   const until = (...expected: string[]) =>
     waitFor(`the split ${expected.join(' ')}`, async () => (await paths()).join(' ') === expected.join(' '));
 
-  it('keep the traffic of service addresses and routes, also after an agent restart', async () => {
+  it('keep the traffic of app addresses and routes, also after an agent restart', async () => {
     await deployed(h1, 'shop/web', { replicas: 2, spec: echoServer('one') });
     await addRoute(h1, 'shop/web', { protocol: 'http', host: 'shop.test', targetPort: 8_000 });
     await addRoute(h1, 'shop/web', { protocol: 'tcp', port: 7_000, targetPort: 8_000 });

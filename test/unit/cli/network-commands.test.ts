@@ -56,7 +56,7 @@ test('app show tells how other containers reach the app', async () => {
   api
     .json('GET /v1/stacks/shop/apps/db', { stack: 'shop', name: 'db', deployments: [] })
     .list('GET /v1/containers', []);
-  api.list('GET /v1/routes', []).json('GET /v1/stacks/shop/apps/db/service', {
+  api.list('GET /v1/routes', []).json('GET /v1/stacks/shop/apps/db/address', {
     stack: 'shop',
     app: 'db',
     address: '10.216.0.7',
@@ -64,7 +64,7 @@ test('app show tells how other containers reach the app', async () => {
     endpoints: [{ address: '10.208.0.2' }, { address: '10.208.2.2', isCanary: true }],
   });
   const { stdout } = await run('app show shop/db');
-  expect(stdout).toMatch(/service address +10\.216\.0\.7\ndns names +db db\.shop db\.shop\.internal\n/);
+  expect(stdout).toMatch(/app address +10\.216\.0\.7\ndns names +db db\.shop db\.shop\.internal\n/);
   expect(stdout).toMatch(/networks +default \(as postgres\)\nendpoints +10\.208\.0\.2, 10\.208\.2\.2 \(canary\)/);
 });
 

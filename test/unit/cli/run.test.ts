@@ -645,7 +645,7 @@ test.each([
 });
 
 test('status reports that the connected member is isolated', async () => {
-  for (const list of ['hosts', 'apps', 'containers', 'operations', 'routes', 'services'])
+  for (const list of ['hosts', 'apps', 'containers', 'operations', 'routes', 'app-addresses'])
     api.list(`GET /v1/${list}`, []);
   api.json('GET /v1', { isolated: true });
   expect((await shoal(api.url, ['status'])).stdout).toMatch(/^isolated +this member lost contact/m);

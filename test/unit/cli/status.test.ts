@@ -16,7 +16,8 @@ test('status warns while two replicas on live hosts claim one role', async () =>
     phase: 'running',
     roles: [{ name: 'primary', sinceMs: 1, isOutranked }],
   });
-  for (const name of ['hosts', 'apps', 'operations', 'routes', 'volumes', 'services']) api.list(`GET /v1/${name}`, []);
+  for (const name of ['hosts', 'apps', 'operations', 'routes', 'volumes', 'app-addresses'])
+    api.list(`GET /v1/${name}`, []);
   api
     .json('GET /v1', {})
     .list('GET /v1/containers', [
@@ -32,7 +33,7 @@ test('status warns while two replicas on live hosts claim one role', async () =>
 test('status shows a running app as degraded while no replica has one of its roles', async () => {
   const api = await FakeApi.start();
   onTestFinished(() => api.stop());
-  const service = (app: string, endpoints: object[], holders: object[]) => ({
+  const app = (app: string, endpoints: object[], holders: object[]) => ({
     stack: 'shop',
     app,
     endpoints,
@@ -42,7 +43,7 @@ test('status shows a running app as degraded while no replica has one of its rol
     api.list(`GET /v1/${name}`, []);
   api
     .json('GET /v1', {})
-    .list('GET /v1/services', [service('db', [{}], []), service('held', [{}], [{}]), service('stopped', [], [])]);
+    .list('GET /v1/app-addresses', [app('db', [{}], []), app('held', [{}], [{}]), app('stopped', [], [])]);
   const { stdout } = await shoal(api.url, ['status']);
   expect(stdout.match(/degraded +No replica of \S+/g)).toEqual([expect.stringContaining('shop/db')]);
 });
@@ -50,7 +51,7 @@ test('status shows a running app as degraded while no replica has one of its rol
 test('status adds the alerts that it does not show in another way, and notify alerts lists all', async () => {
   const api = await FakeApi.start();
   onTestFinished(() => api.stop());
-  for (const name of ['hosts', 'apps', 'operations', 'routes', 'volumes', 'containers', 'services'])
+  for (const name of ['hosts', 'apps', 'operations', 'routes', 'volumes', 'containers', 'app-addresses'])
     api.list(`GET /v1/${name}`, []);
   const kinds = ['disk.full', 'host.memory', 'standby.stale'];
   api.json('GET /v1', {}).list(
@@ -77,7 +78,7 @@ test('app set --alert keeps the other thresholds, and refuses a wrong one', asyn
 test('status says that a restored mesh waits for old hosts, and restore status says how a worker rejoins', async () => {
   const api = await FakeApi.start();
   onTestFinished(() => api.stop());
-  for (const name of ['hosts', 'apps', 'operations', 'routes', 'volumes', 'containers', 'services'])
+  for (const name of ['hosts', 'apps', 'operations', 'routes', 'volumes', 'containers', 'app-addresses'])
     api.list(`GET /v1/${name}`, []);
   const hosts = [
     { hostId: 'a', name: 'h2' },

@@ -146,7 +146,7 @@ test.each([
   ['host rm h1', 'volumes on it: shop/data'],
   ['host rm h1 --reason lost', 'volumes on it: shop/data'],
 ])('%s says "%s"', async (line, text) => {
-  for (const name of ['containers', 'hosts', 'apps', 'operations', 'routes', 'services'])
+  for (const name of ['containers', 'hosts', 'apps', 'operations', 'routes', 'app-addresses'])
     api.list(`GET /v1/${name}`, []);
   api
     .list('GET /v1/volumes', [{ ...data, status: 'missing', detail: 'The data is gone.' }])

@@ -4,7 +4,7 @@ import { countFinished } from '../../../../protocol/ended-replicas.ts';
 import { shownRolesOf } from '../../../../protocol/held-roles.ts';
 import { hostProblems } from '../../../../protocol/host-problems.ts';
 import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
-import type { Service } from '../../../../protocol/schemas/traffic/network.ts';
+import type { AppAddress } from '../../../../protocol/schemas/traffic/network.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
 import { backupProblems } from '../../backup-checks.ts';
 import { nextStep } from '../../cli-error.ts';
@@ -34,7 +34,7 @@ function addStatus(program: Command, handle: Handle): void {
 
 async function showStatus(session: Session): Promise<void> {
   const api = await session.api();
-  const [mesh, hosts, apps, containers, operations, volumes, routes, services, storage, backups, alerts = []] =
+  const [mesh, hosts, apps, containers, operations, volumes, routes, appAddresses, storage, backups, alerts = []] =
     await Promise.all([
       api.call('getMesh'),
       api.list('listHosts'),
@@ -43,7 +43,7 @@ async function showStatus(session: Session): Promise<void> {
       api.list('listOperations'),
       relatedVolumes(session),
       api.list('listRoutes'),
-      api.list('listServices'),
+      api.list('listAppAddresses'),
       storageProblems(api),
       backupProblems(api),
       api.list('listAlerts').catch(ignoreRefusal),
@@ -54,7 +54,7 @@ async function showStatus(session: Session): Promise<void> {
   const floatingProblems = floating.flatMap(({ problems }) => problems.map(({ detail }) => printableLine(detail)));
   const failing = [
     ...routes.flatMap(({ stack, app, problem }) => (problem ? { app: `${stack}/${app}`, detail: problem.detail } : [])),
-    ...services.flatMap(vacantRolesOf),
+    ...appAddresses.flatMap(vacantRolesOf),
   ];
   const degraded = new Set(failing.map(({ app }) => app)).size;
   const unhealthy = hosts.flatMap(({ name, networkProblem, proxyProblem }) => {
@@ -137,7 +137,7 @@ async function showStatus(session: Session): Promise<void> {
 }
 
 /** Such an app looks healthy, although the clients of that role reach nothing. */
-const vacantRolesOf = ({ stack, app, endpoints, roles = [] }: Service) =>
+const vacantRolesOf = ({ stack, app, endpoints, roles = [] }: AppAddress) =>
   roles
     .filter((role) => endpoints.length > 0 && role.endpoints.length === 0)
     .map(({ name }) => ({

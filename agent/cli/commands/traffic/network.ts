@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
+import { appNamesOf } from '../../../../protocol/app-names.ts';
 import { localShareOf } from '../../../../protocol/local-share.ts';
-import type { Macvlan, Network, NetworkAttachment, Service } from '../../../../protocol/schemas/traffic/network.ts';
-import { serviceNamesOf } from '../../../../protocol/service-names.ts';
+import type { AppAddress, Macvlan, Network, NetworkAttachment } from '../../../../protocol/schemas/traffic/network.ts';
 import { usageError } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
@@ -72,30 +72,30 @@ export const formatAttachments = (attachments: readonly NetworkAttachment[]): st
     .map(({ name, aliases = [] }) => (aliases.length === 0 ? name : `${name} (as ${aliases.join(', ')})`))
     .join(', ');
 
-function endpointText(endpoint: Service['endpoints'][number], { endpoints, endpointMode }: Service): string {
+function endpointText(endpoint: AppAddress['endpoints'][number], { endpoints, endpointMode }: AppAddress): string {
   const share = endpointMode === 'dnsrr' ? undefined : localShareOf(endpoint, endpoints);
   const notes = [endpoint.isCanary && 'canary', share && `zone ${endpoint.zone || '(none)'}, ${share} from this host`];
   return notes.some(Boolean) ? `${endpoint.address} (${notes.filter(Boolean).join(', ')})` : endpoint.address;
 }
 
 /** Returns the fields of `shoal app show` that tell how other containers reach the app. */
-export const serviceFields = (service: Service) =>
+export const appAddressFields = (appAddress: AppAddress) =>
   [
-    ['service address', service.address],
-    ['endpoint mode', service.endpointMode],
+    ['app address', appAddress.address],
+    ['endpoint mode', appAddress.endpointMode],
     [
       'dns names',
-      service.networks.length + service.endpoints.length === 0
+      appAddress.networks.length + appAddress.endpoints.length === 0
         ? undefined
-        : Object.values(serviceNamesOf(service)).join(' '),
+        : Object.values(appNamesOf(appAddress)).join(' '),
     ],
-    ...(service.roles ?? []).map(({ name, address = 'no address', endpoints }) => {
+    ...(appAddress.roles ?? []).map(({ name, address = 'no address', endpoints }) => {
       const holders = endpoints.map((endpoint) => endpoint.address).join(', ') || 'no replica';
-      return ['role', `${name}.${serviceNamesOf(service).short} (${address}) -> ${holders}`] as const;
+      return ['role', `${name}.${appNamesOf(appAddress).short} (${address}) -> ${holders}`] as const;
     }),
-    ['networks', formatAttachments(service.networks)],
-    ['exceptions', formatExceptions(service)],
-    ['endpoints', service.endpoints.map((endpoint) => endpointText(endpoint, service)).join(', ')],
+    ['networks', formatAttachments(appAddress.networks)],
+    ['exceptions', formatExceptions(appAddress)],
+    ['endpoints', appAddress.endpoints.map((endpoint) => endpointText(endpoint, appAddress)).join(', ')],
   ] as const;
 
 async function listNetworks(session: Session): Promise<void> {

@@ -38,7 +38,7 @@ import { relatedVolumes } from '../../volume-notes.ts';
 import { runTable } from '../inspection/job.ts';
 import { policyText } from '../stacks/autoscale.ts';
 import { addUsage } from '../tenancy/usage.ts';
-import { serviceFields } from '../traffic/network.ts';
+import { appAddressFields } from '../traffic/network.ts';
 import { containerTable } from './container.ts';
 
 interface SettingFlags extends RolloutFlags {
@@ -222,10 +222,10 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
   const routes = await api.list('listRoutes', { query: name });
   const urls = namedFirst(routes).flatMap((route) => route.urls);
   const problems = routes.flatMap(({ problem }) => problem ?? []);
-  const { item: service } = await api.find('getService', { params: name });
+  const { item: appAddress } = await api.find('getAppAddress', { params: name });
   const volumes = await relatedVolumes(session, name);
   if (session.options.json === true)
-    return session.json({ ...app, urls, ...(problems.length > 0 && { problems }), service, containers, volumes });
+    return session.json({ ...app, urls, ...(problems.length > 0 && { problems }), appAddress, containers, volumes });
   const loss = app.onHostLoss;
   const isDegraded =
     !isAsleep(app) && app.deployments.some(({ cluster, replicas }) => readyCount(app, cluster, containers) < replicas);
@@ -248,7 +248,7 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ...volumes.map(
       (volume) => ['volume', `${volumeName(volume)} on ${volumeLocation(volume) ?? 'no host yet'}`] as const,
     ),
-    ...(service === undefined ? [] : serviceFields(service)),
+    ...(appAddress === undefined ? [] : appAddressFields(appAddress)),
     ['latest version', app.latestVersion || undefined],
     ['metrics', app.metrics && formatMetricsEndpoint(app.metrics)],
     ['sleeps after', app.sleepAfterMs && writeDuration(app.sleepAfterMs)],

@@ -2,7 +2,7 @@ import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Sleeper } from '../../../traffic/ingress/core/proxy-state.ts';
-import { type RouteTable, serviceOf } from '../../../traffic/ingress/core/route-table.ts';
+import { appKeyOf, type RouteTable } from '../../../traffic/ingress/core/route-table.ts';
 import { activeSchedule } from '../../../workloads/apps/core/autoscale-policy.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
@@ -68,8 +68,8 @@ export function obstacleOf(view: CatalogView, app: App, unit: Unit, table: Route
     return msg('sleep.other-traffic');
   const user = table.served.find(({ stack, options: { fallback, policies = [] } = {} }) =>
     [fallback, ...policies.map(({ forwardAuth }) => forwardAuth)].some(
-      (target) => target !== undefined && 'app' in target && serviceOf({ stack, ...target }) === keyOf(app),
+      (target) => target !== undefined && 'app' in target && appKeyOf({ stack, ...target }) === keyOf(app),
     ),
   );
-  return user && msg('sleep.serves-route', { app: serviceOf(user) });
+  return user && msg('sleep.serves-route', { app: appKeyOf(user) });
 }

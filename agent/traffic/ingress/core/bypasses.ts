@@ -7,7 +7,7 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { versionRecords } from '../../../workloads/apps/records.ts';
-import { serviceOf } from './route-table.ts';
+import { appKeyOf } from './route-table.ts';
 
 /** A way to reach a container port that avoids the access policy of a route. */
 export interface Bypass {
@@ -69,7 +69,7 @@ export function findBypasses(routes: readonly RouteRecord[], view: CatalogView):
   return routes.flatMap((route) => {
     const restricting = route.internal === true ? [] : policiesOf(route).filter((policy) => rulesOf(policy).length > 0);
     if (restricting.length === 0) return [];
-    const params = { route: formatRoute(route), app: serviceOf(route), port: route.targetPort };
+    const params = { route: formatRoute(route), app: appKeyOf(route), port: route.targetPort };
     const others = routes.filter(
       (other) =>
         other.id !== route.id && reaches(other, route) && restricting.some((policy) => avoids(other, route, policy)),

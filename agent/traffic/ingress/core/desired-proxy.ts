@@ -7,15 +7,15 @@ import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-pol
 import { MultiMap } from '../../../foundation/lib/core/multi-map.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { engineName } from '../../../workloads/runtime/core/engine-name.ts';
-import { inRole, type NetworkService, type NetworkState } from '../../network/core/network-state.ts';
+import { inRole, type NetworkApp, type NetworkState } from '../../network/core/network-state.ts';
 import { type Locality, preferZone } from '../../network/core/prefer-zone.ts';
 import type { ProxyBackend, ProxyPassthrough, ProxyPolicy, ProxyRoute, ProxyState, Sleeper } from './proxy-state.ts';
-import { nameOf, type RouteTable, serviceOf } from './route-table.ts';
+import { appKeyOf, nameOf, type RouteTable } from './route-table.ts';
 
 export interface DesiredProxyInput {
   readonly table: RouteTable;
   /** By `stack/app`. */
-  readonly services: ReadonlyMap<string, NetworkService>;
+  readonly apps: ReadonlyMap<string, NetworkApp>;
   /** By `stack/app`. */
   readonly sleepers?: ReadonlyMap<string, Sleeper>;
   readonly tls: Pick<ProxyState, 'certificates' | 'acmeThumbprint'> & { readonly isChallengePortNeeded?: boolean };
@@ -43,15 +43,15 @@ export const servedNames = ({ served, settings, holders }: RouteTable): readonly
 export function kernelRules({ served }: RouteTable): Pick<NetworkState, 'portForwards' | 'proxyRedirects'> {
   const routes = byId(served).map((route) => ({
     ...route,
-    service: serviceOf(route),
+    appKey: appKeyOf(route),
     port: route.port ?? route.targetPort,
   }));
   return {
-    portForwards: routes.flatMap(({ protocol, port, service, targetPort, role }) =>
-      protocol === 'tcp' || protocol === 'udp' ? { protocol, port, service, targetPort, ...(role && { role }) } : [],
+    portForwards: routes.flatMap(({ protocol, port, appKey, targetPort, role }) =>
+      protocol === 'tcp' || protocol === 'udp' ? { protocol, port, appKey, targetPort, ...(role && { role }) } : [],
     ),
-    proxyRedirects: routes.flatMap(({ internal, service, port, assignedPort }) =>
-      internal === true && assignedPort !== undefined ? { service, port, proxyPort: assignedPort } : [],
+    proxyRedirects: routes.flatMap(({ internal, appKey, port, assignedPort }) =>
+      internal === true && assignedPort !== undefined ? { appKey, port, proxyPort: assignedPort } : [],
     ),
   };
 }
@@ -87,19 +87,19 @@ export function desiredProxy(input: DesiredProxyInput): ProxyState {
   };
 }
 
-/** Indexes the routes by each service that they send traffic to: their own, a fallback, or one that authenticates. */
-export function routesByService({ served }: RouteTable): MultiMap<string, RouteRecord> {
+/** Indexes the routes by each app that they send traffic to: their own, a fallback, or one that authenticates. */
+export function routesByApp({ served }: RouteTable): MultiMap<string, RouteRecord> {
   const index = new MultiMap<string, RouteRecord>();
   for (const route of served) {
     const { fallback, policies = [] } = route.options ?? {};
     const targets = [route, fallback, ...policies.map(({ forwardAuth }) => forwardAuth)];
     for (const target of targets)
-      if (target !== undefined && 'app' in target) index.add(serviceOf({ stack: route.stack, ...target }), route);
+      if (target !== undefined && 'app' in target) index.add(appKeyOf({ stack: route.stack, ...target }), route);
   }
   return index;
 }
 
-/** Computes only the routes whose services have changed. Returns undefined if more than their endpoints may have changed. */
+/** Computes only the routes whose apps have changed. Returns undefined if more than their endpoints may have changed. */
 export function changedRoutes(
   routes: readonly RouteRecord[],
   state: ProxyState,
@@ -112,9 +112,9 @@ export function changedRoutes(
   return own.filter(({ protocol }) => protocol === 'http').map((route) => proxyRouteOf(route, input));
 }
 
-function passthroughOf(route: RouteRecord, { services }: DesiredProxyInput): ProxyPassthrough | undefined {
+function passthroughOf(route: RouteRecord, { apps }: DesiredProxyInput): ProxyPassthrough | undefined {
   const { id, protocol, host, targetPort: port, proxyProtocol: sendsProxyProtocol = false } = route;
-  const address = inRole(services.get(serviceOf(route)), route.role)?.address;
+  const address = inRole(apps.get(appKeyOf(route)), route.role)?.address;
   return protocol === 'tls' && host !== undefined
     ? { id, host, ...(address && { address }), port, sendsProxyProtocol }
     : undefined;
@@ -123,7 +123,7 @@ function passthroughOf(route: RouteRecord, { services }: DesiredProxyInput): Pro
 function proxyPolicyOf(
   { forwardAuth, teamOnly, ...rules }: RoutePolicy,
   route: RouteRecord,
-  { table, services, locality }: DesiredProxyInput,
+  { table, apps, locality }: DesiredProxyInput,
 ): ProxyPolicy {
   const { stack, app } = route;
   const team = table.teams.get(stack) ?? '';
@@ -132,8 +132,8 @@ function proxyPolicyOf(
   const { stack: authStack = stack, port, path = '/', copyHeaders = [] } = forwardAuth;
   // After a transfer to another team, that app gets no request, and so admits none.
   const isSameTeam = (table.teams.get(authStack) ?? '') === team;
-  const service = isSameTeam ? services.get(serviceOf({ stack: authStack, app: forwardAuth.app })) : undefined;
-  return { ...policy, forwardAuth: { backend: backendOf(route, service, port, locality), path, copyHeaders } };
+  const networkApp = isSameTeam ? apps.get(appKeyOf({ stack: authStack, app: forwardAuth.app })) : undefined;
+  return { ...policy, forwardAuth: { backend: backendOf(route, networkApp, port, locality), path, copyHeaders } };
 }
 
 const breakerOf = (options: RouteOptions): ProxyRoute['breaker'] => ({
@@ -145,11 +145,11 @@ const breakerOf = (options: RouteOptions): ProxyRoute['breaker'] => ({
   ...(options.breakerErrorPercent ? { errorPercent: options.breakerErrorPercent } : {}),
 });
 
-function sleepOf({ unit, team, isClosed, waking }: Sleeper, services: DesiredProxyInput['services']) {
-  return { unit, team, isHeld: isClosed || waking.some((name) => !services.get(name)?.endpoints.length) };
+function sleepOf({ unit, team, isClosed, waking }: Sleeper, apps: DesiredProxyInput['apps']) {
+  return { unit, team, isHeld: isClosed || waking.some((name) => !apps.get(name)?.endpoints.length) };
 }
 
-/** Returns the services whose routes may hold requests differently than before, if the services in `changed` have changed. */
+/** Returns the apps whose routes may hold requests differently than before, if the apps in `changed` have changed. */
 export function changedSleepers(
   { sleepers: before = new Map<string, Sleeper>() }: DesiredProxyInput,
   { sleepers: after = new Map<string, Sleeper>() }: DesiredProxyInput,
@@ -162,14 +162,14 @@ export function changedSleepers(
 }
 
 function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute {
-  const { table, services, gateway } = input;
+  const { table, apps, gateway } = input;
   const { id, stack, app, assignedPort } = route;
   const options = route.options ?? defaultRouteOptions;
   const host = nameOf(route, table.settings.domain);
   const backend = (name: string, port: number, role?: string) =>
-    backendOf(route, inRole(services.get(serviceOf({ stack, app: name })), role), port, input.locality);
+    backendOf(route, inRole(apps.get(appKeyOf({ stack, app: name })), role), port, input.locality);
   const { fallback, policies, accessLog = 'on' } = options;
-  const sleeper = input.sleepers?.get(serviceOf(route));
+  const sleeper = input.sleepers?.get(appKeyOf(route));
   return {
     id,
     ...(host === undefined ? {} : { host }),
@@ -186,7 +186,7 @@ function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute 
     ...(assignedPort === undefined
       ? {}
       : { listen: { ...(route.internal === true ? { address: gateway } : {}), port: assignedPort } }),
-    ...(sleeper && { sleep: sleepOf(sleeper, services) }),
+    ...(sleeper && { sleep: sleepOf(sleeper, apps) }),
     backend: backend(app, route.targetPort, route.role),
     ...(fallback && {
       fallback:
@@ -202,12 +202,12 @@ function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute 
   };
 }
 
-/** Returns the endpoints with the local weights of a route. Those of the service assume that every host sends, not only the ingress hosts. */
+/** Returns the endpoints with the local weights of a route. Those of the app assume that every host sends, not only the ingress hosts. */
 export function routedEndpoints(
   { protocol, internal }: RouteRecord,
-  endpoints: NetworkService['endpoints'],
+  endpoints: NetworkApp['endpoints'],
   locality: Locality | undefined,
-): NetworkService['endpoints'] {
+): NetworkApp['endpoints'] {
   if (protocol !== 'http' || internal === true || endpoints[0]?.localWeight === undefined) return endpoints;
   return preferZone(
     endpoints.map(({ localWeight: _, ...endpoint }) => endpoint),
@@ -217,21 +217,21 @@ export function routedEndpoints(
 
 function backendOf(
   route: RouteRecord,
-  service: NetworkService | undefined,
+  app: NetworkApp | undefined,
   port: number,
   locality: Locality | undefined,
 ): ProxyBackend {
-  if (service === undefined) return { port, endpoints: [] };
+  if (app === undefined) return { port, endpoints: [] };
   // Replicas in host mode share their host's address.
   const endpoints = new Map(
-    routedEndpoints(route, service.endpoints, locality).map(
+    routedEndpoints(route, app.endpoints, locality).map(
       ({ address, weight, isCanary, replica, containerId, localWeight, version }) => [
         address,
         {
           address,
           weight,
           isCanary,
-          container: engineName(service.stack, service.app, replica, containerId),
+          container: engineName(app.stack, app.app, replica, containerId),
           ...(localWeight !== undefined && { localWeight, version }),
         },
       ],
@@ -240,6 +240,6 @@ function backendOf(
   return {
     port,
     endpoints: [...endpoints.values()],
-    ...(service.canaryMatch && { canaryMatch: service.canaryMatch }),
+    ...(app.canaryMatch && { canaryMatch: app.canaryMatch }),
   };
 }

@@ -51,7 +51,7 @@ function* policiesFor(route: RouteRecord, candidates: readonly RouteRecord[]): G
 }
 
 /**
- * Returns the policies that a preview's route takes from its parent: those of the routes with the same service, port and path. A route
+ * Returns the policies that a preview's route takes from its parent: those of the routes with the same app, port and path. A route
  * without such a counterpart gets those of every protected route. It refuses all requests if the parent's routes are missing, as during its
  * removal, or if their policies are too many to combine.
  */

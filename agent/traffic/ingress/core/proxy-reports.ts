@@ -11,7 +11,7 @@ import type { OperationRecord } from '../../../../protocol/schemas/foundation/op
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { ProxyReport } from '../../../../protocol/schemas/traffic/route-health.ts';
 import type { SkippedItem } from './proxy-state.ts';
-import { type RouteTable, serviceOf } from './route-table.ts';
+import { appKeyOf, type RouteTable } from './route-table.ts';
 
 const HOSTS_NAMED_MAX = 5;
 /** An older operation gets no warning, because the proxies of today say nothing about it. */
@@ -39,7 +39,7 @@ export function describeSkipped(
 ): Message | undefined {
   if (kind === 'certificate') return msg('ingress.certificate-skipped', { host, name: id, reason });
   if (route === undefined) return undefined;
-  const params = { host, route: formatRoute(route), app: serviceOf(route), reason };
+  const params = { host, route: formatRoute(route), app: appKeyOf(route), reason };
   return kind === 'route'
     ? msg('ingress.route-skipped', params)
     : msg('ingress.endpoint-skipped', { ...params, address });
@@ -66,7 +66,7 @@ export function routeFindings(reports: readonly HostReport[]) {
       if (notLoaded !== undefined || first === undefined) return notLoaded;
       const names = all.map(({ host }) => host).sort();
       const hosts = names.length > HOSTS_NAMED_MAX ? [...names.slice(0, HOSTS_NAMED_MAX), '…'] : names;
-      const params = { route: formatRoute(route), app: serviceOf(route), hosts, reason: fromDetail(first) };
+      const params = { route: formatRoute(route), app: appKeyOf(route), hosts, reason: fromDetail(first) };
       return toDetail(msg('health.route-failing', params), 1_024);
     },
     skippedEndpointOf: ({ id }: RouteRecord) => skippedOf('endpoint', id),

@@ -27,7 +27,7 @@ export interface ProxyState {
 export interface ProxyPassthrough {
   readonly id: string;
   readonly host: string;
-  /** The service address of the app, which the kernel balances. Connections are closed while it is absent. */
+  /** The app address of the app, which the kernel balances. Connections are closed while it is absent. */
   readonly address?: string;
   readonly port: number;
   readonly sendsProxyProtocol: boolean;

@@ -27,6 +27,7 @@ import { ingressSettingsRecord, routeRecords } from '../records.ts';
 import { mergeOptions } from './merge-options.ts';
 import { validatePolicies } from './policy-validation.ts';
 import {
+  appKeyOf,
   assignAddress,
   conflictOf,
   describeConflict,
@@ -35,7 +36,6 @@ import {
   proxyProtocolPortsOf,
   type RouteTable,
   readRouteTable,
-  serviceOf,
   settle,
 } from './route-table.ts';
 import { normalizeAddress, normalizeName, validateRoute, whyReserved } from './route-validation.ts';
@@ -53,7 +53,7 @@ interface Target extends Pick<RouteRecord, 'stack' | 'app' | 'appUid'> {
 function identityOf(target: Pick<RouteRecord, 'stack' | 'app'>, request: RouteRequest): string {
   const { protocol, host, path, port, targetPort } = normalizeAddress(request);
   const address = host === undefined ? (port === undefined ? { targetPort } : { port }) : { host, path };
-  return JSON.stringify([serviceOf(target), protocol, address]);
+  return JSON.stringify([appKeyOf(target), protocol, address]);
 }
 
 /** Derives the id from the app and the address, so that adding a route again finds the existing one. */
@@ -67,11 +67,11 @@ function refuseSharedTlsName(route: RouteRecord, { served, settings }: RouteTabl
     (each) =>
       [route, each].some(({ protocol }) => protocol === 'tls') &&
       each.protocol !== route.protocol &&
-      serviceOf(each) !== serviceOf(route) &&
+      appKeyOf(each) !== appKeyOf(route) &&
       nameOf(each, settings.domain) === name,
   );
   if (other === undefined || name === undefined) return undefined;
-  const params = { name, route: formatRoute(other), app: serviceOf(other), id: other.id };
+  const params = { name, route: formatRoute(other), app: appKeyOf(other), id: other.id };
   return refuseField('conflict', '/host', msg('ingress.tls-name-shared', params));
 }
 
@@ -83,8 +83,8 @@ function decideRoute(
 ): { readonly ok: true; readonly route: RouteRecord } | Refused {
   const invalid = validateRoute(request);
   if (invalid !== undefined) return invalid;
-  const service = serviceOf({ stack, app });
-  if (!hasNetwork) return refuseField('conflict', '/app', msg('ingress.app-without-network', { app: service }));
+  const appKey = appKeyOf({ stack, app });
+  if (!hasNetwork) return refuseField('conflict', '/app', msg('ingress.app-without-network', { app: appKey }));
   const fallback = request.options?.fallback;
   if (fallback && 'app' in fallback && fallback.app !== app && readApp(view, stack, fallback.app) === undefined)
     return refuseField(
@@ -97,7 +97,7 @@ function decideRoute(
   // Ids are short enough to collide on purpose, and a route with a known id skips the checks of domains and conflicts.
   if (table.all.some((other) => other.id === id && identityOf(other, other) !== identityOf({ stack, app }, request)))
     return refuse('conflict', msg('teams.address-taken', { address: id }));
-  const siblings = table.all.filter((route) => serviceOf(route) === service);
+  const siblings = table.all.filter((route) => appKeyOf(route) === appKey);
   const before = siblings.find((route) => route.id === id);
   if (before === undefined && (table.all.length >= routeLimits.routes || siblings.length >= routeLimits.routesPerApp))
     return refuse(
@@ -105,7 +105,7 @@ function decideRoute(
       msg('ingress.too-many-routes', { max: routeLimits.routes, perApp: routeLimits.routesPerApp }),
     );
   if (request.role && request.role !== before?.role && !hasRole(request.role))
-    return refuseField('not-found', '/role', msg('roles.undeclared', { app: service, role: request.role }));
+    return refuseField('not-found', '/role', msg('roles.undeclared', { app: appKey, role: request.role }));
   const { role: oldRole, ...kept } = before ?? {};
   const role = request.role === undefined ? oldRole : request.role;
   const address = normalizeAddress(request);
@@ -213,7 +213,7 @@ export function planRoutes(
 export function deleteRoute({ stack, app, route }: CommandOf<'route.delete'>, view: CatalogView): Verdict {
   const key = routeRecords.key(stack, app, route);
   if (view.get(key) === undefined)
-    return refuse('not-found', msg('ingress.route-not-found', { route, app: serviceOf({ stack, app }) }));
+    return refuse('not-found', msg('ingress.route-not-found', { route, app: appKeyOf({ stack, app }) }));
   return { ok: true, writes: [{ key, value: undefined }], body: {}, primaryKey: key };
 }
 

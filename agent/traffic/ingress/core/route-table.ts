@@ -49,7 +49,7 @@ const DEFAULT_BINDING: Binding = { what: '(default)', field: 'default' };
 const LABEL_LENGTH_MAX = 63;
 
 /** Returns `stack/app`. */
-export const serviceOf = ({ stack, app }: Pick<RouteRecord, 'stack' | 'app'>): string => `${stack}/${app}`;
+export const appKeyOf = ({ stack, app }: Pick<RouteRecord, 'stack' | 'app'>): string => `${stack}/${app}`;
 
 /** Returns the name that a route serves on ports 80 and 443. */
 export const nameOf = ({ host, subdomain }: RouteRecord, domain: string | undefined): string | undefined =>
@@ -100,7 +100,7 @@ export function conflictOf(
 
 /** Says which route holds the binding, and how to free it. */
 export function describeConflict({ what, field, holder }: Conflict): Message {
-  const params = { route: formatRoute(holder), app: serviceOf(holder), id: holder.id };
+  const params = { route: formatRoute(holder), app: appKeyOf(holder), id: holder.id };
   return field === 'default' ? msg('ingress.default-taken', params) : msg('ingress.address-taken', { ...params, what });
 }
 

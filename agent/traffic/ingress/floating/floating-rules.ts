@@ -18,7 +18,7 @@ export interface FloatingRulesDeps {
   readonly routeTable: () => RouteTable;
 }
 
-const isInService = ({ drainedBy, drainedAt, record }: HostView): boolean =>
+const isInApp = ({ drainedBy, drainedAt, record }: HostView): boolean =>
   (drainedBy ?? drainedAt) === undefined && !record?.isShuttingDown && !record?.network?.isCutOff;
 
 /** Returns the ports on which the proxy serves other machines. */
@@ -38,7 +38,7 @@ export function floatingRules({ hostId, records, view, allocation, routeTable }:
     // On another LAN, the address may be this host's own, and the rules would block it.
     const isOwn = view.addressesOf(hostId).some((multiaddr) => multiaddr.includes(`/${address}/`));
     if (isOwn || !allocation().range?.selector.every((each) => fitsConstraint(self.labels, each))) return undefined;
-    const canServe = isInService(self) && (stack !== undefined || isIngressHost(routes.settings, self.labels));
+    const canServe = isInApp(self) && (stack !== undefined || isIngressHost(routes.settings, self.labels));
     return {
       address,
       ...(stack === undefined && { proxyPorts: proxyPortsOf(routes) }),
@@ -52,10 +52,10 @@ export function floatingRules({ hostId, records, view, allocation, routeTable }:
       const portForwards = served.flatMap((record) => {
         const { address, stack, app, ports } = record;
         const closed = protectedPortsOf(record, routeTable().served);
-        return ports.flatMap((port) => (closed.includes(port) ? [] : { ...port, address, service: `${stack}/${app}` }));
+        return ports.flatMap((port) => (closed.includes(port) ? [] : { ...port, address, appKey: `${stack}/${app}` }));
       });
       return { portForwards, proxyRedirects: [], floating: served.flatMap((each) => floatingOf(each, atStart) ?? []) };
     },
-    canSend: (_hostId, service) => allocation().served.some(({ stack, app }) => `${stack}/${app}` === service),
+    canSend: (_hostId, appKey) => allocation().served.some(({ stack, app }) => `${stack}/${app}` === appKey),
   };
 }

@@ -30,7 +30,7 @@ local function own_authorization(ctx, route, token, backend)
   return body:sub(1, #token + 1) == token .. "." and body:match("^[%w_-]+%.[%w_-]+%s*$")
 end
 
---- A proxy may need its certificate to become ready. Until then, only its service address leads to it.
+--- A proxy may need its certificate to become ready. Until then, only its address leads to it.
 local function ask_unready(ctx, route, token)
   local address = ctx.passthrough.address
   if not (address and route and ctx.is_named) or route.is_skipped or #route.backend.weighted > 0 then return end

@@ -6,8 +6,8 @@ import { compareText } from '../../../foundation/lib/core/order.ts';
 /** How many hashed positions are tried before the search continues one by one. */
 const HASHED_ATTEMPTS = 32;
 
-/** Returns the second half of the mesh's range, which holds the service addresses. */
-export function serviceRangeOf(range: string): string {
+/** Returns the second half of the mesh's range, which holds the app addresses. */
+export function appAddressRangeOf(range: string): string {
   const { first, size, prefixLength } = parseCidr(range);
   return formatCidr(first + size / 2, prefixLength + 1);
 }
@@ -50,17 +50,17 @@ export function chooseSubnet(range: string, hostId: string, taken: ReadonlySet<s
   );
 }
 
-/** Returns how many service addresses a range has. */
-export const serviceAddressCountOf = (range: string): number => parseCidr(serviceRangeOf(range)).size - 2;
+/** Returns how many app addresses a range has. */
+export const appAddressCountOf = (range: string): number => parseCidr(appAddressRangeOf(range)).size - 2;
 
-/** Chooses a service address for an app. Returns undefined if none is free. */
-export function chooseServiceAddress(
+/** Chooses an app address for an app. Returns undefined if none is free. */
+export function chooseAppAddress(
   range: string,
   appUid: string,
   taken: Pick<ReadonlySet<string>, 'has'>,
 ): string | undefined {
-  const { first } = parseCidr(serviceRangeOf(range));
-  return chooseByHash(appUid, serviceAddressCountOf(range), (index) => numberToAddress(first + 1 + index), taken);
+  const { first } = parseCidr(appAddressRangeOf(range));
+  return chooseByHash(appUid, appAddressCountOf(range), (index) => numberToAddress(first + 1 + index), taken);
 }
 
 /** Returns how many containers fit into a subnet, which also has a network, a gateway and a broadcast address. */

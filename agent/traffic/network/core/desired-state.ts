@@ -14,7 +14,7 @@ import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { networkRecords } from '../records.ts';
 import { linkNetworkPrefixOf } from './database-links.ts';
 import { policyOf } from './egress-policy.ts';
-import type { NetworkContainer, NetworkService, Peer } from './network-state.ts';
+import type { NetworkApp, NetworkContainer, Peer } from './network-state.ts';
 import { type Locality, preferZone } from './prefer-zone.ts';
 import { holdersOf } from './role-holders.ts';
 import { splitTraffic } from './traffic-split.ts';
@@ -172,9 +172,9 @@ export function networkContainerOf(
   };
 }
 
-/** The fields of a service that come from the catalog. */
-export type ServiceSpec = Pick<
-  NetworkService,
+/** The fields of an app that come from the catalog. */
+export type NetworkAppSpec = Pick<
+  NetworkApp,
   'address' | 'networks' | 'isDnsrr' | 'isCompose' | 'ignoresZones' | 'roles'
 >;
 
@@ -184,13 +184,13 @@ export type ServiceSpec = Pick<
  * @param addressOf returns the address of the app, or of one of its roles
  * @param before its roles stay while a new version is on its way to this member
  */
-export function serviceSpecOf(
+export function networkAppSpecOf(
   catalog: CatalogView,
   app: App,
   addressOf: (role?: string) => string | undefined,
-  before?: ServiceSpec,
+  before?: NetworkAppSpec,
   linkNetworks: readonly string[] = [],
-): ServiceSpec {
+): NetworkAppSpec {
   const address = addressOf();
   const roles =
     deployedRoles(catalog, app)?.map(({ name, shared }) => {
@@ -213,14 +213,14 @@ export function serviceSpecOf(
 }
 
 /** Decides which of an app's containers get its traffic. */
-export function networkServiceOf(
+export function networkAppOf(
   app: App,
-  spec: ServiceSpec,
+  spec: NetworkAppSpec,
   containers: readonly NetworkContainer[],
   hosts: ReadonlyMap<string, NetworkHost>,
   locality?: Locality,
-): NetworkService {
-  const nearest = (endpoints: NetworkService['endpoints']) => {
+): NetworkApp {
+  const nearest = (endpoints: NetworkApp['endpoints']) => {
     if (locality === undefined || spec.ignoresZones) return endpoints;
     const zoned = endpoints.map((endpoint) => {
       const zone = hosts.get(endpoint.hostId)?.zone;

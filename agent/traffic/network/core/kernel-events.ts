@@ -12,7 +12,7 @@ export const CONTAINER_LINK = /^veth[0-9a-f]{7}$/;
 /** Parses a line of `nft monitor` about a chain that ordinary updates refill or delete. */
 export function updatedChainOf(line: string): { readonly name: string; readonly isDeletion: boolean } | undefined {
   const [, verb, table, name] =
-    /^(\w+) rule ip (\S+) ((?:services_|ports_|floating_ports_|containers_|egress)\S*)/.exec(line) ?? [];
+    /^(\w+) rule ip (\S+) ((?:apps_|ports_|floating_ports_|containers_|egress)\S*)/.exec(line) ?? [];
   return table === TABLE && name !== undefined ? { name, isDeletion: verb === 'delete' } : undefined;
 }
 

@@ -1,11 +1,11 @@
 import { gatewayOf } from '../../../../protocol/ipv4.ts';
 import { hash64, toHex, xor64 } from '../../../foundation/lib/core/hash.ts';
-import { type NetworkModel, NO_SERVICE } from './network-model.ts';
+import { type NetworkModel, NO_APP } from './network-model.ts';
 import { type NetworkState, type NetworkUpdate, reachableFrom } from './network-state.ts';
 import { replaceTable } from './nft-syntax.ts';
 import { type NftObject, NftTable } from './nft-table.ts';
 import { type HostFirewall, openPortChains } from './open-ports.ts';
-import { ALLOWED_MARK, hostObjects, networksOf, serviceObjects, TABLE } from './ruleset.ts';
+import { ALLOWED_MARK, appObjects, hostObjects, networksOf, TABLE } from './ruleset.ts';
 
 /**
  * The nftables tables of a host. It renders them whole, or only what an update changes, from the same objects.
@@ -24,7 +24,7 @@ export class KernelRules {
   constructor(model: NetworkModel, firewall: HostFirewall = 'iptables') {
     this.#model = model;
     this.#firewall = firewall;
-    this.update({ settings: model.local, services: [...model.services] });
+    this.update({ settings: model.local, apps: [...model.apps] });
   }
 
   /** A hash of the rules. It is the only element of the set `stamp`, which shows what the kernel has loaded. */
@@ -52,10 +52,10 @@ export class KernelRules {
    * Follows an update that the model has just applied. Returns the script for it, which is empty if no rule changes.
    * The script deletes the former stamp, so it fails as a whole on any other table than the one that it was made for.
    */
-  update({ settings, services }: NetworkUpdate): string {
+  update({ settings, apps }: NetworkUpdate): string {
     const [{ local }, stamp, openPorts] = [this.#model, this.stamp, this.#openPorts];
     const owners = new Map<string, readonly NftObject[]>();
-    const keys = services.map(([key]) => key);
+    const keys = apps.map(([key]) => key);
     if (local !== this.#local) {
       this.#local = local;
       owners.set('', hostObjects(local));
@@ -64,8 +64,8 @@ export class KernelRules {
     }
     if (settings.portForwards || settings.proxyRedirects) {
       keys.push(...this.#forwards.keys(), ...this.#redirects.keys());
-      this.#forwards = Map.groupBy(local.portForwards, ({ service }) => service);
-      this.#redirects = Map.groupBy(local.proxyRedirects, ({ service }) => service);
+      this.#forwards = Map.groupBy(local.portForwards, ({ appKey }) => appKey);
+      this.#redirects = Map.groupBy(local.proxyRedirects, ({ appKey }) => appKey);
       keys.push(...this.#forwards.keys(), ...this.#redirects.keys());
     }
     for (const key of new Set(keys)) {
@@ -75,7 +75,7 @@ export class KernelRules {
         portForwards: this.#forwards.get(key) ?? [],
         proxyRedirects: this.#redirects.get(key) ?? [],
       };
-      owners.set(key, serviceObjects(this.#model.services.get(key) ?? NO_SERVICE, context));
+      owners.set(key, appObjects(this.#model.apps.get(key) ?? NO_APP, context));
     }
     const commands = this.table.replace(owners);
     if (openPorts !== this.#openPorts) commands.push(replaceTable(`inet ${TABLE}`, this.#openPorts));
@@ -84,13 +84,13 @@ export class KernelRules {
     return `${commands.join('\n')}\n${restamp}`;
   }
 
-  /** Returns the services on the networks that this host has joined or left. */
+  /** Returns the apps on the networks that this host has joined or left. */
   #followNetworks(networks: Set<string>): string[] {
     const changed = networks.symmetricDifference(this.#localNetworks);
     this.#localNetworks = networks;
     if (changed.size === 0) return [];
-    return [...this.#model.services].flatMap(([key, { service, containers }]) =>
-      service?.networks.some(({ name }) => changed.has(name)) ||
+    return [...this.#model.apps].flatMap(([key, { app, containers }]) =>
+      app?.networks.some(({ name }) => changed.has(name)) ||
       containers.some((container) => reachableFrom(container).some((name) => changed.has(name)))
         ? key
         : [],

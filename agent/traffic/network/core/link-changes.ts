@@ -81,7 +81,7 @@ function routeChanges(state: NetworkState, { links, routes }: Interfaces): strin
   return changes;
 }
 
-/** Bridged traffic must pass the firewall whatever the sysctl says, and hairpin mode lets a container reach itself by its service address. */
+/** Bridged traffic must pass the firewall whatever the sysctl says, and hairpin mode lets a container reach itself by its address. */
 export function bridgeChanges(links: readonly Link[]): string[] {
   return links.flatMap(({ ifname, master, linkinfo }) => {
     if (ifname === BRIDGE && !(linkinfo?.info_data?.nf_call_iptables && linkinfo.info_data.nf_call_ip6tables))

@@ -1,22 +1,22 @@
+import { appNamesOf } from '../../../../protocol/app-names.ts';
 import { contains, gatewayOf } from '../../../../protocol/ipv4.ts';
-import { serviceNamesOf } from '../../../../protocol/service-names.ts';
 import { MultiMap } from '../../../foundation/lib/core/multi-map.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { defaultHostname, replicaName } from '../../../workloads/runtime/core/hostname.ts';
 import { byId, keyOf, splitState } from './network-model.ts';
 import {
+  type AppNetworkState,
   inRole,
+  type NetworkApp,
   type NetworkContainer,
-  type NetworkService,
   type NetworkState,
   type NetworkUpdate,
   reachableFrom,
-  type ServiceState,
 } from './network-state.ts';
 import { activeEndpoints, namedEndpoints } from './ruleset.ts';
 
-/** A service address never changes, but its app can be deleted and created again. */
-const SERVICE_TTL_S = 10;
+/** An app address never changes, but its app can be deleted and created again. */
+const APP_TTL_S = 10;
 export const REPLICA_TTL_S = 1;
 
 /** What to do with a DNS query. */
@@ -33,7 +33,7 @@ export type Resolution =
 /** One meaning of a name. */
 interface Entry {
   readonly name: string;
-  readonly service: NetworkService;
+  readonly app: NetworkApp;
   /** The name resolves for containers on one of these networks. */
   readonly networks: readonly string[];
   readonly form: 'short' | 'qualified' | 'internal' | 'alias' | 'hostname';
@@ -59,29 +59,29 @@ const hostnamesOf = (container: NetworkContainer): string[] => [
   ...new Set([container.hostname?.toLowerCase() ?? [], defaultHostname(container), replicaName(container)].flat()),
 ];
 
-function entriesOf(service: NetworkService, containers: readonly NetworkContainer[]): Entry[] {
-  const names = serviceNamesOf(service);
+function entriesOf(app: NetworkApp, containers: readonly NetworkContainer[]): Entry[] {
+  const names = appNamesOf(app);
   const ofHostMode = containers.filter(({ isHostMode }) => isHostMode).flatMap(reachableFrom);
-  const networks = [...new Set([...service.networks.map(({ name }) => name), ...ofHostMode])];
+  const networks = [...new Set([...app.networks.map(({ name }) => name), ...ofHostMode])];
   const entries: Entry[] = [];
   for (const form of ['short', 'qualified', 'internal'] as const)
-    entries.push({ name: names[form].toLowerCase(), service, networks, form });
-  for (const { name, aliases = [] } of service.networks)
-    for (const alias of aliases) entries.push({ name: alias.toLowerCase(), service, networks: [name], form: 'alias' });
+    entries.push({ name: names[form].toLowerCase(), app, networks, form });
+  for (const { name, aliases = [] } of app.networks)
+    for (const alias of aliases) entries.push({ name: alias.toLowerCase(), app, networks: [name], form: 'alias' });
   for (const container of containers)
     for (const name of hostnamesOf(container))
-      entries.push({ name, service, networks: container.networks, form: 'hostname', container });
+      entries.push({ name, app, networks: container.networks, form: 'hostname', container });
   return entries;
 }
 
-/** Resolves the names of services and containers for the clients on one host. */
+/** Resolves the names of apps and containers for the clients on one host. */
 export class NameResolver {
   readonly #range: string;
   readonly #subnet: string;
   /** Of the containers with the same replica number, the one to answer with comes first. */
-  readonly #services = new Map<string, ServiceState & { readonly entries: readonly Entry[] }>();
+  readonly #apps = new Map<string, AppNetworkState & { readonly entries: readonly Entry[] }>();
   // An address can reach its next owner one update before it leaves the former one.
-  readonly #servicesByAddress = new MultiMap<string, NetworkService>();
+  readonly #appsByAddress = new MultiMap<string, NetworkApp>();
   readonly #containersByAddress = new MultiMap<string, NetworkContainer>();
   readonly #entries = new MultiMap<string, Entry>();
   #lostHosts = new Set<string>();
@@ -89,17 +89,17 @@ export class NameResolver {
   constructor(state: NetworkState) {
     this.#range = state.range;
     this.#subnet = state.subnet;
-    this.update({ settings: state, services: [...splitState(state)] });
+    this.update({ settings: state, apps: [...splitState(state)] });
   }
 
-  /** Replaces the names of the services in an update. */
-  update({ settings: { peers }, services }: NetworkUpdate): void {
+  /** Replaces the names of the apps in an update. */
+  update({ settings: { peers }, apps }: NetworkUpdate): void {
     if (peers) this.#lostHosts = new Set(peers.flatMap(({ hostId, isLost }) => (isLost ? hostId : [])));
-    for (const [key, { service, containers }] of services) {
+    for (const [key, { app, containers }] of apps) {
       this.#index(key, 'delete');
-      const entries = service === undefined ? [] : entriesOf(service, containers);
-      if (entries.length + containers.length === 0) this.#services.delete(key);
-      else this.#services.set(key, { service, containers: containers.toSorted(bestReplicaFirst), entries });
+      const entries = app === undefined ? [] : entriesOf(app, containers);
+      if (entries.length + containers.length === 0) this.#apps.delete(key);
+      else this.#apps.set(key, { app, containers: containers.toSorted(bestReplicaFirst), entries });
       this.#index(key, 'add');
     }
   }
@@ -123,8 +123,8 @@ export class NameResolver {
   }
 
   #index(key: string, action: 'add' | 'delete'): void {
-    const { service, containers = [], entries = [] } = this.#services.get(key) ?? {};
-    if (service?.address !== undefined) this.#servicesByAddress[action](service.address, service);
+    const { app, containers = [], entries = [] } = this.#apps.get(key) ?? {};
+    if (app?.address !== undefined) this.#appsByAddress[action](app.address, app);
     for (const each of containers) if (!each.isHostMode) this.#containersByAddress[action](each.address, each);
     for (const entry of entries) this.#entries[action](entry.name, entry);
   }
@@ -139,8 +139,8 @@ export class NameResolver {
 
   #forward(name: string, client: Client): Resolution | undefined {
     const matches = this.#bestMatches(name, client);
-    const isOwnService = matches.some((match) => match.form === 'short' && isOwnName(match, client));
-    if (client?.hostname?.toLowerCase() === name && !isOwnService)
+    const isOwnApp = matches.some((match) => match.form === 'short' && isOwnName(match, client));
+    if (client?.hostname?.toLowerCase() === name && !isOwnApp)
       return { kind: 'found', addresses: [client.address], ttlS: REPLICA_TTL_S };
     if (matches.length === 0) return undefined;
     const named = matches.flatMap(({ container }) => container ?? []);
@@ -151,14 +151,13 @@ export class NameResolver {
     ];
     const isOfReplica = named.length > 0 || matches.every(({ prefix }) => isReplicaNumber(prefix));
     if (addresses.length === 0 && isOfReplica) return { kind: 'not-found' };
-    const isStable =
-      addresses.length > 0 && addresses.every((address) => this.#servicesByAddress.get(address).length > 0);
-    return { kind: 'found', addresses, ttlS: isStable ? SERVICE_TTL_S : REPLICA_TTL_S };
+    const isStable = addresses.length > 0 && addresses.every((address) => this.#appsByAddress.get(address).length > 0);
+    return { kind: 'found', addresses, ttlS: isStable ? APP_TTL_S : REPLICA_TTL_S };
   }
 
   /** Resolves Docker's form `NAME.NETWORK` for a Compose service. The network `shop--default` is `shop_default` in Docker. */
   #onNetwork(name: string, client: Client): Resolution | undefined {
-    if (client === undefined || this.#services.get(keyOf(client))?.service?.isCompose !== true) return undefined;
+    if (client === undefined || this.#apps.get(keyOf(client))?.app?.isCompose !== true) return undefined;
     const at = name.lastIndexOf('.');
     const network = name.slice(at + 1).replaceAll('_', '--');
     if (at < 0 || !client.networks.includes(network)) return undefined;
@@ -183,39 +182,37 @@ export class NameResolver {
   #namesAt(address: string, client: Client): readonly string[] {
     const container = this.#containerAt(address);
     if (container !== undefined && canReach(client, container.networks))
-      return [...hostnamesOf(container), `${container.replica}.${serviceNamesOf(container).internal}`];
-    const [service] = this.#servicesByAddress.get(address).toSorted((a, b) => compareText(keyOf(a), keyOf(b)));
-    const names = service && serviceNamesOf(service);
-    return names && this.#bestMatches(names.internal.toLowerCase(), client).some((match) => match.service === service)
+      return [...hostnamesOf(container), `${container.replica}.${appNamesOf(container).internal}`];
+    const [app] = this.#appsByAddress.get(address).toSorted((a, b) => compareText(keyOf(a), keyOf(b)));
+    const names = app && appNamesOf(app);
+    return names && this.#bestMatches(names.internal.toLowerCase(), client).some((match) => match.app === app)
       ? [names.short, names.internal]
       : [];
   }
 
-  /** Returns the meanings of a name that the client can see and that rank best. Several services may share an alias. */
+  /** Returns the meanings of a name that the client can see and that rank best. Several apps may share an alias. */
   #bestMatches(name: string, client: Client): readonly Match[] {
     const [, prefix, rest = ''] = /^([^.]+)\.(.+)$/.exec(name) ?? [];
-    const hasPrefix = ({ roles }: NetworkService) =>
+    const hasPrefix = ({ roles }: NetworkApp) =>
       prefix === 'tasks' || isReplicaNumber(prefix) || roles?.some((role) => role.name === prefix);
-    const ofServices = this.#entries.get(rest).filter(({ form, service }) => form !== 'hostname' && hasPrefix(service));
+    const ofApps = this.#entries.get(rest).filter(({ form, app }) => form !== 'hostname' && hasPrefix(app));
     const matches: readonly Match[] = [
       ...this.#entries.get(name),
-      ...(prefix === undefined ? [] : ofServices.map((entry) => ({ ...entry, prefix }))),
+      ...(prefix === undefined ? [] : ofApps.map((entry) => ({ ...entry, prefix }))),
     ];
     // The host reaches every network, so it gets only the unambiguous names.
     const visible = matches.filter((match) =>
       client ? canReach(client, match.networks) || isOfStoppedNeighbour(match, client) : match.form === 'internal',
     );
-    const rankOf = ({ service, form, prefix }: Match): number =>
-      (service.stack === client?.stack ? 0 : OTHER_STACK_RANK) + 2 * FORM_RANKS[form] + (prefix === undefined ? 0 : 1);
+    const rankOf = ({ app, form, prefix }: Match): number =>
+      (app.stack === client?.stack ? 0 : OTHER_STACK_RANK) + 2 * FORM_RANKS[form] + (prefix === undefined ? 0 : 1);
     const best = Math.min(...visible.map(rankOf));
     const ranked = visible.filter((match) => rankOf(match) === best);
     // Two stewards can create `Web` and `web` at the same time. Their traffic must never be mixed.
     return ranked.filter(
-      ({ form, service }) =>
+      ({ form, app }) =>
         FORM_RANKS[form] >= FORM_RANKS.alias ||
-        !ranked.some(
-          (other) => other.service.stack === service.stack && compareText(other.service.app, service.app) < 0,
-        ),
+        !ranked.some((other) => other.app.stack === app.stack && compareText(other.app.app, app.app) < 0),
     );
   }
 
@@ -226,20 +223,20 @@ export class NameResolver {
   }
 
   #addressesOf(match: Match, client: Client): readonly string[] {
-    const { service, prefix } = match;
-    if (prefix === undefined && service.address !== undefined && !service.isDnsrr && !isOwnName(match, client))
-      return [service.address];
+    const { app, prefix } = match;
+    if (prefix === undefined && app.address !== undefined && !app.isDnsrr && !isOwnName(match, client))
+      return [app.address];
     if (prefix !== undefined && prefix !== 'tasks' && !isReplicaNumber(prefix))
-      return [inRole(service, prefix)?.address ?? []].flat();
+      return [inRole(app, prefix)?.address ?? []].flat();
     // During a rollout that changes networks, only some replicas share one with the client.
-    const replicas = (this.#services.get(keyOf(service))?.containers ?? []).filter(
+    const replicas = (this.#apps.get(keyOf(app))?.containers ?? []).filter(
       (each) => this.#isResponding(each) && canReach(client, reachableFrom(each)),
     );
     if (client !== undefined && isOwnName(match, client))
       return [client, ...replicas.filter(({ phase }) => phase === undefined)].map(({ address }) => address);
     if (prefix === undefined || prefix === 'tasks') {
       const reachable = new Set(replicas.map(({ address }) => address));
-      const endpoints = prefix === undefined ? namedEndpoints(service) : activeEndpoints(service);
+      const endpoints = prefix === undefined ? namedEndpoints(app) : activeEndpoints(app);
       return endpoints.map(({ address }) => address).filter((address) => reachable.has(address));
     }
     // Each cluster numbers its replicas from 0.
@@ -252,15 +249,15 @@ export class NameResolver {
 const isReplicaNumber = (prefix = ''): boolean => /^(0|[1-9]\d{0,5})$/.test(prefix);
 
 /** Checks whether a Compose service asks for itself. Programs bind to that name, and find their peers by it. */
-const isOwnName = ({ service, prefix }: Match, client: Client): boolean =>
-  service.isCompose === true && prefix === undefined && client !== undefined && keyOf(client) === keyOf(service);
+const isOwnName = ({ app, prefix }: Match, client: Client): boolean =>
+  app.isCompose === true && prefix === undefined && client !== undefined && keyOf(client) === keyOf(app);
 
 /**
  * An undeployed app, such as a database during its upgrade, is on no network. Its stack still gets its address, which refuses
  * connections at once. A forwarded query could take many seconds to fail.
  */
-const isOfStoppedNeighbour = ({ service, form, prefix }: Match, client: NetworkContainer): boolean =>
-  form === 'internal' && prefix === undefined && service.stack === client.stack && namedEndpoints(service).length === 0;
+const isOfStoppedNeighbour = ({ app, form, prefix }: Match, client: NetworkContainer): boolean =>
+  form === 'internal' && prefix === undefined && app.stack === client.stack && namedEndpoints(app).length === 0;
 
 /** Container IDs sort by their time of creation. */
 const newestRunningFirst = (a: NetworkContainer, b: NetworkContainer): number =>

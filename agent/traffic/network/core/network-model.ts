@@ -1,46 +1,45 @@
 import { contains } from '../../../../protocol/ipv4.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
-import type { HostSettings, NetworkContainer, NetworkState, NetworkUpdate, ServiceState } from './network-state.ts';
+import type { AppNetworkState, HostSettings, NetworkContainer, NetworkState, NetworkUpdate } from './network-state.ts';
 
-export const NO_SERVICE: ServiceState = { containers: [] };
+export const NO_APP: AppNetworkState = { containers: [] };
 
 /** Returns `stack/app`. */
 export const keyOf = ({ stack, app }: { readonly stack: string; readonly app: string }): string => `${stack}/${app}`;
 
 export const byId = (a: NetworkContainer, b: NetworkContainer): number => compareText(a.id, b.id);
 
-export const isEmptyUpdate = ({ settings, services }: NetworkUpdate): boolean =>
-  services.length + Object.keys(settings).length === 0;
+export const isEmptyUpdate = ({ settings, apps }: NetworkUpdate): boolean =>
+  apps.length + Object.keys(settings).length === 0;
 
 /** Divides a state by `stack/app`. */
 export function splitState({
   containers,
-  services,
-}: Pick<NetworkState, 'containers' | 'services'>): Map<string, ServiceState> {
-  const parts = new Map<string, ServiceState>();
+  apps,
+}: Pick<NetworkState, 'containers' | 'apps'>): Map<string, AppNetworkState> {
+  const parts = new Map<string, AppNetworkState>();
   for (const [key, own] of Map.groupBy(containers, keyOf)) parts.set(key, { containers: own });
-  for (const service of services)
-    parts.set(keyOf(service), { service, containers: parts.get(keyOf(service))?.containers ?? [] });
+  for (const app of apps) parts.set(keyOf(app), { app, containers: parts.get(keyOf(app))?.containers ?? [] });
   return parts;
 }
 
-/** Reverses `splitState`, for all services or for some. */
+/** Reverses `splitState`, for all apps or for some. */
 export function joinState(
   settings: HostSettings,
-  all: ReadonlyMap<string, ServiceState>,
+  all: ReadonlyMap<string, AppNetworkState>,
   keys: Iterable<string> = all.keys(),
 ): NetworkState {
   const parts = [...keys].sort().flatMap((key) => all.get(key) ?? []);
   return {
     ...settings,
     containers: parts.flatMap(({ containers }) => containers).sort(byId),
-    services: parts.flatMap(({ service }) => service ?? []),
+    apps: parts.flatMap(({ app }) => app ?? []),
   };
 }
 
-/** Stores the state of a service, or removes it if it is empty. */
-export function setService(all: Map<string, ServiceState>, key: string, part: ServiceState): void {
-  if (part.service === undefined && part.containers.length === 0) all.delete(key);
+/** Stores the state of an app, or removes it if it is empty. */
+export function setAppState(all: Map<string, AppNetworkState>, key: string, part: AppNetworkState): void {
+  if (part.app === undefined && part.containers.length === 0) all.delete(key);
   else all.set(key, part);
 }
 
@@ -56,46 +55,46 @@ export function changedSettings(before: HostSettings, after: HostSettings): Netw
 
 /** A state that is changed by updates, each of which costs only its own size. */
 export class NetworkModel {
-  readonly #services = new Map<string, ServiceState>();
-  readonly #localContainers = new Map<string, ServiceState>();
+  readonly #apps = new Map<string, AppNetworkState>();
+  readonly #localContainers = new Map<string, AppNetworkState>();
   #settings: HostSettings;
   #local: NetworkState | undefined;
 
-  constructor({ containers, services, ...settings }: NetworkState) {
+  constructor({ containers, apps, ...settings }: NetworkState) {
     this.#settings = settings;
-    this.apply({ settings: {}, services: [...splitState({ containers, services })] });
+    this.apply({ settings: {}, apps: [...splitState({ containers, apps })] });
   }
 
-  get services(): ReadonlyMap<string, ServiceState> {
-    return this.#services;
+  get apps(): ReadonlyMap<string, AppNetworkState> {
+    return this.#apps;
   }
 
-  /** The settings with only this host's containers, and no services. It is the same object until an update touches them. */
+  /** The settings with only this host's containers, and no apps. It is the same object until an update touches them. */
   get local(): NetworkState {
     this.#local ??= joinState(this.#settings, this.#localContainers);
     return this.#local;
   }
 
-  /** Returns the state with all services, or only with these. */
+  /** Returns the state with all apps, or only with these. */
   state(keys?: readonly string[]): NetworkState {
-    return joinState(this.#settings, this.#services, keys);
+    return joinState(this.#settings, this.#apps, keys);
   }
 
   /** Applies an update, and returns the one that reverses it. */
-  apply({ settings, services }: NetworkUpdate): NetworkUpdate {
+  apply({ settings, apps }: NetworkUpdate): NetworkUpdate {
     const before = this.#settings;
-    const replaced = services.map(([key]) => [key, this.#services.get(key) ?? NO_SERVICE] as const);
+    const replaced = apps.map(([key]) => [key, this.#apps.get(key) ?? NO_APP] as const);
     if (Object.keys(settings).length > 0) {
       const entries = Object.entries({ ...before, ...settings }).filter(([, value]) => value !== null);
       this.#settings = Object.fromEntries(entries) as HostSettings;
       this.#local = undefined;
     }
-    for (const [key, part] of services) {
+    for (const [key, part] of apps) {
       const containers = part.containers.filter(({ address }) => contains(before.subnet, address));
       if (containers.length > 0 || this.#localContainers.has(key)) this.#local = undefined;
-      setService(this.#localContainers, key, { containers });
-      setService(this.#services, key, part);
+      setAppState(this.#localContainers, key, { containers });
+      setAppState(this.#apps, key, part);
     }
-    return { settings: changedSettings(this.#settings, before), services: replaced };
+    return { settings: changedSettings(this.#settings, before), apps: replaced };
   }
 }

@@ -1,7 +1,7 @@
 import type { AllowList } from '../../../../protocol/egress.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 import type { PathReport } from '../../../../protocol/schemas/traffic/nat-paths.ts';
-import type { NetworkAttachment, ServiceEndpoint } from '../../../../protocol/schemas/traffic/network.ts';
+import type { AppEndpoint, NetworkAttachment } from '../../../../protocol/schemas/traffic/network.ts';
 import type { ContainerOptions } from '../../../../protocol/schemas/workloads/container-options.ts';
 import type { HeldRole } from '../../../../protocol/schemas/workloads/role.ts';
 import type { PublicDns } from './public-dns.ts';
@@ -19,9 +19,9 @@ export const TUNNEL = 'shoalwg';
  * Network names in it are unique in the mesh: the default network of the stack `shop` is `shop/default`.
  */
 export interface NetworkState {
-  /** The whole range of the mesh, and the part of it that holds service addresses. */
+  /** The whole range of the mesh, and the part of it that holds app addresses. */
   readonly range: string;
-  readonly serviceRange: string;
+  readonly appAddressRange: string;
   /** This host's subnet. Its first usable address is the gateway, where DNS is served. */
   readonly subnet: string;
   /** The UDP port on which WireGuard listens. */
@@ -33,7 +33,7 @@ export interface NetworkState {
   readonly nat?: NatSettings;
   /** All containers in the mesh that have an address. Those in `subnet` are local, and are listed before they start. */
   readonly containers: readonly NetworkContainer[];
-  readonly services: readonly NetworkService[];
+  readonly apps: readonly NetworkApp[];
   readonly portForwards: readonly PortForward[];
   readonly proxyRedirects: readonly ProxyRedirect[];
   /** The TCP ports of the local proxy that pass the host's firewall. Absent if there are none. */
@@ -52,12 +52,12 @@ export interface NetworkState {
   readonly floating?: readonly Floating[];
 }
 
-/** The part of a state that belongs to no service. */
-export type HostSettings = Omit<NetworkState, 'containers' | 'services'>;
+/** The part of a state that belongs to no app. */
+export type HostSettings = Omit<NetworkState, 'containers' | 'apps'>;
 
-/** The part of a state that belongs to one app. The containers of a deleted app have no service. */
-export interface ServiceState {
-  readonly service?: NetworkService | undefined;
+/** The part of a state that belongs to one app. A deleted app may still have containers, but has no `app`. */
+export interface AppNetworkState {
+  readonly app?: NetworkApp | undefined;
   readonly containers: readonly NetworkContainer[];
 }
 
@@ -65,8 +65,8 @@ export interface ServiceState {
 export interface NetworkUpdate {
   /** The settings that have changed. Null removes one. */
   readonly settings: { readonly [Name in keyof HostSettings]?: HostSettings[Name] | null };
-  /** The services that have changed, by `stack/app`. One without a service and containers is removed. */
-  readonly services: readonly (readonly [string, ServiceState])[];
+  /** The apps that have changed, by `stack/app`. One without `app` and `containers` is removed. */
+  readonly apps: readonly (readonly [string, AppNetworkState])[];
 }
 
 /** What a container or a build step can reach outside the container network. */
@@ -76,7 +76,7 @@ export interface EgressPolicy {
   readonly allowLists: readonly AllowList[];
 }
 
-/** A container's own DNS settings. Service names resolve for it as for any other. */
+/** A container's own DNS settings. App names resolve for it as for any other. */
 export interface DnsClient extends Pick<ContainerOptions, 'dns' | 'dnsSearch' | 'dnsOptions'> {
   readonly address: string;
 }
@@ -150,7 +150,7 @@ export interface CanaryMatch {
 }
 
 /** An app, with its DNS names and the replicas that receive its traffic. */
-export interface NetworkService {
+export interface NetworkApp {
   readonly stack: string;
   readonly app: string;
   /** The virtual IP address, which balances all TCP and UDP ports over `endpoints`. */
@@ -158,30 +158,30 @@ export interface NetworkService {
   /** Its names resolve only for containers on one of these networks. */
   readonly networks: readonly NetworkAttachment[];
   /** An endpoint with weight 0 gets only the requests that `canaryMatch` selects. */
-  readonly endpoints: readonly ServiceEndpoint[];
+  readonly endpoints: readonly AppEndpoint[];
   readonly canaryMatch?: CanaryMatch;
-  /** The replicas that are starting or unhealthy, if none is ready. The service's name and address lead to them, but routes do not. */
-  readonly unreadyEndpoints?: readonly ServiceEndpoint[];
+  /** The replicas that are starting or unhealthy, if none is ready. The app's name and address lead to them, but routes do not. */
+  readonly unreadyEndpoints?: readonly AppEndpoint[];
   /** Its name resolves to the addresses of its endpoints, not to `address`. */
   readonly isDnsrr?: boolean;
   /** Its replicas resolve names as they would under Docker Compose. */
   readonly isCompose?: boolean;
   /** Its endpoints get no local weights. */
   readonly ignoresZones?: boolean;
-  readonly roles?: readonly ServiceRole[];
+  readonly roles?: readonly AppRole[];
 }
 
-/** The replicas of a service that have a role. The name `ROLE.APP` resolves to `address`, whichever they are. */
-export interface ServiceRole extends Pick<NetworkService, 'address' | 'endpoints'> {
+/** The replicas of an app that have a role. The name `ROLE.APP` resolves to `address`, whichever they are. */
+export interface AppRole extends Pick<NetworkApp, 'address' | 'endpoints'> {
   readonly name: string;
   readonly isShared?: boolean;
 }
 
-/** Narrows a service to one of its roles, if one is given. A role that it does not declare has no address and no endpoints. */
-export function inRole(service: NetworkService | undefined, name: string | undefined): NetworkService | undefined {
-  if (service === undefined || name === undefined) return service;
-  const { address, endpoints = [] } = service.roles?.find((role) => role.name === name) ?? {};
-  return { stack: service.stack, app: service.app, networks: service.networks, ...(address && { address }), endpoints };
+/** Narrows an app to one of its roles, if one is given. A role that it does not declare has no address and no endpoints. */
+export function inRole(app: NetworkApp | undefined, name: string | undefined): NetworkApp | undefined {
+  if (app === undefined || name === undefined) return app;
+  const { address, endpoints = [] } = app.roles?.find((role) => role.name === name) ?? {};
+  return { stack: app.stack, app: app.app, networks: app.networks, ...(address && { address }), endpoints };
 }
 
 /** A floating address, as one host sees it. All addresses of a state are in one /24. */
@@ -193,25 +193,25 @@ export interface Floating {
   readonly priority?: number;
 }
 
-/** Forwards a port on every address of this host to a service. */
+/** Forwards a port on every address of this host to an app. */
 interface PortForward {
   /** Limits it to one floating address. */
   readonly address?: string;
   readonly protocol: 'tcp' | 'udp';
   readonly port: number;
   /** `stack/app` */
-  readonly service: string;
+  readonly appKey: string;
   readonly targetPort: number;
   readonly role?: string;
 }
 
 /**
- * Sends TCP connections for one port of a service's address to the local proxy, at `gateway:proxyPort`. Only containers that share a
- * network with the service are let through, and `proxyPort` cannot be reached in any other way.
+ * Sends TCP connections for one port of an app's address to the local proxy, at `gateway:proxyPort`. Only containers that share a
+ * network with the app are let through, and `proxyPort` cannot be reached in any other way.
  */
 interface ProxyRedirect {
   /** `stack/app` */
-  readonly service: string;
+  readonly appKey: string;
   readonly port: number;
   readonly proxyPort: number;
 }

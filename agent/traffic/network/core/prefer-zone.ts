@@ -1,21 +1,21 @@
-import type { ServiceEndpoint } from '../../../../protocol/schemas/traffic/network.ts';
+import type { AppEndpoint } from '../../../../protocol/schemas/traffic/network.ts';
 
 /** Local weights are this much finer than weights, so that a part of a replica's share can go to another zone. */
 const PRECISION = 100;
 /** The clients of one zone send a replica at most this many times its even share of the traffic, as the loss of one of two zones does. */
 const OVERLOAD_FACTOR = 2;
 
-/** Where a service's traffic comes from, as one host sees it. */
+/** Where an app's traffic comes from, as one host sees it. */
 export interface Locality {
   /** This host's zone. Hosts without the label form the zone with the empty name. */
   readonly zone: string;
   /** The number of hosts that send traffic, by zone. Each is assumed to send the same amount. */
   readonly senders: ReadonlyMap<string, number>;
-  /** This zone's part of the hosts that run possible clients of the service, from 0 to 1. Absent if they are not known. */
+  /** This zone's part of the hosts that run possible clients of the app, from 0 to 1. Absent if they are not known. */
   readonly clientShare?: number;
 }
 
-type Endpoint = Pick<ServiceEndpoint, 'version' | 'weight' | 'isCanary' | 'zone'>;
+type Endpoint = Pick<AppEndpoint, 'version' | 'weight' | 'isCanary' | 'zone'>;
 
 const sum = (values: Iterable<number>): number => [...values].reduce((total, value) => total + value, 0);
 

@@ -6,12 +6,12 @@ import type { DnsClient, NetworkState } from './network-state.ts';
 /** Unspecified, loopback and multicast addresses. */
 const HOST_ONLY = ['0.0.0.0/8', '127.0.0.0/8', '224.0.0.0/4'];
 
-/** Renders the `/etc/resolv.conf` of containers from the host's own. A second name server would deny the names of services. */
+/** Renders the `/etc/resolv.conf` of containers from the host's own. A second name server would deny the names of apps. */
 export function renderResolvConf(gateway: string, hostResolvConf: string, client?: DnsClient): string {
   const [, domains = ''] = [...hostResolvConf.matchAll(/^(?:search|domain)[ \t]+([^#;\n]*)/gm)].at(-1) ?? [];
   const search = (client?.dnsSearch ?? domains.split(/\s+/)).filter((domain) => /^\w[\w.-]*$/.test(domain));
   const options = client?.dnsOptions ?? [];
-  // With ndots:0, `db` is looked up as it is first, so a host named `db` in a search domain cannot shadow the service.
+  // With ndots:0, `db` is looked up as it is first, so a host named `db` in a search domain cannot shadow the app.
   const lines = [
     `nameserver ${gateway}`,
     ...(search.length > 0 ? [`search ${search.join(' ')}`] : []),

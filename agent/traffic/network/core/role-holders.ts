@@ -1,12 +1,12 @@
 import { byRoleOrder } from '../../../workloads/runtime/core/roles.ts';
-import type { NetworkContainer, ServiceRole } from './network-state.ts';
+import type { AppRole, NetworkContainer } from './network-state.ts';
 
 /**
  * Chooses the running containers that get the traffic of a role. Of several that claim a role that is not shared, the earliest wins.
  * But a report that may be outdated yields to a later one, unless its check has passed since that one appeared.
  */
 export function holdersOf(
-  { name, isShared }: Pick<ServiceRole, 'name' | 'isShared'>,
+  { name, isShared }: Pick<AppRole, 'name' | 'isShared'>,
   running: readonly NetworkContainer[],
   conditionOf: (hostId: string) => string | undefined,
 ): readonly NetworkContainer[] {

@@ -4,13 +4,13 @@ import { vrrpGroupOf } from './floating.ts';
 import { address, cidr, integer, port, protocol } from './literals.ts';
 import { natRules } from './nat-rules.ts';
 import {
+  type AppNetworkState,
   BRIDGE,
   inRole,
+  type NetworkApp,
   type NetworkContainer,
-  type NetworkService,
   type NetworkState,
   reachableFrom,
-  type ServiceState,
   TUNNEL,
 } from './network-state.ts';
 import { chain, element, type NftObject, set } from './nft-table.ts';
@@ -19,7 +19,7 @@ import { workerFilter } from './worker-filter.ts';
 export const TABLE = 'shoal';
 /** The packet mark of what the table has allowed. iptables drops container traffic without it, so a missing table blocks everything. */
 export const ALLOWED_MARK = '0x100000';
-/** The conntrack mark of connections that were sent to an endpoint of a service. */
+/** The conntrack mark of connections that were sent to an endpoint of an app. */
 export const BALANCED_MARK = '0x100000';
 
 /** The comment of the last rule in the chain `forward`. It shows that the table's rules have not been flushed. */
@@ -34,16 +34,16 @@ const VRRP = 112;
 const WEIGHT_MAX = 2 ** 31 - 1;
 
 /** Returns the ready endpoints that get new connections. */
-export const activeEndpoints = (service: NetworkService | undefined): NetworkService['endpoints'] =>
-  service?.endpoints.filter(({ weight }) => weight > 0) ?? [];
+export const activeEndpoints = (app: NetworkApp | undefined): NetworkApp['endpoints'] =>
+  app?.endpoints.filter(({ weight }) => weight > 0) ?? [];
 
-/** Returns the endpoints that get new connections through the service's name or address. */
-export const namedEndpoints = (service: NetworkService): NetworkService['endpoints'] =>
-  service.unreadyEndpoints ?? activeEndpoints(service);
+/** Returns the endpoints that get new connections through the app's name or address. */
+export const namedEndpoints = (app: NetworkApp): NetworkApp['endpoints'] =>
+  app.unreadyEndpoints ?? activeEndpoints(app);
 
-/** Indexes the services by `stack/app`. */
-export const servicesByName = (state: NetworkState): ReadonlyMap<string, NetworkService> =>
-  new Map(state.services.map((service) => [`${service.stack}/${service.app}`, service]));
+/** Indexes the apps by `stack/app`. */
+export const appsByKey = (state: NetworkState): ReadonlyMap<string, NetworkApp> =>
+  new Map(state.apps.map((app) => [`${app.stack}/${app.app}`, app]));
 
 /** Escapes a name for use in a script. Unlike a hash, it cannot be made to collide with another. */
 const escaped = (name: string): string =>
@@ -82,7 +82,7 @@ export function hostObjects(state: NetworkState): NftObject[] {
     ...set('to_itself', 'ipv4_addr . ipv4_addr', toItself),
     ...set('proxy_ports', 'inet_service', proxyPorts),
     ...set('containers', 'ipv4_addr : verdict'),
-    ...set('services', 'ipv4_addr : verdict'),
+    ...set('apps', 'ipv4_addr : verdict'),
     ...set('ports', 'inet_proto . inet_service : verdict'),
     ...set('floating_ports', 'ipv4_addr . inet_proto . inet_service : verdict'),
     ...[...owners].flatMap(([own, { networks }]) => dispatch('containers', own, networks.map(sharesNetwork))),
@@ -93,7 +93,7 @@ export function hostObjects(state: NetworkState): NftObject[] {
 }
 
 /** Renders a weighted random choice: each rule takes its share of what the rules before it have left. */
-function chooseEndpoint(all: NetworkService['endpoints'], translate: (endpoint: string) => string): string[] {
+function chooseEndpoint(all: NetworkApp['endpoints'], translate: (endpoint: string) => string): string[] {
   const endpoints = all
     .filter(({ localWeight }) => localWeight !== 0)
     .map((endpoint) => ({ address: endpoint.address, weight: endpoint.localWeight ?? endpoint.weight }));
@@ -107,18 +107,18 @@ function chooseEndpoint(all: NetworkService['endpoints'], translate: (endpoint: 
   return rules.length === 0 ? [] : [`ct mark set ct mark | ${BALANCED_MARK}`, ...rules];
 }
 
-/** What the rules of a service depend on besides its own state. The forwards and redirects are only its own. */
-interface ServiceContext extends Pick<NetworkState, 'portForwards' | 'proxyRedirects'> {
+/** What the rules of an app depend on besides its own state. The forwards and redirects are only its own. */
+interface AppContext extends Pick<NetworkState, 'portForwards' | 'proxyRedirects'> {
   readonly gateway: string;
   readonly localNetworks: ReadonlySet<string>;
 }
 
-/** Renders the elements and chains of one service. */
-export function serviceObjects({ service, containers }: ServiceState, context: ServiceContext): NftObject[] {
+/** Renders the elements and chains of one app. */
+export function appObjects({ app, containers }: AppNetworkState, context: AppContext): NftObject[] {
   const { gateway, localNetworks, portForwards, proxyRedirects } = context;
   const setsOf = (networks: readonly string[]) => networks.filter((name) => localNetworks.has(name)).map(setOf);
   const members = containers.flatMap((container) => {
-    const sets = container.isHostMode ? [] : service?.isDnsrr ? ['known', 'dnsrr'] : ['known'];
+    const sets = container.isHostMode ? [] : app?.isDnsrr ? ['known', 'dnsrr'] : ['known'];
     // Traffic to this host's own gateway is decided in the chain `input`.
     if (container.address !== gateway) sets.push(...setsOf(reachableFrom(container)));
     return sets.map((name) => element(name, address(container.address)));
@@ -126,28 +126,28 @@ export function serviceObjects({ service, containers }: ServiceState, context: S
   const forwards = portForwards.flatMap((forward) => {
     const translate = (to: string) => `meta l4proto ${forward.protocol} dnat to ${to}:${port(forward.targetPort)}`;
     const key = `${protocol(forward.protocol)} . ${port(forward.port)}`;
-    const rules = chooseEndpoint(activeEndpoints(inRole(service, forward.role)), translate);
+    const rules = chooseEndpoint(activeEndpoints(inRole(app, forward.role)), translate);
     return forward.address === undefined
       ? dispatch('ports', key, rules)
       : dispatch('floating_ports', `${address(forward.address)} . ${key}`, rules);
   });
-  const roles = (service?.roles ?? []).flatMap(({ address: own, endpoints }) =>
+  const roles = (app?.roles ?? []).flatMap(({ address: own, endpoints }) =>
     own === undefined
       ? []
       : dispatch(
-          'services',
+          'apps',
           address(own),
           chooseEndpoint(endpoints, (to) => `dnat to ${to}`),
         ),
   );
-  if (service?.address === undefined) return [...members, ...forwards, ...roles];
+  if (app?.address === undefined) return [...members, ...forwards, ...roles];
   const redirects = proxyRedirects.flatMap((redirect) =>
-    setsOf(service.networks.map(({ name }) => name)).map(
+    setsOf(app.networks.map(({ name }) => name)).map(
       (id) => `ip saddr @${id} tcp dport ${port(redirect.port)} dnat to ${gateway}:${port(redirect.proxyPort)}`,
     ),
   );
-  const rules = [...redirects, ...chooseEndpoint(namedEndpoints(service), (to) => `dnat to ${to}`)];
-  return [...members, ...forwards, ...roles, ...dispatch('services', address(service.address), rules)];
+  const rules = [...redirects, ...chooseEndpoint(namedEndpoints(app), (to) => `dnat to ${to}`)];
+  return [...members, ...forwards, ...roles, ...dispatch('apps', address(app.address), rules)];
 }
 
 /**
@@ -189,7 +189,7 @@ function addressTranslation(state: NetworkState): NftObject[] {
   const [range, subnet] = [cidr(state.range), cidr(state.subnet)];
   const toGateway = `snat to ${gatewayOf(subnet)}`;
   const destination = [
-    'ip daddr vmap @services',
+    'ip daddr vmap @apps',
     ...floatingRules(state).nat,
     // The gateway is left out so that a forward of port 53 does not capture DNS. The kernel does not route loopback addresses out.
     `ip daddr != ${range} ip daddr != 127.0.0.0/8 fib daddr type local meta l4proto . th dport vmap @ports`,
@@ -213,7 +213,7 @@ const checkEgress = (exceptRange: string): string =>
   `ct original ip daddr != ${exceptRange} ct direction original iifname "${BRIDGE}" jump egress`;
 
 function filters(state: NetworkState): NftObject[] {
-  const [range, subnet, serviceRange] = [cidr(state.range), cidr(state.subnet), cidr(state.serviceRange)];
+  const [range, subnet, appAddressRange] = [cidr(state.range), cidr(state.subnet), cidr(state.appAddressRange)];
   const gateway = gatewayOf(subnet);
   const floating = floatingRules(state);
   const hasHostMode = state.containers.some((container) => container.isHostMode && container.address === gateway);
@@ -234,15 +234,19 @@ function filters(state: NetworkState): NftObject[] {
       'type filter hook postrouting priority 110;',
       `ip daddr ${range} oifname != ${OURS_OR_LOOPBACK} drop`,
     ]),
-    chain('output', ['type filter hook output priority -10;', `ip daddr ${serviceRange} goto refuse`, ...nat.output]),
+    chain('output', [
+      'type filter hook output priority -10;',
+      `ip daddr ${appAddressRange} goto refuse`,
+      ...nat.output,
+    ]),
     // `allow` also opens the host's own firewall. `accept` leaves the decision to it.
     chain('input', [
       'type filter hook input priority -10;',
       workers.input,
-      checkEgress(serviceRange),
+      checkEgress(appAddressRange),
       ...floating.input,
       'ct state established,related accept',
-      `ct status dnat ct original ip daddr ${serviceRange} ct mark & ${BALANCED_MARK} == 0 goto allow`,
+      `ct status dnat ct original ip daddr ${appAddressRange} ct mark & ${BALANCED_MARK} == 0 goto allow`,
       `ip daddr ${gateway} tcp dport @proxy_ports goto refuse`,
       `iifname != ${OURS} accept`,
       `iifname "${TUNNEL}" ip saddr != @gateways ${hasHostMode ? 'accept' : 'drop'}`,
@@ -252,7 +256,7 @@ function filters(state: NetworkState): NftObject[] {
       `iifname "${BRIDGE}" ip saddr != @has_route_out drop`,
     ]),
     chain('from_container', [
-      `ip daddr ${serviceRange} goto refuse`,
+      `ip daddr ${appAddressRange} goto refuse`,
       `ip saddr @has_route_out oifname != ${OURS} goto allow`,
       `oifname != ${OURS} reject with icmp type net-unreachable`,
       // A forwarded or published port of this host, and then an endpoint in host mode.

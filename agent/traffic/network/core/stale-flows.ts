@@ -1,7 +1,7 @@
 import { contains, gatewayOf } from '../../../../protocol/ipv4.ts';
 import { address, cidr, port } from './literals.ts';
 import { inRole, type NetworkState } from './network-state.ts';
-import { activeEndpoints, namedEndpoints, servicesByName } from './ruleset.ts';
+import { activeEndpoints, appsByKey, namedEndpoints } from './ruleset.ts';
 
 /** The connections that must not outlive a change of state. The rules see only the first packet of a connection. */
 export interface StaleFlows {
@@ -43,11 +43,11 @@ export function staleFlows(before: NetworkState, after: NetworkState): StaleFlow
 
 function staleRoleFlows(before: NetworkState, after: NetworkState) {
   const [resets, filters]: [string[], string[]] = [[], []];
-  const services = servicesByName(after);
-  for (const [key, { roles = [] }] of servicesByName(before))
+  const apps = appsByKey(after);
+  for (const [key, { roles = [] }] of appsByKey(before))
     for (const { name, address: own, isShared, endpoints } of roles) {
-      const kept = inRole(services.get(key), name)?.endpoints.map((endpoint) => endpoint.address) ?? [];
-      const forwards = before.portForwards.filter(({ service, role }) => service === key && role === name);
+      const kept = inRole(apps.get(key), name)?.endpoints.map((endpoint) => endpoint.address) ?? [];
+      const forwards = before.portForwards.filter(({ appKey, role }) => appKey === key && role === name);
       for (const old of endpoints.filter((endpoint) => !kept.includes(endpoint.address))) {
         const toOld = `--reply-src ${address(old.address)}`;
         filters.push(`-p udp --dst-nat ${toOld}`);
@@ -68,18 +68,18 @@ const removed = (valuesOf: (state: NetworkState) => Set<string>, before: Network
 const reachableSubnets = ({ peers }: NetworkState): Set<string> =>
   new Set(peers.filter(({ isLost }) => !isLost).map(({ subnet }) => subnet));
 
-const endpointAddresses = ({ services }: NetworkState): Set<string> =>
-  new Set(services.flatMap(namedEndpoints).map((endpoint) => endpoint.address));
+const endpointAddresses = ({ apps }: NetworkState): Set<string> =>
+  new Set(apps.flatMap(namedEndpoints).map((endpoint) => endpoint.address));
 
 /** Describes each UDP forward that has an endpoint, starting with its port. */
 function udpForwards(state: NetworkState): Set<string> {
-  const services = servicesByName(state);
+  const apps = appsByKey(state);
   return new Set(
     state.portForwards
       .filter(
-        ({ protocol, service, role }) =>
-          protocol === 'udp' && activeEndpoints(inRole(services.get(service), role)).length > 0,
+        ({ protocol, appKey, role }) =>
+          protocol === 'udp' && activeEndpoints(inRole(apps.get(appKey), role)).length > 0,
       )
-      .map((forward) => `${forward.port} ${forward.service} ${forward.targetPort} ${forward.role} ${forward.address}`),
+      .map((forward) => `${forward.port} ${forward.appKey} ${forward.targetPort} ${forward.role} ${forward.address}`),
   );
 }

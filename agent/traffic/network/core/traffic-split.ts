@@ -1,7 +1,7 @@
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { trafficShares } from '../../../../protocol/traffic-shares.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
-import type { CanaryMatch, NetworkContainer, NetworkService } from './network-state.ts';
+import type { CanaryMatch, NetworkApp, NetworkContainer } from './network-state.ts';
 
 /** The largest weight. A ratio that needs larger numbers is rounded. */
 const WEIGHT_MAX = 1_000;
@@ -20,8 +20,8 @@ interface Share {
 export function splitTraffic(
   deployments: readonly Deployment[],
   ready: readonly NetworkContainer[],
-): Pick<NetworkService, 'endpoints' | 'canaryMatch'> {
-  // A service has one match, so the first cluster that has one decides.
+): Pick<NetworkApp, 'endpoints' | 'canaryMatch'> {
+  // An app has one match, so the first cluster that has one decides.
   const canaryMatch = deployments.map(matchOf).find((match) => match !== undefined);
   const shares = [...Map.groupBy(ready, ({ cluster }) => cluster)].flatMap(([cluster, containers]) =>
     sharesOf(
@@ -51,14 +51,14 @@ function matchOf({ rollout }: Deployment): CanaryMatch | undefined {
 function sharesOf(
   deployment: Deployment | undefined,
   containers: readonly NetworkContainer[],
-  serviceMatch: CanaryMatch | undefined,
+  appMatch: CanaryMatch | undefined,
 ): readonly Share[] {
   if (deployment?.rollout === undefined)
     return containers.map((container) => ({ container, share: 1, isCanary: false }));
   const { rollout } = deployment;
   const shareOf = trafficShares(deployment, containers);
   // The header of another cluster's rollout must not select this one's canaries.
-  const isSelectable = canonicalJson(matchOf(deployment) ?? {}) === canonicalJson(serviceMatch ?? {});
+  const isSelectable = canonicalJson(matchOf(deployment) ?? {}) === canonicalJson(appMatch ?? {});
   return containers.map((container) => {
     const isCanary = container.version === deployment.version && rollout.holdAt !== undefined && isSelectable;
     return { container, share: shareOf(container), isCanary };

@@ -48,8 +48,7 @@ export class LoadedState {
   async update(update: NetworkUpdate): Promise<void> {
     if (this.current === undefined) return;
     const { model, rules } = this.current;
-    const keys =
-      update.settings.peers || update.settings.portForwards ? undefined : update.services.map(([key]) => key);
+    const keys = update.settings.peers || update.settings.portForwards ? undefined : update.apps.map(([key]) => key);
     const before = model.state(keys);
     const undo = model.apply(update);
     try {

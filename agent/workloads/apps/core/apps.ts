@@ -1,3 +1,4 @@
+import { appNamesOf } from '../../../../protocol/app-names.ts';
 import { newId, type OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
@@ -5,7 +6,6 @@ import { isJob } from '../../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { RolloutPolicy } from '../../../../protocol/schemas/workloads/rollout.ts';
-import { serviceNamesOf } from '../../../../protocol/service-names.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -52,7 +52,7 @@ export function createApp(
 ): { ok: true; app: App } | Refused {
   if (readStack(view, names.stack) === undefined) return noSuchStack(names.stack);
   const siblings = view.list(appRecords.prefix(names.stack));
-  const dnsNamesOf = (app: string) => Object.values(serviceNamesOf({ stack: names.stack, app: app.toLowerCase() }));
+  const dnsNamesOf = (app: string) => Object.values(appNamesOf({ stack: names.stack, app: app.toLowerCase() }));
   const wanted = dnsNamesOf(names.app);
   for (const { value: other } of siblings) {
     const dnsName = dnsNamesOf(other.name).find((name) => wanted.includes(name));

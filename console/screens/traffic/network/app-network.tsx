@@ -1,5 +1,5 @@
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
-import type { Service } from '../../../../protocol/schemas/traffic/network.ts';
+import type { AppAddress } from '../../../../protocol/schemas/traffic/network.ts';
 import type { AppName } from '../../../store/lists.ts';
 import { useItem } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';
@@ -13,56 +13,59 @@ import { Domains } from './domains.tsx';
 import { EndpointsPanel } from './endpoints-panel.tsx';
 import { ExceptionsPanel } from './exceptions-panel.tsx';
 
-/** Shows how to reach an app: its service address, DNS names, routes and endpoints. */
+/** Shows how to reach an app: its address, DNS names, routes and endpoints. */
 export function AppNetwork({ app, containers }: { readonly app: AppName; readonly containers: readonly Container[] }) {
-  const result = useItem('getService', { params: app, topics: ['apps', 'containers', 'hosts'] });
+  const result = useItem('getAppAddress', { params: app, topics: ['apps', 'containers', 'hosts'] });
   const hasHttp = useDomains(app).value?.some(({ protocol }) => protocol === 'http');
   const hostNames = new Map(containers.map(({ hostId, hostName }) => [hostId, hostName]));
   return (
     <ResourceView of={result}>
-      {(service) => (
+      {(appAddress) => (
         <div class="column">
           <Domains {...app} />
           {hasHttp && <LazyAccessLog app={app} />}
-          <ServicePanel service={service} containers={containers} />
+          <AddressPanel appAddress={appAddress} containers={containers} />
           <EndpointsPanel
-            endpoints={service.endpoints.map((one) => ({ ...one, hostName: hostNames.get(one.hostId) ?? one.hostId }))}
+            endpoints={appAddress.endpoints.map((one) => ({
+              ...one,
+              hostName: hostNames.get(one.hostId) ?? one.hostId,
+            }))}
           />
-          {service.networks.length > 0 && <ExceptionsPanel service={service} />}
+          {appAddress.networks.length > 0 && <ExceptionsPanel appAddress={appAddress} />}
         </div>
       )}
     </ResourceView>
   );
 }
 
-function ServicePanel({
-  service,
+function AddressPanel({
+  appAddress,
   containers,
 }: {
-  readonly service: Service;
+  readonly appAddress: AppAddress;
   readonly containers: readonly Container[];
 }) {
-  const { app, address, networks, roles = [] } = service;
-  const holdersOf = (endpoints: Service['endpoints']) =>
+  const { app, address, networks, roles = [] } = appAddress;
+  const holdersOf = (endpoints: AppAddress['endpoints']) =>
     endpoints.map((one) => containers.find(({ id }) => id === one.containerId)?.name ?? one.address).join(', ');
   return (
-    <Panel title={t('service.one')}>
+    <Panel title={t('appAddress.one')}>
       {networks.length === 0 ? (
-        <p class="muted">{t('service.noNetwork')}</p>
+        <p class="muted">{t('appAddress.noNetwork')}</p>
       ) : (
         <div class="column">
           <Facts
             facts={[
-              [t('service.address'), address === undefined ? t('service.noAddress') : <code>{address}</code>],
-              [t('service.names'), <Labels key="names" labels={dnsNames(service)} />],
+              [t('appAddress.address'), address === undefined ? t('appAddress.noAddress') : <code>{address}</code>],
+              [t('appAddress.names'), <Labels key="names" labels={dnsNames(appAddress)} />],
               ...roles.map(
                 ({ name, endpoints }) => [`${name}.${app}`, holdersOf(endpoints) || t('replicaRole.noHolder')] as const,
               ),
-              [t('deploy.endpointMode'), t(`deploy.endpointMode.${service.endpointMode ?? 'vip'}`)],
+              [t('deploy.endpointMode'), t(`deploy.endpointMode.${appAddress.endpointMode ?? 'vip'}`)],
               [t('network.tab.networks'), networks.map(({ name }) => name).join(', ')],
             ]}
           />
-          <p class="muted small wrap">{t('service.namesHint', { app })}</p>
+          <p class="muted small wrap">{t('appAddress.namesHint', { app })}</p>
         </div>
       )}
     </Panel>

@@ -1,5 +1,5 @@
 import type { Certificate } from '../../../../protocol/schemas/traffic/certificate.ts';
-import type { Service } from '../../../../protocol/schemas/traffic/network.ts';
+import type { AppAddress } from '../../../../protocol/schemas/traffic/network.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { Tone } from '../../../format/tone.ts';
 
@@ -19,8 +19,8 @@ export const formatRate = (perSecond: number | undefined): string =>
 export const formatLatency = (ms: number | undefined): string =>
   ms === undefined ? '–' : `${ms.toFixed(ms < 10 ? 1 : 0)} ms`;
 
-/** Lists the names that resolve to a service's address. */
-export const dnsNames = ({ stack, app, networks }: Pick<Service, 'stack' | 'app' | 'networks'>): string[] => [
+/** Lists the names that resolve to an app's address. */
+export const dnsNames = ({ stack, app, networks }: Pick<AppAddress, 'stack' | 'app' | 'networks'>): string[] => [
   ...new Set([app, `${app}.${stack}`, `${app}.${stack}.internal`, ...networks.flatMap(({ aliases = [] }) => aliases)]),
 ];
 

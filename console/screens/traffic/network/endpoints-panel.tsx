@@ -1,5 +1,5 @@
 import { localShareOf } from '../../../../protocol/local-share.ts';
-import type { ServiceEndpoint } from '../../../../protocol/schemas/traffic/network.ts';
+import type { AppEndpoint } from '../../../../protocol/schemas/traffic/network.ts';
 import type { RouteEndpoint } from '../../../../protocol/schemas/traffic/route.ts';
 import { linkTo } from '../../../store/link.ts';
 import { t } from '../../../text/text.ts';
@@ -9,10 +9,10 @@ import { type Column, Table } from '../../../ui/table.tsx';
 
 const breakerTones = { closed: 'ok', 'half-open': 'warn', open: 'bad' } as const;
 
-/** Lists the replicas that receive the traffic of a service or a route. */
+/** Lists the replicas that receive the traffic of an app or a route. */
 export function EndpointsPanel({ endpoints }: { readonly endpoints: readonly RouteEndpoint[] }) {
   const totalWeight = endpoints.reduce((sum, { weight }) => sum + weight, 0);
-  const share = ({ weight }: ServiceEndpoint): string => `${Number(((100 * weight) / (totalWeight || 1)).toFixed(1))}%`;
+  const share = ({ weight }: AppEndpoint): string => `${Number(((100 * weight) / (totalWeight || 1)).toFixed(1))}%`;
   const breakerColumn: Column<RouteEndpoint> = {
     label: t('route.breaker'),
     cell: ({ breaker = 'closed' }) => <Status tone={breakerTones[breaker]}>{t(`breaker.${breaker}`)}</Status>,

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { Service } from '../../../../protocol/schemas/traffic/network.ts';
+import type { AppAddress } from '../../../../protocol/schemas/traffic/network.ts';
 import { call } from '../../../api/client.ts';
 import { refresh } from '../../../store/resource.ts';
 import { egressText } from '../../../text/egress-text.ts';
@@ -12,27 +12,27 @@ import { Facts, Panel } from '../../../ui/panel.tsx';
 const exceptions = ['canReachMetadata', 'canUseAnyAddress'] as const;
 
 /** Shows which network rules an app is exempt from. A mesh admin can change that. */
-export const ExceptionsPanel = ({ service }: { readonly service: Service }) => (
+export const ExceptionsPanel = ({ appAddress }: { readonly appAddress: AppAddress }) => (
   <Panel
     title={egressText('exceptions')}
     actions={
       <IfAllowed permission="network-exceptions.set">
-        <button type="button" onClick={() => openDialog(() => <ExceptionsDialog service={service} />)}>
+        <button type="button" onClick={() => openDialog(() => <ExceptionsDialog appAddress={appAddress} />)}>
           {egressText('editExceptions')}
         </button>
       </IfAllowed>
     }
   >
-    <Facts facts={exceptions.map((each) => [egressText(each), egressText(service[each] ? 'allowed' : 'denied')])} />
+    <Facts facts={exceptions.map((each) => [egressText(each), egressText(appAddress[each] ? 'allowed' : 'denied')])} />
   </Panel>
 );
 
-function ExceptionsDialog({ service }: { readonly service: Service }) {
-  const { stack, app, canReachMetadata = false, canUseAnyAddress = false } = service;
+function ExceptionsDialog({ appAddress }: { readonly appAddress: AppAddress }) {
+  const { stack, app, canReachMetadata = false, canUseAnyAddress = false } = appAddress;
   const [body, setBody] = useState({ canReachMetadata, canUseAnyAddress });
   const save = async () => {
     await call('setNetworkExceptions', { params: { stack, app }, body });
-    refresh('getService');
+    refresh('getAppAddress');
   };
   return (
     <ActionDialog title={egressText('exceptions')} action={t('action.save')} canSubmit onSubmit={save}>

@@ -15,11 +15,11 @@ export const network: Record<keyof typeof english, string> = {
   'network.subnets-exhausted': '{range} 中的主机子网已全部占用。请移除不再需要的主机。',
   'network.container-addresses-exhausted':
     '此主机子网 {subnet} 的 {count} 个地址已全部占用。请在其他主机上运行该副本。',
-  'network.service-addresses-exhausted': '{range} 中的地址已全部占用，{app} 没有服务地址。请删除不再需要的应用。',
+  'network.app-addresses-exhausted': '{range} 中的地址已全部占用，{app} 没有应用地址。请删除不再需要的应用。',
   'network.subnet-conflict':
     '{host} 和 {winner} 都申领了子网 {lost}。{winner} 申领在先，因此 {host} 改用 {subnet} 并重建其容器',
-  'network.service-address-conflict':
-    '{app} 和 {winner} 都申领了服务地址 {lost}。{winner} 申领在先，因此 {app} 改用 {address}',
+  'network.app-address-conflict':
+    '{app} 和 {winner} 都申领了应用地址 {lost}。{winner} 申领在先，因此 {app} 改用 {address}',
   'network.not-found': '网络“{name}”不存在。',
   'network.default-needs-stack': '每个堆栈都有自己的默认网络。请指明堆栈，例如 STACK/default。',
   'network.default-undeletable': '堆栈的默认网络不能删除，它随堆栈一起删除。',

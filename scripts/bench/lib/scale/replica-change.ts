@@ -13,7 +13,7 @@ import { announceCall } from '../../../../agent/images/blobs/blob-calls.ts';
 import { NginxProxy } from '../../../../agent/traffic/ingress/nginx-proxy.ts';
 import { routeRecords } from '../../../../agent/traffic/ingress/records.ts';
 import { chooseSubnet } from '../../../../agent/traffic/network/core/address-plan.ts';
-import { serviceAddressRecords } from '../../../../agent/traffic/network/records.ts';
+import { appAddressRecords } from '../../../../agent/traffic/network/records.ts';
 import { appRecords, versionRecords } from '../../../../agent/workloads/apps/records.ts';
 import { numberToAddress, parseCidr } from '../../../../protocol/ipv4.ts';
 import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
@@ -140,7 +140,7 @@ async function growMesh(
     first(catalog.list(memberRecords.prefix())),
     first(catalog.list(subnetRecords.prefix())),
   ];
-  const { range = '', serviceRange = '' } = dataplane.state ?? {};
+  const { range = '', appAddressRange = '' } = dataplane.state ?? {};
 
   // The other hosts count as alive without being probed.
   const [step, alive] = [membership.step.bind(membership), membership.status(self)];
@@ -185,11 +185,11 @@ async function growMesh(
   for (let index = 0; index < APPS; index++) {
     const [name, id] = [`app${index}`, `${index}`.padStart(route.id.length, '0')];
     const own = { stack, app: name, appUid: name };
-    const address = numberToAddress(parseCidr(serviceRange).first + 1 + index);
+    const address = numberToAddress(parseCidr(appAddressRange).first + 1 + index);
     writes.push(
       { key: appRecords.key(stack, name), value: { ...app, name, uid: name, deployments } },
       { key: versionRecords.key(stack, name, 1), value: { ...version, ...own } },
-      { key: serviceAddressRecords.key(stack, name), value: { ...own, address, claimedAt: allocation.claimedAt } },
+      { key: appAddressRecords.key(stack, name), value: { ...own, address, claimedAt: allocation.claimedAt } },
       { key: routeRecords.key(stack, name, id), value: { ...route, ...own, id, path: `/${name}` } },
     );
   }

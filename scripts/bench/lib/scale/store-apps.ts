@@ -4,7 +4,7 @@ import type { CreateContainer } from '../../../../agent/foundation/docker/engine
 import { subnetRecords } from '../../../../agent/foundation/hosts/records.ts';
 import type { CatalogWrite } from '../../../../agent/foundation/mesh/core/records/draft.ts';
 import { chooseSubnet } from '../../../../agent/traffic/network/core/address-plan.ts';
-import { serviceAddressRecords } from '../../../../agent/traffic/network/records.ts';
+import { appAddressRecords } from '../../../../agent/traffic/network/records.ts';
 import { appRecords, stackRecords, versionRecords } from '../../../../agent/workloads/apps/records.ts';
 import { engineName } from '../../../../agent/workloads/runtime/core/engine-name.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
@@ -31,7 +31,7 @@ async function template(replicas: number) {
     stack: first(catalog.list(stackRecords.prefix())),
     app: first(catalog.list(appRecords.prefix())),
     version: first(catalog.list(versionRecords.prefix())),
-    service: first(catalog.list(serviceAddressRecords.prefix())),
+    allocation: first(catalog.list(appAddressRecords.prefix())),
     subnet: first(catalog.list(subnetRecords.prefix())),
   };
 }
@@ -55,11 +55,11 @@ export async function storeApps(mesh: MemoryMesh, apps: number, replicas: number
   for (let index = 0; index < apps; index++) {
     const [stack, app] = [`stack${Math.floor(index / APPS_PER_STACK)}`, `app${index}`];
     const owner = { stack, app, appUid: app };
-    const serviceAddress = numberToAddress(parseCidr(from.state.serviceRange).first + 1 + index);
+    const appAddress = numberToAddress(parseCidr(from.state.appAddressRange).first + 1 + index);
     records.set(stackRecords.key(stack), { ...from.stack, name: stack });
     records.set(appRecords.key(stack, app), { ...from.app, stack, name: app, uid: app, versionIds: undefined });
     records.set(versionRecords.key(stack, app, 1), { ...from.version, ...owner });
-    records.set(serviceAddressRecords.key(stack, app), { ...from.service, ...owner, address: serviceAddress });
+    records.set(appAddressRecords.key(stack, app), { ...from.allocation, ...owner, address: appAddress });
     for (let replica = 0; replica < replicas; replica++) {
       const [host, slot] = [starts.length % subnets.length, Math.floor(starts.length / subnets.length)];
       const id = newId<ContainerId>('container', mesh.clock.nowMs(), () => mesh.clock.random());

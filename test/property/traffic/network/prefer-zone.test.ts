@@ -21,7 +21,7 @@ type Endpoints = Parameters<typeof preferZone>[0];
 const localWeights = (all: Endpoints, from: string, zones: readonly string[]) =>
   preferZone(all, localityOf(from, zones)).map(({ localWeight }) => localWeight ?? Number.NaN);
 
-it('keeps the share of each version and of the canaries, so a service with a weight always has an endpoint', () => {
+it('keeps the share of each version and of the canaries, so an app with a weight always has an endpoint', () => {
   fc.assert(
     fc.property(endpoints, senders, (all, zones) => {
       const split = preferZone(all, localityOf(zones[0], zones));
@@ -59,7 +59,7 @@ it("sends a replica at most twice its share if all clients are in this zone, and
   );
 });
 
-it('finds the client hosts of a service, and announces each change of them', () => {
+it('finds the client hosts of an app, and announces each change of them', () => {
   const keys = ['a', 'b', 'c', 'd'];
   const container = fc.record({
     hostId: fc.constantFrom('h1' as HostId, 'h2' as HostId),

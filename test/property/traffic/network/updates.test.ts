@@ -4,10 +4,10 @@ import { expect, it } from 'vitest';
 import { KernelRules } from '../../../../agent/traffic/network/core/kernel-rules.ts';
 import { NameResolver } from '../../../../agent/traffic/network/core/name-resolver.ts';
 import { NetworkModel } from '../../../../agent/traffic/network/core/network-model.ts';
-import { ADDRESSES, APPS, networkUpdate, SERVICE_ADDRESSES } from '../../../framework/network-updates.ts';
+import { ADDRESSES, APP_ADDRESSES, APPS, networkUpdate } from '../../../framework/network-updates.ts';
 import { stateOf } from '../../../unit/traffic/network/dns-fixture.ts';
 
-const empty = stateOf('10.208.1.0/24', { range: '10.208.0.0/12', serviceRange: '10.216.0.0/13' });
+const empty = stateOf('10.208.1.0/24', { range: '10.208.0.0/12', appAddressRange: '10.216.0.0/13' });
 const updates = fc.array(networkUpdate, { maxLength: 12 });
 
 /** The rules of each chain, and the sorted elements of each set and map. */
@@ -59,7 +59,7 @@ it('after any series of updates, the kernel has what a full load gives it', () =
 it('after any series of updates, names resolve as after a full load', () => {
   const names = [
     ...[...APPS, 'any'].flatMap((app) => [app, `tasks.${app}`, `1.${app}`, `shop-${app}-1`, `${app}.shop.internal`]),
-    ...[...ADDRESSES, ...SERVICE_ADDRESSES].map((address) => `${address.split('.').reverse().join('.')}.in-addr.arpa`),
+    ...[...ADDRESSES, ...APP_ADDRESSES].map((address) => `${address.split('.').reverse().join('.')}.in-addr.arpa`),
   ];
   const answersOf = (resolver: NameResolver) =>
     ['10.208.1.1', ...ADDRESSES]

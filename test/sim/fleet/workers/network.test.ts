@@ -21,7 +21,7 @@ const stateOn = (host: number) => mesh.host(host).dataplane.state ?? expect.unre
 const peerOn = (host: number, other: number) =>
   stateOn(host).peers.find(({ hostId }) => hostId === mesh.host(other).id);
 const endpointsOn = (host: number, app: string) =>
-  stateOn(host).services.find((service) => service.app === app)?.endpoints ?? [];
+  stateOn(host).apps.find((networkApp) => networkApp.app === app)?.endpoints ?? [];
 const callFrom = (host: number, method: 'network.subnet' | 'network.withdraw' | 'network.lease', request: object) => {
   const call = defineCall(method, { request: Type.Any(), response: Type.Any(), timeoutMs: 5_000 });
   return mesh.settle(mesh.host(host).services.calls.call(mesh.host(1).id, call, request));
@@ -46,9 +46,9 @@ afterAll(() => mesh.stop());
 
 describe('a worker', () => {
   it('knows only the apps and workers on the networks of its replicas', async () => {
-    expect(stateOn(2).services.map(({ app }) => app)).toEqual(['api', 'db', 'web']);
-    expect(stateOn(2).services[1]).toEqual({
-      ...stateOn(1).services[1],
+    expect(stateOn(2).apps.map(({ app }) => app)).toEqual(['api', 'db', 'web']);
+    expect(stateOn(2).apps[1]).toEqual({
+      ...stateOn(1).apps[1],
       networks: [{ name: 'team/default', aliases: ['store'] }],
     });
     expect([1, 3, 4].map((other) => peerOn(2, other) !== undefined)).toEqual([true, true, false]);

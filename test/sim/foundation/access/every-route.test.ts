@@ -115,7 +115,9 @@ it('shows the things of a team to its members and to no other team', () => {
     routesOf(by(...wanted).filter(({ status, text }) => status < 300 && text.includes(VICTIM)));
   const lists =
     `apps autoscalers clusters containers events events/stream stacks networks operations repositories routes runs
-    build-definitions builds secrets services snapshot-schedules snapshots stacks teams traffic volumes`.split(/\s+/);
+    build-definitions builds secrets app-addresses snapshot-schedules snapshots stacks teams traffic volumes`.split(
+      /\s+/,
+    );
   expect(showing('team-guest')).toEqual(expect.arrayContaining(lists.map((list) => `GET /v1/${list}`)));
   expect(showing('anonymous', 'other-developer', 'other-admin')).toEqual([]);
 });

@@ -12,7 +12,7 @@ import { createThings, inject, VICTIM } from './api-scenario.ts';
 
 const LISTS =
   `apps autoscalers builds build-definitions clusters containers events stacks hosts networks operations repositories routes
-  runs secrets services snapshot-schedules stacks teams users volumes`.split(/\s+/);
+  runs secrets app-addresses snapshot-schedules stacks teams users volumes`.split(/\s+/);
 
 /** A mesh with one thing of each kind, which notes whatever goes wrong in it. */
 export class FuzzedMesh {

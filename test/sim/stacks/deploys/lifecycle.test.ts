@@ -289,7 +289,7 @@ it('a shutdown stops apps in reverse dependency order, but does not let a slow c
       [15_000, []],
     ] as const) {
       await mesh.advance(delayMs);
-      expect(dataplane.state?.services.flatMap(({ app, endpoints }) => endpoints.map(() => app))).toEqual(reachable);
+      expect(dataplane.state?.apps.flatMap(({ app, endpoints }) => endpoints.map(() => app))).toEqual(reachable);
     }
     await mesh.advance(300_000);
     await done;

@@ -123,7 +123,7 @@ it('gives an address that both sides of a partition took to the older claim', as
       .platform.events()
       .some(({ kind }) => kind === 'floating.conflict'),
   );
-  for (const number of [1, 2, 3]) expect(stateOn(number)?.portForwards).toMatchObject([{ service: 'blue/b' }]);
+  for (const number of [1, 2, 3]) expect(stateOn(number)?.portForwards).toMatchObject([{ appKey: 'blue/b' }]);
   expect((await list()).find(({ app }) => app === 'a')?.state).toBe('conflict');
   expect((await json('ingress floating add blue/a -p 80')).address).not.toBe(SPARE);
 });

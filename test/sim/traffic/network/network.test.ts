@@ -16,10 +16,10 @@ import {
 const three = { hosts: 3, latencyMs: 2 };
 const SMALL_RANGE = '10.9.9.0/24';
 
-const serviceOn = (host: MemoryHost, app: string) =>
-  host.dataplane.state?.services.find((service) => service.app === app);
+const appOn = (host: MemoryHost, app: string) =>
+  host.dataplane.state?.apps.find((networkApp) => networkApp.app === app);
 const endpointHosts = (host: MemoryHost, app: string) =>
-  (serviceOn(host, app)?.endpoints ?? []).map(({ hostId }) => hostId);
+  (appOn(host, app)?.endpoints ?? []).map(({ hostId }) => hostId);
 const routedEverywhere = (mesh: MemoryMesh, app: string, count: number) =>
   mesh.until(`${count} endpoints on every host`, () =>
     mesh.hosts.every((host) => endpointHosts(host, app).length === count),
@@ -38,18 +38,17 @@ function deadEndpoints(mesh: MemoryMesh): string[] {
     ),
   );
   const routed = mesh.hosts.flatMap(
-    ({ dataplane }) =>
-      dataplane.state?.services.flatMap((service) => service.unreadyEndpoints ?? service.endpoints) ?? [],
+    ({ dataplane }) => dataplane.state?.apps.flatMap((app) => app.unreadyEndpoints ?? app.endpoints) ?? [],
   );
   return routed.flatMap(({ address }) => (running.has(address) ? [] : address));
 }
 
-describe('a service', () => {
+describe('an app', () => {
   it('has one address for the life of its app, and routes only to running replicas through upgrades, scaling and drains', async () => {
     await onMesh(three, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3));
       await routedEverywhere(mesh, 'web', 3);
-      const { address } = serviceOn(mesh.host(1), 'web') ?? {};
+      const { address } = appOn(mesh.host(1), 'web') ?? {};
       expect(address).toMatch(/^10\.2/);
       const changes = [
         () => begin(mesh, 1, deployOf('web', 3, { env: { VERSION: '2' } })),
@@ -64,18 +63,18 @@ describe('a service', () => {
           return mesh.host(1).platform.operation(id)?.state === 'succeeded';
         });
       }
-      expect(mesh.hosts.map((host) => serviceOn(host, 'web')?.address)).toEqual([address, address, address]);
+      expect(mesh.hosts.map((host) => appOn(host, 'web')?.address)).toEqual([address, address, address]);
 
       await mesh.finished(1, await begin(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'web' }));
       await mesh.until('no trace of it', () =>
-        mesh.hosts.every(({ dataplane: { state } }) => state?.services.length === 0 && state.containers.length === 0),
+        mesh.hosts.every(({ dataplane: { state } }) => state?.apps.length === 0 && state.containers.length === 0),
       );
     });
   });
 
   it('leads to unready replicas only while none is ready, and never to one that has been stopped', async () => {
     await onMesh(three, async (mesh) => {
-      const unready = (host: MemoryHost) => serviceOn(host, 'web')?.unreadyEndpoints?.length ?? 0;
+      const unready = (host: MemoryHost) => appOn(host, 'web')?.unreadyEndpoints?.length ?? 0;
       const health = { command: ['false'], intervalMs: 3_600_000 };
       await begin(mesh, 1, deployOf('web', 3, { health }));
       await mesh.until('three unready endpoints', () => mesh.hosts.every((host) => unready(host) === 3));
@@ -115,7 +114,7 @@ describe('a service', () => {
       await routedEverywhere(mesh, 'web', 3);
       const { connections } = mesh.host(3).dataplane;
       const connectToAll = () => {
-        for (const { address } of serviceOn(mesh.host(3), 'web')?.endpoints ?? []) connections.set(address, 1);
+        for (const { address } of appOn(mesh.host(3), 'web')?.endpoints ?? []) connections.set(address, 1);
       };
       connectToAll();
       await begin(mesh, 1, scaleOf('web', 2));
@@ -239,7 +238,7 @@ describe('after a partition heals', () => {
   it('the older of two apps that claimed one address keeps it', async () => {
     await onMesh({ hosts: 2, latencyMs: 2, networkRange: SMALL_RANGE }, async (mesh) => {
       const addresses = (number: number) =>
-        new Map(mesh.host(number).dataplane.state?.services.map(({ app, address }) => [app, address]));
+        new Map(mesh.host(number).dataplane.state?.apps.map(({ app, address }) => [app, address]));
       mesh.partition([1], [2]);
       await mesh.advance(20_000);
       for (const number of [1, 2]) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Exec } from '../../../../agent/foundation/docker/engine.ts';
 import { NameResolver } from '../../../../agent/traffic/network/core/name-resolver.ts';
-import { serviceAddressRecords } from '../../../../agent/traffic/network/records.ts';
+import { appAddressRecords } from '../../../../agent/traffic/network/records.ts';
 import { gatewayOf } from '../../../../protocol/ipv4.ts';
 import { msg, verbatim } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
@@ -29,7 +29,7 @@ async function database(mesh: MemoryMesh, replicas = 3, spec: Partial<VersionSpe
   const on = (number: number): Container =>
     containers().find(({ hostId }) => hostId === mesh.host(number).id) ?? expect.fail();
   const roleOn = (number: number, name = 'primary') =>
-    mesh.host(number).dataplane.state?.services[0]?.roles?.find((role) => role.name === name);
+    mesh.host(number).dataplane.state?.apps[0]?.roles?.find((role) => role.name === name);
   const leadsTo = (wanted: readonly Container[], numbers = [1, 2, 3], name = 'primary') =>
     numbers.every(
       (number) =>
@@ -93,7 +93,7 @@ describe('the name of a role', () => {
       await mesh.until('no primary', () => leadsTo([]));
       expect(conflicts()).toEqual([]);
 
-      const allocations = () => mesh.host(1).agent?.services.catalog.keys(serviceAddressRecords.prefix()).length;
+      const allocations = () => mesh.host(1).agent?.services.catalog.keys(appAddressRecords.prefix()).length;
       expect(allocations()).toBe(3);
       await deployed(mesh, 1, deployOf('db', 3, { roles: roles.slice(1) }));
       await mesh.until('a freed address', () => allocations() === 2);
@@ -290,14 +290,14 @@ describe('a route with a role', () => {
   it(
     'keeps it beside the same entry of `ports` in a stack, and loses it with the file',
     scenario(async (stack) => {
-      const service = (routes: string) => ({
+      const app = (routes: string) => ({
         web: `ports: ["5432:5432"], x-shoal: { roles: { primary: { tcp: 1 } }, routes: [${routes}] }`,
       });
-      const withRole = service('{ route: tcp/5432, role: primary }');
+      const withRole = app('{ route: tcp/5432, role: primary }');
       await stack.up(withRole);
       expect(stack.routes()).toMatchObject([{ port: 5432, role: 'primary' }]);
       expect((await stack.plan(withRole)).apps).toMatchObject([{ change: 'unchanged' }]);
-      await stack.up(service(''));
+      await stack.up(app(''));
       expect(stack.routes().map(({ role }) => role)).toEqual([undefined]);
     }),
   );

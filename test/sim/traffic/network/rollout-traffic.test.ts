@@ -11,13 +11,13 @@ const header = { name: 'X-Canary', value: '1' };
 const blueGreen = { rollout: { strategy: 'blue-green' } } as const;
 
 const statesOf = (mesh: MemoryMesh) => mesh.hosts.map(({ dataplane }) => dataplane.state);
-const servicesOf = (mesh: MemoryMesh) => statesOf(mesh).map((state) => state?.services[0]);
+const appsOf = (mesh: MemoryMesh) => statesOf(mesh).map((state) => state?.apps[0]);
 
 /** Returns the percentage of traffic that each host sends to version 2. It is NaN for a host that sends traffic nowhere. */
 const percents = (mesh: MemoryMesh): number[] =>
-  servicesOf(mesh).map((service) => {
+  appsOf(mesh).map((app) => {
     const total = (least: number) =>
-      (service?.endpoints ?? []).reduce((sum, { version, weight }) => sum + (version >= least ? weight : 0), 0);
+      (app?.endpoints ?? []).reduce((sum, { version, weight }) => sum + (version >= least ? weight : 0), 0);
     return (100 * (total(2) - total(3))) / total(1);
   });
 
@@ -53,11 +53,11 @@ describe('a canary', () => {
       expect(await percentsUntil(mesh, () => isHolding(mesh, id))).toEqual([0, 10]);
       await mesh.run(2, { kind: 'app.traffic', ...web, traffic: { weight: 50, header } });
       await untilPercent(mesh, 50);
-      expect(servicesOf(mesh).map((service) => service?.canaryMatch)).toEqual(Array(3).fill({ header }));
+      expect(appsOf(mesh).map((app) => app?.canaryMatch)).toEqual(Array(3).fill({ header }));
 
       await mesh.run(2, { kind: 'app.rollout', ...web, action: 'continue' });
       await untilPercent(mesh, 25);
-      expect(servicesOf(mesh).map((service) => service?.canaryMatch)).toEqual(Array(3).fill(undefined));
+      expect(appsOf(mesh).map((app) => app?.canaryMatch)).toEqual(Array(3).fill(undefined));
       await expect(mesh.run(2, { kind: 'app.traffic', ...web, traffic: {} })).rejects.toMatchObject({
         code: 'conflict',
       });
@@ -73,7 +73,7 @@ describe('a canary', () => {
     await onMesh(three, async (mesh) => {
       const id = await upgrade(mesh, { canary: { count: 1 }, traffic: { header } });
       expect(await percentsUntil(mesh, () => isHolding(mesh, id))).toEqual([0]);
-      expect(servicesOf(mesh)[2]?.endpoints.filter(({ isCanary }) => isCanary)).toMatchObject([{ version: 2 }]);
+      expect(appsOf(mesh)[2]?.endpoints.filter(({ isCanary }) => isCanary)).toMatchObject([{ version: 2 }]);
       const next = await begin(mesh, 1, command);
       expect(await percentsUntil(mesh, () => hasEnded(mesh, next))).toEqual([0]);
     });
@@ -95,7 +95,7 @@ describe('a blue-green rollout', () => {
           (state) => state?.containers.filter((c) => c.version === 1 && c.isReady).length !== REPLICAS,
         );
       expect(await percentsUntil(mesh, isAnyWithdrawn)).toEqual([0, 100]);
-      expect(servicesOf(mesh).map((service) => service?.endpoints.map(({ version }) => version))).toEqual(
+      expect(appsOf(mesh).map((app) => app?.endpoints.map(({ version }) => version))).toEqual(
         Array(3).fill([2, 2, 2, 2]),
       );
       expect(await percentsUntil(mesh, () => hasEnded(mesh, id))).toEqual([100]);

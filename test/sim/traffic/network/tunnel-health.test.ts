@@ -25,7 +25,7 @@ const placed = (mesh: MemoryMesh, app: string) =>
 const endpointsOn = (mesh: MemoryMesh, host: number) =>
   mesh
     .host(host)
-    .dataplane.state?.services.find(({ app }) => app === 'web')
+    .dataplane.state?.apps.find(({ app }) => app === 'web')
     ?.endpoints.map(({ hostId }) => hostId);
 const networkEvents = (mesh: MemoryMesh) =>
   mesh

@@ -8,15 +8,14 @@ const two = { hosts: 2, latencyMs: 2 };
 const on = (host: string) => ({ constraints: [{ label: 'host', op: '==' as const, values: [host] }] });
 const addRoute = (mesh: MemoryMesh, app: string, text: string) =>
   mesh.run(1, { kind: 'route.put', stack: 'team', app, ...routeRequest(text) });
-const endpointsOn2 = (mesh: MemoryMesh) =>
-  mesh.host(2).dataplane.model?.services.get('team/web')?.service?.endpoints ?? [];
+const endpointsOn2 = (mesh: MemoryMesh) => mesh.host(2).dataplane.model?.apps.get('team/web')?.app?.endpoints ?? [];
 
 async function scaleWeb(mesh: MemoryMesh, replicas: number): Promise<void> {
   await deployed(mesh, 1, scaleOf('web', replicas));
   await mesh.until('its endpoints', () => endpointsOn2(mesh).length === replicas);
 }
 
-it("a replica's change sends only its own service, and computes only its own route", async () => {
+it("a replica's change sends only its own app, and computes only its own route", async () => {
   await onMesh(two, async (mesh) => {
     for (const app of ['web', 'other']) {
       await deployed(mesh, 1, deployOf(app, 2));
@@ -29,7 +28,7 @@ it("a replica's change sends only its own service, and computes only its own rou
     expect(apply).not.toHaveBeenCalled();
     const sent = update.mock.calls.flatMap(([, each]) => [
       ...Object.keys(each.settings),
-      ...each.services.map(([key]) => key),
+      ...each.apps.map(([key]) => key),
     ]);
     expect(new Set(sent)).toEqual(new Set(['team/web']));
     expect(proxy.state?.routes.filter((route) => !routes?.includes(route))).toMatchObject([{ host: 'web.test' }]);
@@ -62,7 +61,7 @@ it('the network service gets everything after a gap and a restart', async () => 
       await mesh.advance(20_000);
       expect(dataplane.model).toBe(model);
     }
-    dataplane.model?.apply({ settings: {}, services: [['team/web', { containers: [] }]] });
+    dataplane.model?.apply({ settings: {}, apps: [['team/web', { containers: [] }]] });
     dataplane.sequence = 0;
     await mesh.until('the lost service', () => endpointsOn2(mesh).length === 3, 6_000);
   });

@@ -12,7 +12,7 @@ const kept = (mesh: MemoryMesh, through: 'address' | 'proxy') =>
   mesh.hosts
     .map(({ id, dataplane: { state }, proxy }) => {
       const all: readonly Weighted[] =
-        (through === 'proxy' ? proxy.state?.routes[0]?.backend : state?.services.find(({ app }) => app === 'web'))
+        (through === 'proxy' ? proxy.state?.routes[0]?.backend : state?.apps.find(({ app }) => app === 'web'))
           ?.endpoints ?? [];
       if (all.length === 0) return 'none';
       if (all.every(({ localWeight }) => localWeight === undefined)) return 'even';

@@ -1,7 +1,16 @@
 import { readFileSync, statSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { NetworkState } from '../../../../agent/traffic/network/core/network-state.ts';
-import { type Container, containerOf, type Host, OUTSIDE, PATIENTLY, serviceOf, signal, Testbed } from './testbed.ts';
+import {
+  type Container,
+  containerOf,
+  type Host,
+  networkAppOf,
+  OUTSIDE,
+  PATIENTLY,
+  signal,
+  Testbed,
+} from './testbed.ts';
 
 const VIP = '10.216.0.1';
 
@@ -19,7 +28,7 @@ let internal1: Container;
 const eventually = <T>(read: () => T | Promise<T>) => expect.poll(read, PATIENTLY);
 const from = (server: string, client: { address: string } | string): string =>
   `${server} ${typeof client === 'string' ? client : client.address}`;
-const web = (...endpoints: Parameters<typeof serviceOf>[2]) => ({ services: [serviceOf('web', VIP, endpoints)] });
+const web = (...endpoints: Parameters<typeof networkAppOf>[2]) => ({ apps: [networkAppOf('web', VIP, endpoints)] });
 
 async function expectSilent(...attempts: Promise<string>[]): Promise<void> {
   expect(await Promise.all(attempts)).toEqual(attempts.map(() => 'silent'));
@@ -102,7 +111,7 @@ describe('isolation', () => {
   });
 });
 
-describe('a service address', () => {
+describe('an app address', () => {
   it("balances by weight and keeps the client's address", async () => {
     await bed.apply(web({ ...a1b, weight: 100 }, { ...a2, weight: 300 }, { ...a1, weight: 0 }));
     const output = await a1.namespace.sh(`for i in $(seq 80); do socat -u TCP:${VIP}:80 -; done`);
@@ -141,17 +150,17 @@ describe('a service address', () => {
   });
 
   it('leads to unready replicas, which a forwarded port does not', async () => {
-    const service = serviceOf('web', VIP, [a2]);
+    const app = networkAppOf('web', VIP, [a2]);
     await bed.apply({
-      services: [{ ...service, endpoints: [], unreadyEndpoints: service.endpoints }],
-      portForwards: [{ protocol: 'tcp', port: 80, service: 'shop/web', targetPort: 80 }],
+      apps: [{ ...app, endpoints: [], unreadyEndpoints: app.endpoints }],
+      portForwards: [{ protocol: 'tcp', port: 80, appKey: 'shop/web', targetPort: 80 }],
     });
     expect(await a1.namespace.get(VIP)).toBe(from('a2', a1));
     expect(await bed.outside.get(h1.address)).toBe(from('host1', OUTSIDE));
   });
 
-  it('counts the direct connections to a service with DNS round robin, so that they can drain', async () => {
-    await bed.apply({ services: [{ ...serviceOf('b2', VIP, [b2]), isDnsrr: true }] });
+  it('counts the direct connections to an app with DNS round robin, so that they can drain', async () => {
+    await bed.apply({ apps: [{ ...networkAppOf('b2', VIP, [b2]), isDnsrr: true }] });
     const connection = await openConnection(b1, b2.address);
     expect(await h1.dataplane.countConnections([b2.address], signal)).toBe(1);
     await connection.kill();
@@ -183,8 +192,8 @@ describe('a service address', () => {
 
   it('sends a redirected port to the proxy, which nothing else can reach', async () => {
     h1.namespace.start(['socat', `TCP-LISTEN:9000,fork,bind=${h1.gateway}`, 'SYSTEM:echo proxy $SOCAT_PEERADDR']);
-    const services = [{ ...serviceOf('web', VIP, [a2]), networks: [{ name: 'c' }] }];
-    await bed.apply({ services, proxyRedirects: [{ service: 'shop/web', port: 80, proxyPort: 9_000 }] });
+    const apps = [{ ...networkAppOf('web', VIP, [a2]), networks: [{ name: 'c' }] }];
+    await bed.apply({ apps, proxyRedirects: [{ appKey: 'shop/web', port: 80, proxyPort: 9_000 }] });
     await eventually(() => internal1.namespace.get(VIP)).toBe(from('proxy', internal1));
     await expectSilent(b1.namespace.attempt(VIP));
     for (const { namespace } of [a1b, b1, h2]) expect(await namespace.get(h1.gateway, 9_000)).toBe('refused');
@@ -193,8 +202,8 @@ describe('a service address', () => {
 
 describe('a forwarded port', () => {
   const portForwards: NetworkState['portForwards'] = [
-    { protocol: 'tcp', port: 5_432, service: 'shop/web', targetPort: 80 },
-    { protocol: 'udp', port: 5_353, service: 'shop/web', targetPort: 81 },
+    { protocol: 'tcp', port: 5_432, appKey: 'shop/web', targetPort: 80 },
+    { protocol: 'udp', port: 5_353, appKey: 'shop/web', targetPort: 81 },
   ];
 
   it('works on every host, from the outside, the host and its containers', async () => {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { BridgePort, BuildGuard } from '../../../../agent/traffic/network/core/build-rules.ts';
 import type { EgressPolicy } from '../../../../agent/traffic/network/core/network-state.ts';
 import { Namespace } from './namespaces.ts';
-import { type Container, type Host, OUTSIDE, PATIENTLY, serviceOf, signal, Testbed } from './testbed.ts';
+import { type Container, type Host, networkAppOf, OUTSIDE, PATIENTLY, signal, Testbed } from './testbed.ts';
 
 const METADATA = '169.254.169.254';
 const AZURE = '168.63.129.16';
@@ -43,8 +43,8 @@ describe('a container', () => {
   const apply = (policy: Partial<EgressPolicy>) =>
     bed.apply({
       resolvers: [METADATA],
-      services: [serviceOf('db', '10.216.0.1', [db])],
-      portForwards: [{ protocol: 'tcp', port: 8_080, service: 'shop/db', targetPort: 80 }],
+      apps: [networkAppOf('db', '10.216.0.1', [db])],
+      portForwards: [{ protocol: 'tcp', port: 8_080, appKey: 'shop/db', targetPort: 80 }],
       containers: bed
         .stateOf(host)
         .containers.map((each) => ({ ...each, egress: { canReachMetadata: false, allowLists: [], ...policy } })),

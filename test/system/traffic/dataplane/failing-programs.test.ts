@@ -81,10 +81,8 @@ it.each(['--interactive', '-f*'])('an update needs only one way to run nft, so "
   let sequence = (await host.dataplane.apply(bed.stateOf(host), signal)) ?? 0;
   breakProgram('nft', pattern, 'not supported');
   for (const address of ['10.208.1.2', '10.208.2.2', '10.208.1.3']) {
-    const services = [
-      ['shop/web', { containers: [{ ...containerOf(host, 'web', address), networks: ['a'] }] }],
-    ] as const;
-    expect(await host.dataplane.update(sequence, { settings: {}, services }, signal)).toBe(++sequence);
+    const apps = [['shop/web', { containers: [{ ...containerOf(host, 'web', address), networks: ['a'] }] }]] as const;
+    expect(await host.dataplane.update(sequence, { settings: {}, apps }, signal)).toBe(++sequence);
     expect(await host.namespace.sh('nft list set ip shoal known')).toContain(`{ ${address} }`);
   }
 });

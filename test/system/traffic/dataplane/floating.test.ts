@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Floating } from '../../../../agent/traffic/network/core/network-state.ts';
-import { type Container, type Host, OUTSIDE, PATIENTLY, serviceOf, signal, Testbed } from './testbed.ts';
+import { type Container, type Host, networkAppOf, OUTSIDE, PATIENTLY, signal, Testbed } from './testbed.ts';
 
 const [DB, CACHE, INGRESS] = ['192.0.2.200', '192.0.2.201', '192.0.2.202'];
 const LAUNCHER = join(import.meta.dirname, '../../../../bin/shoal-floating');
@@ -18,12 +18,12 @@ async function apply(floating: readonly Floating[]): Promise<void> {
   const forward = { protocol: 'tcp', port: 53, targetPort: 80 } as const;
   for (const [index, host] of hosts.entries()) {
     const state = bed.stateOf(host, {
-      services: [serviceOf('cache', '10.216.0.2', [cache]), serviceOf('db', '10.216.0.1', [db])],
+      apps: [networkAppOf('cache', '10.216.0.2', [cache]), networkAppOf('db', '10.216.0.1', [db])],
       portForwards: [
-        { ...forward, address: DB, service: 'shop/db' },
-        { ...forward, address: DB, service: 'shop/db', protocol: 'udp', targetPort: 81 },
-        { ...forward, address: CACHE, service: 'shop/cache' },
-        { ...forward, port: 5432, service: 'shop/cache' },
+        { ...forward, address: DB, appKey: 'shop/db' },
+        { ...forward, address: DB, appKey: 'shop/db', protocol: 'udp', targetPort: 81 },
+        { ...forward, address: CACHE, appKey: 'shop/cache' },
+        { ...forward, port: 5432, appKey: 'shop/cache' },
       ],
       floating: floating.map((each) => ({ ...each, priority: 200 - 100 * index })),
     });

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { ContainerLink } from '../../../../agent/traffic/network/core/port-rules.ts';
 import { addressToNumber } from '../../../../protocol/ipv4.ts';
 import type { Namespace } from './namespaces.ts';
-import { type Container, type Host, OUTSIDE, PATIENTLY, serviceOf, signal, Testbed } from './testbed.ts';
+import { type Container, type Host, networkAppOf, OUTSIDE, PATIENTLY, signal, Testbed } from './testbed.ts';
 
 type Attached = Container & { readonly link: ContainerLink };
 
@@ -86,7 +86,7 @@ beforeAll(async () => {
     await attach('peer', 3, 'a'),
     await attach('hostile', 4, 'b'),
   ];
-  await bed.apply({ services: [serviceOf('victim', '10.216.0.1', [victim])] });
+  await bed.apply({ apps: [networkAppOf('victim', '10.216.0.1', [victim])] });
 });
 
 afterAll(() => bed.destroy());

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { byId } from '../../../../agent/traffic/network/core/network-model.ts';
 import type {
+  NetworkApp,
   NetworkContainer,
-  NetworkService,
   NetworkState,
 } from '../../../../agent/traffic/network/core/network-state.ts';
 import { SocketDataplane } from '../../../../agent/traffic/network/socket-dataplane.ts';
@@ -137,7 +137,7 @@ export class Testbed {
     const peers = this.#hosts.filter((other) => other !== host);
     return {
       range: '10.208.0.0/12',
-      serviceRange: '10.216.0.0/13',
+      appAddressRange: '10.216.0.0/13',
       subnet: host.subnet,
       port: 7423,
       mtu: 1_420,
@@ -149,7 +149,7 @@ export class Testbed {
         isLost: false,
       })),
       containers: this.#containers.map(({ namespace: _namespace, ...container }) => container).sort(byId),
-      services: [],
+      apps: [],
       portForwards: [],
       proxyRedirects: [],
       ...fields,
@@ -188,12 +188,12 @@ export const containerOf = (host: Host, name: string, address: string): NetworkC
   isReady: true,
 });
 
-/** Returns the service `shop/APP` on the network `a`. */
-export const serviceOf = (
+/** Returns the app `shop/APP` on the network `a`. */
+export const networkAppOf = (
   app: string,
   address: string,
   endpoints: readonly (NetworkContainer & { readonly weight?: number })[],
-): NetworkService => ({
+): NetworkApp => ({
   stack: 'shop',
   app,
   address,

@@ -7,7 +7,7 @@ import { NetworkModel } from '../../../../agent/traffic/network/core/network-mod
 import type { NetworkUpdate } from '../../../../agent/traffic/network/core/network-state.ts';
 import { networkUpdate } from '../../../framework/network-updates.ts';
 import type { Namespace } from './namespaces.ts';
-import { containerOf, type Host, PATIENTLY, serviceOf, signal, Testbed } from './testbed.ts';
+import { containerOf, type Host, networkAppOf, PATIENTLY, signal, Testbed } from './testbed.ts';
 
 let bed: Testbed;
 let host: Host;
@@ -20,13 +20,13 @@ beforeAll(async () => {
 afterAll(() => bed.destroy());
 
 const reset = async () => (await host.dataplane.apply(bed.stateOf(host), signal)) ?? 0;
-const endpointsNow = async () => (await host.dataplane.lastState(signal))?.services[0]?.endpoints;
+const endpointsNow = async () => (await host.dataplane.lastState(signal))?.apps[0]?.endpoints;
 
 function webAt(address: string, networks: string[] = []): NetworkUpdate {
   const containers = [{ ...containerOf(host, 'web', address), networks }];
   return {
     settings: {},
-    services: [['shop/web', { service: serviceOf('web', '10.216.0.1', containers), containers }]],
+    apps: [['shop/web', { app: networkAppOf('web', '10.216.0.1', containers), containers }]],
   };
 }
 
@@ -75,8 +75,8 @@ it('asks for everything after a gap, a malformed update or a foreign table, and 
 it.each([
   ['flush chain ip shoal nat_prerouting', 'runs'],
   ['insert rule ip shoal from_container accept', 'runs'],
-  ['flush chain ip shoal services_10_216_0_1', 'runs'],
-  ['flush map ip shoal services', 'is down'],
+  ['flush chain ip shoal apps_10_216_0_1', 'runs'],
+  ['flush map ip shoal apps', 'is down'],
 ])('repairs the table after "nft %s" while it %s', async (command, when) => {
   await host.dataplane.update(await reset(), webAt('10.208.2.2'), signal);
   const intact = await listed(host.namespace);

@@ -1,6 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { NetworkState } from '../../../../agent/traffic/network/core/network-state.ts';
-import { type Container, containerOf, type Host, OUTSIDE, PATIENTLY, serviceOf, signal, Testbed } from './testbed.ts';
+import {
+  type Container,
+  containerOf,
+  type Host,
+  networkAppOf,
+  OUTSIDE,
+  PATIENTLY,
+  signal,
+  Testbed,
+} from './testbed.ts';
 
 let bed: Testbed;
 let member: Host;
@@ -16,7 +25,7 @@ let b2: Container;
 
 const ASSIGNED = '10.208.3.2';
 const UNASSIGNED = '10.208.3.9';
-const SERVICE = '10.216.0.1';
+const APP = '10.216.0.1';
 
 const eventually = <T>(read: () => T | Promise<T>) => expect.poll(read, PATIENTLY);
 
@@ -36,8 +45,8 @@ function configure(host: Host, isAssigned = true) {
       { ...containerOf(member, 'in-host-mode', member.gateway), isHostMode: true },
       ...(isAssigned ? [{ ...containerOf(hostile, 'a3', ASSIGNED), networks: ['a'] }] : []),
     ],
-    services: [serviceOf('b1', SERVICE, [b1])],
-    portForwards: [{ protocol: 'tcp', port: 8080, service: 'shop/b1', targetPort: 80 }],
+    apps: [networkAppOf('b1', APP, [b1])],
+    portForwards: [{ protocol: 'tcp', port: 8080, appKey: 'shop/b1', targetPort: 80 }],
     openPorts: [80],
   };
   return host.dataplane.apply(state, signal);
@@ -82,9 +91,9 @@ describe('root on a worker', () => {
     await Promise.all(targets.map((namespace) => namespace.sh(countingRules('input'))));
     const others = [hostile.gateway, UNASSIGNED, '10.208.1.9', '10.208.2.9'];
     const closed: [string, number?][] = [
-      ...[b1.address, b2.address, member.gateway, honest.gateway, SERVICE, OUTSIDE, '198.51.100.1'].map(
-        (to): [string] => [to],
-      ),
+      ...[b1.address, b2.address, member.gateway, honest.gateway, APP, OUTSIDE, '198.51.100.1'].map((to): [string] => [
+        to,
+      ]),
       [member.gateway, 53],
       ['198.51.100.1', 8080],
     ];
@@ -122,7 +131,7 @@ it('lets an honest worker probe a member, reach its containers, and serve its ro
     passesFullPackets: true,
     servesDns: true,
   });
-  expect(await b2.namespace.get(SERVICE)).toBe(`b1 ${b2.address}`);
+  expect(await b2.namespace.get(APP)).toBe(`b1 ${b2.address}`);
   expect(await b1.namespace.get(b2.address)).toBe(`b2 ${b1.address}`);
   expect(await member.namespace.get(a2.address)).toBe(`a2 ${member.gateway}`);
 });

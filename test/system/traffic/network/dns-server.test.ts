@@ -12,7 +12,7 @@ import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import type { NetworkState } from '../../../../agent/traffic/network/core/network-state.ts';
 import { encodeQuery, frame, readFrames } from '../../../../agent/traffic/network/service/dns-message.ts';
 import { DnsServer, dnsLimits, probeDns } from '../../../../agent/traffic/network/service/dns-server.ts';
-import { containerAt, serviceOf, stateOf } from '../../../unit/traffic/network/dns-fixture.ts';
+import { containerAt, networkAppOf, stateOf } from '../../../unit/traffic/network/dns-fixture.ts';
 
 // All addresses are on the loopback interface. Connections to them come from 127.0.0.1 unless a test chooses a source.
 const GATEWAY = '127.53.1.1';
@@ -20,13 +20,13 @@ const WEB = '127.53.1.2';
 const WORKER = '127.53.1.3';
 const NO_SERVER = '127.53.9.9';
 const manyAddresses = Array.from({ length: 100 }, (_, index) => `10.0.2.${index + 2}`);
-const replicasOf = (service: string) =>
-  manyAddresses.map((address, replica) => containerAt(address, service, { replica }));
+const replicasOf = (appKey: string) =>
+  manyAddresses.map((address, replica) => containerAt(address, appKey, { replica }));
 const never = new AbortController().signal;
 
 const state = stateOf('127.53.1.0/24', {
   containers: [containerAt(WEB, 'shop/web'), containerAt(WORKER, 'shop/worker'), ...replicasOf('shop/db')],
-  services: [serviceOf('shop/db', manyAddresses, { address: '10.1.0.1' })],
+  apps: [networkAppOf('shop/db', manyAddresses, { address: '10.1.0.1' })],
 });
 
 async function startServer(initial: NetworkState, ...upstreams: string[]) {
@@ -46,8 +46,8 @@ async function startServer(initial: NetworkState, ...upstreams: string[]) {
 
 /** Starts a second server, which takes forwarded queries for its own host's and so resolves `www.outside.internal`. */
 async function startUpstream(): Promise<string> {
-  const services = [serviceOf('outside/www', manyAddresses, { address: '192.0.2.1' })];
-  await startServer(stateOf('127.0.0.0/24', { services, containers: replicasOf('outside/www') }), NO_SERVER);
+  const apps = [networkAppOf('outside/www', manyAddresses, { address: '192.0.2.1' })];
+  await startServer(stateOf('127.0.0.0/24', { apps, containers: replicasOf('outside/www') }), NO_SERVER);
   return '127.0.0.1';
 }
 
@@ -66,7 +66,7 @@ async function udpSocketAt(address: string, port = 0) {
 }
 
 describe('DnsServer', () => {
-  it('resolves a service, and gives an empty response for its IPv6 address', async () => {
+  it('resolves an app, and gives an empty response for its IPv6 address', async () => {
     await startServer(state, NO_SERVER);
     expect(await resolverAt(WEB).resolve4('Db.sHop', { ttl: true })).toEqual([{ address: '10.1.0.1', ttl: 10 }]);
     await expect(resolverAt(WEB).resolve6('db.shop')).rejects.toMatchObject({ code: 'ENODATA' });
@@ -75,7 +75,7 @@ describe('DnsServer', () => {
 
   it('gives a Compose service its own address first, and resolves an address back to a name', async () => {
     const containers = [...replicasOf('shop/web'), containerAt(WEB, 'shop/web', { replica: 100 })];
-    await startServer({ ...state, containers, services: [serviceOf('shop/web', [], { isCompose: true })] }, NO_SERVER);
+    await startServer({ ...state, containers, apps: [networkAppOf('shop/web', [], { isCompose: true })] }, NO_SERVER);
     expect(await resolverAt(WEB).resolve4('web')).toMatchObject({ 0: WEB, length: 101 });
     expect(await resolverAt(WEB).resolvePtr('3.2.0.10.in-addr.arpa')).toEqual(['shop-web-2']);
   });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { desiredProxy, kernelRules, servedNames } from '../../../../agent/traffic/ingress/core/desired-proxy.ts';
 import { readRouteTable } from '../../../../agent/traffic/ingress/core/route-table.ts';
 import { urlsOf } from '../../../../agent/traffic/ingress/core/route-urls.ts';
-import type { NetworkService } from '../../../../agent/traffic/network/core/network-state.ts';
+import type { NetworkApp } from '../../../../agent/traffic/network/core/network-state.ts';
 import type { ContainerId } from '../../../../protocol/ids.ts';
 import type { RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import { hostA, type World } from '../../../framework/model-world.ts';
@@ -10,7 +10,7 @@ import { add, worldWithApps } from './fixtures.ts';
 
 const tls = { certificates: [{ names: ['a.test'], certPem: 'cert', keyPem: 'key' }], acmeThumbprint: 'print' };
 const endpoint = { address: '10.208.0.2', weight: 3, isCanary: true };
-const blog: NetworkService = {
+const blog: NetworkApp = {
   stack: 'web',
   app: 'blog',
   networks: [],
@@ -20,7 +20,7 @@ const blog: NetworkService = {
 const proxyOf = (world: World, isSelected = true) =>
   desiredProxy({
     table: readRouteTable(world),
-    services: new Map([['web/blog', blog]]),
+    apps: new Map([['web/blog', blog]]),
     tls,
     gateway: '10.208.0.1',
     isSelected,
@@ -69,8 +69,8 @@ it('a host that is not selected serves only internal, TCP and UDP routes, and ge
     routes: [{ id, listen: { address: '10.208.0.1', port: proxyPort }, backend: { port: 8080 } }],
   });
   expect(kernelRules(readRouteTable(world))).toEqual({
-    portForwards: [{ protocol: 'udp', port: 514, service: 'web/shop', targetPort: 5514 }],
-    proxyRedirects: [{ service: 'web/shop', port: 80, proxyPort }],
+    portForwards: [{ protocol: 'udp', port: 514, appKey: 'web/shop', targetPort: 5514 }],
+    proxyRedirects: [{ appKey: 'web/shop', port: 80, proxyPort }],
   });
 });
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import {
-  chooseServiceAddress,
+  appAddressRangeOf,
+  chooseAppAddress,
   chooseSubnet,
   nextContainerAddress,
-  serviceRangeOf,
   subnetPrefixLengthOf,
   winningAllocations,
 } from '../../../../agent/traffic/network/core/address-plan.ts';
@@ -41,9 +41,9 @@ describe('the address plan', () => {
     ['10.208.0.0/12', 23, '10.216.0.0/13'],
     ['172.30.0.0/16', 24, '172.30.128.0/17'],
     ['10.9.9.0/24', 29, '10.9.9.128/25'],
-  ])('divides %s into /%i subnets and the service range %s', (range, prefixLength, serviceRange) => {
+  ])('divides %s into /%i subnets and the app range %s', (range, prefixLength, appAddressRange) => {
     expect(subnetPrefixLengthOf(range)).toBe(prefixLength);
-    expect(serviceRangeOf(range)).toBe(serviceRange);
+    expect(appAddressRangeOf(range)).toBe(appAddressRange);
   });
 
   it('hands out every subnet of the first half once, and then none', () => {
@@ -52,8 +52,8 @@ describe('the address plan', () => {
     expect(subnets.filter((subnet) => !contains('10.9.9.0/25', subnet))).toEqual([]);
   });
 
-  it('hands out every service address once, and then none', () => {
-    const addresses = exhaust((id, taken) => chooseServiceAddress('10.9.9.0/24', id, taken));
+  it('hands out every app address once, and then none', () => {
+    const addresses = exhaust((id, taken) => chooseAppAddress('10.9.9.0/24', id, taken));
     expect(addresses).toHaveLength(126);
     expect(addresses.filter((address) => !contains('10.9.9.128/25', address))).toEqual([]);
   });

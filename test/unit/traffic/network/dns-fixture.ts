@@ -1,17 +1,13 @@
 import type {
+  NetworkApp,
   NetworkContainer,
-  NetworkService,
   NetworkState,
 } from '../../../../agent/traffic/network/core/network-state.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 
 /** Creates a ready container of `STACK/APP` on its stack's default network. */
-export function containerAt(
-  address: string,
-  service: string,
-  fields: Partial<NetworkContainer> = {},
-): NetworkContainer {
-  const [stack = '', app = ''] = service.split('/');
+export function containerAt(address: string, appKey: string, fields: Partial<NetworkContainer> = {}): NetworkContainer {
+  const [stack = '', app = ''] = appKey.split('/');
   return {
     id: address as ContainerId,
     hostId: 'h1' as HostId,
@@ -29,13 +25,13 @@ export function containerAt(
   };
 }
 
-/** Creates the service `STACK/APP` on its stack's default network, with endpoints at these addresses. */
-export function serviceOf(
-  service: string,
+/** Creates the app `STACK/APP` on its stack's default network, with endpoints at these addresses. */
+export function networkAppOf(
+  appKey: string,
   endpoints: readonly string[],
-  fields: Partial<NetworkService> = {},
-): NetworkService {
-  const [stack = '', app = ''] = service.split('/');
+  fields: Partial<NetworkApp> = {},
+): NetworkApp {
+  const [stack = '', app = ''] = appKey.split('/');
   const endpoint = { hostId: 'h1' as HostId, replica: 0, version: 1, weight: 1, isCanary: false };
   return {
     stack,
@@ -48,13 +44,13 @@ export function serviceOf(
 
 export const stateOf = (subnet: string, fields: Partial<NetworkState>): NetworkState => ({
   range: '10.0.0.0/15',
-  serviceRange: '10.1.0.0/16',
+  appAddressRange: '10.1.0.0/16',
   subnet,
   port: 7_423,
   mtu: 1_420,
   peers: [],
   containers: [],
-  services: [],
+  apps: [],
   portForwards: [],
   proxyRedirects: [],
   ...fields,

@@ -4,8 +4,8 @@ import { KernelRules } from '../../../../agent/traffic/network/core/kernel-rules
 import { type Interfaces, linkChanges, tunnelMtu } from '../../../../agent/traffic/network/core/link-changes.ts';
 import { NetworkModel } from '../../../../agent/traffic/network/core/network-model.ts';
 import type {
+  NetworkApp,
   NetworkContainer,
-  NetworkService,
   NetworkState,
   Peer,
 } from '../../../../agent/traffic/network/core/network-state.ts';
@@ -36,7 +36,7 @@ const containerAt = (address: string, id = address): NetworkContainer => ({
   isReady: true,
 });
 const [local, remote] = [containerAt('10.208.1.2'), containerAt('10.208.2.2')];
-const web = (weights: Record<string, number>): NetworkService => ({
+const web = (weights: Record<string, number>): NetworkApp => ({
   stack: 'shop',
   app: 'web',
   address: '10.216.0.1',
@@ -53,17 +53,17 @@ const web = (weights: Record<string, number>): NetworkService => ({
 });
 const state: NetworkState = {
   range: '10.208.0.0/12',
-  serviceRange: '10.216.0.0/13',
+  appAddressRange: '10.216.0.0/13',
   subnet: '10.208.1.0/24',
   port: 7423,
   mtu: 1_420,
   peers: [peer],
   containers: [local, remote],
-  services: [web({ [remote.address]: 1 })],
+  apps: [web({ [remote.address]: 1 })],
   portForwards: [],
   proxyRedirects: [],
 };
-const forward = { protocol: 'udp', port: 53, service: 'shop/web', targetPort: 5_353 } as const;
+const forward = { protocol: 'udp', port: 53, appKey: 'shop/web', targetPort: 5_353 } as const;
 
 describe('KernelRules', () => {
   const render = (each: NetworkState) => new KernelRules(new NetworkModel(each)).script;
@@ -74,12 +74,12 @@ describe('KernelRules', () => {
     ['subnet', { subnet: '10.208.1.0/24\n' }],
     ["peer's subnet", { peers: [{ ...peer, subnet: injection }] }],
     ["container's address", { containers: [containerAt(injection)] }],
-    ['service address', { services: [{ ...web({}), address: injection }] }],
-    ['endpoint', { services: [web({ [injection]: 1 })] }],
-    ['weight', { services: [web({ [local.address]: 0.5 })] }],
+    ['app address', { apps: [{ ...web({}), address: injection }] }],
+    ['endpoint', { apps: [web({ [injection]: 1 })] }],
+    ['weight', { apps: [web({ [local.address]: 0.5 })] }],
     ['protocol', { portForwards: [{ ...forward, protocol: injection }] }],
     ['target port', { portForwards: [{ ...forward, targetPort: injection }] }],
-    ['proxy port', { proxyRedirects: [{ service: 'shop/web', port: 80, proxyPort: 65_536 }] }],
+    ['proxy port', { proxyRedirects: [{ appKey: 'shop/web', port: 80, proxyPort: 65_536 }] }],
   ])('rejects a malformed %s', (_name, fields) => {
     expect(() => render({ ...state, ...fields })).toThrow('invalid value');
   });
@@ -92,8 +92,8 @@ describe('KernelRules', () => {
   });
 
   it('gives each endpoint its share of what is left', () => {
-    const services = [web({ '10.208.1.2': 1, '10.208.1.3': 0, '10.208.1.4': 2, '10.208.1.5': 5 })];
-    expect(render({ ...state, services }).match(/(numgen .*)?dnat to .*/g)).toEqual([
+    const apps = [web({ '10.208.1.2': 1, '10.208.1.3': 0, '10.208.1.4': 2, '10.208.1.5': 5 })];
+    expect(render({ ...state, apps }).match(/(numgen .*)?dnat to .*/g)).toEqual([
       'numgen random mod 8 < 1 dnat to 10.208.1.2',
       'numgen random mod 7 < 2 dnat to 10.208.1.4',
       'dnat to 10.208.1.5',
@@ -104,8 +104,8 @@ describe('KernelRules', () => {
 describe('staleFlows', () => {
   it.each<[string, Partial<NetworkState>, string[], string[]]>([
     ['nothing changes', {}, [], []],
-    ['an endpoint is removed', { services: [web({})] }, ['-p udp --dst-nat --reply-src 10.208.2.2'], []],
-    ['a remote container is removed', { containers: [local], services: [] }, ['--reply-src 10.208.2.2'], []],
+    ['an endpoint is removed', { apps: [web({})] }, ['-p udp --dst-nat --reply-src 10.208.2.2'], []],
+    ['a remote container is removed', { containers: [local], apps: [] }, ['--reply-src 10.208.2.2'], []],
     [
       'a local address is reused',
       { containers: [containerAt(local.address, 'next'), remote] },

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { NameResolver } from '../../../../agent/traffic/network/core/name-resolver.ts';
 import type { NetworkContainer } from '../../../../agent/traffic/network/core/network-state.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import { containerAt, serviceOf, stateOf } from './dns-fixture.ts';
+import { containerAt, networkAppOf, stateOf } from './dns-fixture.ts';
 
 const clients = {
   host: '10.0.1.1',
@@ -14,7 +14,7 @@ const clients = {
   'another host': '10.0.2.2',
 };
 const lostHost = 'h3' as HostId;
-const green = serviceOf('shop/green', ['10.0.2.9']);
+const green = networkAppOf('shop/green', ['10.0.2.9']);
 
 const resolver = new NameResolver(
   stateOf('10.0.1.0/24', {
@@ -32,22 +32,22 @@ const resolver = new NameResolver(
       containerAt('10.0.3.2', 'shop/db', { replica: 1, hostId: lostHost }),
       containerAt('10.0.2.5', 'shop/db', { replica: 1, isReady: false }),
     ],
-    services: [
-      serviceOf('shop/db', ['10.0.2.2', '10.0.2.3'], {
+    apps: [
+      networkAppOf('shop/db', ['10.0.2.2', '10.0.2.3'], {
         address: '10.1.0.1',
         networks: [{ name: 'shared', aliases: ['Orders', 'pool', 'cache'] }, { name: 'shop/default' }],
       }),
-      serviceOf('blog/db', [], { address: '10.1.0.2' }),
-      serviceOf('shop/cache', [], { address: '10.1.0.3', networks: [{ name: 'shared', aliases: ['pool'] }] }),
-      serviceOf('com/example', [], { address: '10.1.0.4' }),
-      serviceOf('shop/monitor', ['10.0.1.1'], { address: '10.1.0.5', networks: [] }),
-      serviceOf('shop/my_API', [], { address: '10.1.0.6' }),
-      serviceOf('shop/my-api', [], { address: '10.1.0.7' }),
-      serviceOf('shop/my_api', [], { address: '10.1.0.8' }),
-      serviceOf('shop/my-api.shop', [], { address: '10.1.0.9' }),
-      serviceOf('shop/undeployed', [], { address: '10.1.0.10', networks: [] }),
-      serviceOf('shop/private', ['10.0.2.20'], { address: '10.1.0.11', networks: [{ name: 'shop/back' }] }),
-      serviceOf('shop/new', ['10.0.2.8']),
+      networkAppOf('blog/db', [], { address: '10.1.0.2' }),
+      networkAppOf('shop/cache', [], { address: '10.1.0.3', networks: [{ name: 'shared', aliases: ['pool'] }] }),
+      networkAppOf('com/example', [], { address: '10.1.0.4' }),
+      networkAppOf('shop/monitor', ['10.0.1.1'], { address: '10.1.0.5', networks: [] }),
+      networkAppOf('shop/my_API', [], { address: '10.1.0.6' }),
+      networkAppOf('shop/my-api', [], { address: '10.1.0.7' }),
+      networkAppOf('shop/my_api', [], { address: '10.1.0.8' }),
+      networkAppOf('shop/my-api.shop', [], { address: '10.1.0.9' }),
+      networkAppOf('shop/undeployed', [], { address: '10.1.0.10', networks: [] }),
+      networkAppOf('shop/private', ['10.0.2.20'], { address: '10.1.0.11', networks: [{ name: 'shop/back' }] }),
+      networkAppOf('shop/new', ['10.0.2.8']),
       { ...green, endpoints: green.endpoints.map((endpoint) => ({ ...endpoint, weight: 0 })) },
     ],
   }),
@@ -99,7 +99,7 @@ describe('NameResolver', () => {
     expect(resolution.kind === 'found' ? resolution.addresses : resolution.kind).toEqual(expected);
   });
 
-  it('lets clients cache a service address longer than the address of a replica', () => {
+  it('lets clients cache an app address longer than the address of a replica', () => {
     expect(resolver.resolve(clients.shop, 'db')).toMatchObject({ ttlS: 10 });
     expect(resolver.resolve(clients.shop, 'tasks.db')).toMatchObject({ ttlS: 1 });
   });
@@ -131,15 +131,15 @@ describe('the names of replicas', () => {
         containerAt('10.0.1.4', 'blog/web'),
         containerAt('10.0.2.8', 'blog/web', { replica: 1, networks: ['shop--back'], hostname: 'etcd-1' }),
       ],
-      services: [
-        serviceOf('shop/etcd', [], { address: '10.1.0.1', isCompose: true }),
-        serviceOf('shop/web', ['10.0.1.3'], { address: '10.1.0.2', networks: networks.map((name) => ({ name })) }),
-        serviceOf('shop/db', [], {
+      apps: [
+        networkAppOf('shop/etcd', [], { address: '10.1.0.1', isCompose: true }),
+        networkAppOf('shop/web', ['10.0.1.3'], { address: '10.1.0.2', networks: networks.map((name) => ({ name })) }),
+        networkAppOf('shop/db', [], {
           address: '10.1.0.3',
           isDnsrr: true,
-          unreadyEndpoints: serviceOf('shop/db', ['10.0.2.7']).endpoints,
+          unreadyEndpoints: networkAppOf('shop/db', ['10.0.2.7']).endpoints,
         }),
-        serviceOf('blog/web', []),
+        networkAppOf('blog/web', []),
       ],
     }),
   );

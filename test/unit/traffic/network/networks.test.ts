@@ -79,10 +79,10 @@ describe('the API', () => {
     expect(await statusOf('GET', 'lan')).toBe(404);
   });
 
-  it('shows the service of an app before it has an address', async () => {
+  it('shows the networks of an app before it has an address', async () => {
     const { ask, platform } = await openApi();
     platform.world.do(deployOn('default'));
-    const service = {
+    const app = {
       stack: 'web',
       app: 'shop',
       networks: [{ name: 'default' }],
@@ -90,9 +90,9 @@ describe('the API', () => {
       canReachMetadata: false,
       canUseAnyAddress: false,
     };
-    expect((await ask({ url: '/v1/stacks/web/apps/shop/service' })).json()).toEqual(service);
-    expect((await ask({ url: '/v1/services?stack=web' })).json().items).toEqual([service]);
-    expect((await ask({ url: '/v1/services?stack=other' })).json().items).toEqual([]);
-    expect((await ask({ url: '/v1/stacks/web/apps/other/service' })).statusCode).toBe(404);
+    expect((await ask({ url: '/v1/stacks/web/apps/shop/address' })).json()).toEqual(app);
+    expect((await ask({ url: '/v1/app-addresses?stack=web' })).json().items).toEqual([app]);
+    expect((await ask({ url: '/v1/app-addresses?stack=other' })).json().items).toEqual([]);
+    expect((await ask({ url: '/v1/stacks/web/apps/other/address' })).statusCode).toBe(404);
   });
 });

@@ -6,13 +6,13 @@ import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 const address = '10.210.0.2';
 const emptyState: NetworkState = {
   range: '10.210.0.0/16',
-  serviceRange: '10.210.128.0/17',
+  appAddressRange: '10.210.128.0/17',
   subnet: '10.210.0.0/24',
   port: 7423,
   mtu: 1420,
   peers: [],
   containers: [],
-  services: [],
+  apps: [],
   portForwards: [],
   proxyRedirects: [],
 };

@@ -6,7 +6,7 @@ import { holdersOf } from '../../../../agent/traffic/network/core/role-holders.t
 import { staleFlows } from '../../../../agent/traffic/network/core/stale-flows.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { HeldRole } from '../../../../protocol/schemas/workloads/role.ts';
-import { containerAt, serviceOf, stateOf } from './dns-fixture.ts';
+import { containerAt, networkAppOf, stateOf } from './dns-fixture.ts';
 
 const [A, B, CLIENT, STRANGER] = ['10.0.0.2', '10.0.0.3', '10.0.0.4', '10.0.0.5'];
 
@@ -18,14 +18,14 @@ const stateWith = (holders: string[], isShared = false) =>
       containerAt(CLIENT, 'shop/web'),
       containerAt(STRANGER, 'blog/web'),
     ],
-    services: [
-      serviceOf('shop/db', [A, B], {
+    apps: [
+      networkAppOf('shop/db', [A, B], {
         address: '10.1.0.1',
         isCompose: true,
-        roles: [{ name: 'primary', address: '10.1.0.2', isShared, endpoints: serviceOf('', holders).endpoints }],
+        roles: [{ name: 'primary', address: '10.1.0.2', isShared, endpoints: networkAppOf('', holders).endpoints }],
       }),
     ],
-    portForwards: [{ protocol: 'tcp', port: 5_440, service: 'shop/db', targetPort: 5_432, role: 'primary' }],
+    portForwards: [{ protocol: 'tcp', port: 5_440, appKey: 'shop/db', targetPort: 5_432, role: 'primary' }],
   });
 
 describe('holdersOf', () => {

@@ -21,10 +21,10 @@ import {
 import { routesOfApp } from '../../../../traffic/ingress/core/awaited-ports.ts';
 import { routeRecords } from '../../../../traffic/ingress/records.ts';
 import {
+  appAddressRecords,
   exceptionRecords,
   linkRecords,
   networkRecords,
-  serviceAddressRecords,
 } from '../../../../traffic/network/records.ts';
 import { runningOperation } from '../../../../workloads/apps/core/operations.ts';
 import { readVersion, versionIdOf } from '../../../../workloads/apps/core/versions.ts';
@@ -46,7 +46,7 @@ export const networkPart: ViewPart = {
       ...peersOf(scope).flatMap((peer) => peerRecords(scope, peer)),
       ...policyRecords(scope),
       ...deployRecords(scope),
-      ...apps.flatMap((app) => serviceRecords(scope, app)),
+      ...apps.flatMap((app) => addressRecords(scope, app)),
       ...links.flatMap((link) => [
         { key: linkRecords.key(link), value: { ...link, createdBy: HIDDEN } },
         ...recordsAt(catalog, [ownerRecords.key('stack', link.stack), ownerRecords.key('stack', link.database.stack)]),
@@ -120,7 +120,7 @@ const deployRecords = ({ catalog, assignments }: WorkerScope): ViewRecord[] =>
   });
 
 /** The apps part has already given the worker its own apps and the versions that it runs in full. */
-function serviceRecords(scope: WorkerScope, app: App): ViewRecord[] {
+function addressRecords(scope: WorkerScope, app: App): ViewRecord[] {
   const { catalog } = scope;
   const { stack, name, uid, state, createdAt } = app;
   const deployments = app.deployments.map(redactedDeployment);
@@ -134,8 +134,8 @@ function serviceRecords(scope: WorkerScope, app: App): ViewRecord[] {
       key: versionRecords.key(stack, name, version.number),
       value: redactedVersion(scope, version),
     })),
-    ...recordsAt(catalog, [serviceAddressRecords.key(stack, name)]),
-    ...catalog.list(serviceAddressRecords.prefix(stack, name)),
+    ...recordsAt(catalog, [appAddressRecords.key(stack, name)]),
+    ...catalog.list(appAddressRecords.prefix(stack, name)),
   ];
 }
 

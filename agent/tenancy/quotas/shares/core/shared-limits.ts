@@ -10,7 +10,7 @@ import type { Footprint } from '../../../../foundation/mesh/core/records/footpri
 import { kindOf } from '../../../../foundation/mesh/core/records/key-index.ts';
 import { addressesOfRange } from '../../../../traffic/ingress/floating/core/range.ts';
 import { floatingRangeRecord } from '../../../../traffic/ingress/floating/records.ts';
-import { serviceAddressCountOf } from '../../../../traffic/network/core/address-plan.ts';
+import { appAddressCountOf } from '../../../../traffic/network/core/address-plan.ts';
 import { type Account, accountOf, type Fields, keysIn } from './accounts.ts';
 
 const HISTORY_KINDS = ['operations', 'idempotency'];
@@ -62,8 +62,8 @@ export const sharedLimits: Readonly<Record<SharedLimitName, LimitDefinition>> = 
   networks: { capacity: networkLimits.networks, kinds: ['networks'] },
   routes: { capacity: routeLimits.routes, kinds: ['routes'] },
   // Every app gets an address, but only after its command was accepted.
-  'service-addresses': {
-    capacity: (view) => serviceAddressCountOf(view.get(networkSettingsRecord.key())?.range ?? DEFAULT_NETWORK_RANGE),
+  'app-addresses': {
+    capacity: (view) => appAddressCountOf(view.get(networkSettingsRecord.key())?.range ?? DEFAULT_NETWORK_RANGE),
     kinds: ['apps'],
   },
   'floating-addresses': {

@@ -87,7 +87,7 @@ function adviceFor(limit: SharedLimitName): Message {
   if (isRequestLimit(limit)) return msg('shares.wait-for-requests');
   if (limit === 'catalog-memory') return msg('shares.delete-versions');
   if (limit === 'catalog-disk' || limit === 'catalog-records') return msg('shares.delete-images');
-  return limit === 'service-addresses' ? msg('shares.delete-apps') : msg('shares.delete-some');
+  return limit === 'app-addresses' ? msg('shares.delete-apps') : msg('shares.delete-some');
 }
 
 /** Returns a limit with all its holders, largest first. */

@@ -16,71 +16,71 @@ import { Emitter } from '../../foundation/lib/emitter.ts';
 import { isOnReplacedCopy } from '../../storage/volumes/core/standby-copies.ts';
 import { copyRecords } from '../../storage/volumes/records.ts';
 import { appRecords, stackRecords, versionRecords } from '../../workloads/apps/records.ts';
+import type { AppAddresses } from './app-addresses.ts';
 import { ClientHosts } from './core/client-hosts.ts';
 import { appsOf, databaseKeyOf, linkNetworksOf, storedLinksOf } from './core/database-links.ts';
 import {
   type AttachedContainer,
+  type NetworkAppSpec,
   type NetworkHost,
+  networkAppOf,
+  networkAppSpecOf,
   networkContainerOf,
-  networkServiceOf,
-  type ServiceSpec,
-  serviceSpecOf,
 } from './core/desired-state.ts';
-import { byId, keyOf, NO_SERVICE, setService, splitState } from './core/network-model.ts';
+import { byId, keyOf, NO_APP, setAppState, splitState } from './core/network-model.ts';
 import type {
+  AppNetworkState,
+  NetworkApp,
   NetworkContainer,
-  NetworkService,
   NetworkState,
   NetworkUpdate,
-  ServiceState,
 } from './core/network-state.ts';
 import { type Locality, localityOf } from './core/prefer-zone.ts';
-import { exceptionRecords, linkRecords, networkRecords, serviceAddressRecords, serviceOfKey } from './records.ts';
-import type { ServiceAddresses } from './service-addresses.ts';
+import { appAddressRecords, appOfKey, exceptionRecords, linkRecords, networkRecords } from './records.ts';
 
-export interface DesiredServicesDeps {
+export interface DesiredAppsDeps {
   readonly hostId: HostId;
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'recordOf' | 'appsOn'>;
   readonly hostChanges: HostChanges;
   readonly controllers: Controllers;
-  readonly addresses: Pick<ServiceAddresses, 'winnerFor' | 'rivalsOf'>;
+  readonly addresses: Pick<AppAddresses, 'winnerFor' | 'rivalsOf'>;
   /** Returns this host's containers that have an address, including those that its host record does not show yet. */
   readonly attachedLocally: () => readonly AttachedContainer[];
 }
 
-/** Computes the containers and endpoints of each service when they may have changed. All keys are `stack/app`. */
-export class DesiredServices {
+/** Computes the containers and endpoints of each app when they may have changed. All keys are `stack/app`. */
+export class DesiredApps {
   readonly changed = new Emitter();
-  readonly states = new Map<string, ServiceState>();
-  readonly services = new Map<string, NetworkService>();
+  readonly states = new Map<string, AppNetworkState>();
+  readonly apps = new Map<string, NetworkApp>();
   /** Empty until this host has a subnet. Nothing is computed before that. */
   hosts: ReadonlyMap<HostId, NetworkHost> = new Map();
   /** Undefined in a mesh with one zone. */
   #locality: Locality | undefined;
   /** Filled only while there is a locality. */
   #clients = new ClientHosts();
-  /** The services that a floating address leads to. Its holder sends all that traffic, so they ignore zones. */
+  /** The apps that a floating address leads to. Its holder sends all that traffic, so they ignore zones. */
   #behindFloating: ReadonlySet<string> = new Set();
-  readonly #deps: DesiredServicesDeps;
-  /** The services that may have containers on each host. */
-  readonly #servicesByHost = new MultiMap<HostId, string>();
-  /** The hosts whose containers of each service must be read again. */
+  readonly #deps: DesiredAppsDeps;
+  /** The apps that may have containers on each host. */
+  readonly #appsByHost = new MultiMap<HostId, string>();
+  /** The hosts whose containers of each app must be read again. */
   readonly #staleHosts = new Map<string, Set<HostId>>();
-  /** The services for which the catalog has not changed since it was read. */
+  /** The apps for which the catalog has not changed since it was read. */
   readonly #current = new Set<string>();
   readonly #reported = new Set<HostId>();
-  /** The services whose address another one holds. They get it if that one's allocation is deleted. */
+  /** The apps whose address another one holds. They get it if that one's allocation is deleted. */
   readonly #displaced = new Set<string>();
   readonly #unsent = new Set<string>();
   readonly #linksByDatabase: RecordIndex<DatabaseLinkRecord>;
-  /** The services to which database links have added a network. */
+  /** The apps to which database links have added a network. */
   readonly #linked = new Set<string>();
   /** The copies of volumes that a failover has replaced, by stack. */
   readonly #failedOver: RecordIndex<VolumeCopy>;
   #controller: Controller | undefined;
 
-  constructor(deps: DesiredServicesDeps) {
+  constructor(deps: DesiredAppsDeps) {
     this.#deps = deps;
     this.#failedOver = new RecordIndex(deps.catalog, copyRecords.prefix(), (copy) =>
       copy.failedOverAt ? [copy.stack] : [],
@@ -92,12 +92,12 @@ export class DesiredServices {
     const { hostId, catalog, hostChanges, controllers, addresses } = this.#deps;
     const watchCatalog = (kinds: readonly AnyRecordKind[], keysOf: (key: string) => string[]) =>
       watchRecords(catalog, kinds, (key) => {
-        const services = keysOf(key);
-        for (const service of services) this.#current.delete(service);
-        return services;
+        const apps = keysOf(key);
+        for (const appKey of apps) this.#current.delete(appKey);
+        return apps;
       });
     this.#controller = controllers.define({
-      name: 'network-services',
+      name: 'network-apps',
       watches: [
         watch(hostChanges.record, (record, apps) => {
           // The first record also ends the containers that only the previous agent knew.
@@ -105,26 +105,22 @@ export class DesiredServices {
           this.#reported.add(record.hostId);
           return this.#markStale(record.hostId, keys);
         }),
-        watchCatalog([appRecords, versionRecords, exceptionRecords], (key) => [serviceOfKey(key)]),
-        watchCatalog([serviceAddressRecords], (key) => [
-          serviceOfKey(key),
-          ...addresses.rivalsOf(key),
-          ...this.#displaced,
-        ]),
+        watchCatalog([appRecords, versionRecords, exceptionRecords], (key) => [appOfKey(key)]),
+        watchCatalog([appAddressRecords], (key) => [appOfKey(key), ...addresses.rivalsOf(key), ...this.#displaced]),
         watchCatalog([networkRecords], (key) => {
           const name = key.slice(networkRecords.prefix().length);
           const isAttached = ({ networks }: NetworkContainer) => networks.includes(name);
-          return [...this.states].flatMap(([service, { containers }]) => (containers.some(isAttached) ? service : []));
+          return [...this.states].flatMap(([appKey, { containers }]) => (containers.some(isAttached) ? appKey : []));
         }),
         // The limits of a fork are in its stack.
         watchCatalog([stackRecords], (key) =>
-          catalog.keys(appRecords.prefix(key.slice(stackRecords.prefix().length))).map(serviceOfKey),
+          catalog.keys(appRecords.prefix(key.slice(stackRecords.prefix().length))).map(appOfKey),
         ),
         watchRecords(catalog, [copyRecords], (key) =>
           this.#failedOver.get(key.split('/')[1] ?? '').flatMap(({ value: { stack, hostId: old } }) =>
             this.#markStale(
               old,
-              this.#keysOn(old).filter((service) => service.startsWith(`${stack}/`)),
+              this.#keysOn(old).filter((appKey) => appKey.startsWith(`${stack}/`)),
             ),
           ),
         ),
@@ -135,7 +131,7 @@ export class DesiredServices {
         ]),
         watchCatalog([appRecords], (key) => [
           ...storedLinksOf(catalogViewOf(catalog), key.split('/')[1] ?? '').map(databaseKeyOf),
-          ...this.#endsOf(this.#linksTo(serviceOfKey(key))),
+          ...this.#endsOf(this.#linksTo(appOfKey(key))),
         ]),
       ],
       keys: () => this.#markAllStale(),
@@ -146,7 +142,7 @@ export class DesiredServices {
   }
 
   /** Starts from the state of the previous agent, which stands in for the hosts that have not reported yet. */
-  resume(previous: Pick<NetworkState, 'containers' | 'services'>): void {
+  resume(previous: Pick<NetworkState, 'containers' | 'apps'>): void {
     for (const [key, state] of splitState(previous)) this.#store(key, state);
     for (const container of previous.containers) this.#markStale(container.hostId, [keyOf(container)]);
   }
@@ -157,7 +153,7 @@ export class DesiredServices {
     this.#controller?.wake(key);
   }
 
-  /** Computes the services of the hosts that have changed at once, so that one update has both. */
+  /** Computes the apps on the hosts that have changed at once, so that one update has both. */
   setHosts(hosts: ReadonlyMap<HostId, NetworkHost>): void {
     const before = this.hosts;
     this.hosts = hosts;
@@ -171,7 +167,7 @@ export class DesiredServices {
       try {
         this.#compute(key);
       } catch {
-        // The service keeps its last state, and its own run reports the error.
+        // The app keeps its last state, and its own run reports the error.
         this.#controller?.wake(key);
       }
     }
@@ -187,11 +183,11 @@ export class DesiredServices {
     return this.#locality && this.#localityAmong(isSender);
   }
 
-  /** Returns the services that have changed since the last call. */
-  takeChanges(): NetworkUpdate['services'] {
+  /** Returns the apps that have changed since the last call. */
+  takeChanges(): NetworkUpdate['apps'] {
     const keys = [...this.#unsent];
     this.#unsent.clear();
-    return keys.map((key) => [key, this.states.get(key) ?? NO_SERVICE]);
+    return keys.map((key) => [key, this.states.get(key) ?? NO_APP]);
   }
 
   /** Takes back the changes that could not be sent. */
@@ -216,7 +212,7 @@ export class DesiredServices {
     return { ...locality, clientShare: zones.filter((zone) => zone === locality.zone).length / (zones.length || 1) };
   }
 
-  /** Computes the weights of these services again, without reading their containers. */
+  /** Computes the weights of these apps again, without reading their containers. */
   #reweigh(keys: Iterable<string>): void {
     for (const key of keys) {
       if (!this.#staleHosts.has(key)) this.#staleHosts.set(key, new Set());
@@ -238,19 +234,19 @@ export class DesiredServices {
   }
 
   #keysOn(hostId: HostId): string[] {
-    return [...this.#servicesByHost.get(hostId), ...this.#deps.view.appsOn(hostId)];
+    return [...this.#appsByHost.get(hostId), ...this.#deps.view.appsOn(hostId)];
   }
 
   #markAllStale(): Set<string> {
     this.#current.clear();
     for (const hostId of this.hosts.keys()) this.#markStale(hostId);
-    const apps = this.#deps.catalog.keys(appRecords.prefix()).map(serviceOfKey);
+    const apps = this.#deps.catalog.keys(appRecords.prefix()).map(appOfKey);
     return new Set([...this.states.keys(), ...apps, ...this.#staleHosts.keys()]);
   }
 
   #markStale(hostId: HostId, keys = this.#keysOn(hostId)): readonly string[] {
     for (const key of keys) {
-      if (!this.#servicesByHost.get(hostId).includes(key)) this.#servicesByHost.add(hostId, key);
+      if (!this.#appsByHost.get(hostId).includes(key)) this.#appsByHost.add(hostId, key);
       this.#staleHosts.set(key, (this.#staleHosts.get(key) ?? new Set<HostId>()).add(hostId));
     }
     return keys;
@@ -262,15 +258,14 @@ export class DesiredServices {
     const [stack = '', name = ''] = key.split('/');
     const catalog = catalogViewOf(this.#deps.catalog);
     const app = catalog.get(appRecords.key(stack, name));
-    const before = this.states.get(key) ?? NO_SERVICE;
+    const before = this.states.get(key) ?? NO_APP;
     const linkNetworks = app ? linkNetworksOf(catalog, app, this.#linksTo(key)) : [];
     this.#linked[linkNetworks.length > 0 ? 'add' : 'delete'](key);
     if (!isCurrent) for (const { hostId } of before.containers) stale.add(hostId);
     const found = before.containers.filter(({ hostId }) => !stale.has(hostId));
     for (const hostId of stale) {
       const [allocation, listed] = [this.hosts.get(hostId)?.allocation, this.#listedOn(hostId, stack, name)];
-      if (listed === undefined ? allocation === undefined : listed.length === 0)
-        this.#servicesByHost.delete(hostId, key);
+      if (listed === undefined ? allocation === undefined : listed.length === 0) this.#appsByHost.delete(hostId, key);
       if (allocation === undefined) continue;
       const context = { isLocal: hostId === this.#deps.hostId, appUid: app?.uid, sibling: found[0], linkNetworks };
       const all =
@@ -283,7 +278,7 @@ export class DesiredServices {
       found.push(...all.filter((each) => contains(allocation.subnet, each.address) && !isReplaced(each)));
     }
     if (!isCurrent) this.#displaced.delete(key);
-    let spec: ServiceSpec | undefined = isCurrent ? before.service : undefined;
+    let spec: NetworkAppSpec | undefined = isCurrent ? before.app : undefined;
     if (app !== undefined && spec === undefined) {
       const addressOf = (role?: string) => {
         const winner = this.#deps.addresses.winnerFor(app, role);
@@ -291,15 +286,15 @@ export class DesiredServices {
         this.#displaced.add(key);
         return undefined;
       };
-      spec = serviceSpecOf(catalog, app, addressOf, before.service, linkNetworks);
+      spec = networkAppSpecOf(catalog, app, addressOf, before.app, linkNetworks);
     }
     const containers = found.toSorted(byId);
     const locality = this.#localityFor(key, containers);
-    const service = app && spec && networkServiceOf(app, spec, containers, this.hosts, locality);
+    const networkApp = app && spec && networkAppOf(app, spec, containers, this.hosts, locality);
     this.#current.add(key);
     this.#staleHosts.delete(key);
-    if (!isDeepStrictEqual(containers, before.containers) || !isDeepStrictEqual(service, before.service))
-      this.#store(key, { service, containers });
+    if (!isDeepStrictEqual(containers, before.containers) || !isDeepStrictEqual(networkApp, before.app))
+      this.#store(key, { app: networkApp, containers });
   }
 
   /** Returns undefined if the host has not reported. */
@@ -311,10 +306,10 @@ export class DesiredServices {
     return [...reported, ...this.#deps.attachedLocally().filter((each) => isOwn(each) && !listed.has(each.id))];
   }
 
-  #store(key: string, state: ServiceState): void {
-    setService(this.states, key, state);
-    if (state.service === undefined) this.services.delete(key);
-    else this.services.set(key, state.service);
+  #store(key: string, state: AppNetworkState): void {
+    setAppState(this.states, key, state);
+    if (state.app === undefined) this.apps.delete(key);
+    else this.apps.set(key, state.app);
     this.#unsent.add(key);
     this.changed.emit();
   }
