@@ -50,6 +50,14 @@ export const databaseEngines: Readonly<Record<DatabaseEngine, EngineFacts>> = {
   },
 };
 
+/** Returns the engine that a user means by a name such as `postgres`, `PostgreSQL`, `mongo` or `mysql`, if any. */
+export function findEngine(name: string): DatabaseEngine | undefined {
+  return (Object.keys(databaseEngines) as DatabaseEngine[]).find((engine) => {
+    const { repository, scheme } = databaseEngines[engine];
+    return [engine, repository, scheme].includes(name.trim().toLowerCase());
+  });
+}
+
 /** Returns the major version that an image's tag names, such as 17 for `postgis/postgis:17-3.5` and `pgvector/pgvector:0.8.0-pg17`. */
 export function majorVersionOf(engine: DatabaseEngine, image: string): string | undefined {
   const tag = parseImageReference(image)?.tag ?? '';

@@ -1,6 +1,8 @@
 /** English templates for the messages of stack templates and their libraries. */
 export const templates = {
   'templates.not-found': "template {id} not found; list the templates with 'shoal stack template ls'",
+  'templates.is-database':
+    "template {id} not found; create a database with 'shoal db create STACK/NAME --engine {engine}'",
   'templates.invalid': 'template {id} cannot be used: {reason}',
   'templates.one-document': 'a template must be one YAML document',
   'templates.invalid-site': 'the port or the path of SERVICE_URL_{name} is not valid in a route',

@@ -1,6 +1,6 @@
 import { basename, resolve } from 'node:path';
 import { exitCodes } from '../../../protocol/errors.ts';
-import { formatMessage, msg } from '../../../protocol/messages/message.ts';
+import { formatMessage } from '../../../protocol/messages/message.ts';
 import {
   BUILT_IN_LIBRARY,
   type InstalledTemplate,
@@ -8,6 +8,7 @@ import {
   type TemplateChoice,
   templateLimits,
 } from '../../../protocol/schemas/stacks/template.ts';
+import { templateNotFound } from '../../../protocol/templates/template-not-found.ts';
 import { ApiError, CliError, usageError } from '../cli-error.ts';
 import { readText } from '../local-file.ts';
 import type { Session } from '../session.ts';
@@ -28,7 +29,7 @@ export async function fetchTemplate(session: Session, given: string, preferred?:
       `use one of: ${named.map(({ id }) => id).join(', ')}`,
     );
   const similar = all.slice(0, 5).map(({ id }) => id);
-  throw new CliError(exitCodes.notFound, formatMessage(msg('templates.not-found', { id: given })), {
+  throw new CliError(exitCodes.notFound, formatMessage(templateNotFound(given)), {
     ...(similar.length > 0 && { next: `similar: ${similar.join(', ')}` }),
   });
 }

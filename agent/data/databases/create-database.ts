@@ -10,7 +10,6 @@ import type {
   DatabaseUpgradeRequest,
 } from '../../../protocol/schemas/data/database.ts';
 import type { VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
-import { DATABASE_PASSWORD_VARIABLE, databaseTemplates } from '../../../protocol/templates/databases.ts';
 import type { CommandContext, CommandResult } from '../../foundation/catalog/api.ts';
 import { readVolume } from '../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
@@ -18,6 +17,7 @@ import { refuseStandby } from '../../storage/volumes/core/standby-copies.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { decideLocally } from '../../workloads/apps/local-decisions.ts';
 import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
+import { composeFiles, DATABASE_PASSWORD_VARIABLE } from './compose-files.ts';
 import { passwordSecretOf, volumesOf } from './core/databases.ts';
 import { withData } from './core/specs.ts';
 import type { DatabasesDeps } from './deps.ts';
@@ -61,9 +61,9 @@ export async function createDatabase(
   const refused = refuseStandby(records, { stack, name: volume ?? '', ...standby }, standby);
   if (refused !== undefined)
     throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors: refused.fieldErrors });
-  const template = { ...(await specOfTemplate(engine, passwordSecretOf(name))), ...settings };
+  const base = { ...(await specOfEngine(engine, passwordSecretOf(name))), ...settings };
   const deployOf = (record: DatabaseRecord): CommandOf<'app.deploy'> => {
-    const spec = withData(template, record, record);
+    const spec = withData(base, record, record);
     return { kind: 'app.deploy', stack, app: name, cluster, replicas: 1, spec };
   };
   // A dry run keeps a refused request from leaving a record. If the app exists, this may be a retry, which its steward recognizes.
@@ -93,18 +93,18 @@ function defaultImage({ records }: DatabasesDeps, stack: string, { name, engine,
   return kept !== undefined && before?.engine === engine ? kept.image : `${repository}:${defaultVersion}`;
 }
 
-/** Loads an engine's template. The variables that would hold the password refer to a secret instead. */
-async function specOfTemplate(engine: DatabaseEngine, secret: string): Promise<VersionSpec> {
+/** Loads an engine's Compose file. The variables that would hold the password refer to a secret instead. */
+async function specOfEngine(engine: DatabaseEngine, secret: string): Promise<VersionSpec> {
   const [{ loadProject }, { mapProject }, { DEFAULT_ROOT, memoryFiles }] = await Promise.all([
     import('../../../protocol/compose/load-project.ts'),
     import('../../../protocol/compose/map-project.ts'),
     import('../../../protocol/compose/memory-files.ts'),
   ]);
-  const files = memoryFiles({ 'compose.yaml': databaseTemplates[engine] });
+  const files = memoryFiles({ 'compose.yaml': composeFiles[engine] });
   const variables = { [DATABASE_PASSWORD_VARIABLE]: DATABASE_PASSWORD_VARIABLE };
   const { project } = loadProject({ files, workingDirectory: DEFAULT_ROOT, composeFiles: [], variables });
   const mapped = project && mapProject(project, { stack: 'database', files }).document?.apps[0]?.spec;
-  if (mapped === undefined) throw new Error(`the template of ${engine} is not valid`);
+  if (mapped === undefined) throw new Error(`the Compose file of ${engine} is not valid`);
   // Without the networks of a stack, the app is on that of its stack.
   const { networks: _networks, ...spec } = mapped;
   const { secrets = [], plain = [] } = Object.groupBy(Object.entries(spec.env ?? {}), ([, value]) =>

@@ -29,7 +29,7 @@ export const databasesModule = {
   },
 };
 
-/** Creates the services that make databases from templates, and dump, import and upgrade them. */
+/** Creates the services that create, dump, import and upgrade databases. */
 export function createDatabasesModule(base: DatabasesModuleDeps) {
   const records = catalogViewOf(base.catalog);
   const deps: DatabasesDeps = {

@@ -15,6 +15,7 @@ import {
 import { builtInTemplates } from '../../../protocol/templates/built-in.ts';
 import { convertTemplate } from '../../../protocol/templates/convert-template.ts';
 import { summarizeTemplate } from '../../../protocol/templates/header.ts';
+import { templateNotFound } from '../../../protocol/templates/template-not-found.ts';
 import type { TemplatesDeps } from './deps.ts';
 import { chunkRecords, libraryRecords } from './records.ts';
 
@@ -52,7 +53,7 @@ export function getTemplate(deps: Reader, library: string, name: string): Templa
   const record = deps.records.get(libraryRecords.key(library));
   const texts = library === BUILT_IN_LIBRARY ? Object.entries(builtInTemplates) : record && unpack(deps, record);
   const text = new Map(texts).get(name);
-  if (text === undefined) throw new ShoalError('not-found', msg('templates.not-found', { id }));
+  if (text === undefined) throw new ShoalError('not-found', templateNotFound(id));
   const converted = convertTemplate(text);
   if ('error' in converted)
     throw new ShoalError('conflict', msg('templates.invalid', { id, reason: formatNotice(converted.error) }));

@@ -234,6 +234,13 @@ it('explains that a stack that was deployed from a document has no stored source
   expect(await button('Promote').or(button('Export')).count()).toBe(0);
 });
 
+it('leads from a search for a database in the templates to the database form', async () => {
+  await page.goto(`${url}/#/templates`);
+  await field('Search templates').fill('redis');
+  await page.getByRole('link', { name: /^Create a Redis database/ }).click();
+  expect(await page.getByRole('radio', { name: 'Redis' }).isChecked()).toBe(true);
+});
+
 it('finds a template, asks for its host name and variables, and installs it after its plan', async () => {
   mesh.stacks.plan = async () => ({ seeds: [], apps: [], notices: [] });
   const deploy = vi.spyOn(mesh.stacks, 'deployCommand').mockClear();

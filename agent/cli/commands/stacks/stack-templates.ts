@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { findEngine } from '../../../../protocol/database-engines.ts';
 import type {
   TemplateLibrary,
   TemplateLibraryChange,
@@ -45,6 +46,8 @@ const listTemplates: Handler<object> = async (session, _flags, words) => {
     ({ id }) => id,
     'no template matches; a mesh admin can add more with: shoal stack template library add NAME URL',
   );
+  const engine = findEngine(search);
+  if (engine !== undefined) session.info(`to create a database: shoal db create STACK/NAME --engine ${engine}`);
 };
 
 const showTemplate: Handler<{ readonly raw?: boolean }> = async (session, { raw }, args) => {

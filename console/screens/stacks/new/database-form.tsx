@@ -1,4 +1,4 @@
-import { databaseEngines } from '../../../../protocol/database-engines.ts';
+import { databaseEngines, findEngine } from '../../../../protocol/database-engines.ts';
 import { LINK_VARIABLE_PATTERN, linkVariables } from '../../../../protocol/link-variables.ts';
 import { isName } from '../../../../protocol/names.ts';
 import type { DatabaseEngine } from '../../../../protocol/schemas/data/database.ts';
@@ -34,7 +34,10 @@ interface DatabaseDraft {
 const drafts = new DraftStore<DatabaseDraft>();
 const engines = Object.keys(databaseEngines) as DatabaseEngine[];
 
-/** Creates a database, and links it to a stack or an app. `?for=STACK[/APP]` selects that, and `?after=OPERATION` retries. */
+/**
+ * Creates a database, and links it to a stack or an app.
+ * `?for=STACK[/APP]` selects that, `?engine=ENGINE` selects the engine, and `?after=OPERATION` retries.
+ */
 export const DatabaseForm = () => (
   <>
     <NewHead title={newText('database.title')} />
@@ -44,8 +47,15 @@ export const DatabaseForm = () => (
 
 function Form({ suggest }: { readonly suggest: Suggest }) {
   const given = route.value.query.get('for') ?? '';
-  const key = route.value.query.get('after') ?? given;
-  const [draft, change] = useDraft(drafts, key, { engine: 'postgres', target: given, version: '', image: '', env: '' });
+  const asked = findEngine(route.value.query.get('engine') ?? '');
+  const key = route.value.query.get('after') ?? (asked === undefined ? given : `${given} ${asked}`);
+  const [draft, change] = useDraft(drafts, key, {
+    engine: asked ?? 'postgres',
+    target: given,
+    version: '',
+    image: '',
+    env: '',
+  });
   const { engine, target, version, image, env } = draft;
   const [stacks, apps, databases] = [useStacks().value ?? [], useApps().value ?? [], useDatabases().value ?? []];
   const [targetStack = '', app] = target.split('/');

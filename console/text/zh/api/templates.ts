@@ -2,6 +2,7 @@ import type { templates as english } from '../../../../protocol/messages/templat
 
 export const templates: Record<keyof typeof english, string> = {
   'templates.not-found': '未找到模板 {id}；可用 shoal stack template ls 列出模板',
+  'templates.is-database': '未找到模板 {id}；可用 shoal db create STACK/NAME --engine {engine} 创建数据库',
   'templates.invalid': '无法使用模板 {id}：{reason}',
   'templates.one-document': '模板必须是单个 YAML 文档',
   'templates.invalid-site': 'SERVICE_URL_{name} 的端口或路径不能用于路由',

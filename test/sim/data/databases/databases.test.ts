@@ -8,7 +8,7 @@ const failure = (text: string) => ({ state: 'failed', problem: { detail: expect.
 
 describe('a database', () => {
   it(
-    'is made from the template of each engine, with its password only in a secret',
+    'is made from the Compose file of each engine, with its password only in a secret',
     withDatabase(async (db, mesh) => {
       for (const engine of ['mariadb', 'redis', 'valkey', 'mongodb'] as const)
         await db.create({ name: engine, engine });

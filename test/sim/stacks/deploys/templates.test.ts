@@ -202,3 +202,10 @@ it('uses the automatic name if the mesh has a domain, also for a team', async ()
   expect(envOf('named').HOST).toBe('web-named.apps.example.com');
   expect(await cli('stack config --template t.yaml', local())).toContain('site1.example.com');
 });
+
+it('points to shoal db when a user asks for a database as a template', async () => {
+  expect(await fails('stack deploy db --template postgres')).toContain('shoal db create STACK/NAME --engine postgres');
+  expect(await fails('stack template show shoal/redis')).toContain('--engine redis');
+  expect(await cli('stack template ls mongo -q')).toBe('');
+  expect(await cli('stack template ls mongo')).toContain('shoal db create STACK/NAME --engine mongodb');
+});

@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
+import { composeFiles } from '../../../../agent/data/databases/compose-files.ts';
 import { formatOf } from '../../../../agent/data/databases/scripts.ts';
-import { connectionStringOf, majorVersionOf } from '../../../../protocol/database-engines.ts';
+import { connectionStringOf, findEngine, majorVersionOf } from '../../../../protocol/database-engines.ts';
+import { checkTemplate } from '../../../../protocol/templates/check-template.ts';
+import { fakeTemplates } from '../../../framework/templates-fake.ts';
 
 test.each([
   ['postgres', 'postgres:17.2-alpine', '17'],
@@ -36,3 +39,26 @@ test.each([
 ] as const)('a dump for %s that starts with %j', (engine, head, task, ending) => {
   expect(formatOf(engine, head)).toEqual({ task, ending });
 });
+
+it.each(Object.entries(composeFiles))('loads the Compose file of %s without a warning', (_engine, text) => {
+  const { document, notices } = checkTemplate(text, 'shop');
+  expect(notices.filter(({ level }) => level !== 'note')).toEqual([]);
+  expect(document).toBeDefined();
+});
+
+it.each(Object.keys(composeFiles))('the API points to shoal db instead of a template for %s', async (engine) => {
+  await expect(fakeTemplates().get('shoal', engine)).rejects.toMatchObject({
+    code: 'not-found',
+    message: expect.stringContaining(`shoal db create STACK/NAME --engine ${engine}`),
+  });
+});
+
+it.each([
+  ['PostgreSQL ', 'postgres'],
+  ['mysql', 'mariadb'],
+  ['redis', 'redis'],
+  ['valkey', 'valkey'],
+  ['mongo', 'mongodb'],
+  ['wordpress', undefined],
+  ['', undefined],
+])('the name %j means the engine %s', (name, engine) => expect(findEngine(name)).toBe(engine));

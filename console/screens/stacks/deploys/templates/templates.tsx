@@ -1,3 +1,4 @@
+import { databaseEngines, findEngine } from '../../../../../protocol/database-engines.ts';
 import type { TemplateSummary } from '../../../../../protocol/schemas/stacks/template.ts';
 import { matchesSearch } from '../../../../../protocol/templates/matches-search.ts';
 import { linkTo } from '../../../../store/link.ts';
@@ -30,15 +31,12 @@ export function TemplateScreens({ library, name }: Readonly<Record<'library' | '
   );
 }
 
-/** Databases come last, because New has a better way to create them. */
-const appsFirst = (all: readonly TemplateSummary[]) =>
-  all.toSorted((a, b) => Number(a.category === 'database') - Number(b.category === 'database'));
-
 /** Shows the templates that match a search, as links to their forms. */
 export function TemplateGallery({ shownMax }: { readonly shownMax: number }) {
   const result = useList('listTemplates', { topics: ['apps'], keyOf: ({ id }) => id });
   const [search, category] = [route.value.query.get('q') ?? '', route.value.query.get('category') ?? ''];
   const categories = [...new Set(result.value?.flatMap((each) => each.category ?? []))].sort();
+  const engine = findEngine(search);
   const filters = (
     <div class="row">
       <SearchField label={templateText('search')} value={search} onText={(q) => setQuery({ q })} />
@@ -57,6 +55,15 @@ export function TemplateGallery({ shownMax }: { readonly shownMax: number }) {
         <h2 class="section-title">{templateText('templates')}</h2>
         {filters}
       </div>
+      {engine !== undefined && (
+        <IfAllowed permission="database.create">
+          <p class="note">
+            <a href={linkTo(['new', 'database'], { engine })}>
+              {templateText('createDatabase', { engine: databaseEngines[engine].label })}
+            </a>
+          </p>
+        </IfAllowed>
+      )}
       <ResourceView of={result}>
         {(all) => {
           const found = all.filter((each) => matchesSearch(each, search) && ['', each.category].includes(category));
@@ -64,11 +71,9 @@ export function TemplateGallery({ shownMax }: { readonly shownMax: number }) {
           return (
             <>
               <ul class="card-grid">
-                {appsFirst(found)
-                  .slice(0, shownMax)
-                  .map((template) => (
-                    <TemplateCard key={template.id} {...template} />
-                  ))}
+                {found.slice(0, shownMax).map((template) => (
+                  <TemplateCard key={template.id} {...template} />
+                ))}
               </ul>
               {found.length > shownMax && (
                 <p class="muted">{templateText('more', { count: found.length - shownMax })}</p>

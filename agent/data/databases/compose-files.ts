@@ -1,5 +1,5 @@
-import { databaseEngines, dataPathOf } from '../database-engines.ts';
-import type { DatabaseEngine } from '../schemas/data/database.ts';
+import { databaseEngines, dataPathOf } from '../../../protocol/database-engines.ts';
+import type { DatabaseEngine } from '../../../protocol/schemas/data/database.ts';
 
 /** The variable that holds the generated password. */
 export const DATABASE_PASSWORD_VARIABLE = 'SERVICE_PASSWORD_DB';
@@ -7,12 +7,9 @@ export const DATABASE_PASSWORD_VARIABLE = 'SERVICE_PASSWORD_DB';
 const password = `\${${DATABASE_PASSWORD_VARIABLE}}`;
 
 /** Each `check` fails while the image's entry point runs its temporary server. A recovery after a crash may take long. */
-function template(engine: DatabaseEngine, slogan: string, settings: string, check: string): string {
+function composeFile(engine: DatabaseEngine, settings: string, check: string): string {
   const { repository, defaultVersion } = databaseEngines[engine];
-  return `# slogan: ${slogan}
-# category: database
-
-services:
+  return `services:
   db:
     image: ${repository}:${defaultVersion}
 ${settings}
@@ -36,10 +33,9 @@ volumes:
  * The server reads its settings from stdin, because any local user can read the arguments of a process.
  * Every byte of the password is escaped, because that syntax interprets quotes and backslashes.
  */
-const keyValue = (engine: 'redis' | 'valkey', slogan: string) =>
-  template(
+const keyValue = (engine: 'redis' | 'valkey') =>
+  composeFile(
     engine,
-    slogan,
     `    environment:
       REDISCLI_AUTH: ${password}
     command:
@@ -56,10 +52,9 @@ const keyValue = (engine: 'redis' | 'valkey', slogan: string) =>
   );
 
 /** The Compose files from which `shoal db create` makes its apps. */
-export const databaseTemplates: Record<DatabaseEngine, string> = {
-  postgres: template(
+export const composeFiles: Record<DatabaseEngine, string> = {
+  postgres: composeFile(
     'postgres',
-    'PostgreSQL, the relational database.',
     `    environment:
       POSTGRES_USER: app
       POSTGRES_DB: app
@@ -67,9 +62,8 @@ export const databaseTemplates: Record<DatabaseEngine, string> = {
     shm_size: 128m`,
     '[CMD, pg_isready, --host=127.0.0.1, --username=app]',
   ),
-  mariadb: template(
+  mariadb: composeFile(
     'mariadb',
-    'MariaDB, a relational database that is compatible with MySQL.',
     `    environment:
       MARIADB_USER: app
       MARIADB_DATABASE: app
@@ -78,12 +72,11 @@ export const databaseTemplates: Record<DatabaseEngine, string> = {
       MARIADB_ROOT_HOST: localhost`,
     '[CMD, healthcheck.sh, --connect, --innodb_initialized]',
   ),
-  redis: keyValue('redis', 'Redis, the in-memory key-value store, with an append-only file.'),
-  valkey: keyValue('valkey', 'Valkey, an in-memory key-value store that is compatible with Redis.'),
+  redis: keyValue('redis'),
+  valkey: keyValue('valkey'),
   // The temporary server listens only on 127.0.0.1. Starting mongosh for each check would keep a core busy.
-  mongodb: template(
+  mongodb: composeFile(
     'mongodb',
-    'MongoDB, the document database.',
     `    environment:
       MONGO_INITDB_ROOT_USERNAME: app
       MONGO_INITDB_ROOT_PASSWORD: ${password}
