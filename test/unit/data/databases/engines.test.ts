@@ -40,20 +40,20 @@ test.each([
   expect(formatOf(engine, head)).toEqual({ task, ending });
 });
 
-it.each(Object.entries(composeFiles))('loads the Compose file of %s without a warning', (_engine, text) => {
+test.each(Object.entries(composeFiles))('loads the Compose file of %s without a warning', (_engine, text) => {
   const { document, notices } = checkTemplate(text, 'shop');
   expect(notices.filter(({ level }) => level !== 'note')).toEqual([]);
   expect(document).toBeDefined();
 });
 
-it.each(Object.keys(composeFiles))('the API points to shoal db instead of a template for %s', async (engine) => {
+test.each(Object.keys(composeFiles))('the API points to shoal db instead of a template for %s', async (engine) => {
   await expect(fakeTemplates().get('shoal', engine)).rejects.toMatchObject({
     code: 'not-found',
     message: expect.stringContaining(`shoal db create STACK/NAME --engine ${engine}`),
   });
 });
 
-it.each([
+test.each([
   ['PostgreSQL ', 'postgres'],
   ['mysql', 'mariadb'],
   ['redis', 'redis'],

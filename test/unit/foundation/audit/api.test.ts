@@ -118,12 +118,17 @@ it('records who opens, joins and closes a shell, but not its arguments', async (
   await mesh.run(1, { kind: 'stack.put', stack: 'team' });
   await deployed(mesh, 1, deployOf('web', 1));
   const shells = `/v1/containers/${mesh.host(1).platform.containers({})[0]?.id}/shells`;
+  const send = async (user: string, method: 'POST' | 'DELETE', url: string, payload?: object) => {
+    await mesh.advance(1);
+    const headers = { authorization: `Bearer shoal_${user}` };
+    return mesh.settle(api.inject({ method, url, headers, ...(payload && { payload }) }));
+  };
   // The console opens a shell with a terminal, and `shoal exec` sends the same request without one.
-  const { sessionId } = (await mesh.settle(ask('root', 'POST', shells, { tty: true }))).json();
-  await mesh.settle(ask('root', 'POST', shells, { tty: false, command: ['login', 'hunter2'] }));
-  await mesh.settle(ask('root', 'POST', `${shells}/${sessionId}/tickets`));
-  await mesh.settle(ask('root', 'DELETE', `${shells}/${sessionId}`));
-  await ask('monitor', 'POST', shells, {});
+  const { sessionId } = (await send('root', 'POST', shells, { tty: true })).json();
+  await send('root', 'POST', shells, { tty: false, command: ['login', 'hunter2'] });
+  await send('root', 'POST', `${shells}/${sessionId}/tickets`);
+  await send('root', 'DELETE', `${shells}/${sessionId}`);
+  await send('monitor', 'POST', shells, {});
   const recorded = await entries('text=/shells');
   expect(recorded).toMatchObject([
     { actor: 'root', action: 'openShell', target: shells, result: 'succeeded' },
