@@ -128,7 +128,7 @@ export const limits = {
   /** The volumes of one stack snapshot, or of one restore of a stack. */
   stackSnapshotVolumes: 256,
   /** The snapshots that a stack can keep of one release command. */
-  releaseSnapshots: 50,
+  releaseCommandSnapshots: 50,
   /** How many stacks of one team are snapshotted or restored at once. */
   stackDataOperationsPerTeam: 4,
   /** Snapshots that a schedule keeps of one volume. */

@@ -45,7 +45,11 @@ const START_EXAMPLES: Readonly<Record<Language, string>> = {
 
 /** Generates a Dockerfile. It depends only on the arguments. @throws ShoalError invalid-request, which says what to add */
 export function detect(files: SourceFiles, options: DetectOptions = {}): Detection {
-  const { web: declared, release, ...workers } = Object.fromEntries(parseProcfile(files.get('Procfile')));
+  const {
+    web: declared,
+    release: releaseCommand,
+    ...workers
+  } = Object.fromEntries(parseProcfile(files.get('Procfile')));
   const startScript = options.startScript?.replaceAll('\r\n', '\n').trim() || undefined;
   const [firstWorker] = Object.values(workers);
   const plan = choosePlan(files, options, startScript ?? declared ?? firstWorker);
@@ -74,7 +78,7 @@ export function detect(files: SourceFiles, options: DetectOptions = {}): Detecti
   ].join('\n');
   if (dockerfile.length > DOCKERFILE_LENGTH_MAX)
     throw new ShoalError('invalid-request', msg('detect.too-long', { max: DOCKERFILE_LENGTH_MAX }));
-  return { language, dockerfile, processes, ...(port && { port }), ...(release && { release }) };
+  return { language, dockerfile, processes, ...(port && { port }), ...(releaseCommand && { releaseCommand }) };
 }
 
 /** Prefers the language whose program `command` runs, and then the first one that knows how to start. */

@@ -14,7 +14,7 @@ const DEFAULT_PORT = 8_080;
 const PUBLIC_VARIABLES = ['VITE_*', 'NEXT_PUBLIC_*', 'REACT_APP_*', 'VUE_APP_*', 'PUBLIC_*'];
 
 /** A process with an empty command runs that of the image. */
-type Processes = Pick<Detection, 'processes' | 'port' | 'release'>;
+type Processes = Pick<Detection, 'processes' | 'port' | 'releaseCommand'>;
 
 /**
  * Writes a Compose file for a directory that has none, with a service for each process. `web` gets a route.
@@ -47,17 +47,17 @@ export async function generateCompose(
 
 /** The Dockerfile's own command wins over the Procfile's `web`, which was often written for another platform's layout. */
 function declaredProcesses(dockerfile: string, procfile: string | undefined): Processes {
-  const { web, release, ...workers } = Object.fromEntries(parseProcfile(procfile));
+  const { web, release: releaseCommand, ...workers } = Object.fromEntries(parseProcfile(procfile));
   const processes = Object.entries(workers).map(([name, command]) => ({ name, command: processArguments(command) }));
   const start = /^(CMD|ENTRYPOINT)\s/im.test(dockerfile) || HEROKU_PHP.test(web ?? '') ? undefined : web;
   const port = portIn(start ?? '') ?? exposedPort(dockerfile);
   if (web !== undefined || port !== undefined || processes.length === 0)
     processes.unshift({ name: 'web', command: start === undefined ? [] : processArguments(start) });
-  return { processes, port: port ?? DEFAULT_PORT, ...(release && { release }) };
+  return { processes, port: port ?? DEFAULT_PORT, ...(releaseCommand && { releaseCommand }) };
 }
 
 function render(
-  { processes, port, release }: Processes,
+  { processes, port, releaseCommand }: Processes,
   { needsInit, hasFrontEnd }: { readonly needsInit: boolean; readonly hasFrontEnd: boolean },
 ): string {
   const literal = (text: string) => text.replaceAll('$', () => '$$');
@@ -74,7 +74,7 @@ function render(
       'x-shoal': {
         ...(name === 'web' && { routes: [portVariable] }),
         ...(hasFrontEnd && { buildVariables: PUBLIC_VARIABLES }),
-        ...(index === 0 && release && { release: literal(release) }),
+        ...(index === 0 && releaseCommand && { releaseCommand: literal(releaseCommand) }),
       },
     },
   ]);

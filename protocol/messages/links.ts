@@ -31,7 +31,7 @@ export const links = {
   'links.not-restarted': 'Running containers keep their variables until they restart.',
   'links.deploy-again':
     'The files of {stack} use the variable {env}. To give those places the connection string too, run: shoal stack deploy {stack}',
-  'links.release-not-run':
+  'links.release-command-not-run':
     'Linking runs no release command. If the database needs its migrations, deploy a new commit or image of {names}.',
   'links.now-empty': 'Values that {apps} built from {env} are empty without the link.',
   'links.variable-hidden':

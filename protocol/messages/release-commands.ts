@@ -15,7 +15,7 @@ export const releaseCommands = {
     'It was not started, because {names} did not become healthy. Check with: shoal stack show {stack}',
   'release-commands.unknown':
     'It may have finished, or may still be running, so it was not started again. Check its effect before you deploy again.',
-  'release-commands.timed-out': 'If it needs more time, set releaseTimeout in x-shoal.',
+  'release-commands.timed-out': 'If it needs more time, set releaseCommandTimeout in x-shoal.',
   'release-commands.undeclared':
     'It ran before {names} started. If it needs one of them, add that to depends_on of "{name}".',
   'release-commands.full-output': 'Read all its output with: shoal job logs {job} {id}',
@@ -31,5 +31,5 @@ export const releaseCommands = {
   'release-commands.restore':
     'To restore the data from before the release command of "{name}", run: shoal stack restore {stack} {id}',
   'release-commands.would-skip':
-    'A new image of {stack}/{name} needs the release command of "{app}", which runs only when the stack is deployed. Deploy the new image with shoal stack deploy {stack}, or let the stack follow its git repository. To change the image without the command, use shoal upgrade --skip-release.',
+    'A new image of {stack}/{name} needs the release command of "{app}", which runs only when the stack is deployed. Deploy the new image with shoal stack deploy {stack}, or let the stack follow its git repository. To change the image without the command, use shoal upgrade --skip-release-command.',
 } as const;

@@ -11,7 +11,7 @@ import { previewCommands } from './data/preview.ts';
 import { stackBackupCommands } from './data/stack-backup.ts';
 import { machinePoolCommands } from './fleet/machine-pool.ts';
 import { rebootCommands } from './fleet/reboot.ts';
-import { releaseCommands } from './fleet/release.ts';
+import { meshReleaseCommands } from './fleet/release.ts';
 import { auditCommands } from './foundation/audit.ts';
 import { clusterCommands } from './foundation/cluster.ts';
 import { credentialCommands } from './foundation/credential.ts';
@@ -67,7 +67,7 @@ export const Command = Type.Union([
   ...stackBackupCommands,
   ...machinePoolCommands,
   ...rebootCommands,
-  ...releaseCommands,
+  ...meshReleaseCommands,
   ...auditCommands,
   ...clusterCommands,
   ...credentialCommands,

@@ -56,7 +56,7 @@ export const notShared = {
     gossipFrameBytes callBodyBytes joinBodyBytes hostPatchBytes leavingContainers moves logLineBytes logTailLines
     accessLogTailLines streamHeaderBytes shellViewers shellReplayBytes shellWindowBytes shellInputBytes usagePoints
     channel.recipients notification.perRequest notification.attempts`,
-  'applies to one item': `recordBytes passwordLengthMin secretBytes secretVersions scheduledSnapshots snapshotBytes stackSnapshotVolumes releaseSnapshots buildFiles
+  'applies to one item': `recordBytes passwordLengthMin secretBytes secretVersions scheduledSnapshots snapshotBytes stackSnapshotVolumes releaseCommandSnapshots buildFiles
     buildUploadBytes keptVersions keptVersionsMax versionNumber deploymentsPerApp replicas platforms reachedVersions
     activeRunsPerJob runHistory runHistoryMax attemptsPerRun manifestBytes layersPerManifest manifestsPerIndex tagHistory
     tagsPerRepository blobBytes pieces envEntries labels ports volumes volumesPerMove

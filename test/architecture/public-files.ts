@@ -65,7 +65,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'storage/snapshots': 'seeds snapshot-store tasks core/last-with-data core/members core/schedules core/snapshots',
   'stacks/deploys': `deps git-records stack-controllers stored-changes core/preview-names core/stacks core/suggest-route source/load-stack
     source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
-    resolve-document stack-planner core/inventory core/linked-variables core/release-jobs core/stack-actor
+    resolve-document stack-planner core/inventory core/linked-variables core/release-command-jobs core/stack-actor
     fork-steps present running-stack source/apply-template core/change-set core/fork-changes core/fork-document
     core/plan-objects core/plan-apps snapshots/core/plan-restore snapshots/core/stack-data
     deploy-app last-output stored-revisions core/plan-stack core/route-changes snapshots/core/start-operations`,

@@ -52,7 +52,7 @@ import { deployCommands } from './workloads/deploy.ts';
 import { rolloutCommands } from './workloads/rollout.ts';
 import { secretCommands } from './workloads/secret.ts';
 import { stackRecordCommands } from './workloads/stack.ts';
-import { releaseCommands, versionCommands } from './workloads/version.ts';
+import { shoalVersionCommands, versionCommands } from './workloads/version.ts';
 
 /** All commands. Subcommands appear in help in this order. */
 export const commandModules: readonly CommandModule[] = [
@@ -110,5 +110,5 @@ export const commandModules: readonly CommandModule[] = [
   agentCommands,
   doctorCommands,
   completionCommands,
-  releaseCommands,
+  shoalVersionCommands,
 ];

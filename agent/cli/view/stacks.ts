@@ -23,10 +23,10 @@ export const stackOperationTitle = ({ kind, stack }: StackOperation): string =>
 
 /** Returns an app's progress, such as `updating 1/3`. */
 export function appProgress(
-  { state, change, done = 0, total = 0, detail, releaseOf }: Step,
+  { state, change, done = 0, total = 0, detail, releaseCommandOf }: Step,
   paint: Paint = (_, text) => text,
 ): string {
-  const verbs = releaseOf === undefined ? VERBS[change] : (['running', 'succeeded'] as const);
+  const verbs = releaseCommandOf === undefined ? VERBS[change] : (['running', 'succeeded'] as const);
   const word = state === 'running' || state === 'done' ? verbs[state === 'done' ? 1 : 0] : state;
   const isBusy = state === 'running' || state === 'reverting';
   const steps = isBusy && total > 1 ? ` ${done}/${total}` : '';

@@ -11,7 +11,7 @@ import { overlay } from '../../foundation/catalog/core/overlay.ts';
 import { type CatalogView, timestamp } from '../../foundation/catalog/core/verdict.ts';
 import { Draft } from '../../stacks/deploys/core/draft.ts';
 import { inventoryOf } from '../../stacks/deploys/core/inventory.ts';
-import { releaseJobOf } from '../../stacks/deploys/core/release-jobs.ts';
+import { releaseCommandJobOf } from '../../stacks/deploys/core/release-command-jobs.ts';
 import { actingFor } from '../../stacks/deploys/core/stack-actor.ts';
 import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
 import { describeApp } from '../../stacks/deploys/present.ts';
@@ -69,7 +69,7 @@ function reportOthers(
 ): StackNotice[] {
   const copied = [
     ...apps,
-    ...apps.map(releaseJobOf),
+    ...apps.map(releaseCommandJobOf),
     ...links.flatMap(({ source: id }) => (id.stack === source ? id.name : [])),
   ];
   const others = view

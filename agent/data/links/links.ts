@@ -59,10 +59,12 @@ function reportNewLink(deps: LinksDeps, link: DatabaseLinkRecord): StackNotice[]
   const used = readableSource(deps, stack).variables.flatMap(({ name, isUsed }) =>
     isUsed && name === env ? name : [],
   );
-  const released = (inventoryOf(deps.records, stack).releases ?? []).filter((name) => covers(link, name));
+  const withReleaseCommand = (inventoryOf(deps.records, stack).releaseCommands ?? []).filter((name) =>
+    covers(link, name),
+  );
   return [
     ...noticeOf('note', used, () => msg('links.deploy-again', { stack, env })),
-    ...noticeOf('note', released, (names) => msg('links.release-not-run', { names })),
+    ...noticeOf('note', withReleaseCommand, (names) => msg('links.release-command-not-run', { names })),
   ];
 }
 

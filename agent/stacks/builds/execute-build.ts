@@ -116,8 +116,11 @@ async function buildUpload(
 }
 
 /** @param isAlone whether the build may have no stack that runs the Procfile's other processes */
-function describe({ dockerfile, processes, release }: Detection, isAlone: boolean): string {
-  const others = [...processes.slice(1).map(({ name }) => name), ...(release === undefined ? [] : ['release'])];
+function describe({ dockerfile, processes, releaseCommand }: Detection, isAlone: boolean): string {
+  const others = [
+    ...processes.slice(1).map(({ name }) => name),
+    ...(releaseCommand === undefined ? [] : ['release command']),
+  ];
   const note = `The Procfile also has ${others.join(', ')}. The image does not start them. For a Compose file that does, run: shoal build detect --compose\n`;
   return `Building with this generated Dockerfile:\n\n${dockerfile}\n${isAlone && others.length > 0 ? note : ''}`;
 }

@@ -14,7 +14,7 @@ import type { AppChanges, ChangeSet, PinnedApp, RouteChoices } from './core/chan
 import { isAwaited, isMet, retryDelayMs } from './core/dependencies.ts';
 import { firstStartOf } from './core/first-starts.ts';
 import { isProtected, readRoute } from './core/plan-routes.ts';
-import { releasesBefore } from './core/release-order.ts';
+import { releaseCommandsBefore } from './core/release-command-order.ts';
 import { type Execution, failureOf } from './execution.ts';
 import { jobFailure, withLastOutput } from './last-output.ts';
 
@@ -116,11 +116,13 @@ export async function stopRuns(run: Execution, app: string, isSelected: (job: Ru
 /** Waits for an app's dependencies, and for the release commands that come before it. Returns false if that would never end. */
 async function awaitDependencies(
   run: Execution,
-  { document, releases = [] }: ChangeSet,
+  { document, releaseCommands = [] }: ChangeSet,
   { name, dependsOn = [] }: PinnedApp,
 ): Promise<boolean> {
   const jobsBefore = (app: string) =>
-    run.step(app).change === 'unchanged' ? [] : releasesBefore(releases, app).map(({ deploy }) => deploy.app);
+    run.step(app).change === 'unchanged'
+      ? []
+      : releaseCommandsBefore(releaseCommands, app).map(({ deploy }) => deploy.app);
   const unmet = () => [
     ...dependsOn
       .filter((each) => !isMet(each, run.step(each.app), run.deps.view.containersOf(run.stack, each.app)))
@@ -131,8 +133,8 @@ async function awaitDependencies(
     if (run.operation.problem === undefined) return false;
     const needed = new Set(unmet());
     for (const next of needed) {
-      const { state, releaseOf } = run.step(next);
-      if (state === 'failed' || (state === 'waiting' && releaseOf !== undefined)) return true;
+      const { state, releaseCommandOf } = run.step(next);
+      if (state === 'failed' || (state === 'waiting' && releaseCommandOf !== undefined)) return true;
       if (state !== 'waiting') continue;
       for (const job of jobsBefore(next)) needed.add(job);
       for (const { app } of document.apps.find((each) => each.name === next)?.dependsOn ?? []) needed.add(app);

@@ -157,8 +157,9 @@ export class Execution {
         signal: this.signal,
       };
       // The operation itself decides whether a release command runs.
-      const hasRelease = command.kind === 'app.deploy' && inventoryOf(this.deps.records, this.stack).releases?.length;
-      const sent = hasRelease ? { ...command, skipRelease: true } : command;
+      const hasReleaseCommand =
+        command.kind === 'app.deploy' && inventoryOf(this.deps.records, this.stack).releaseCommands?.length;
+      const sent = hasReleaseCommand ? { ...command, skipReleaseCommand: true } : command;
       return (await this.deps.runner.run(sent, context)).operationId;
     } catch (cause) {
       if (!(cause instanceof ShoalError)) throw cause;

@@ -4,7 +4,7 @@ import { commandCheck, commandPreparation } from '../../foundation/catalog/exten
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { StacksApi } from './api.ts';
 import { checkNotDeploying, checkNotEdited } from './check-edits.ts';
-import { checkReleaseNotSkipped } from './check-release.ts';
+import { checkReleaseCommandNotSkipped } from './check-release-command.ts';
 import { stackCommands } from './commands.ts';
 import { withGitStacks } from './core/push-states.ts';
 import type { DeploysModuleDeps } from './deps.ts';
@@ -61,7 +61,7 @@ export function createDeploysModule(base: DeploysModuleDeps) {
     return (deployState && dependenciesOf(deps, deployState).get(app)) ?? [];
   };
   const adds: Implementations<typeof deploysModule.adds> = {
-    releaseNotSkipped: (command) => checkReleaseNotSkipped(deps, command),
+    releaseNotSkipped: (command) => checkReleaseCommandNotSkipped(deps, command),
     stackNotEdited: (command) => checkNotEdited(deps, command),
     stackNotDeploying: async (command, context) => checkNotDeploying(deps, command, context),
   };

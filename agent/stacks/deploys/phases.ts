@@ -9,7 +9,7 @@ import { copiesOf } from '../../storage/volumes/core/copies.ts';
 import { forkOf, readStack } from '../../workloads/apps/core/stacks.ts';
 import type { AppChanges, ChangeSet } from './core/change-set.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
-import { releaseJobsOf } from './core/release-jobs.ts';
+import { releaseCommandJobsOf } from './core/release-command-jobs.ts';
 import { finishWrites } from './core/stacks.ts';
 import { addRoutes, deployApp, lateRoutesOf, stopRuns } from './deploy-app.ts';
 import { deleteOldSeeds, deleteSeeds } from './directories.ts';
@@ -17,8 +17,8 @@ import { type Execution, failureOf } from './execution.ts';
 import type { ForkSteps } from './fork-steps.ts';
 import { describeLeftovers, isOfKeptSecret, keptApps } from './leftovers.ts';
 import { deployStateRecords } from './records.ts';
-import { addReleaseSteps, runRelease, stopReleases } from './run-release.ts';
-import { deleteExpiredSnapshots, restoreAdviceOf } from './snapshots/release-snapshot.ts';
+import { addReleaseCommandSteps, runReleaseCommand, stopReleaseCommands } from './run-release-command.ts';
+import { deleteExpiredSnapshots, restoreAdviceOf } from './snapshots/release-command-snapshot.ts';
 import { readChanges } from './stored-changes.ts';
 
 /** Performs the current phase of an operation. It ends by moving the operation to its next phase, or by finishing it. */
@@ -33,9 +33,10 @@ export async function performPhase(run: Execution, forks: ForkSteps): Promise<vo
 
 /** Records the first failure. If the deploy rolls back, this also changes the phase, which interrupts the other apps. */
 function fail(run: Execution, rollsBack: boolean, { code, codedMessage }: ShoalError, app?: string): Promise<void> {
-  const releaseOf = app && run.step(app).releaseOf;
-  const failed = releaseOf ? 'release-commands.failed' : 'stacks.app-failed';
-  const message = app === undefined ? codedMessage : msg(failed, { name: releaseOf ?? app, reason: codedMessage });
+  const releaseCommandOf = app && run.step(app).releaseCommandOf;
+  const failed = releaseCommandOf ? 'release-commands.failed' : 'stacks.app-failed';
+  const message =
+    app === undefined ? codedMessage : msg(failed, { name: releaseCommandOf ?? app, reason: codedMessage });
   return run.update(({ id, problem = problemOf(code, message, id), apps }) => ({
     problem,
     apps: apps.map((step) => (step.name === app ? { ...step, state: 'failed' } : step)),
@@ -57,13 +58,13 @@ async function advance(
       phase,
       cancelRequested: cancelRequested && phase !== 'removing',
     }));
-  await stopReleases(run, changes);
+  await stopReleaseCommands(run, changes);
   await deleteSeeds(run, changes);
   await finish(run, { notes: describeLeftovers(run, changes) });
 }
 
 async function prepare(run: Execution, changes: ChangeSet): Promise<void> {
-  await addReleaseSteps(run, changes);
+  await addReleaseCommandSteps(run, changes);
   await advance(run, changes, run.perform('setup', changes.setup), 'deploying');
 }
 
@@ -79,8 +80,8 @@ async function deploy(run: Execution, changes: ChangeSet): Promise<void> {
       const planned = changes.apps[index];
       return planned ? performStep(app.name, () => deployApp(run, changes, app, planned)) : [];
     }),
-    ...(changes.releases ?? []).map((release) =>
-      performStep(release.deploy.app, () => runRelease(run, changes, release)),
+    ...(changes.releaseCommands ?? []).map((releaseCommand) =>
+      performStep(releaseCommand.deploy.app, () => runReleaseCommand(run, changes, releaseCommand)),
     ),
   ]);
   const routes = changes.apps.flatMap(lateRoutesOf);
@@ -166,7 +167,7 @@ async function revert(run: Execution, changes: ChangeSet): Promise<void> {
     if (failure !== undefined) failures.push(failure.codedMessage);
     return failure;
   };
-  await stopReleases(run, changes);
+  await stopReleaseCommands(run, changes);
   const kept = keptApps(run, changes);
   for (const [index, command] of changes.undoFirst.entries())
     if (!isOfKeptSecret(changes, kept, command)) await attempt(`-first ${index}`, [command]);
@@ -204,7 +205,8 @@ async function revert(run: Execution, changes: ChangeSet): Promise<void> {
     return finish(run, { code: 'conflict', notes: [msg('stacks.revert-failed', { reason }), ...notes] });
   // A new stack stays, as failed, for the output of its release command.
   const hasOnlyJobs =
-    changes.before.apps.length === 0 && releaseJobsOf(deps.records, stack, inventoryOf(deps.records, stack)).length > 0;
+    changes.before.apps.length === 0 &&
+    releaseCommandJobsOf(deps.records, stack, inventoryOf(deps.records, stack)).length > 0;
   await finish(run, { notes, ...(kept.size === 0 && !hasOnlyJobs && { revertedTo: changes.before.apps }) });
 }
 

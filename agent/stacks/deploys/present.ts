@@ -16,7 +16,7 @@ import { routeRecords } from '../../traffic/ingress/records.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { modeOf } from '../../workloads/apps/core/modes.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
-import { hasReleaseJob, releaseJobOf } from './core/release-jobs.ts';
+import { hasReleaseCommandJob, releaseCommandJobOf } from './core/release-command-jobs.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { deployStateRecords } from './records.ts';
@@ -77,7 +77,7 @@ export function presentStack(deps: StacksDeps, deployState: DeployState): Stack 
           ...(finished > 0 && { finished }),
           ...(sleep && { sleep }),
           ...(runState && { runState }),
-          ...(hasReleaseJob(records, stack, app) && { releaseJob: releaseJobOf(app) }),
+          ...(hasReleaseCommandJob(records, stack, app) && { releaseCommandJob: releaseCommandJobOf(app) }),
           ...(dependsOn && { dependsOn }),
         };
   });

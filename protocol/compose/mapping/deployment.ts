@@ -136,15 +136,15 @@ const SNAPSHOTS_KEPT_DEFAULT = 3;
 function mapSnapshotsKept(field: Field): number | undefined {
   if (!field.isMapping) return field.flag() ? SNAPSHOTS_KEPT_DEFAULT : undefined;
   const keep = field.get('keep').number() ?? SNAPSHOTS_KEPT_DEFAULT;
-  const isValid = Number.isInteger(keep) && keep >= 1 && keep <= limits.releaseSnapshots;
+  const isValid = Number.isInteger(keep) && keep >= 1 && keep <= limits.releaseCommandSnapshots;
   if (isValid && field.entries().every(({ key }) => key === 'keep')) return keep;
-  return field.error(msg('release-commands.snapshot-invalid', { max: limits.releaseSnapshots }));
+  return field.error(msg('release-commands.snapshot-invalid', { max: limits.releaseCommandSnapshots }));
 }
 
 /** As in `healthcheck.test`, a string is a shell command. An empty one turns the command off, for example through a variable. */
-function mapRelease(extension: Field) {
-  const [field, timeout] = [extension.get('release'), extension.get('releaseTimeout')];
-  const snapshot = extension.get('releaseSnapshot');
+function mapReleaseCommand(extension: Field) {
+  const [field, timeout] = [extension.get('releaseCommand'), extension.get('releaseCommandTimeout')];
+  const snapshot = extension.get('releaseCommandSnapshot');
   for (const setting of [timeout, snapshot])
     if (setting.isSet && !field.isSet) setting.ignore(msg('release-commands.timeout-alone'));
   const words = field.texts();
@@ -173,7 +173,7 @@ export function mapDeployment(app: App, health: HealthSpec | undefined, isExclus
     alerts: mapAlerts(extension.get('alerts')),
     metrics: extension.get('metrics').parse('9090/metrics', parseMetricsEndpoint),
     sleepAfterMs: mapSleepAfter(extension.get('sleepAfter')),
-    release: mapRelease(extension),
+    releaseCommand: mapReleaseCommand(extension),
     schedule: extension.get('schedule').text(),
     timeZone: extension.get('timeZone').text(),
   });

@@ -49,10 +49,9 @@ const serviceSources: Sources = {
   ports: 'ports',
   sleepAfterMs: 'x-shoal.sleepAfter',
   ...Object.fromEntries(
-    ['routes', 'cluster', 'canary', 'traffic', 'autoscale', 'alerts', 'schedule', 'timeZone', 'release'].map((key) => [
-      key,
-      `x-shoal.${key}`,
-    ]),
+    ['routes', 'cluster', 'canary', 'traffic', 'autoscale', 'alerts', 'schedule', 'timeZone', 'releaseCommand'].map(
+      (key) => [key, `x-shoal.${key}`],
+    ),
   ),
 };
 

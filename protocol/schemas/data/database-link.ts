@@ -27,7 +27,7 @@ const created = { createdAt: Timestamp, createdBy: Type.String({ maxLength: 128 
 export const DatabaseLinkRecord = Type.Object({
   ...link,
   /** The job that runs the release command of `app`, if that is or becomes an app of a stack. */
-  releaseJob: Type.Optional(AppName),
+  releaseCommandJob: Type.Optional(AppName),
   ...created,
 });
 export type DatabaseLinkRecord = Type.Static<typeof DatabaseLinkRecord>;

@@ -82,7 +82,7 @@ export const UpgradeRequest = Type.Object(
 );
 export type UpgradeRequest = Type.Static<typeof UpgradeRequest>;
 
-export const releaseCommands = [
+export const meshReleaseCommands = [
   command('release.add', { archive: ReleaseArchive }),
   command('mesh-upgrade.start', {
     release: ReleaseId,

@@ -358,7 +358,7 @@ export const AppStep = Type.Object({
   name: AppName,
   change: AppChangeKind,
   /** Present if the step is the release command of this app. `name` is then the command's job. */
-  releaseOf: Type.Optional(AppName),
+  releaseCommandOf: Type.Optional(AppName),
   /** The stack snapshot that is taken before the release command. */
   snapshot: Type.Optional(StackSnapshotId),
   /** `waiting` for its dependencies or a retry. Once the operation has ended, it means that the app was not touched, or was left starting. */

@@ -21,7 +21,7 @@ export const Detection = Type.Object(
     processes: Type.Array(Type.Object({ name: Type.String(), command: Type.Array(Type.String()) }), {
       description: "The first one is the image's command.",
     }),
-    release: Type.Optional(Type.String({ description: "The Procfile's release command." })),
+    releaseCommand: Type.Optional(Type.String({ description: "The Procfile's release command." })),
   },
   { $id: 'Detection' },
 );

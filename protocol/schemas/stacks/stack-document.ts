@@ -102,7 +102,7 @@ const ReleaseCommand = Type.Object(
     snapshotsKept: Type.Optional(
       Type.Integer({
         minimum: 1,
-        maximum: limits.releaseSnapshots,
+        maximum: limits.releaseCommandSnapshots,
         description: 'If present, the stack is snapshotted before the command runs, and this many snapshots are kept.',
       }),
     ),
@@ -133,7 +133,7 @@ export const StackApp = Type.Object(
     /** Look up the tag of an upstream image on every deploy. */
     pull: Type.Optional(Type.Boolean()),
     dependsOn: list(Dependency),
-    release: Type.Optional(ReleaseCommand),
+    releaseCommand: Type.Optional(ReleaseCommand),
     ports: list(StackPort, routeLimits.routesPerApp),
     routes: list(StackRoute, routeLimits.routesPerApp),
     localMounts: Type.Optional(Type.Array(LocalMount, { maxItems: limits.stackItems })),

@@ -33,7 +33,7 @@ export const StackSnapshotRecord = Type.Object({
   createdAt: Timestamp,
   createdBy: Type.String({ maxLength: 128 }),
   /** Present if it was taken before the release command of this app. */
-  releaseOf: Type.Optional(AppName),
+  releaseCommandOf: Type.Optional(AppName),
   /** The stack's latest successful deploy at that time. */
   revision: Type.Optional(Type.Object({ number: Type.Integer({ minimum: 1 }), operationId: OperationIdSchema })),
   members: perVolume(StackSnapshotMember),
@@ -77,7 +77,7 @@ export const RestoreTargets = perVolume(RestoreTarget);
 const stop = Type.Optional(
   Type.Boolean({ description: 'Stop the containers for the last pass, instead of pausing them.' }),
 );
-const keep = Type.Integer({ minimum: 1, maximum: limits.releaseSnapshots });
+const keep = Type.Integer({ minimum: 1, maximum: limits.releaseCommandSnapshots });
 
 /** How a stack snapshot is taken. `keep` is the number of snapshots to keep of the same release command. */
 export const snapshotOptions = { stop, keep: Type.Optional(keep) };
@@ -112,7 +112,7 @@ export const stackSnapshotCommands = [
   command('stack-snapshot.create', {
     stack: Name,
     stop,
-    release: Type.Optional(Type.Object({ app: AppName, keep })),
+    releaseCommand: Type.Optional(Type.Object({ app: AppName, keep })),
   }),
   command('stack-snapshot.restore', {
     stack: Name,

@@ -128,7 +128,7 @@ export const Stack = Type.Object(
         /** Jobs only: the state of the latest run. */
         runState: Type.Optional(Type.String()),
         /** The job that has the runs and the output of its release command. */
-        releaseJob: Type.Optional(AppName),
+        releaseCommandJob: Type.Optional(AppName),
         /** The apps that it depends on in the latest revision. */
         dependsOn: Type.Optional(Type.Array(AppName)),
         urls: Type.Array(Type.String()),
@@ -152,7 +152,7 @@ export const StackInventory = Type.Object({
   volumes: names,
   secrets: names,
   /** The apps that have or had a release command. The stack owns the jobs of those commands. */
-  releases: Type.Optional(Type.Array(AppName, { maxItems: 4_096 })),
+  releaseCommands: Type.Optional(Type.Array(AppName, { maxItems: 4_096 })),
   /** The name of the host that holds each data path. */
   pins: Type.Record(Type.String({ maxLength: 1_024 }), Name),
 });

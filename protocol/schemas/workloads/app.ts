@@ -195,7 +195,7 @@ export const DeployRequest = requestBody(
     traffic: Type.Optional(CanaryTraffic),
     awaitedPorts: Type.Optional(AwaitedPorts),
     bulkUpgradeId: Type.Optional(BulkUpgradeId),
-    skipRelease: Type.Optional(
+    skipReleaseCommand: Type.Optional(
       Type.Boolean({ description: "Give a stack's app a new image although its release command does not run." }),
     ),
     ...CronChange.properties,

@@ -91,7 +91,7 @@ const mergePullRequest: Step = async (site, reader) => {
     'web/migrate.py': MIGRATION,
     'compose.yaml': sourceOf('compose.yaml').replace(
       'build: web',
-      '$&\n    x-shoal:\n      release: python3 migrate.py',
+      '$&\n    x-shoal:\n      releaseCommand: python3 migrate.py',
     ),
   });
   const number = await repository.openPullRequest('migration');

@@ -10,7 +10,7 @@ const compose = `services:
     stop_grace_period: 1s
     environment: { STRIPE_KEY: "\${STRIPE_KEY}", NOTE: "\${NOTE:-first}" }
     volumes: ["files:/files"]
-    x-shoal: { release: [sh, -c, 'echo ran >>/files/releases'] }
+    x-shoal: { releaseCommand: [sh, -c, 'echo ran >>/files/releaseCommands'] }
   site:
     image: test/nginx:1
     ports: ["80:80"]
@@ -89,7 +89,7 @@ describe('a fork of a stack with files and a linked PostgreSQL database', { tags
     await writer.verify({ hosts: cluster.hosts, app: `copy/${name}` }, startMs);
     const count = Number(await inside('copy/web', 'psql -At "$DATABASE_URL" -c "SELECT count(*) FROM written"'));
     expect(count).toBeLessThan(writer.committedBefore().length);
-    expect(await inside('copy/web', 'cat /files/photo /files/releases')).toBe('uploaded\nran');
+    expect(await inside('copy/web', 'cat /files/photo /files/releaseCommands')).toBe('uploaded\nran');
     expect(await inside('copy/web', 'env')).not.toContain('sk_live');
   });
 

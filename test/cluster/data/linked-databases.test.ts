@@ -12,7 +12,7 @@ const composeOf = (note: string) => `services:
       NOTE: ${note}
     stop_grace_period: 1s
     x-shoal:
-      release: [sh, -c, 'psql "$$DB" -c "CREATE TABLE IF NOT EXISTS notes (v text); INSERT INTO notes VALUES (''$$NOTE'')"']
+      releaseCommand: [sh, -c, 'psql "$$DB" -c "CREATE TABLE IF NOT EXISTS notes (v text); INSERT INTO notes VALUES (''$$NOTE'')"']
     deploy: { placement: { constraints: [node.hostname == h1] } }
 `;
 

@@ -14,7 +14,7 @@ const compose = `services:
     environment: [MODE]
     volumes: ["data:/www/data"]
     stop_grace_period: 1s
-    x-shoal: { release: "grep -v broken /www/page" }
+    x-shoal: { releaseCommand: "grep -v broken /www/page" }
 volumes: { data: { name: shop-data } }
 networks: { default: { name: backend } }
 `;

@@ -25,7 +25,7 @@ services:
     user: root
     secrets: [key]
     x-shoal:
-      release: cat /run/secrets/key >>/mnt/keys && psql -U postgres -1 -v ON_ERROR_STOP=1 -f /migrate.sql
+      releaseCommand: cat /run/secrets/key >>/mnt/keys && psql -U postgres -1 -v ON_ERROR_STOP=1 -f /migrate.sql
   worker: *app
 volumes: { assets: {} }
 secrets: { key: { file: key } }
@@ -71,7 +71,7 @@ it('runs before the first replicas, and not in a deploy that changes nothing', a
   for (const _ of ['first', 'again'])
     expect(await up(1, 'CREATE TABLE log (version int, what text, id serial)')).toMatchObject({ exitCode: 0 });
   await expect.poll(() => starts(1), { timeout: 60_000 }).toBe('release replica replica');
-  expect(await shoal('job', 'logs', 'shop/web-release')).toContain('CREATE TABLE');
+  expect(await shoal('job', 'logs', 'shop/web-release-command')).toContain('CREATE TABLE');
 });
 
 it('shows the error of a migration, and keeps the old replicas', async () => {
@@ -101,6 +101,6 @@ it('runs once across a restart of the agent, and not for a rollback', async () =
 it('is skipped by an upgrade only on request', async () => {
   const upgrade = ['upgrade', '--selector', 'tier=app', '--image', POSTGRES, '--user', 'postgres'];
   await expect(shoal(...upgrade)).rejects.toThrow(/2 failed.*needs the release command/s);
-  expect(await shoal(...upgrade, '--skip-release')).toContain('shop/web: succeeded');
+  expect(await shoal(...upgrade, '--skip-release-command')).toContain('shop/web: succeeded');
   expect(await shoal('rollback', '-l', 'tier=app')).toContain('shop/web: succeeded');
 });

@@ -22,8 +22,8 @@ const composeOf = (migration: string) => `services:
     volumes: ["files:/mnt", "/tmp:/host"]
     stop_grace_period: 1s
     x-shoal:
-      release: ${JSON.stringify(migration)}
-      releaseSnapshot: true
+      releaseCommand: ${JSON.stringify(migration)}
+      releaseCommandSnapshot: true
     deploy: { placement: { constraints: [node.hostname == h1] } }
 volumes: { files: {} }
 `;

@@ -64,7 +64,7 @@ const stack = (name: string, fields: object = {}) =>
     name,
     status: 'running',
     revisions: [],
-    apps: [{ name: 'web', urls: [`https://${name}.test`], releaseJob: 'web-release' }],
+    apps: [{ name: 'web', urls: [`https://${name}.test`], releaseCommandJob: 'web-release-command' }],
     ...fields,
   });
 const app = (stack: string, name: string, replicas = 0) => partial<App>({ stack, name, deployments: [{ replicas }] });
@@ -79,7 +79,7 @@ it('shows each thing on Home once, failing ones first, with previews under their
   ];
   const apps = [
     app('shop', 'web'),
-    app('shop', 'web-release'),
+    app('shop', 'web-release-command'),
     app('shop', 'db'),
     app('shop', 'tool'),
     app('pay', 'api', 1),

@@ -15,7 +15,7 @@ it.each([
 
 type Parts = Parameters<typeof stagesOf>;
 const builds = [{ services: ['web'], buildId: 'b' }] as Push['builds'];
-const release = (state: 'waiting' | 'running' | 'done' | 'failed') => [{ releaseOf: 'web', state }];
+const releaseCommand = (state: 'waiting' | 'running' | 'done' | 'failed') => [{ releaseCommandOf: 'web', state }];
 
 it.each<[Parts[0], Parts[1], string]>([
   [{ state: 'queued', builds: [] }, undefined, 'fetch running, rollout waiting, live waiting'],
@@ -23,10 +23,26 @@ it.each<[Parts[0], Parts[1], string]>([
   [{ state: 'failed', builds }, undefined, 'fetch done, build failed, rollout skipped, live skipped'],
   [{ state: 'waiting', builds }, undefined, 'fetch done, build done, rollout waiting, live waiting'],
   [{ state: 'succeeded', builds: [] }, undefined, 'fetch done, rollout done, live done'],
-  [undefined, { state: 'running', apps: release('running') }, 'release running, rollout waiting, live waiting'],
-  [undefined, { state: 'failed', apps: release('failed') }, 'release failed, rollout skipped, live skipped'],
-  [undefined, { state: 'failed', apps: release('waiting') }, 'release skipped, rollout failed, live skipped'],
-  [undefined, { state: 'cancelled', apps: release('done') }, 'release done, rollout skipped, live skipped'],
+  [
+    undefined,
+    { state: 'running', apps: releaseCommand('running') },
+    'releaseCommand running, rollout waiting, live waiting',
+  ],
+  [
+    undefined,
+    { state: 'failed', apps: releaseCommand('failed') },
+    'releaseCommand failed, rollout skipped, live skipped',
+  ],
+  [
+    undefined,
+    { state: 'failed', apps: releaseCommand('waiting') },
+    'releaseCommand skipped, rollout failed, live skipped',
+  ],
+  [
+    undefined,
+    { state: 'cancelled', apps: releaseCommand('done') },
+    'releaseCommand done, rollout skipped, live skipped',
+  ],
 ])('lists the stages of %j and %j', (push, operation, stages) =>
   expect(
     stagesOf(push, operation)

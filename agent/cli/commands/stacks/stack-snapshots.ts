@@ -69,7 +69,10 @@ async function listSnapshots(session: Session, _flags: object, args: readonly st
   session.table(
     [
       { title: 'SNAPSHOT', cell: ({ id }) => id },
-      { title: 'ORIGIN', cell: ({ releaseOf }) => (releaseOf ? `release of ${releaseOf}` : 'manual') },
+      {
+        title: 'ORIGIN',
+        cell: ({ releaseCommandOf }) => (releaseCommandOf ? `release command of ${releaseCommandOf}` : 'manual'),
+      },
       { title: 'REVISION', cell: ({ revision }) => revision?.number, isNumber: true },
       { title: 'VOLUMES', cell: ({ members }) => members.length, isNumber: true },
       { title: 'SIZE', cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumber: true },

@@ -29,7 +29,7 @@ interface DeployFlags extends VersionSource, CronSettings, RolloutFlags, RouteFl
   readonly replicas?: number;
   readonly cluster?: string;
   readonly version?: number;
-  readonly skipRelease?: boolean;
+  readonly skipReleaseCommand?: boolean;
   readonly sleepAfter?: number;
   readonly dryRun?: boolean;
   /** `--no-supersede` sets this to false. */
@@ -111,7 +111,7 @@ function addDeploy(program: Command, handle: Handle): void {
     .option('--cluster <name>', "Cluster to deploy to (default: 'default', all hosts)")
     .addOption(option('--version <number>', 'Deploy an existing version unchanged', parseVersion))
     .option('--no-supersede', 'Fail instead of replacing a running operation of this app')
-    .option('--skip-release', "Change the image of a stack's app without running its release command")
+    .option('--skip-release-command', "Change the image of a stack's app without running its release command")
     .option('--dry-run', 'Show the planned placement and any refusals without deploying');
   withShortHelp(deploy, SHORT_HELP);
   handle(withDetachFlag(deploy), runDeploy);
@@ -150,7 +150,7 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
     version: flags.version,
     rollout: policyOf(flags),
     awaitedPorts: routePlan.awaitedPorts,
-    skipRelease: flags.skipRelease,
+    skipReleaseCommand: flags.skipReleaseCommand,
     ifRunning: flags.supersede ? undefined : 'refuse',
   };
   const { keepImageOf } = source;

@@ -29,7 +29,7 @@ export const versionCommands: CommandModule = {
 };
 
 /** Adds the command behind `shoal --version`. */
-export const releaseCommands: CommandModule = {
+export const shoalVersionCommands: CommandModule = {
   add: (program, handle) => handle(program.command('version', { hidden: true }), showRelease),
 };
 

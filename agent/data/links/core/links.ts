@@ -12,7 +12,7 @@ import {
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { ownValuesOf } from '../../../stacks/deploys/core/linked-variables.ts';
-import { releaseJobOf } from '../../../stacks/deploys/core/release-jobs.ts';
+import { releaseCommandJobOf } from '../../../stacks/deploys/core/release-command-jobs.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { brokenRuleOf, databaseKeyOf, storedLinksOf, targetOf } from '../../../traffic/network/core/database-links.ts';
 import { linkRecords } from '../../../traffic/network/records.ts';
@@ -21,7 +21,7 @@ import { noSuchStack, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { NAMES_LISTED_MAX } from '../../../workloads/secrets/core/usage.ts';
 import { clientsOf, deployedSpecsOf } from './clients.ts';
 
-export const presentLink = ({ releaseJob: _, ...link }: DatabaseLinkRecord): DatabaseLink => link;
+export const presentLink = ({ releaseCommandJob: _, ...link }: DatabaseLinkRecord): DatabaseLink => link;
 
 /** Returns the parameters with which messages name a link. */
 export const namesOf = (link: Pick<DatabaseLink, 'stack' | 'app' | 'env' | 'database'>) => ({
@@ -63,7 +63,7 @@ export function link(command: CommandOf<'database.link'>, view: CatalogView, con
 
   const value: DatabaseLinkRecord = {
     ...wanted,
-    ...(app && { releaseJob: releaseJobOf(app) }),
+    ...(app && { releaseCommandJob: releaseCommandJobOf(app) }),
     createdAt: timestamp(context),
     createdBy: context.actor.id,
   };

@@ -5,7 +5,7 @@ import type { StackApp, StackDocument } from '../../../../protocol/schemas/stack
 import type { ForkChanges } from './fork-changes.ts';
 import type { Change, Fields } from './overrides/fields.ts';
 import type { Promoted } from './promoted.ts';
-import type { ReleaseTurn } from './release-order.ts';
+import type { ReleaseCommandTurn } from './release-command-order.ts';
 import type { TemplateState } from './template-state.ts';
 
 export type Deploy = CommandOf<'app.deploy'>;
@@ -49,7 +49,7 @@ export interface AppChanges {
   readonly undo: readonly Command[];
 }
 
-export interface ReleaseChanges extends ReleaseTurn {
+export interface ReleaseCommandChanges extends ReleaseCommandTurn {
   /** Starts the command's job. */
   readonly deploy: Deploy & Required<Pick<Deploy, 'spec'>>;
   /** Present if the stack is snapshotted first. */
@@ -74,7 +74,7 @@ export interface ChangeSet {
   readonly setup: readonly Command[];
   readonly apps: readonly AppChanges[];
   /** The release commands to run, in order. */
-  readonly releases?: readonly ReleaseChanges[];
+  readonly releaseCommands?: readonly ReleaseCommandChanges[];
   /** The jobs of release commands that the stack no longer has. */
   readonly staleJobs?: readonly string[];
   /** The apps that have overrides in `document`, as their source has them. */

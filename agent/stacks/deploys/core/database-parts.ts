@@ -7,7 +7,7 @@ import { databaseOperationOf } from '../../../storage/volumes/core/database-owne
 import { databaseRecords } from '../../../storage/volumes/records.ts';
 import type { PinnedDocument } from './change-set.ts';
 import { notice } from './draft.ts';
-import { releaseJobOf } from './release-jobs.ts';
+import { releaseCommandJobOf } from './release-command-jobs.ts';
 
 type Part = 'app' | 'volume' | 'secret';
 
@@ -46,7 +46,9 @@ export function checkDatabaseNames(
   };
   return [
     ...apps.flatMap((app) => check('app', app)),
-    ...apps.flatMap(({ name, release, at }) => (release ? check('app', { name: releaseJobOf(name), at }) : [])),
+    ...apps.flatMap(({ name, releaseCommand, at }) =>
+      releaseCommand ? check('app', { name: releaseCommandJobOf(name), at }) : [],
+    ),
     ...volumes.flatMap((volume) => (volume.external && !volume.seed ? [] : check('volume', volume))),
     ...secrets.flatMap((secret) => (secret.valueBase64 === undefined ? [] : check('secret', secret))),
   ];

@@ -9,7 +9,7 @@ import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { deployStateRecords } from '../records.ts';
 import { withoutDatabases } from './database-parts.ts';
-import { hasReleaseJob, releaseJobOf } from './release-jobs.ts';
+import { hasReleaseCommandJob, releaseCommandJobOf } from './release-command-jobs.ts';
 
 export const union = (...lists: readonly (readonly string[])[]): string[] => [...new Set(lists.flat())];
 
@@ -31,7 +31,7 @@ export const inventoryOf = (view: CatalogView, stack: string): StackInventory =>
 export const volumesOf = (
   view: CatalogView,
   stack: string,
-  { volumes, apps, releases = [] }: StackInventory,
+  { volumes, apps, releaseCommands = [] }: StackInventory,
 ): VolumeRecord[] =>
   view
     .list(volumeRecords.prefix(stack))
@@ -39,7 +39,7 @@ export const volumesOf = (
     .filter(
       ({ name, image }) =>
         volumes.includes(baseName(name)) ||
-        (image !== undefined && [...apps, ...releases.map(releaseJobOf)].includes(image.app)),
+        (image !== undefined && [...apps, ...releaseCommands.map(releaseCommandJobOf)].includes(image.app)),
     );
 
 /** Drops what no longer exists, so that the stack never deletes something that a user creates later under the same name. */
@@ -47,10 +47,12 @@ export function remainingOf(view: CatalogView, stack: string, stored: StackInven
   const inventory = withoutDatabases(view, stack, stored);
   const routes = new Set(view.list(routeRecords.prefix(stack)).map(({ value }) => `${value.app}/${value.id}`));
   const apps = inventory.apps.filter((name) => readApp(view, stack, name)?.state === 'active');
-  const releases = inventory.releases?.filter((name) => apps.includes(name) || hasReleaseJob(view, stack, name));
+  const releaseCommands = inventory.releaseCommands?.filter(
+    (name) => apps.includes(name) || hasReleaseCommandJob(view, stack, name),
+  );
   return {
     apps,
-    ...(releases && { releases }),
+    ...(releaseCommands && { releaseCommands }),
     routes: inventory.routes.filter((id) => routes.has(id)),
     networks: inventory.networks.filter((name) => view.get(networkRecords.key(name)) !== undefined),
     // A cron job creates its volumes only when it first runs.

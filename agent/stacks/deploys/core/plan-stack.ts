@@ -37,7 +37,7 @@ import { type DirectoriesInput, draftDirectories } from './plan-directories.ts';
 import { type Fleet, overlaps, planHosts } from './plan-hosts.ts';
 import { draftObjects, draftSecrets, draftVolumes, type PluginEncryptor } from './plan-objects.ts';
 import { withAwaitedPorts } from './plan-ports.ts';
-import { draftReleases, type ReleasesInput } from './plan-releases.ts';
+import { draftReleaseCommands, type ReleaseCommandsInput } from './plan-release-commands.ts';
 import { reportDifferences } from './report-differences.ts';
 import { reportFailing } from './report-failing.ts';
 import { type ReviewInput, reviewPlan } from './review/review-plan.ts';
@@ -48,7 +48,7 @@ export interface PlanInput
     CopyInput,
     RoutesInput,
     DirectoriesInput,
-    ReleasesInput,
+    ReleaseCommandsInput,
     ReviewInput {
   readonly document: PinnedDocument;
   readonly fleet: Fleet;
@@ -96,7 +96,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     before.routes,
     pruned,
   );
-  const releases = draftReleases(draft, input, apps, pruned);
+  const releaseCommands = draftReleaseCommands(draft, input, apps, pruned);
   draft.notices.push(
     ...checkLinkedDocument(draft.before, input, { ...document, apps: apps.map(({ definition }) => definition) }),
   );
@@ -134,7 +134,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
         undo: undoOf(draft.before, each, readFile),
       }),
     ),
-    ...releases.changes,
+    ...releaseCommands.changes,
     baselines,
     rollsBack: input.rollback ?? true,
     undoFirst: [...secrets.undo, ...directories.undo, ...settings.map(({ undo }) => undo)],
@@ -156,7 +156,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     steps,
     inventory: {
       ...withDocument(before, document, objects),
-      ...releases.inventory,
+      ...releaseCommands.inventory,
       routes: union(before.routes, routes.ids),
       pins,
     },

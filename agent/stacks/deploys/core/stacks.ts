@@ -26,7 +26,7 @@ import { type GitStackRecord, gitStackRecords } from '../git-records.ts';
 import { chunkRecords, deployStateRecords, settingsRecords } from '../records.ts';
 import { inventoryOf, remainingOf, union } from './inventory.ts';
 import { generatedKeyOf, startPush } from './push-states.ts';
-import { releaseJobsOf } from './release-jobs.ts';
+import { releaseCommandJobsOf } from './release-command-jobs.ts';
 
 const CHUNK_LENGTH = limits.recordBytes / 2;
 const EPOCH = timestamp({ nowMs: 0 });
@@ -132,7 +132,7 @@ export function deleteStack(
   const volumesSince = isExpiry ? temporarySince : volumes ? EPOCH : undefined;
   const running = runningOperationOf(view, gitStack);
   if (running?.kind === 'stack-remove' && running.volumesSince === volumesSince) return accepted(running, []);
-  const apps = [...inventoryOf(view, stack).apps, ...releaseJobsOf(view, stack, gitStack.inventory)];
+  const apps = [...inventoryOf(view, stack).apps, ...releaseCommandJobsOf(view, stack, gitStack.inventory)];
   const steps = apps.map((name) => ({ name, change: 'remove' as const }));
   const operation = newOperation(
     { kind: 'stack-remove', stack, phase: 'removing', ...(volumesSince && { volumesSince }) },

@@ -31,8 +31,10 @@ export const linksOf = (view: CatalogView, stack: string): Link[] =>
   storedLinksOf(view, stack).filter((link) => brokenRuleOf(view, link) === undefined);
 
 /** Checks whether a link is for an app of its stack. */
-export const covers = (link: Pick<Link, 'stack' | 'app' | 'releaseJob' | 'database'>, app: string): boolean =>
-  link.app === undefined ? databaseKeyOf(link) !== `${link.stack}/${app}` : app === link.app || app === link.releaseJob;
+export const covers = (link: Pick<Link, 'stack' | 'app' | 'releaseCommandJob' | 'database'>, app: string): boolean =>
+  link.app === undefined
+    ? databaseKeyOf(link) !== `${link.stack}/${app}`
+    : app === link.app || app === link.releaseCommandJob;
 
 /** Lists the existing apps that a link is for. */
 export const appsOf = (view: CatalogView, link: Parameters<typeof covers>[0]): App[] =>

@@ -14,7 +14,7 @@ import { BuildStatus, buildLink } from '../../stacks/builds/build-table.tsx';
 import { isAppOperation } from './subject.tsx';
 import '../../../style/logs.css';
 
-const RELEASE_LINES_MAX = 500;
+const RELEASE_COMMAND_LINES_MAX = 500;
 
 /** Shows one build of a push, with its log. */
 export function ImageBuild({ stack, buildId, services }: Push['builds'][number] & { readonly stack: string }) {
@@ -38,25 +38,28 @@ export function ImageBuild({ stack, buildId, services }: Push['builds'][number] 
 }
 
 /** Shows the output of an app's release command. `operationId` is the operation that started its job. */
-export function ReleaseOutput({ app, operationId }: { readonly app: string; readonly operationId: string }) {
+export function ReleaseCommandOutput({ app, operationId }: { readonly app: string; readonly operationId: string }) {
   const { value: operation } = useOperation(operationId);
   if (operation === undefined || !isAppOperation(operation) || operation.runId === undefined) return null;
-  return <RunOutput stack={operation.stack} app={operation.app} run={operation.runId} releaseOf={app} />;
+  return <RunOutput stack={operation.stack} app={operation.app} run={operation.runId} releaseCommandOf={app} />;
 }
 
-function RunOutput({ releaseOf, ...source }: Readonly<Record<'stack' | 'app' | 'run' | 'releaseOf', string>>) {
+function RunOutput({
+  releaseCommandOf,
+  ...source
+}: Readonly<Record<'stack' | 'app' | 'run' | 'releaseCommandOf', string>>) {
   const [stream, setStream] = useState<LogStream>();
   useEffect(() => {
-    const opened = new LogStream(source, { tail: RELEASE_LINES_MAX });
+    const opened = new LogStream(source, { tail: RELEASE_COMMAND_LINES_MAX });
     setStream(opened);
     return () => opened.stop();
   }, [source.run]);
-  const rows = stream?.version.value ? stream.buffer.rows.slice(-RELEASE_LINES_MAX) : [];
+  const rows = stream?.version.value ? stream.buffer.rows.slice(-RELEASE_COMMAND_LINES_MAX) : [];
   const problem = stream?.problem.value;
   const text = rows.flatMap((row) => ('entry' in row ? ('text' in row.entry ? row.entry.text : row.entry.detail) : []));
   // A failed first deploy removes the job. Its error then has the last output.
   if (problem?.code === 'not-found' && text.length === 0) return null;
-  const title = newText('releaseOf', { app: releaseOf });
+  const title = newText('releaseCommandOf', { app: releaseCommandOf });
   const details = <a href={linkTo(['apps', source.stack, source.app], { run: source.run })}>{t('column.detail')}</a>;
   return (
     <Panel title={title} actions={details} isFlush>

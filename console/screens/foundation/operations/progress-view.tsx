@@ -18,7 +18,7 @@ import { StackPlanView } from '../../stacks/deploys/stack-plan-view.tsx';
 import { ImageVolumesPanel } from '../../storage/volumes/related-volumes.tsx';
 import { SkippedHosts } from '../../workloads/apps/skipped-hosts.tsx';
 import { Decisions } from './decisions.tsx';
-import { ImageBuild, ReleaseOutput } from './deploy-logs.tsx';
+import { ImageBuild, ReleaseCommandOutput } from './deploy-logs.tsx';
 import { DeployResult } from './deploy-result.tsx';
 import { DeployWarnings } from './deploy-warnings.tsx';
 import { RolloutPanel } from './rollout-panel.tsx';
@@ -95,8 +95,9 @@ export function ProgressView({ children, ...props }: Props & { readonly children
         </Panel>
       )}
       {apps.map(
-        ({ name, releaseOf, operationId }) =>
-          releaseOf && operationId && <ReleaseOutput key={name} app={releaseOf} operationId={operationId} />,
+        ({ name, releaseCommandOf, operationId }) =>
+          releaseCommandOf &&
+          operationId && <ReleaseCommandOutput key={name} app={releaseCommandOf} operationId={operationId} />,
       )}
       {push?.builds.map((each) => (
         <ImageBuild key={each.buildId} stack={stack} {...each} />

@@ -2,11 +2,11 @@ import type { AppStep, Operation } from '../../../../protocol/schemas/foundation
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 
 export interface Stage {
-  readonly name: 'fetch' | 'build' | 'release' | 'rollout' | 'live';
+  readonly name: 'fetch' | 'build' | 'releaseCommand' | 'rollout' | 'live';
   readonly state: 'waiting' | 'running' | 'done' | 'failed' | 'skipped';
 }
 
-type Deploy = Pick<Operation, 'state'> & { readonly apps?: readonly Pick<AppStep, 'releaseOf' | 'state'>[] };
+type Deploy = Pick<Operation, 'state'> & { readonly apps?: readonly Pick<AppStep, 'releaseCommandOf' | 'state'>[] };
 
 /** Lists the stages of a deploy. The first one that is not done has the state of the whole deploy. */
 export function stagesOf(
@@ -14,21 +14,21 @@ export function stagesOf(
   operation: Deploy | undefined,
 ): Stage[] {
   const state = push?.state ?? operation?.state;
-  const releases = operation?.apps?.filter(({ releaseOf }) => releaseOf !== undefined) ?? [];
+  const releaseCommands = operation?.apps?.filter(({ releaseCommandOf }) => releaseCommandOf !== undefined) ?? [];
   const builds = push?.builds.length ?? 0;
   const isBuilt = push?.operationId !== undefined || state === 'waiting' || state === 'deploying';
-  const isReleasing = releases.some((step) => step.state === 'running' || step.state === 'failed');
-  const isReleased = releases.every((step) => step.state === 'done');
+  const hasStarted = releaseCommands.some((step) => step.state === 'running' || step.state === 'failed');
+  const areAllDone = releaseCommands.every((step) => step.state === 'done');
   const all = [
     { name: 'fetch', isShown: push !== undefined, isDone: isBuilt || builds > 0 },
     { name: 'build', isShown: builds > 0, isDone: isBuilt },
-    { name: 'release', isShown: releases.length > 0, isDone: isReleased },
+    { name: 'releaseCommand', isShown: releaseCommands.length > 0, isDone: areAllDone },
     { name: 'rollout', isShown: true, isDone: false },
     { name: 'live', isShown: true, isDone: false },
   ] as const;
   const shown = all.filter(({ isShown }) => isShown);
   // The apps that a release command depends on roll out before it.
-  const current = shown.find(({ name, isDone }) => !isDone && (name !== 'release' || isReleasing));
+  const current = shown.find(({ name, isDone }) => !isDone && (name !== 'releaseCommand' || hasStarted));
   const hasEnded = state === 'failed' || state === 'cancelled' || state === 'superseded';
   return shown.map((stage) => {
     const { name, isDone } = stage;

@@ -67,7 +67,7 @@ export function workloadsOf({ stacks, apps, databases, routes }: Inventory, stat
   const previews = new Set(stacks.flatMap(({ name, preview }) => (preview ? name : [])));
   const covered = new Set([
     ...stacks.flatMap(({ name, apps }) =>
-      apps.flatMap((app) => [app.name, app.releaseJob].flatMap((app) => (app ? `${name}/${app}` : []))),
+      apps.flatMap((app) => [app.name, app.releaseCommandJob].flatMap((app) => (app ? `${name}/${app}` : []))),
     ),
     ...databases.map(fullName),
   ]);

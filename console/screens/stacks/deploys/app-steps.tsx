@@ -30,15 +30,17 @@ export function AppSteps({ operation }: { readonly operation: StackOperation }) 
   const columns: readonly Column<Step>[] = [
     {
       label: stackText('app'),
-      cell: ({ name, operationId, releaseOf }) => {
+      cell: ({ name, operationId, releaseCommandOf }) => {
         if (operationId === undefined) return name;
         // The page of a job shows its output.
-        return <a href={linkTo(releaseOf ? ['apps', operation.stack, name] : ['operations', operationId])}>{name}</a>;
+        return (
+          <a href={linkTo(releaseCommandOf ? ['apps', operation.stack, name] : ['operations', operationId])}>{name}</a>
+        );
       },
     },
     {
       label: stackText('change'),
-      cell: ({ change, releaseOf }) => stackText(releaseOf ? 'releaseCommand' : `change.${change}`),
+      cell: ({ change, releaseCommandOf }) => stackText(releaseCommandOf ? 'releaseCommand' : `change.${change}`),
     },
     {
       label: t('column.state'),
@@ -53,7 +55,7 @@ export function AppSteps({ operation }: { readonly operation: StackOperation }) 
           {total > 0 && <Progress done={done} total={total} label={t('column.progress')} />}
           <span class="muted small wrap">
             {attempts > 1 && `${stackText('attempt', { count: attempts })} `}
-            {!(step.releaseOf && step.state === 'done') && detailText(step)}
+            {!(step.releaseCommandOf && step.state === 'done') && detailText(step)}
           </span>
         </>
       ),

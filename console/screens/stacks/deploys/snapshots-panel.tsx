@@ -34,7 +34,7 @@ export function StackSnapshotsPanel({ stack }: { readonly stack: string }) {
     { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
     {
       label: t('volume.source'),
-      cell: ({ releaseOf: app }) => (app ? text('beforeRelease', { app }) : t('snapshot.origin.manual')),
+      cell: ({ releaseCommandOf: app }) => (app ? text('beforeReleaseCommand', { app }) : t('snapshot.origin.manual')),
     },
     { label: stackText('revision'), cell: ({ revision }) => (revision ? `#${revision.number}` : '–') },
     { label: t('nav.volumes'), cell: (snapshot) => <Contents snapshot={snapshot} /> },

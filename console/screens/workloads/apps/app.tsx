@@ -24,7 +24,7 @@ import { AddRouteButton } from '../../traffic/network/add-route-button.tsx';
 import { AppUrls } from '../../traffic/network/app-urls.tsx';
 import { ContainerChoice } from '../containers/extra-containers.tsx';
 import { AppProblem, FailedFirstDeploy } from './app-problem.tsx';
-import { AppRelease } from './app-release.tsx';
+import { DeployedVersions } from './deployed-versions.tsx';
 import { appChanges, pageOf } from './edit/app-changes.ts';
 import { OverviewTab } from './overview-tab.tsx';
 import { useStackOf } from './use-app-data.ts';
@@ -96,7 +96,7 @@ function AppView({ app, containers, section }: AppViewProps) {
         subtitle={
           <div class="head-facts">
             <AppUrls app={name} />
-            <AppRelease app={app} />
+            <DeployedVersions app={app} />
             {app.description !== undefined && <p class="wrap">{app.description}</p>}
           </div>
         }

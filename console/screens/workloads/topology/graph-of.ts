@@ -84,9 +84,9 @@ export function cardsOf(trees: readonly AppNode[], routes: readonly Route[], sta
   const routesByApp = Map.groupBy(routes, ({ stack, app }) => `${stack}/${app}`);
   const dependencies = new Map<string, readonly string[]>();
   for (const { name: stack, apps } of stacks)
-    for (const { name, dependsOn = [], releaseJob } of apps) {
+    for (const { name, dependsOn = [], releaseCommandJob } of apps) {
       dependencies.set(`${stack}/${name}`, dependsOn);
-      if (releaseJob) dependencies.set(`${stack}/${releaseJob}`, []);
+      if (releaseCommandJob) dependencies.set(`${stack}/${releaseCommandJob}`, []);
     }
   return trees.map((tree) => {
     const name = `${tree.app.stack}/${tree.app.name}`;

@@ -27,7 +27,7 @@ export const links = {
   'links.not-restarted': '正在运行的容器在重启之前会保留原有变量。',
   'links.deploy-again':
     '{stack} 的文件使用了变量 {env}。要让这些位置也获得连接字符串，请运行：shoal stack deploy {stack}',
-  'links.release-not-run': '关联不会运行发布命令。如果数据库需要迁移，请部署 {names} 的新提交或新镜像。',
+  'links.release-command-not-run': '关联不会运行发布命令。如果数据库需要迁移，请部署 {names} 的新提交或新镜像。',
   'links.now-empty': '没有该关联，{apps} 中由 {env} 构成的值将为空。',
   'links.variable-hidden':
     '{names} 已保存的值不会被使用，因为关联的数据库设置了该变量。请从 env 文件中删除它，或运行：shoal stack deploy {stack} --unset NAME',

@@ -11,7 +11,7 @@ export const releaseCommands = {
   'release-commands.failed': '“{name}”的发布命令失败：{reason}',
   'release-commands.unhealthy': '{names} 未达到健康状态，因此命令未启动。请检查：shoal stack show {stack}',
   'release-commands.unknown': '命令可能已完成，也可能仍在运行，因此没有再次启动。再次部署前请检查其结果。',
-  'release-commands.timed-out': '如果需要更多时间，请在 x-shoal 中设置 releaseTimeout。',
+  'release-commands.timed-out': '如果需要更多时间，请在 x-shoal 中设置 releaseCommandTimeout。',
   'release-commands.undeclared': '命令运行时 {names} 尚未启动。如果需要其中的应用，请将其加入“{name}”的 depends_on。',
   'release-commands.full-output': '查看完整输出：shoal job logs {job} {id}',
   'release-commands.snapshot-invalid': '应为 true、false，或只含“keep”（1 到 {max} 的数字）的映射。',
@@ -24,5 +24,5 @@ export const releaseCommands = {
   'release-commands.snapshot-failed': '命令未启动，因为之前的快照失败：{reason}',
   'release-commands.restore': '如需恢复“{name}”的发布命令运行之前的数据，请运行：shoal stack restore {stack} {id}',
   'release-commands.would-skip':
-    '{stack}/{name} 的新镜像需要“{app}”的发布命令，该命令只在部署堆栈时运行。请用 shoal stack deploy {stack} 部署新镜像，或让堆栈跟随其 git 仓库。如需更换镜像而不运行该命令，请使用 shoal upgrade --skip-release。',
+    '{stack}/{name} 的新镜像需要“{app}”的发布命令，该命令只在部署堆栈时运行。请用 shoal stack deploy {stack} 部署新镜像，或让堆栈跟随其 git 仓库。如需更换镜像而不运行该命令，请使用 shoal upgrade --skip-release-command。',
 } as const;

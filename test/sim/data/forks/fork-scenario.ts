@@ -20,7 +20,7 @@ const HISTORY =
   /^(deleted|history|usednames|owners|volumedeletions|secrets|secretversions|certificates|routes|volumecopies)/;
 
 export const services = {
-  web: 'volumes: ["one:/data"], x-shoal: { routes: [{ route: "shop.test:80" }], release: "echo migrated" }',
+  web: 'volumes: ["one:/data"], x-shoal: { routes: [{ route: "shop.test:80" }], releaseCommand: "echo migrated" }',
   mail: 'x-shoal: { schedule: "* * * * *" }',
 };
 

@@ -21,7 +21,7 @@ function deploy(mesh: MemoryMesh, name: string, spec?: Partial<VersionSpec>) {
 
 /** `%{` stands for `${`. */
 const env = (entries: string) => `environment: { ${entries.replaceAll('%{', '${')} }`;
-const release = 'x-shoal: { release: "echo migrated" }';
+const releaseCommand = 'x-shoal: { releaseCommand: "echo migrated" }';
 const commandWith = (mesh: MemoryMesh, compose: string, files = {}) =>
   mesh.settle(
     mesh
@@ -56,7 +56,7 @@ describe('a linked stack', () => {
       const url = await db.create('data/db');
       expect(await db.link('data/db', 'shop')).toEqual({ restarted: [], notices: ['links.not-deployed'] });
       const services = (mode: string) => ({
-        web: `${env(`DATABASE_URL: "%{DATABASE_URL:?}?pool=5", OTHER: "%{DATABASE_URL:-local}", MODE: ${mode}`)}, ${release}`,
+        web: `${env(`DATABASE_URL: "%{DATABASE_URL:?}?pool=5", OTHER: "%{DATABASE_URL:-local}", MODE: ${mode}`)}, ${releaseCommand}`,
         worker: env(`MODE: ${mode}`),
       });
       const plan = await stack.plan(services('a'));
@@ -68,7 +68,7 @@ describe('a linked stack', () => {
         expect(stack.overrides()).toEqual([]);
       };
       await stack.up(services('a'));
-      expect(db.envOf('shop/web-release').OTHER).toBe(url);
+      expect(db.envOf('shop/web-release-command').OTHER).toBe(url);
       check('a');
       await mesh.stopAgent(2);
       await mesh.restart(2);
@@ -132,7 +132,7 @@ describe('a linked stack', () => {
       const web = (keys: string, top = '') => `services: { web: { image: "test:1", ${keys} } }\n${top}`;
       for (const compose of [
         web('command: "migrate %{DATABASE_URL}"'),
-        web('x-shoal: { release: "migrate %{DATABASE_URL}" }'),
+        web('x-shoal: { releaseCommand: "migrate %{DATABASE_URL}" }'),
         web('build: { context: ., args: [DATABASE_URL] }'),
         web('secrets: [url]', 'secrets: { url: { environment: DATABASE_URL } }'),
         web('configs: [url]', 'configs: { url: { content: "%{DATABASE_URL}" } }'),
@@ -142,8 +142,12 @@ describe('a linked stack', () => {
         );
       const other = 'services: { other: { image: "test:1", environment: [DATABASE_URL] } }';
       await expect(commandWith(mesh, other)).rejects.toThrow('"other" uses DATABASE_URL, but no database is linked');
-      await deployed(mesh, 1, await commandWith(mesh, web(`command: "sleep 99; echo $$DATABASE_URL", ${release}`)));
-      expect(db.envOf('shop/web-release').DATABASE_URL).toBe(await db.urlOf('shop/db'));
+      await deployed(
+        mesh,
+        1,
+        await commandWith(mesh, web(`command: "sleep 99; echo $$DATABASE_URL", ${releaseCommand}`)),
+      );
+      expect(db.envOf('shop/web-release-command').DATABASE_URL).toBe(await db.urlOf('shop/db'));
     }, 1),
   );
 

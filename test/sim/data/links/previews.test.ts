@@ -6,7 +6,7 @@ import { composeOf, withPreviews } from '../previews/preview-scenario.ts';
 import { linksOn } from './link-scenario.ts';
 
 const preview = 'shop-pr-1';
-const files = { 'compose.yaml': composeOf('x-shoal: { release: "echo migrated" }') };
+const files = { 'compose.yaml': composeOf('x-shoal: { releaseCommand: "echo migrated" }') };
 
 describe.each([{ team: 'red' }, {}])('a preview of a linked stack of %j', (options) => {
   it("gets its own databases before its release command, cannot reach the source's, and takes its own along", () =>
@@ -28,7 +28,7 @@ describe.each([{ team: 'red' }, {}])('a preview of a linked stack of %j', (optio
         { engine: 'redis', image: 'shop/server:8' },
       ]);
       const urls = await Array.fromAsync(own, ({ name }) => db.urlOf(`${preview}/${name}`));
-      const first = db.created.find(({ app }) => app === `${preview}/web-release`);
+      const first = db.created.find(({ app }) => app === `${preview}/web-release-command`);
       expect(first).toMatchObject({ areDatabasesReady: true, env: { DATABASE_URL: urls[0], REDIS_URL: urls[1] } });
       const given = JSON.stringify(db.created.filter(({ app }) => app.startsWith(preview)));
       for (const url of live) expect(given).not.toContain(new URL(url).password);

@@ -13,7 +13,7 @@ describe('a pull request', () => {
       expect(await shows(push(7), 'succeeded')).toMatchObject({ url: 'https://shop-pr-7.apps.test' });
       expect(envOf('shop-pr-7')).toMatchObject({ MODE: 'test', SHOAL_PULL_REQUEST: '7' });
       expect(mesh.host(1).platform.gitStacks.get('shop-pr-7').pushes).toMatchObject([{ notices: [] }]);
-      await shows(push(7, { 'compose.yaml': composeOf('x-shoal: { release: sleep 1 }') }), 'succeeded');
+      await shows(push(7, { 'compose.yaml': composeOf('x-shoal: { releaseCommand: sleep 1 }') }), 'succeeded');
       expect(mesh.host(1).platform.runs({ stack: 'shop-pr-7' })).toMatchObject([{ state: 'succeeded' }]);
       await configure({ variables: { MODE: null } });
       await mesh.until('the default', () => envOf('shop-pr-7')?.MODE === 'default');

@@ -21,12 +21,12 @@ const autoscale: Command = { kind: 'autoscale.set', ...web, policy: { min: 3, ma
 const replicasOf = (mesh: MemoryMesh) => mesh.host(1).platform.app('shop', 'web')?.item.deployments[0]?.replicas;
 
 /** Returns a service whose variable and first route change with `number`. */
-const source = (number: number, keys = '', release = ''): Services => ({
-  web: `environment: [A=${number}], x-shoal: { ${release && `release: "${release}",`}
+const source = (number: number, keys = '', releaseCommand = ''): Services => ({
+  web: `environment: [A=${number}], x-shoal: { ${releaseCommand && `releaseCommand: "${releaseCommand}",`}
     routes: [{ route: "a.test:80", idleTimeout: ${number}m }, "b.test:80"] }, ${keys}`,
 });
 
-async function startRelease(stack: TestStack, mesh: MemoryMesh, services: Services): Promise<string> {
+async function startReleaseCommand(stack: TestStack, mesh: MemoryMesh, services: Services): Promise<string> {
   const id = await begin(mesh, 1, await stack.commandOf(services));
   await mesh.until('the release command runs', () =>
     mesh.hosts.every(({ platform }) => platform.runs({ stack: 'shop' }).some(({ state }) => state === 'running')),
@@ -39,7 +39,7 @@ it(
   scenario(async (stack, mesh) => {
     await stack.up(source(1));
     const route = stack.routes().find(({ host }) => host === 'a.test')?.id ?? '';
-    const id = await startRelease(stack, mesh, source(2, '', 'sleep 60'));
+    const id = await startReleaseCommand(stack, mesh, source(2, '', 'sleep 60'));
     const refused: Command[] = [
       setVariable,
       putRoute('a.test'),
@@ -64,7 +64,7 @@ it(
   'a deploy that sets the replica count refuses scaling until it is cancelled',
   scenario(async (stack, mesh) => {
     await stack.up(source(1));
-    const operationId = await startRelease(stack, mesh, source(1, 'deploy: { replicas: 2 }', 'sleep 60'));
+    const operationId = await startReleaseCommand(stack, mesh, source(1, 'deploy: { replicas: 2 }', 'sleep 60'));
     for (const command of [scale(3), autoscale])
       await expect(mesh.run(1, command)).rejects.toMatchObject({ code: 'in-progress' });
     await mesh.run(1, { kind: 'stack-operation.cancel', stack: 'shop', operationId } as Command);
@@ -77,8 +77,9 @@ it(
   'the undo of a failed deploy keeps a replica count that was set meanwhile',
   scenario(async (stack, mesh) => {
     await stack.up(source(1));
-    const job = 'image: "other:1", depends_on: [web], x-shoal: { release: "sleep 600", releaseTimeout: 1m }';
-    const id = await startRelease(stack, mesh, { ...source(2), job });
+    const job =
+      'image: "other:1", depends_on: [web], x-shoal: { releaseCommand: "sleep 600", releaseCommandTimeout: 1m }';
+    const id = await startReleaseCommand(stack, mesh, { ...source(2), job });
     expect(mesh.host(1).platform.versions('shop', 'web')).toHaveLength(2);
     await expect(mesh.run(1, setVariable)).rejects.toMatchObject({ code: 'in-progress' });
     await deployed(mesh, 1, scale(3));
@@ -91,7 +92,7 @@ it(
   'the autoscaler changes the replica count during a deploy, and after its plan',
   scenario(async (stack, mesh) => {
     await stack.up(source(1));
-    const id = await startRelease(stack, mesh, source(2, '', 'sleep 60'));
+    const id = await startReleaseCommand(stack, mesh, source(2, '', 'sleep 60'));
     await mesh.run(1, autoscale);
     expect(await mesh.finished(1, id, 240_000)).toMatchObject({ state: 'succeeded' });
     expect([replicasOf(mesh), stack.overrides()]).toEqual([3, ['autoscale']]);

@@ -268,11 +268,12 @@ it(
   'a plan shows a release command, and hides the values of variables',
   scenario(async (stack) => {
     await stack.up({ web: '' });
-    const web = '{ image: "test:1", environment: ["URL=pg://db/$NAME"], x-shoal: { release: [migrate, $NAME] } }';
+    const web =
+      '{ image: "test:1", environment: ["URL=pg://db/$NAME"], x-shoal: { releaseCommand: [migrate, $NAME] } }';
     const compose = { files: { 'compose.yaml': `services: { web: ${web} }`, '.env': 'NAME=staging' } };
     expect((await stack.plan({}, { compose })).diff).toMatchObject([
       { field: 'env.URL', to: 'pg://db/(hidden)' },
-      { field: 'release', to: 'migrate (hidden)' },
+      { field: 'releaseCommand', to: 'migrate (hidden)' },
     ]);
   }),
 );

@@ -10,9 +10,9 @@ import { begin, deployed, onMesh, seeds } from '../../framework/agent-scenario.t
 type Services = Record<string, object>;
 const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal };
 
-const shop = (tag: number, release = 'sleep 5', web: object = {}): Services => ({
+const shop = (tag: number, releaseCommand = 'sleep 5', web: object = {}): Services => ({
   db: { image: 'db:1', healthcheck: { test: 'true', interval: '3s' } },
-  web: { image: `app:${tag}`, depends_on: ['db'], 'x-shoal': { release, releaseTimeout: '1m' }, ...web },
+  web: { image: `app:${tag}`, depends_on: ['db'], 'x-shoal': { releaseCommand, releaseCommandTimeout: '1m' }, ...web },
   worker: { image: `app:${tag}` },
 });
 
@@ -61,7 +61,7 @@ function stackOn(mesh: MemoryMesh) {
         'the deploy ends',
         () => {
           for (const { host, engineId, app = '', state } of containers()) {
-            if (seen.has(host + engineId) || (app.endsWith('-release') && state !== 'exited')) continue;
+            if (seen.has(host + engineId) || (app.endsWith('-release-command') && state !== 'exited')) continue;
             seen.add(host + engineId);
             order.push(app);
           }
@@ -84,17 +84,17 @@ const BOTH = '(web worker|worker web)';
 
 it('runs between the dependencies and the other services, and only if its service or command changes', () =>
   scenario(async ({ mesh, up, plan, runs, platform }) => {
-    expect(await plan(shop(1))).toContain('will run as the job web-release, after db');
-    expect(await up(shop(1))).toEqual(inOrder(`db web-release ${BOTH}`));
+    expect(await plan(shop(1))).toContain('will run as the job web-release-command, after db');
+    expect(await up(shop(1))).toEqual(inOrder(`db web-release-command ${BOTH}`));
     expect(await plan(shop(1))).not.toContain('release');
     expect(await up(shop(1))).toEqual(inOrder(''));
     expect(await up({ ...shop(1), worker: { image: 'other:1' } })).toEqual(inOrder('worker'));
-    expect(await up(shop(2))).toEqual(inOrder(`web-release ${BOTH}`));
+    expect(await up(shop(2))).toEqual(inOrder(`web-release-command ${BOTH}`));
     await deployed(mesh, 1, await mesh.settle(platform().stacks.rollbackCommand('shop', 1, context)));
     expect(runs()).toHaveLength(2);
-    expect(await up(shop(1, 'sleep 1'))).toEqual(inOrder('web-release'));
+    expect(await up(shop(1, 'sleep 1'))).toEqual(inOrder('web-release-command'));
     expect(await up(shop(1, ''))).toEqual(inOrder(''));
-    expect(platform().app('shop', 'web-release')).toBeUndefined();
+    expect(platform().app('shop', 'web-release-command')).toBeUndefined();
   }));
 
 it("has the service's variables, secrets and volumes, but none of its names or ports", () =>
@@ -110,7 +110,7 @@ it("has the service's variables, secrets and volumes, but none of its names or p
       ports: [{ target: 80, published: 8080, mode: 'host' }],
     };
     for (const tag of [1, 2]) expect((await up(shop(tag, 'sleep 1', web))).problem).toBeUndefined();
-    const spec = platform().versions('shop', 'web-release').at(-1)?.spec;
+    const spec = platform().versions('shop', 'web-release-command').at(-1)?.spec;
     expect(spec).toMatchObject({
       image: 'app:2',
       entrypoint: ['/bin/sh', '-c', 'sleep 1'],
@@ -129,9 +129,9 @@ it.for([true, false])(
       await up({ ...shop(1), proxy });
       const old = running('web')?.engineId;
       const bad = ['echo no such column; exit 3', /release command of "web" failed.*no such column/s] as const;
-      for (const [script, text] of [bad, bad, ['sleep 999', /releaseTimeout/] as const])
+      for (const [script, text] of [bad, bad, ['sleep 999', /releaseCommandTimeout/] as const])
         expect(await up({ ...shop(2, script), proxy }, { rollback })).toEqual({
-          order: 'web-release',
+          order: 'web-release-command',
           problem: expect.stringMatching(text),
         });
       expect(running('web')?.engineId).toBe(old);
@@ -156,7 +156,7 @@ it("gets the service's overrides, and runs again in the target of a promotion, w
       1,
       await mesh.settle(platform().stacks.deployCommand('live', { promote: { from: 'shop' } }, context)),
     );
-    const jobs = ['shop', 'live'].map((stack) => platform().versions(stack, 'web-release').at(-1)?.spec);
+    const jobs = ['shop', 'live'].map((stack) => platform().versions(stack, 'web-release-command').at(-1)?.spec);
     expect(jobs.map((job) => [job?.image, job?.env?.MODE])).toEqual([
       ['app:2', 'test'],
       ['app:2', undefined],
@@ -177,7 +177,7 @@ it('keeps the job of a failed first deploy until the stack is removed', () =>
 it.for([true, false])('is stopped by a cancel (rollback: %s)', (rollback) =>
   scenario(async ({ mesh, start, running, runs }) => {
     const operationId = (await start(shop(1, 'sleep 999'), { rollback })) as OperationId;
-    await mesh.until('it runs', () => running('web-release') !== undefined);
+    await mesh.until('it runs', () => running('web-release-command') !== undefined);
     await mesh.run(1, { kind: 'stack-operation.cancel', stack: 'shop', operationId });
     expect(await mesh.finished(1, operationId)).toMatchObject({ state: 'cancelled' });
     await mesh.until('it has stopped', () => runs()[0] === 'cancelled');
@@ -189,10 +189,10 @@ it('lets a rebuilt dependency wait if it has replicas, but upgrades a database f
     const chain = (tag: number) => ({
       ...shop(tag, 'sleep 2', { depends_on: ['worker'] }),
       db: { image: `db:${tag}` },
-      worker: { image: `app:${tag}`, depends_on: ['db'], 'x-shoal': { release: 'sleep 5' } },
+      worker: { image: `app:${tag}`, depends_on: ['db'], 'x-shoal': { releaseCommand: 'sleep 5' } },
     });
-    expect(await up(chain(1))).toEqual(inOrder('db worker-release worker web-release web'));
-    expect(await up(chain(2))).toEqual(inOrder('db worker-release web-release worker web'));
+    expect(await up(chain(1))).toEqual(inOrder('db worker-release-command worker web-release-command web'));
+    expect(await up(chain(2))).toEqual(inOrder('db worker-release-command web-release-command worker web'));
   }));
 
 it('does not start while an unchanged dependency is unhealthy', () =>
@@ -218,7 +218,7 @@ it('is skipped outside a stack deploy only on request', () =>
     for (const app of ['web', 'worker'])
       await expect(mesh.run(1, { ...upgrade, app })).rejects.toThrow('needs the release command of "web"');
     await deployed(mesh, 1, { ...upgrade, app: 'db', image: 'db:2' });
-    await deployed(mesh, 1, { ...upgrade, skipRelease: true });
+    await deployed(mesh, 1, { ...upgrade, skipReleaseCommand: true });
     await deployed(mesh, 1, { ...upgrade, image: 'app:1' });
     await deployed(mesh, 1, upgrade);
     await up(shop(2));
@@ -227,7 +227,9 @@ it('is skipped outside a stack deploy only on request', () =>
 
 it('is refused by the plan if its name is taken or the quota has no room for it', () =>
   scenario(async ({ mesh, up, plan }) => {
-    expect(await plan({ ...shop(1), 'web-release': { image: 'app:1' } })).toContain('another app has that name');
+    expect(await plan({ ...shop(1), 'web-release-command': { image: 'app:1' } })).toContain(
+      'another app has that name',
+    );
     await up(shop(1));
     await mesh.run(1, { kind: 'team.put', team: 'red' });
     await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'red', from: null });
@@ -235,7 +237,7 @@ it('is refused by the plan if its name is taken or the quota has no room for it'
     expect(await plan(shop(2))).toMatch(/cannot run next to its replicas.*quota/);
   }));
 
-const faults = ['stacks/shop', appRecords.key('shop', 'web-release')].flatMap((key) =>
+const faults = ['stacks/shop', appRecords.key('shop', 'web-release-command')].flatMap((key) =>
   ['due', 'recorded', 'running'].flatMap((moment) => seeds(5).map((seed) => ({ key, moment, seed }))),
 );
 it.for(faults)('runs once if the steward of $key dies when it is $moment (seed $seed)', ({ key, moment, seed }) =>
@@ -247,17 +249,17 @@ it.for(faults)('runs once if the steward of $key dies when it is $moment (seed $
       await mesh.run(stack.via, { kind: 'host.set', hostId: mesh.host(steward).id, cordoned: true });
       const id = await stack.start(shop(1));
       const isDue = () =>
-        /"releaseOf":"web","state":"running"/.test(
-          JSON.stringify(stack.platform().operation(id), ['apps', 'releaseOf', 'state']),
+        /"releaseCommandOf":"web","state":"running"/.test(
+          JSON.stringify(stack.platform().operation(id), ['apps', 'releaseCommandOf', 'state']),
         );
-      while (!(moment === 'due' ? isDue() : moment === 'recorded' ? runs().length > 0 : running('web-release')))
+      while (!(moment === 'due' ? isDue() : moment === 'recorded' ? runs().length > 0 : running('web-release-command')))
         await mesh.advance(2);
       mesh.kill(steward);
       expect(await mesh.finished(stack.via, id, 240_000)).toMatchObject({ state: 'succeeded' });
       await mesh.restart(steward);
       await mesh.advance(30_000);
       expect(runs()).toEqual(['succeeded']);
-      expect(stack.containers().filter(({ app }) => app === 'web-release')).toHaveLength(1);
+      expect(stack.containers().filter(({ app }) => app === 'web-release-command')).toHaveLength(1);
     },
     { hosts: 3, seed },
   ),
@@ -269,10 +271,10 @@ it('is not started again if its host dies', () =>
       const { mesh, running } = stack;
       const id = await stack.start(shop(1, 'sleep 50', { depends_on: [] }));
       await mesh.until('it runs', () => stack.runs()[0] === 'running');
-      const { host } = running('web-release') ?? expect.unreachable();
+      const { host } = running('web-release-command') ?? expect.unreachable();
       mesh.kill(host);
       expect((await mesh.finished((host % 3) + 1, id, 240_000)).problem?.detail).toContain('not started again');
-      expect(stack.containers().map(({ app }) => app)).toEqual(['web-release']);
+      expect(stack.containers().map(({ app }) => app)).toEqual(['web-release-command']);
     },
     { hosts: 3 },
   ));

@@ -32,7 +32,7 @@ function request(mesh: MemoryMesh, number: number): Promise<number> {
   const { proxy } = mesh.host(number);
   const isServed = () => routeOn(mesh, number)?.sleep?.isHeld === false;
   proxy.want(UNIT);
-  return mesh.until('the release', isServed).finally(mesh.clock.every(1_000, () => proxy.want(UNIT)));
+  return mesh.until('the requests pass', isServed).finally(mesh.clock.every(1_000, () => proxy.want(UNIT)));
 }
 
 describe('an app that sleeps', () => {
@@ -137,7 +137,7 @@ describe('an app that sleeps', () => {
       for (const { id: hostId } of mesh.hosts) await mesh.run(1, { kind: 'host.set', hostId, cordoned: true });
       mesh.host(1).proxy.want(UNIT);
       await mesh.until('the failure', () => eventsOf(mesh, 'app.wake-failed').length > 0, 70_000);
-      await mesh.until('the release', () => routeOn(mesh, 1)?.sleep?.isHeld === false);
+      await mesh.until('the requests pass', () => routeOn(mesh, 1)?.sleep?.isHeld === false);
       await mesh.until(
         'the alert',
         () =>
@@ -184,7 +184,7 @@ it('the routed services of a preview sleep by default, and wake together', { tag
     expect(platform.stacks.list().find(({ name }) => name === stack)).toMatchObject({ status: 'running' });
     proxy.want(stack);
     const isHeld = () => proxy.state?.routes.some(({ sleep }) => sleep?.isHeld);
-    await mesh.until('the release', () => !isHeld());
+    await mesh.until('the requests pass', () => !isHeld());
     expect(running().sort()).toEqual(['api', 'db', 'web']);
     await mesh.until('sleep', () => running().join() === 'db');
     await mesh.run(1, { kind: 'app.put', stack, app: 'api', sleepAfterMs: 15_000 });

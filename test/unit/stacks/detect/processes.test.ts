@@ -53,7 +53,7 @@ describe('a generated Compose file', () => {
     const Procfile =
       '# Processes\r\nmail_queue: python q.py "$KEY: #"\r\nweb: python app.py\r\nrelease: migrate $KEY\r\n';
     expect(await servicesOf({ 'app.py': '', Procfile })).toMatchObject({
-      web: { environment: { PORT: '8000', KEY: '1' }, 'x-shoal': { routes: ['8000'], release: 'migrate $KEY' } },
+      web: { environment: { PORT: '8000', KEY: '1' }, 'x-shoal': { routes: ['8000'], releaseCommand: 'migrate $KEY' } },
       'mail-queue': { entrypoint: ['/bin/sh', '-c', 'exec python q.py "$KEY: #"'], environment: { KEY: '1' } },
     });
   });

@@ -16,14 +16,14 @@ import { liveRouteFields, routeKeyOf } from './route-fields.ts';
 import { specFields } from './spec-fields.ts';
 
 /** The settings that only a stack's deploy uses. The catalog does not store them. */
-const SOURCE_ONLY = /^(rollout\.|release)/;
+const SOURCE_ONLY = /^(rollout\.|releaseCommand)/;
 
 /** The health deadline is left out, because it can also be an option of one deploy. */
 const rolloutFields = ({ healthyDeadlineMs: _, ...policy }: RolloutPolicy = {}) => fieldsOf(policy, 'rollout.');
 
 /** Returns what a source says about an app, apart from its routes. */
 export function declaredFields(app: StackApp, spec: StoredSpec): Fields {
-  const { cluster = 'default', schedule, timeZone = 'UTC', replicas = 1, autoscale, release } = app;
+  const { cluster = 'default', schedule, timeZone = 'UTC', replicas = 1, autoscale, releaseCommand } = app;
   const { mode = schedule === undefined ? 'replicated' : 'cron' } = app;
   return {
     ...specFields(spec),
@@ -32,7 +32,7 @@ export function declaredFields(app: StackApp, spec: StoredSpec): Fields {
     ...fieldsOf({ metrics: app.metrics, sleepAfterMs: app.sleepAfterMs || undefined }),
     ...rolloutFields(app.rollout),
     ...fieldsOf(app.alerts ?? {}, 'alerts.'),
-    ...fieldsOf({ release: release?.command, releaseTimeoutMs: release?.timeoutMs }),
+    ...fieldsOf({ releaseCommand: releaseCommand?.command, releaseCommandTimeoutMs: releaseCommand?.timeoutMs }),
   };
 }
 

@@ -23,7 +23,7 @@ const VALUE_LENGTH_MAX = 300;
 const OWN_LABEL = /^labels\.stack\.shoal\.([a-z]+).*/;
 const ALWAYS_HIDDEN = /^(secret\.|contents\.|policy.*\.(basicAuth|requestHeaders)\.|sha256$|body$)/;
 const FREE_TEXT =
-  /^(env\.|labels\.|policy.*\.responseHeaders\.|(command|entrypoint|release|description|bodyIncludes|to|path)$)/;
+  /^(env\.|labels\.|policy.*\.responseHeaders\.|(command|entrypoint|releaseCommand|description|bodyIncludes|to|path)$)/;
 
 /** Formats a value as a user would type it. */
 function format(key: string, value: unknown, mask: Mask): string {

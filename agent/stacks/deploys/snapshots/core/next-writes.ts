@@ -23,7 +23,7 @@ import {
 } from '../../../../storage/volumes/core/copies.ts';
 import type { HostStates } from '../../../../storage/volumes/core/locations.ts';
 import { fullNameOf } from './stack-data.ts';
-import { dropStackSnapshot, expiredByRelease, isSameTeam, snapshotsIn } from './stack-snapshots.ts';
+import { dropStackSnapshot, expiredByReleaseCommand, isSameTeam, snapshotsIn } from './stack-snapshots.ts';
 
 type Parent = StackDataOperationRecord;
 type Part = VolumeOperationRecord;
@@ -128,7 +128,7 @@ function recordWrites(view: CatalogView, parent: Parent, nowMs: number): Write[]
   const [createdAt = draft.createdAt] = snapshots.map((snapshot) => snapshot.createdAt).sort();
   return [
     { key: stackSnapshotRecords.key(draft.stack, draft.id), value: { ...draft, createdAt } },
-    ...expiredByRelease(view, draft, parent.keep).flatMap((set) => dropStackSnapshot(view, set)),
+    ...expiredByReleaseCommand(view, draft, parent.keep).flatMap((set) => dropStackSnapshot(view, set)),
     operationWrite(endOperation(rest, undefined, nowMs)),
   ];
 }

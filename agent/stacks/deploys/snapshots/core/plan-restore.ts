@@ -12,7 +12,7 @@ import { usesOfAll } from '../../../../storage/volumes/core/mounts.ts';
 import { brokenRuleOf, databaseKeyOf, targetOf } from '../../../../traffic/network/core/database-links.ts';
 import { linkRecords } from '../../../../traffic/network/records.ts';
 import { inventoryOf } from '../../core/inventory.ts';
-import { releaseJobOf } from '../../core/release-jobs.ts';
+import { releaseCommandJobOf } from '../../core/release-command-jobs.ts';
 import { runningOperationOf } from '../../core/stacks.ts';
 import { deployStateRecords } from '../../records.ts';
 import { fullNameOf, linkedDatabasesOf, stackDataOf } from './stack-data.ts';
@@ -133,7 +133,7 @@ function sideEffectsOf(view: CatalogView, stack: string, targets: readonly Resto
     .volumes.map(({ copy }) => fullNameOf(copy))
     .filter((name) => !restored.includes(name));
   const { apps } = inventoryOf(view, stack);
-  const own = [...apps, ...apps.map(releaseJobOf)];
+  const own = [...apps, ...apps.map(releaseCommandJobOf)];
   const users = usesOfAll(
     view,
     stack,

@@ -86,14 +86,14 @@ export function deleteStackSnapshot(
  * Returns the snapshots of the same release command that a new one replaces. The first one of the current revision stays, because
  * each retry of a failed migration adds a snapshot of half-migrated data. So does the last one before a volume lost its data.
  */
-export function expiredByRelease(
+export function expiredByReleaseCommand(
   view: CatalogView,
   added: StackSnapshotRecord,
-  keep: number = limits.releaseSnapshots,
+  keep: number = limits.releaseCommandSnapshots,
 ): StackSnapshotRecord[] {
-  if (added.releaseOf === undefined) return [];
+  if (added.releaseCommandOf === undefined) return [];
   const earlier = stackSnapshotsOf(view, added.stack).filter(
-    ({ id, releaseOf }) => releaseOf === added.releaseOf && id !== added.id,
+    ({ id, releaseCommandOf }) => releaseCommandOf === added.releaseCommandOf && id !== added.id,
   );
   const first = earlier.find(({ revision }) => revision?.operationId === added.revision?.operationId);
   const withData = lastSetsWithData(view, [...earlier, added]);

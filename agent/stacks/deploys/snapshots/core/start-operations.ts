@@ -94,7 +94,7 @@ function refuseBusyDatabase(
 
 /** Starts the operation that takes a snapshot of a stack. Its `draft` becomes the record once every volume is stored. */
 export function startSnapshot(
-  { stack, stop, release }: CommandOf<'stack-snapshot.create'>,
+  { stack, stop, releaseCommand }: CommandOf<'stack-snapshot.create'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
@@ -114,7 +114,7 @@ export function startSnapshot(
     stack,
     createdAt: begun.createdAt,
     createdBy: begun.actor,
-    ...(release && { releaseOf: release.app }),
+    ...(releaseCommand && { releaseCommandOf: releaseCommand.app }),
     ...(revision && { revision: { number: revision.number, operationId: revision.operationId } }),
     members: volumes.map(({ copy, database: of }) => ({
       stack: copy.stack,
@@ -125,7 +125,7 @@ export function startSnapshot(
     })),
     notices: toNotices(notices),
   };
-  const options = { ...(stop && { stop }), ...(release && { keep: release.keep }) };
+  const options = { ...(stop && { stop }), ...(releaseCommand && { keep: releaseCommand.keep }) };
   return startWithParts(
     { ...begun, kind: 'snapshot-stack', stack, snapshot: draft.id, notices: draft.notices, draft, ...options },
     volumes.map(({ volume, copy }) => ({ volume, hostId: copy.hostId })),

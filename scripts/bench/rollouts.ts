@@ -1,15 +1,15 @@
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import { waitFor } from '../../test/framework/wait.ts';
-import { Clients, failedOf } from './lib/releases/clients.ts';
-import { IMAGES, type Orchestrator } from './lib/releases/orchestrator.ts';
-import { measurePowerLoss } from './lib/releases/power-loss.ts';
-import { ShoalOrchestrator } from './lib/releases/shoal-orchestrator.ts';
-import { SwarmOrchestrator } from './lib/releases/swarm-orchestrator.ts';
 import { median, round, runs, table, waitForIdle, writeResults } from './lib/results.ts';
+import { Clients, failedOf } from './lib/rollouts/clients.ts';
+import { IMAGES, type Orchestrator } from './lib/rollouts/orchestrator.ts';
+import { measurePowerLoss } from './lib/rollouts/power-loss.ts';
+import { ShoalOrchestrator } from './lib/rollouts/shoal-orchestrator.ts';
+import { SwarmOrchestrator } from './lib/rollouts/swarm-orchestrator.ts';
 
 /**
  * Measures how updates, drains and host failures affect running apps. Shoal and Docker Swarm take turns on the same 5 engines with
- * their default settings. The `...Failed` values count failed client requests (see `lib/releases/poller.ts`).
+ * their default settings. The `...Failed` values count failed client requests (see `lib/rollouts/poller.ts`).
  * BENCH_PARTS=power measures only a power loss, as clients of Shoal's ingress see it.
  */
 const RUNS = runs(3);
@@ -142,7 +142,7 @@ try {
   for (let run = 1; run <= RUNS; run++) powerLoss[`run ${run}`] = await measurePowerLoss(cluster, `power${run}`);
   table('power loss, seen through the ingress', { target: { servedMs: 7_000, failed: 0 }, ...powerLoss });
   const compared = process.env.BENCH_PARTS === 'power' ? {} : await compareWithSwarm();
-  writeResults('releases', { hosts: HOSTS, replicas: REPLICAS, runs: RUNS, powerLoss, ...compared });
+  writeResults('rollouts', { hosts: HOSTS, replicas: REPLICAS, runs: RUNS, powerLoss, ...compared });
 } finally {
   await cluster.down();
 }

@@ -13,10 +13,10 @@ import { latestStackApps } from './stored-changes.ts';
  *
  * @throws ShoalError conflict
  */
-export function checkReleaseNotSkipped(deps: StacksDeps, command: Deploy): void {
+export function checkReleaseCommandNotSkipped(deps: StacksDeps, command: Deploy): void {
   const { records } = deps;
   const { stack, app: name, version } = command;
-  if (command.skipRelease || !inventoryOf(records, stack).releases?.length) return;
+  if (command.skipReleaseCommand || !inventoryOf(records, stack).releaseCommands?.length) return;
   const imageOf = (appName: string, number: number) => {
     const app = readApp(records, stack, appName);
     const found = app && readVersion(records, app, number);
@@ -31,6 +31,6 @@ export function checkReleaseNotSkipped(deps: StacksDeps, command: Deploy): void 
   if (image === undefined || hasRunIt(name)) return;
   const apps = latestStackApps(deps, stack);
   const own = apps.find((app) => app.name === name);
-  const owner = apps.find((app) => app.release && app.spec.image === own?.spec.image && !hasRunIt(app.name));
+  const owner = apps.find((app) => app.releaseCommand && app.spec.image === own?.spec.image && !hasRunIt(app.name));
   if (owner) throw new ShoalError('conflict', msg('release-commands.would-skip', { stack, name, app: owner.name }));
 }

@@ -98,5 +98,5 @@ const drain = await measured(
 if (working(kept) !== all) throw new Error(`${all - working(kept)} replicas are missing`);
 mesh.stop();
 const results = { deploy, loss: { missing, ...loss }, drain: { toMove, ...drain } };
-writeResults('releases-sim', { hosts, containers: all, ...results });
+writeResults('rollouts-sim', { hosts, containers: all, ...results });
 table('virtual', results);

@@ -3,7 +3,7 @@ import type { StackApp } from '../../../../protocol/schemas/stacks/stack-documen
 type Dependent = Pick<StackApp, 'name' | 'dependsOn'>;
 
 /** The place of one release command in a deploy. */
-export interface ReleaseTurn {
+export interface ReleaseCommandTurn {
   readonly app: string;
   /** The apps that are deployed before it runs. */
   readonly needs: readonly string[];
@@ -15,11 +15,11 @@ export interface ReleaseTurn {
  *
  * @param canStay whether the current replicas of a dependency can serve an app's command
  */
-export function orderReleases(
+export function orderReleaseCommands(
   apps: readonly Dependent[],
   due: readonly string[],
   canStay: (dependency: string, app: string) => boolean,
-): ReleaseTurn[] {
+): ReleaseCommandTurn[] {
   const direct = new Map(apps.map(({ name, dependsOn = [] }) => [name, dependsOn.map(({ app }) => app)]));
   const withDependencies = (names: readonly string[] = []): string[] => {
     const all = new Set(names);
@@ -33,7 +33,10 @@ export function orderReleases(
 }
 
 /** Returns the release commands that must succeed before an app changes: all that come before the first one that needs it. */
-export function releasesBefore<Turn extends ReleaseTurn>(turns: readonly Turn[], app: string): readonly Turn[] {
+export function releaseCommandsBefore<Turn extends ReleaseCommandTurn>(
+  turns: readonly Turn[],
+  app: string,
+): readonly Turn[] {
   const first = turns.findIndex(({ needs }) => needs.includes(app));
   return first < 0 ? turns : turns.slice(0, first);
 }

@@ -14,10 +14,15 @@ import type { Draft } from './draft.ts';
 import { inventoryOf, union } from './inventory.ts';
 import type { DraftedApp, FileReader } from './plan-apps.ts';
 import type { Fleet } from './plan-hosts.ts';
-import { hasReleaseJob, releaseJobOf, releaseJobsOf, releaseSpecOf } from './release-jobs.ts';
-import { orderReleases } from './release-order.ts';
+import {
+  hasReleaseCommandJob,
+  releaseCommandJobOf,
+  releaseCommandJobsOf,
+  releaseCommandSpecOf,
+} from './release-command-jobs.ts';
+import { orderReleaseCommands } from './release-command-order.ts';
 
-export interface ReleasesInput {
+export interface ReleaseCommandsInput {
   readonly stack: string;
   readonly isRollback?: boolean;
   /** Reads the apps of the latest revision. */
@@ -27,18 +32,20 @@ export interface ReleasesInput {
 }
 
 /** Plans the release commands of the drafted apps. Returns what to add to the change set and to the inventory. */
-export function draftReleases(
+export function draftReleaseCommands(
   draft: Draft,
-  input: ReleasesInput,
+  input: ReleaseCommandsInput,
   apps: readonly DraftedApp[],
   pruned: readonly string[],
 ) {
   const { stack } = input;
   const before = inventoryOf(draft.before, stack);
   const byName = new Map(apps.map((each) => [each.app.name, each]));
-  const declared = apps.filter(({ definition }) => definition.release && checkRelease(draft, stack, definition));
+  const declared = apps.filter(
+    ({ definition }) => definition.releaseCommand && checkReleaseCommand(draft, stack, definition),
+  );
   const known = union(
-    before.releases ?? [],
+    before.releaseCommands ?? [],
     declared.map(({ app }) => app.name),
   );
   if (known.length === 0) return {};
@@ -49,15 +56,15 @@ export function draftReleases(
     const isOptional = dependency.change === 'unchanged' || isRebuilt(draft, dependency, byName.get(owner));
     return isOptional && isServing(readApp(draft.before, stack, name), input.fleet.containers);
   };
-  const releases = orderReleases(
+  const releaseCommands = orderReleaseCommands(
     apps.map(({ definition }) => definition),
     due,
     canStay,
   ).flatMap((turn) => {
     const owner = byName.get(turn.app);
-    const release = owner?.definition.release;
-    if (owner === undefined || release === undefined) return [];
-    const deploy = draftJob(draft, owner, releaseSpecOf(borrowedSpec(draft, input, owner), release));
+    const releaseCommand = owner?.definition.releaseCommand;
+    if (owner === undefined || releaseCommand === undefined) return [];
+    const deploy = draftJob(draft, owner, releaseCommandSpecOf(borrowedSpec(draft, input, owner), releaseCommand));
     const names = turn.needs.filter((name) => byName.get(name)?.change !== 'unchanged');
     const params = { name: turn.app, job: deploy.app };
     draft.report(
@@ -65,25 +72,30 @@ export function draftReleases(
       names.length === 0
         ? msg('release-commands.runs', params)
         : msg('release-commands.runs-after', { ...params, names }),
-      release.at,
+      releaseCommand.at,
     );
     // The data of a preview is disposable.
-    const snapshotsKept = previewParentOf(draft.view, stack) === undefined && release.snapshotsKept;
-    if (snapshotsKept) draft.report('note', msg('release-commands.snapshot-planned', { name: turn.app }), release.at);
+    const snapshotsKept = previewParentOf(draft.view, stack) === undefined && releaseCommand.snapshotsKept;
+    if (snapshotsKept)
+      draft.report('note', msg('release-commands.snapshot-planned', { name: turn.app }), releaseCommand.at);
     return { ...turn, deploy, ...(snapshotsKept && { snapshotsKept }) };
   });
   // An orphan, or an app of an inactive profile, keeps its job.
   const stale = known.filter((name) =>
-    byName.has(name) ? !byName.get(name)?.definition.release : pruned.includes(name) || !before.apps.includes(name),
+    byName.has(name)
+      ? !byName.get(name)?.definition.releaseCommand
+      : pruned.includes(name) || !before.apps.includes(name),
   );
-  const staleJobs = releaseJobsOf(draft.before, stack, { releases: stale }).filter((job) => !byName.has(job));
-  return { changes: { releases, staleJobs }, inventory: { releases: known } };
+  const staleJobs = releaseCommandJobsOf(draft.before, stack, { releaseCommands: stale }).filter(
+    (job) => !byName.has(job),
+  );
+  return { changes: { releaseCommands, staleJobs }, inventory: { releaseCommands: known } };
 }
 
-function checkRelease(draft: Draft, stack: string, { name, release }: PinnedApp): boolean {
-  const job = releaseJobOf(name);
-  const isTaken = readApp(draft.view, stack, job) !== undefined && !hasReleaseJob(draft.view, stack, name);
-  if (isTaken) draft.report('error', msg('release-commands.name-taken', { name, job }), release?.at);
+function checkReleaseCommand(draft: Draft, stack: string, { name, releaseCommand }: PinnedApp): boolean {
+  const job = releaseCommandJobOf(name);
+  const isTaken = readApp(draft.view, stack, job) !== undefined && !hasReleaseCommandJob(draft.view, stack, name);
+  if (isTaken) draft.report('error', msg('release-commands.name-taken', { name, job }), releaseCommand?.at);
   return !isTaken;
 }
 
@@ -96,11 +108,11 @@ function deployedVersionOf({ before }: Draft, { app: { stack, name }, deployment
 }
 
 /** A command runs if its app gets new containers, or if the latest revision had another command or image. */
-function isDue(draft: Draft, { latestApps }: ReleasesInput, drafted: DraftedApp): boolean {
+function isDue(draft: Draft, { latestApps }: ReleaseCommandsInput, drafted: DraftedApp): boolean {
   const { definition, version } = drafted;
   const last = latestApps().find(({ name }) => name === definition.name);
-  const keyOf = ({ release, images, spec }: PinnedApp) =>
-    canonicalJson([release?.command ?? [], images.resolvedImage ?? spec.image]);
+  const keyOf = ({ releaseCommand, images, spec }: PinnedApp) =>
+    canonicalJson([releaseCommand?.command ?? [], images.resolvedImage ?? spec.image]);
   return (
     deployedVersionOf(draft, drafted)?.specHash !== version.specHash ||
     last === undefined ||
@@ -118,14 +130,15 @@ function isRebuilt(draft: Draft, drafted: DraftedApp, owner: DraftedApp | undefi
 }
 
 /** Returns an app's spec with the files and volumes that belong to its app made explicit, so that another app can use them. */
-function borrowedSpec(draft: Draft, { readFile }: ReleasesInput, { app, definition }: DraftedApp): VersionSpec {
-  const { name, spec, release } = definition;
+function borrowedSpec(draft: Draft, { readFile }: ReleaseCommandsInput, { app, definition }: DraftedApp): VersionSpec {
+  const { name, spec, releaseCommand } = definition;
   const { volumes = [], perHost = [] } = Object.groupBy(
     containerMounts(draft.view, app, spec, undefined).map(({ isFromImage: _, ...mount }) => mount),
     ({ sharing }) => (app.mode === 'global' && sharing === 'per-replica' ? 'perHost' : 'volumes'),
   );
   const names = [...extrasOf(spec), ...perHost].map((each) => each.name);
-  if (names.length > 0) draft.report('warning', msg('release-commands.runs-without', { name, names }), release?.at);
+  if (names.length > 0)
+    draft.report('warning', msg('release-commands.runs-without', { name, names }), releaseCommand?.at);
   const files = spec.files?.map(({ sha256, ...file }) =>
     sha256 ? { ...file, contentBase64: readFile(name, sha256) } : file,
   );
@@ -139,7 +152,7 @@ function draftJob(draft: Draft, { definition, deploy }: DraftedApp, spec: Versio
   const job = {
     kind: 'app.deploy',
     stack,
-    app: releaseJobOf(definition.name),
+    app: releaseCommandJobOf(definition.name),
     cluster,
     mode: 'job',
     spec,
@@ -151,7 +164,7 @@ function draftJob(draft: Draft, { definition, deploy }: DraftedApp, spec: Versio
     draft.report(
       'error',
       msg('release-commands.refused', { name: definition.name, reason: fromDetail(refusal) }),
-      definition.release?.at,
+      definition.releaseCommand?.at,
     );
   return job;
 }

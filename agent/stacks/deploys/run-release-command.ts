@@ -7,23 +7,30 @@ import { readApp } from '../../workloads/apps/core/apps.ts';
 import { runsOf } from '../../workloads/apps/core/runs.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { HEALTHY_DEADLINE_MS } from '../../workloads/runtime/core/startup.ts';
-import type { ChangeSet, ReleaseChanges } from './core/change-set.ts';
+import type { ChangeSet, ReleaseCommandChanges } from './core/change-set.ts';
 import { isServing } from './core/dependencies.ts';
-import { RELEASE_LABEL } from './core/release-jobs.ts';
+import { RELEASE_COMMAND_LABEL } from './core/release-command-jobs.ts';
 import { stopRuns } from './deploy-app.ts';
 import { type Execution, failureOf } from './execution.ts';
 import { jobFailure } from './last-output.ts';
 import {
   cancelSnapshot,
   runningRestoresOf,
-  snapshotBeforeRelease,
+  snapshotBeforeReleaseCommand,
   withSnapshotNote,
-} from './snapshots/release-snapshot.ts';
+} from './snapshots/release-command-snapshot.ts';
 
 /** Adds a step to the operation for each release command, and for each job of one that the stack no longer has. */
-export async function addReleaseSteps(run: Execution, { releases = [], staleJobs = [] }: ChangeSet): Promise<void> {
+export async function addReleaseCommandSteps(
+  run: Execution,
+  { releaseCommands = [], staleJobs = [] }: ChangeSet,
+): Promise<void> {
   const steps = [
-    ...releases.map(({ app, deploy }) => ({ name: deploy.app, change: 'update' as const, releaseOf: app })),
+    ...releaseCommands.map(({ app, deploy }) => ({
+      name: deploy.app,
+      change: 'update' as const,
+      releaseCommandOf: app,
+    })),
     ...staleJobs.map((name) => ({ name, change: 'remove' as const })),
   ]
     .filter(({ name }) => run.operation.apps.every((step) => step.name !== name))
@@ -32,11 +39,15 @@ export async function addReleaseSteps(run: Execution, { releases = [], staleJobs
 }
 
 /** Runs a release command when its turn comes. It stays waiting if the deploy fails before that. @throws ShoalError its failure */
-export async function runRelease(run: Execution, changes: ChangeSet, release: ReleaseChanges): Promise<void> {
-  const { stack, app, spec } = release.deploy;
+export async function runReleaseCommand(
+  run: Execution,
+  changes: ChangeSet,
+  releaseCommand: ReleaseCommandChanges,
+): Promise<void> {
+  const { stack, app, spec } = releaseCommand.deploy;
   if (run.step(app).state === 'waiting') {
-    await awaitTurn(run, changes, release);
-    await snapshotBeforeRelease(run, changes, release);
+    await awaitTurn(run, changes, releaseCommand);
+    await snapshotBeforeReleaseCommand(run, changes, releaseCommand);
     // In one write, because the apps stop waiting for a command that had not begun when the deploy failed.
     await run.update(({ problem, apps }) => ({
       apps: apps.map((step) =>
@@ -44,7 +55,7 @@ export async function runRelease(run: Execution, changes: ChangeSet, release: Re
           ? {
               name: app,
               change: step.change,
-              releaseOf: release.app,
+              releaseCommandOf: releaseCommand.app,
               state: 'running',
               attempts: 1,
               ...(step.snapshot && { snapshot: step.snapshot }),
@@ -54,12 +65,12 @@ export async function runRelease(run: Execution, changes: ChangeSet, release: Re
     }));
   }
   if (run.step(app).state !== 'running') return;
-  const detail = withSnapshotNote(run, release, msg('release-commands.logs', { job: `${stack}/${app}` }));
+  const detail = withSnapshotNote(run, releaseCommand, msg('release-commands.logs', { job: `${stack}/${app}` }));
   if (run.step(app).operationId === undefined) {
-    const labels = { [RELEASE_LABEL]: run.operation.id };
+    const labels = { [RELEASE_COMMAND_LABEL]: run.operation.id };
     const operationId =
       ownRun(run, app)?.operationId ??
-      (await run.send(`release ${app}`, { ...release.deploy, spec: { ...spec, labels } }));
+      (await run.send(`release command ${app}`, { ...releaseCommand.deploy, spec: { ...spec, labels } }));
     if (operationId !== undefined) await run.updateStep(app, { operationId }, detail);
   }
   await run.until(() => {
@@ -68,13 +79,13 @@ export async function runRelease(run: Execution, changes: ChangeSet, release: Re
   });
   const job = ownRun(run, app);
   if (job === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { stack, app }));
-  if (job.state !== 'succeeded') throw await releaseFailure(run, release, job);
+  if (job.state !== 'succeeded') throw await releaseCommandFailure(run, releaseCommand, job);
   await run.updateStep(app, { state: 'done' }, detail);
 }
 
 /** Stops the release command of a deploy that has failed or was cancelled. */
-export async function stopReleases(run: Execution, { releases = [] }: ChangeSet): Promise<void> {
-  for (const { app } of releases.map(({ deploy }) => deploy)) {
+export async function stopReleaseCommands(run: Execution, { releaseCommands = [] }: ChangeSet): Promise<void> {
+  for (const { app } of releaseCommands.map(({ deploy }) => deploy)) {
     await cancelSnapshot(run, app);
     if (run.step(app).state !== 'running') continue;
     await failureOf(stopRuns(run, app, ({ id }) => id === ownRun(run, app)?.id));
@@ -88,19 +99,19 @@ function ownRun({ deps: { records }, stack, operation }: Execution, name: string
   return (
     job &&
     runsOf(records, job).find(
-      ({ version }) => readVersion(records, job, version)?.spec.labels?.[RELEASE_LABEL] === operation.id,
+      ({ version }) => readVersion(records, job, version)?.spec.labels?.[RELEASE_COMMAND_LABEL] === operation.id,
     )
   );
 }
 
 async function awaitTurn(
   run: Execution,
-  { releases = [], document }: ChangeSet,
-  release: ReleaseChanges,
+  { releaseCommands = [], document }: ChangeSet,
+  releaseCommand: ReleaseCommandChanges,
 ): Promise<void> {
   const { records, view, clock, platform } = run.deps;
-  const { stack, app } = release.deploy;
-  const { dependsOn = [], rollout } = document.apps.find(({ name }) => name === release.app) ?? {};
+  const { stack, app } = releaseCommand.deploy;
+  const { dependsOn = [], rollout } = document.apps.find(({ name }) => name === releaseCommand.app) ?? {};
   const waitFor = async (pending: () => string[], deadlineMs = Number.POSITIVE_INFINITY) => {
     const dueMs = clock.monotonicMs() + deadlineMs;
     const isOver = () => run.operation.problem !== undefined || pending().length === 0;
@@ -109,8 +120,8 @@ async function awaitTurn(
     if (!isOver())
       throw new ShoalError('container-unhealthy', msg('release-commands.unhealthy', { names: pending(), stack }));
   };
-  const earlier = releases.slice(0, releases.indexOf(release)).map(({ deploy }) => deploy.app);
-  await waitFor(() => [...earlier, ...release.needs].filter((name) => run.step(name).state !== 'done'));
+  const earlier = releaseCommands.slice(0, releaseCommands.indexOf(releaseCommand)).map(({ deploy }) => deploy.app);
+  await waitFor(() => [...earlier, ...releaseCommand.needs].filter((name) => run.step(name).state !== 'done'));
   // An earlier run may still be stopping, or a user has started one. The job's timeout ends it.
   await waitFor(() =>
     platform
@@ -127,7 +138,11 @@ async function awaitTurn(
   );
 }
 
-async function releaseFailure(run: Execution, { app, needs }: ReleaseChanges, job: Run): Promise<ShoalError> {
+async function releaseCommandFailure(
+  run: Execution,
+  { app, needs }: ReleaseCommandChanges,
+  job: Run,
+): Promise<ShoalError> {
   const { code, codedMessage } = await jobFailure(run, job);
   const names = run.operation.apps.flatMap(({ name, change, state }) =>
     change === 'create' && state === 'waiting' && name !== app ? name : [],

@@ -3,11 +3,11 @@ import { stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { onlyReplica } from '../volumes/scenario.ts';
 import { type Shop, services, take, withShop } from './stack-scenario.ts';
 
-const releasing = (command: string, setting = '{ keep: 2 }') => ({
+const withReleaseCommand = (command: string, setting = '{ keep: 2 }') => ({
   ...services,
-  web: `x-shoal: { release: "${command}", releaseSnapshot: ${setting} }`,
+  web: `x-shoal: { releaseCommand: "${command}", releaseCommandSnapshot: ${setting} }`,
 });
-const releaseRuns = ({ via }: Shop) => via.platform.runs({ stack: 'shop' });
+const releaseCommandRuns = ({ via }: Shop) => via.platform.runs({ stack: 'shop' });
 
 it('takes a snapshot before each release command, and keeps the one from before the first failure', () =>
   withShop(async (shop) => {
@@ -15,14 +15,14 @@ it('takes a snapshot before each release command, and keeps the one from before 
     const fresh = stackOn(mesh, 'fresh');
     await fresh.up({
       cache: 'volumes: ["one:/data"]',
-      web: 'depends_on: [cache], x-shoal: { release: "true", releaseSnapshot: true }',
+      web: 'depends_on: [cache], x-shoal: { releaseCommand: "true", releaseCommandSnapshot: true }',
     });
     expect(shop.members()).toEqual([]);
-    expect(JSON.stringify(await stack.plan(releasing('true', '{ kept: 2 }')))).toContain('from 1 to 50');
+    expect(JSON.stringify(await stack.plan(withReleaseCommand('true', '{ kept: 2 }')))).toContain('from 1 to 50');
 
     const problems: (string | undefined)[] = [];
     for (let attempt = 0; attempt < 4; attempt++) {
-      problems.push(await shop.problemOf(await shop.begin(await stack.commandOf(releasing('exit 1')))));
+      problems.push(await shop.problemOf(await shop.begin(await stack.commandOf(withReleaseCommand('exit 1')))));
       await mesh.advance(500);
       shop.write('half migrated');
     }
@@ -32,11 +32,11 @@ it('takes a snapshot before each release command, and keeps the one from before 
     await shop.runs('saved');
 
     shop.second.volumeFiles.freeBytes = 0;
-    const runs = releaseRuns(shop).length;
-    const problem = await shop.problemOf(await shop.begin(await stack.commandOf(releasing('true'))));
+    const runs = releaseCommandRuns(shop).length;
+    const problem = await shop.problemOf(await shop.begin(await stack.commandOf(withReleaseCommand('true'))));
     expect(problem).toMatch(/not started, because the snapshot before it failed.*No space left/s);
     expect(problem).not.toContain('shoal stack restore');
-    expect([releaseRuns(shop).length, shop.list().length]).toEqual([runs, 3]);
+    expect([releaseCommandRuns(shop).length, shop.list().length]).toEqual([runs, 3]);
   }));
 
 it.for(['snapshot', 'command'] as const)(
@@ -46,13 +46,15 @@ it.for(['snapshot', 'command'] as const)(
       const { mesh, stack, second } = shop;
       const steward = mesh.host(mesh.stewardOf('stacks/shop'));
       shop.via = mesh.hosts.find((host) => host !== steward) ?? expect.unreachable();
-      const deploy = await stack.commandOf(releasing('sleep 20'));
+      const deploy = await stack.commandOf(withReleaseCommand('sleep 20'));
       second.volumeFiles.passMs = 5_000;
       await shop.begin({ kind: 'volume.move', stack: 'shop', volume: 'two', toHostId: shop.first.id });
       const id = await shop.begin(deploy);
       const step = () => {
         const operation = shop.via.platform.operation(id);
-        return operation && 'apps' in operation ? operation.apps.find(({ releaseOf }) => releaseOf) : undefined;
+        return operation && 'apps' in operation
+          ? operation.apps.find(({ releaseCommandOf }) => releaseCommandOf)
+          : undefined;
       };
       await mesh.until('the wait', () => step()?.detail?.startsWith('waiting to take a snapshot') === true);
       await mesh.until(moment, () =>
@@ -61,8 +63,8 @@ it.for(['snapshot', 'command'] as const)(
       mesh.kill(steward.number);
       await mesh.restart(steward.number);
       expect(await shop.problemOf(id)).toBeUndefined();
-      expect(shop.list()).toMatchObject([{ id: step()?.snapshot, releaseOf: 'web', revision: { number: 1 } }]);
-      expect(releaseRuns(shop)).toHaveLength(1);
+      expect(shop.list()).toMatchObject([{ id: step()?.snapshot, releaseCommandOf: 'web', revision: { number: 1 } }]);
+      expect(releaseCommandRuns(shop)).toHaveLength(1);
     }),
 );
 
@@ -72,16 +74,16 @@ it('keeps the last snapshot with data, and deletes the automatic ones when the s
     await shop.succeeds(take);
     for (const number of [1, 2, 3, 4]) {
       if (number === 3) onlyReplica(mesh).files.clear();
-      await stack.up(releasing(`echo ${number}`, '{ keep: 1 }'), { ttlMs: 60_000 });
+      await stack.up(withReleaseCommand(`echo ${number}`, '{ keep: 1 }'), { ttlMs: 60_000 });
     }
     await mesh.advance(500);
-    expect(shop.list().map(({ releaseOf, revision, lastBefore }) => [releaseOf, revision?.number, lastBefore])).toEqual(
-      [
-        [undefined, 1, undefined],
-        ['web', 2, 'emptied'],
-        ['web', 4, undefined],
-      ],
-    );
+    expect(
+      shop.list().map(({ releaseCommandOf, revision, lastBefore }) => [releaseCommandOf, revision?.number, lastBefore]),
+    ).toEqual([
+      [undefined, 1, undefined],
+      ['web', 2, 'emptied'],
+      ['web', 4, undefined],
+    ]);
     await mesh.until('the expiry', () => shop.via.platform.stacks.list().length === 0, 120_000);
     await mesh.advance(500);
     expect([shop.list().length, shop.members().length]).toEqual([1, 2]);

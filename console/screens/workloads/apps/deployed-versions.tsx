@@ -5,11 +5,11 @@ import { ProvenanceLine } from '../../stacks/builds/provenance-panel.tsx';
 import { useCurrentVersions } from './use-app-data.ts';
 
 /** Shows the commit or the image of each deployed version. */
-export function AppRelease({ app }: { readonly app: App }) {
+export function DeployedVersions({ app }: { readonly app: App }) {
   return (
     <>
       {useCurrentVersions(app).map(({ number, spec, resolvedImage, createdAt, createdBy }) => (
-        <p key={number} class="app-release">
+        <p key={number} class="deployed-version">
           {resolvedImage === undefined ? (
             <code>{formatImage(spec.image)}</code>
           ) : (

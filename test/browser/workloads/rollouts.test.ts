@@ -336,12 +336,12 @@ it('upgrades and rolls back the apps that a selector matches', async () => {
 });
 
 it("shows the output of a stack's failed release command", async () => {
-  const file = 'services: { web: { image: "shoal-test:1", x-shoal: { release: "expr 4200 + 42; exit 3" } } }';
+  const file = 'services: { web: { image: "shoal-test:1", x-shoal: { releaseCommand: "expr 4200 + 42; exit 3" } } }';
   const request = { body: { compose: { files: { 'compose.yaml': file } } } };
   const { body } = await cluster.host(1).api<{ id: string }>('PUT', '/v1/stacks/blog', request);
   await page.goto(`${proxy.url}/#/operations/${body.id}`);
   await page.getByRole('main').getByText('last output: 4242').waitFor({ timeout: 120_000 });
-  await page.getByRole('link', { name: 'web-release' }).click();
+  await page.getByRole('link', { name: 'web-release-command' }).click();
   await page.getByRole('log').getByText('4242').waitFor();
 });
 

@@ -1,6 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { orderReleases, releasesBefore } from '../../../../agent/stacks/deploys/core/release-order.ts';
+import {
+  orderReleaseCommands,
+  releaseCommandsBefore,
+} from '../../../../agent/stacks/deploys/core/release-command-order.ts';
 
 const names = [...'abcdefg'];
 const subsets = fc.array(fc.subarray(names), { minLength: names.length, maxLength: names.length });
@@ -14,11 +17,17 @@ test('release commands and apps never wait in a circle, and each app waits for i
           .filter((other) => other < name)
           .map((app) => ({ app, condition: 'healthy' as const })),
       }));
-      const turns = orderReleases(apps, due, (name, owner) => staying[names.indexOf(owner)]?.includes(name) === true);
+      const turns = orderReleaseCommands(
+        apps,
+        due,
+        (name, owner) => staying[names.indexOf(owner)]?.includes(name) === true,
+      );
       const done = new Set<unknown>();
       for (const turn of [...turns, undefined]) {
         for (const { name, dependsOn } of apps)
-          if ([...dependsOn.map(({ app }) => app), ...releasesBefore(turns, name)].every((each) => done.has(each)))
+          if (
+            [...dependsOn.map(({ app }) => app), ...releaseCommandsBefore(turns, name)].every((each) => done.has(each))
+          )
             done.add(name);
         expect((turn?.needs ?? names).filter((name) => !done.has(name))).toEqual([]);
         expect(done.has(turn?.app)).toBe(false);

@@ -2,7 +2,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import { isStackDataOperation, type StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import { operationIdOf, stackSnapshotIdOf } from '../../../storage/snapshots/core/members.ts';
-import type { ChangeSet, ReleaseChanges } from '../core/change-set.ts';
+import type { ChangeSet, ReleaseCommandChanges } from '../core/change-set.ts';
 import { type Execution, failureOf } from '../execution.ts';
 import { stackDataOf } from './core/stack-data.ts';
 import { stackSnapshotsOf } from './core/stack-snapshots.ts';
@@ -17,13 +17,13 @@ const BUSY_MS = 30 * 60_000;
  *
  * @throws ShoalError the reason why there is no snapshot
  */
-export async function snapshotBeforeRelease(
+export async function snapshotBeforeReleaseCommand(
   run: Execution,
   changes: ChangeSet,
-  release: ReleaseChanges,
+  releaseCommand: ReleaseCommandChanges,
 ): Promise<void> {
-  if (release.snapshotsKept === undefined || run.operation.problem !== undefined) return;
-  const failure = await failureOf(take(run, changes, release, release.snapshotsKept));
+  if (releaseCommand.snapshotsKept === undefined || run.operation.problem !== undefined) return;
+  const failure = await failureOf(take(run, changes, releaseCommand, releaseCommand.snapshotsKept));
   if (failure === undefined) return;
   if (run.operation.cancelRequested) throw failure;
   const code = failure.code === 'cancelled' ? 'conflict' : failure.code;
@@ -33,7 +33,7 @@ export async function snapshotBeforeRelease(
 async function take(
   run: Execution,
   { existingVolumes }: ChangeSet,
-  { app: owner, deploy }: ReleaseChanges,
+  { app: owner, deploy }: ReleaseCommandChanges,
   keep: number,
 ): Promise<void> {
   const { stack, deps } = run;
@@ -42,7 +42,7 @@ async function take(
     stackDataOf(deps.records, stack).volumes.some(
       ({ volume, database }) => database ?? existingVolumes.includes(volume.name),
     );
-  const command = { kind: 'stack-snapshot.create', stack, release: { app: owner, keep } } as const;
+  const command = { kind: 'stack-snapshot.create', stack, releaseCommand: { app: owner, keep } } as const;
   const dueMs = deps.clock.monotonicMs() + BUSY_MS;
   const mustWait = (refusal?: ShoalError) => refusal?.code === 'in-progress' && deps.clock.monotonicMs() < dueMs;
   const start = async () => {
@@ -66,7 +66,11 @@ async function take(
 }
 
 /** Adds to the detail of a release command's step which snapshot was taken, and what that leaves out. */
-export function withSnapshotNote(run: Execution, { snapshotsKept, deploy }: ReleaseChanges, detail: Message): Message {
+export function withSnapshotNote(
+  run: Execution,
+  { snapshotsKept, deploy }: ReleaseCommandChanges,
+  detail: Message,
+): Message {
   if (snapshotsKept === undefined) return detail;
   const { snapshot: id } = run.step(deploy.app);
   const notices = (id && readStackDataOperation(run.deps.records, operationIdOf(id))?.notices.map(fromDetail)) || [];
@@ -93,7 +97,7 @@ export const runningRestoresOf = ({ deps, stack }: Execution): string[] =>
 
 /** Names the command that undoes each release command that has begun. Reverting a deploy does not undo them. */
 export const restoreAdviceOf = ({ stack, apps }: StackOperationRecord): Message[] =>
-  apps.flatMap(({ snapshot: id, releaseOf: name, attempts }) =>
+  apps.flatMap(({ snapshot: id, releaseCommandOf: name, attempts }) =>
     id && name && attempts > 0 ? msg('release-commands.restore', { name, stack, id }) : [],
   );
 
@@ -102,7 +106,7 @@ export async function deleteExpiredSnapshots(run: Execution): Promise<void> {
   const { stack, deps } = run;
   const { volumesSince } = run.operation;
   if (volumesSince === undefined || Date.parse(volumesSince) === 0) return;
-  for (const { id: snapshot, releaseOf, createdAt } of stackSnapshotsOf(deps.records, stack))
-    if (releaseOf !== undefined && createdAt >= volumesSince)
+  for (const { id: snapshot, releaseCommandOf, createdAt } of stackSnapshotsOf(deps.records, stack))
+    if (releaseCommandOf !== undefined && createdAt >= volumesSince)
       await run.deleteIfUnused(snapshot, { kind: 'stack-snapshot.delete', stack, snapshot });
 }
