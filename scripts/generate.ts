@@ -18,6 +18,7 @@ const generators: readonly ((root: string) => Promise<readonly Generated[]>)[] =
   // These load the agent, which imports the files that are generated above.
   async (root) => (await import('./generate/openapi.ts')).openApi(root),
   async () => (await import('./generate/cli-reference.ts')).cliReference(),
+  async () => (await import('./generate/command-reference.ts')).commandReference(),
   async (root) => (await import('./generate/compose-reference.ts')).composeReference(root),
 ];
 

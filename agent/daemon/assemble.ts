@@ -12,8 +12,6 @@ import type { RegistryBackend } from '../images/registry/registry-backend.ts';
 import type { SshBackend } from '../inspection/ssh/server/ssh-backend.ts';
 import type { PointInTime } from '../storage/volumes/point-in-time.ts';
 import type { CertificatesServices } from '../traffic/certificates/index.ts';
-import type { VolumePlacement } from '../workloads/apps/core/deploy/version-volumes.ts';
-import type { HostView } from '../workloads/placement/core/filter.ts';
 import { guardOutside } from './guard-outside.ts';
 import {
   type Adapters,
@@ -52,42 +50,22 @@ export interface Services {
 
 /** Creates all modules in dependency order. Nothing runs until `start` is called. */
 export function assemble(adapters: Adapters): Services {
+  // Each of these lets a module call a later one. To add something to an earlier module, use an extension point instead.
   const upcalls: Upcalls = {
     authorize: (...request) => services.access.authorize(...request),
     membership: () => services.view,
     watchHostLoss: (hostId, onLost) => services.losses.watch(hostId, onLost),
     recordEvent: (event) => services.events.record(event),
-    tunnelAddressOf: (hostId) => services.tunnelAddressOf(hostId),
-    contentOf: (file, signal) => services.files.fetch(file, signal),
-    copyOf: (...request) => services.fileCopies.provide(...request),
-    confinementOf: (...request) => services.confinementOf(...request),
-    specOfAsk: (requirement) => services.specOfAsk(requirement),
-    needsOwnHost: (replica) => services.needsOwnHost(replica),
-    volumeQuotaBytesOf: (team) => services.volumeQuotaBytesOf(team),
-    isCopyChanged: (...request) => services.fileCopies.isChanged(...request),
+    tunnelAddressOf: (hostId) => services.gatewayOfHost(hostId),
+    specOfAsk: (requirement) => services.specOfRequirement(requirement),
+    volumePlacement: () => services.volumeLocations,
+    dnsLeaveDelayMs: (hostId) => services.leaveDelayMsOf(hostId),
+    requestMachines: (need) => services.machineRequests.request(need),
+    newMachines: () => services.addableHosts(),
     acquireNamespace: (name, context) => services.ownership.acquire('namespace', name, context),
-    blobReferences: () => services.images.metadata,
-    blobBucket: () => services.images.bucket,
-    originOf: (repository) => services.images.upstreamConfigs.of(repository),
-    images: () => services.images,
     versionsOnWorker: (hostId) =>
       scopeOf({ catalog: catalogViewOf(services.catalog), hosts: services.view }, hostId).versions,
-    containerNetwork: () => services.containerNetwork,
-    containerSecrets: () => services.linkedSecrets,
-    containerLogs: () => services.containerLogs,
-    containerVolumes: () => services.containerVolumes,
-    challengeZones: () => services.challengeZones,
-    routePorts: () => services.routePorts(),
-    awaitedPorts: (container) => services.awaitedPorts(container),
-    isWaking: (container) => services.isWaking(container),
-    proxyReport: () => services.proxyReport(),
-    alertReport: () => services.alertReport(),
-    requestMachines: (need) => services.requestMachines(need),
-    dnsLeaveDelayMs: (hostId) => services.dnsLeaveDelayMs(hostId),
-    networkReport: () => services.networkReport(),
-    pathReport: () => services.pathReport(),
   };
-  const volumePlacement = (): VolumePlacement => services.volumeLocations;
   const briefPauses = new BriefPauses(adapters.engine, adapters.clock);
   const extensions = new Extensions();
   const { services, api, instances } = modules.create(
@@ -99,9 +77,7 @@ export function assemble(adapters: Adapters): Services {
       recordKinds,
       commandTable,
       extensions,
-      volumePlacement,
-      newMachines: (): readonly HostView[] => services.addableHosts(),
-      upcalls,
+      ...upcalls,
     },
     adapters.isWorkerHost ? asWorker : undefined,
   );
@@ -138,7 +114,7 @@ export function assemble(adapters: Adapters): Services {
     async shutDown(onLimit) {
       const { hostId } = adapters.identity;
       // A drain has already waited.
-      const holdMs = services.view.host(hostId)?.drainedAt ? 0 : services.dnsLeaveDelayMs(hostId);
+      const holdMs = services.view.host(hostId)?.drainedAt ? 0 : services.leaveDelayMsOf(hostId);
       await services.shutDownHost(services.dependenciesOfApp, holdMs, onLimit);
       services.mesh.leaveOnStop();
     },

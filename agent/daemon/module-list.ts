@@ -14,8 +14,8 @@ type Implementing<D> = D extends { readonly adds: infer Declared }
   : unknown;
 
 /**
- * Lists modules in order. Each receives the services of all earlier ones, so the compiler rejects a module that is added
- * before something it needs. Names of services and API members must be unique across modules.
+ * Lists modules in order. Each receives the services of all earlier ones, and their APIs as `platform`, so the compiler rejects
+ * a module that is added before something it needs. Names of services and API members must be unique across modules.
  */
 export class ModuleList<Base, Services extends object, Api extends object, Declaration> {
   readonly folders: readonly string[];
@@ -51,9 +51,8 @@ export class ModuleList<Base, Services extends object, Api extends object, Decla
     folder: string,
     declaration: D,
     create: (
-      deps: Services,
+      deps: Services & { readonly platform: Api },
       earlier: readonly ModuleInstance[],
-      api: Api,
     ) => ModuleInstance & { readonly services?: S; readonly api?: A } & NoInfer<Implementing<D>>,
   ): ModuleList<Base, Services & S, Api & A, Declaration | D> {
     return new ModuleList<Base, Services & S, Api & A, Declaration | D>(
@@ -61,7 +60,7 @@ export class ModuleList<Base, Services extends object, Api extends object, Decla
       [...this.declarations, { ...declaration, folder }],
       (base: Base, adapt?: Adapt) => {
         const { services, api, instances } = this.create(base, adapt);
-        const createWith = (deps: Services) => create(deps, instances, api);
+        const createWith = (deps: Services) => create({ ...deps, platform: api }, instances);
         const added = adapt === undefined ? createWith(services) : adapt(folder, services, createWith);
         return {
           services: merge(services, added.services),

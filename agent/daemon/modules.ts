@@ -18,9 +18,10 @@ import {
 import { createRebootsModule, type RebootsAdapters, rebootsModule } from '../fleet/reboots/index.ts';
 import { createReleasesModule, type ReleasesAdapters, releasesModule } from '../fleet/releases/index.ts';
 import { createWhatIfModule, type WhatIfAdapters, whatIfModule } from '../fleet/whatif/index.ts';
-import { createWorkersModule } from '../fleet/workers/index.ts';
+import { createWorkersModule, workersModule } from '../fleet/workers/index.ts';
 import { accessModule, createAccessModule } from '../foundation/access/index.ts';
 import { auditModule, createAuditModule } from '../foundation/audit/index.ts';
+import type { CommandGuard } from '../foundation/catalog/core/command.ts';
 import { type CommandDefinition, CommandTable } from '../foundation/catalog/core/command.ts';
 import { type AnyRecordKind, retentionRulesOf } from '../foundation/catalog/core/record-kind.ts';
 import { type CatalogModuleDeps, catalogModule, createCatalogModule } from '../foundation/catalog/index.ts';
@@ -39,7 +40,7 @@ import {
   type NotificationsAdapters,
   notificationsModule,
 } from '../health/notifications/index.ts';
-import { type BlobsUpcalls, blobsModule, createBlobsModule } from '../images/blobs/index.ts';
+import { blobsModule, createBlobsModule } from '../images/blobs/index.ts';
 import {
   createRegistryModule,
   type ImagesAdapters,
@@ -56,7 +57,6 @@ import { autoscalingModule, createAutoscalingModule } from '../stacks/autoscalin
 import type { BuildsAdapters } from '../stacks/builds/deps.ts';
 import { createGitStacksModule, gitStacksModule } from '../stacks/builds/git-stacks/index.ts';
 import { buildsModule, createBuildsModule } from '../stacks/builds/index.ts';
-import { isDeployedByBuild } from '../stacks/builds/triggers/core/deploy-target.ts';
 import { buildTriggersModule, createBuildTriggersModule } from '../stacks/builds/triggers/index.ts';
 import { createDeploysModule, deploysModule } from '../stacks/deploys/index.ts';
 import { createStackSnapshotsModule, stackSnapshotsModule } from '../stacks/deploys/snapshots/index.ts';
@@ -68,13 +68,9 @@ import { createStandbysModule, standbysModule } from '../storage/standbys/index.
 import { createVolumesModule, type VolumesAdapters, volumesModule } from '../storage/volumes/index.ts';
 import { createIntegrityModule, integrityModule } from '../tenancy/integrity/index.ts';
 import { createQuotasModule, quotasModule } from '../tenancy/quotas/index.ts';
-import { mayBuildUnconfined } from '../tenancy/teams/core/grants.ts';
-import { isolationGuard } from '../tenancy/teams/core/isolation-guard.ts';
-import { needsOfStack } from '../tenancy/teams/core/stack-needs.ts';
 import { createTeamsModule, teamsModule } from '../tenancy/teams/index.ts';
 import {
   type CertificatesAdapters,
-  type CertificatesModuleDeps,
   certificatesModule,
   createCertificatesModule,
 } from '../traffic/certificates/index.ts';
@@ -82,7 +78,7 @@ import { createDnsModule, type DnsAdapters, dnsModule } from '../traffic/dns/ind
 import { createFloatingModule, floatingModule } from '../traffic/ingress/floating/index.ts';
 import { createIngressModule, type IngressAdapters, ingressModule } from '../traffic/ingress/index.ts';
 import { createNetworkModule, type NetworkAdapters, networkModule } from '../traffic/network/index.ts';
-import type { VolumePlacement } from '../workloads/apps/core/deploy/version-volumes.ts';
+import type { WithVolumePlacement } from '../workloads/apps/core/deploy/version-volumes.ts';
 import { type AppsUpcalls, appsModule, createAppsModule } from '../workloads/apps/index.ts';
 import type { HostView } from '../workloads/placement/core/filter.ts';
 import {
@@ -123,20 +119,19 @@ export type Adapters = MeshModuleDeps &
 /** What earlier modules need from later ones. These functions are called only after all modules exist. */
 export type Upcalls = Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'watchHostLoss' | 'recordEvent'> &
   HostsUpcalls &
-  BlobsUpcalls &
-  Pick<RegistryModuleDeps, 'acquireNamespace' | 'versionsOnWorker'> &
+  RuntimeUpcalls &
   AppsUpcalls &
-  Pick<CertificatesModuleDeps, 'challengeZones'> &
-  RuntimeUpcalls;
+  WithVolumePlacement &
+  Pick<RegistryModuleDeps, 'acquireNamespace' | 'versionsOnWorker'> & {
+    readonly newMachines: () => readonly HostView[];
+  };
 
 type Base = Adapters &
+  Upcalls &
   WithExtensions &
   Pick<CatalogModuleDeps, 'recordKinds' | 'commandTable'> & {
     readonly hostId: HostId;
     readonly briefPauses: BriefPauses;
-    readonly upcalls: Upcalls;
-    readonly newMachines: () => readonly HostView[];
-    readonly volumePlacement: () => VolumePlacement;
   };
 
 /** All modules, by area and folder. Each may import only those before it. They start in this order, and stop in reverse. */
@@ -144,29 +139,27 @@ export const modules = ModuleList.of<Base>()
   .library('foundation/lib')
   .library('foundation/docker')
   .add('foundation/mesh', {}, createMeshModule)
-  .add('foundation/catalog', catalogModule, (deps) => createCatalogModule({ ...deps, ...deps.upcalls }))
+  .add('foundation/catalog', catalogModule, createCatalogModule)
   .library('foundation/http')
   .add('foundation/access', accessModule, createAccessModule)
   .add('foundation/users', usersModule, createUsersModule)
   .add('foundation/events', eventsModule, createEventsModule)
-  .add('foundation/hosts', hostsModule, (deps) =>
-    createHostsModule({ ...deps, tunnelAddressOf: deps.upcalls.tunnelAddressOf }),
-  )
+  .add('foundation/hosts', hostsModule, createHostsModule)
   .add('foundation/operations', operationsModule, createOperationsModule)
   .add('foundation/keys', keysModule, createKeysModule)
   .add('foundation/audit', auditModule, createAuditModule)
   .library('workloads/placement')
-  .add('workloads/runtime', runtimeModule, (deps) => createRuntimeModule({ ...deps, ...deps.upcalls }))
-  .add('workloads/apps', appsModule, (deps) => createAppsModule({ ...deps, ...deps.upcalls }))
+  .add('workloads/runtime', runtimeModule, createRuntimeModule)
+  .add('workloads/apps', appsModule, createAppsModule)
   .add('workloads/secrets', secretsModule, createSecretsModule)
-  .add('images/blobs', blobsModule, (deps) => createBlobsModule({ ...deps, ...deps.upcalls }))
-  .add('images/registry', registryModule, (deps) => createRegistryModule({ ...deps, ...deps.upcalls }))
+  .add('images/blobs', blobsModule, createBlobsModule)
+  .add('images/registry', registryModule, createRegistryModule)
   .add('storage/volumes', volumesModule, createVolumesModule)
   .add('storage/snapshots', snapshotsModule, createSnapshotsModule)
   .add('storage/disks', disksModule, createDisksModule)
   .add('storage/standbys', standbysModule, createStandbysModule)
   .add('traffic/network', networkModule, createNetworkModule)
-  .add('traffic/certificates', certificatesModule, (deps) => createCertificatesModule({ ...deps, ...deps.upcalls }))
+  .add('traffic/certificates', certificatesModule, createCertificatesModule)
   .add('traffic/ingress', ingressModule, createIngressModule)
   .add('traffic/ingress/floating', floatingModule, createFloatingModule)
   .add('traffic/dns', dnsModule, createDnsModule)
@@ -174,64 +167,38 @@ export const modules = ModuleList.of<Base>()
   .add('inspection/jobs', jobsModule, createJobsModule)
   .add('inspection/terminal', terminalModule, createTerminalModule)
   .add('inspection/files', filesModule, createFilesModule)
-  .add('inspection/ssh', sshModule, (deps, _earlier, { shells }) => createSshModule({ ...deps, shells }))
+  .add('inspection/ssh', sshModule, createSshModule)
   .add('inspection/metrics', metricsModule, (deps, earlier) =>
     createMetricsModule({ ...deps, moduleMetrics: earlier.flatMap(({ metrics = [] }) => metrics) }),
   )
   .add('stacks/autoscaling', autoscalingModule, createAutoscalingModule)
-  .add('stacks/deploys', deploysModule, (deps, _earlier, platform) =>
-    createDeploysModule({ ...deps, needsOfStack, platform, isDeployedByBuild }),
-  )
-  .add('stacks/deploys/snapshots', stackSnapshotsModule, (deps, _earlier, platform) =>
-    createStackSnapshotsModule({ ...deps, platform }),
-  )
+  .add('stacks/deploys', deploysModule, createDeploysModule)
+  .add('stacks/deploys/snapshots', stackSnapshotsModule, createStackSnapshotsModule)
   .add('stacks/sleep', sleepModule, createSleepModule)
-  .add('stacks/builds', buildsModule, (deps) =>
-    createBuildsModule({ ...deps, acquireNamespace: deps.upcalls.acquireNamespace, mayBuildUnconfined }),
-  )
-  .add('stacks/builds/triggers', buildTriggersModule, (deps, _earlier, platform) =>
-    createBuildTriggersModule({ ...deps, platform }),
-  )
-  .add('stacks/builds/git-stacks', gitStacksModule, (deps, _earlier, platform) =>
-    createGitStacksModule({ ...deps, platform, isDeployedByBuild }),
-  )
+  .add('stacks/builds', buildsModule, createBuildsModule)
+  .add('stacks/builds/triggers', buildTriggersModule, createBuildTriggersModule)
+  .add('stacks/builds/git-stacks', gitStacksModule, createGitStacksModule)
   .add('stacks/templates', templatesModule, createTemplatesModule)
   .add('tenancy/quotas', quotasModule, createQuotasModule)
   .add('tenancy/integrity', integrityModule, createIntegrityModule)
   .add('tenancy/teams', teamsModule, createTeamsModule)
-  .add('data/databases', databasesModule, (deps, _earlier, platform) => createDatabasesModule({ ...deps, platform }))
-  .add('data/links', linksModule, (deps, _earlier, platform) =>
-    createLinksModule({ ...deps, platform, isDeployedByBuild }),
-  )
-  .add('data/forks', forksModule, (deps, _earlier, platform) =>
-    createForksModule({ ...deps, platform, isDeployedByBuild }),
-  )
-  .add('data/previews', previewsModule, (deps, _earlier, platform) =>
-    createPreviewsModule({ ...deps, platform, isDeployedByBuild }),
-  )
+  .add('data/databases', databasesModule, createDatabasesModule)
+  .add('data/links', linksModule, createLinksModule)
+  .add('data/forks', forksModule, createForksModule)
+  .add('data/previews', previewsModule, createPreviewsModule)
   .add('data/backups/offsite', offsiteModule, createOffsiteModule)
   .add('data/backups', backupsModule, createBackupsModule)
-  .add('data/backups/offsite-restore', offsiteRestoreModule, (deps, _earlier, platform) =>
-    createOffsiteRestoreModule({ ...deps, platform }),
-  )
-  .add('data/backups/stacks', stackBackupsModule, (deps, _earlier, platform) =>
-    createStackBackupsModule({ ...deps, platform, isDeployedByBuild }),
-  )
-  .add('data/backups/drills', drillsModule, (deps, _earlier, platform) =>
-    createDrillsModule({ ...deps, platform, isDeployedByBuild }),
-  )
+  .add('data/backups/offsite-restore', offsiteRestoreModule, createOffsiteRestoreModule)
+  .add('data/backups/stacks', stackBackupsModule, createStackBackupsModule)
+  .add('data/backups/drills', drillsModule, createDrillsModule)
   .add('fleet/releases', releasesModule, createReleasesModule)
   .add('fleet/bootstrap', bootstrapModule, createBootstrapModule)
   .add('fleet/machine-pools', machinePoolsModule, createMachinePoolsModule)
-  .add('fleet/workers', {}, createWorkersModule)
+  .add('fleet/workers', workersModule, createWorkersModule)
   .add('fleet/whatif', whatIfModule, createWhatIfModule)
   .add('fleet/reboots', rebootsModule, createRebootsModule)
-  .add('health/diagnostics', diagnosticsModule, (deps, _earlier, platform) =>
-    createDiagnosticsModule({ ...deps, platform }),
-  )
-  .add('health/notifications', notificationsModule, (deps, _earlier, platform) =>
-    createNotificationsModule({ ...deps, platform }),
-  );
+  .add('health/diagnostics', diagnosticsModule, createDiagnosticsModule)
+  .add('health/notifications', notificationsModule, createNotificationsModule);
 
 /** Everything that the HTTP API serves: the APIs of all modules, merged into one object. */
 export type Platform = ReturnType<typeof modules.create>['api'];
@@ -241,6 +208,8 @@ interface ModuleDeclaration {
   readonly folder: string;
   readonly records?: readonly AnyRecordKind[];
   readonly commands?: readonly CommandDefinition[];
+  /** Pure rules for the commands of all modules. Like decisions, they also apply to plans and need no agent. */
+  readonly commandGuards?: readonly CommandGuard[];
   readonly routes?: readonly Routes<Platform>[];
   /** What it adds to the extension points of earlier modules, or to its own. */
   readonly adds?: Additions;
@@ -250,5 +219,8 @@ export const declarations: readonly ModuleDeclaration[] = modules.declarations;
 export const recordKinds = declarations.flatMap(({ records = [] }) => records);
 export const retentionRules = retentionRulesOf(recordKinds);
 export const commandDefinitions = declarations.flatMap(({ commands = [] }) => commands);
-export const commandTable = new CommandTable(commandDefinitions, isolationGuard);
+export const commandTable = new CommandTable(
+  commandDefinitions,
+  declarations.flatMap(({ commandGuards = [] }) => commandGuards),
+);
 export const allRoutes = declarations.flatMap(({ routes = [] }) => routes);

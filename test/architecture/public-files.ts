@@ -19,7 +19,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     blob-store/disk-store blob-store/read-whole core/eviction core/pieces core/tenant-of-repository pieces/buffer-pool
     pieces/certificate pieces/piece-client pieces/piece-server replication/local-blob-index
     replication/replication replication/usage-reporter swarm/swarm`,
-  'stacks/builds': `git-remote core/git-url core/rights git-stacks/deps git-stacks/repository git-stacks/webhooks
+  'stacks/builds': `git-remote core/git-url core/rights git-stacks/repository git-stacks/webhooks
     git-stacks/core/push-rights source/git`,
   'foundation/catalog': `catalog command-runner command-service record-body record-index record-validator replicator secret-cipher
     steward watch-records watchers core/`,
@@ -66,7 +66,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'stacks/deploys': `deps git-records stack-controllers stored-changes core/preview-names core/stacks core/suggest-route source/load-stack
     source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
     resolve-document stack-planner core/inventory core/linked-variables core/release-command-jobs core/stack-actor
-    fork-steps present running-stack source/apply-template core/change-set core/fork-changes core/fork-document
+    present running-stack source/apply-template core/change-set core/fork-changes core/fork-document
     core/plan-objects core/plan-apps snapshots/core/plan-restore snapshots/core/stack-data
     deploy-app last-output stored-revisions core/plan-stack core/route-changes snapshots/core/start-operations`,
   'storage/standbys': 'core/sets',
@@ -81,8 +81,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
 export const daemonOnlyFiles: Readonly<Record<string, string>> = {
   'data/backups':
     'offsite/restic/container-restic offsite/core/address offsite/manifests offsite-restore/read-offsite-backup read-backup core/rejoined-records core/restored-records',
-  'stacks/builds': `deps builder/docker-image-builder source/git-program source/resolve-through-firewall
-    triggers/core/deploy-target`,
+  'stacks/builds': 'deps builder/docker-image-builder source/git-program source/resolve-through-firewall',
   'traffic/certificates': 'http-acme x509-signer',
   'health/diagnostics': 'client-bundle service-logs',
   'traffic/dns': 'providers/real-providers udp-dns-client',
@@ -104,7 +103,6 @@ export const daemonOnlyFiles: Readonly<Record<string, string>> = {
   'workloads/runtime': 'disk-mount-files net-prober system-machine disk-guard/system-disk-meter',
   'workloads/secrets': 'tmpfs-secret-files',
   'inspection/ssh': 'ports/net-port-dialer server/listen-ssh server/ssh-backend',
-  'tenancy/teams': 'core/grants core/isolation-guard core/stack-needs',
   'storage/volumes': 'rsync/helper-containers rsync/rsync-volume-files',
   'fleet/workers': 'core/scope',
   'fleet/whatif': 'resolve-name',

@@ -4,6 +4,7 @@ import { type DatabaseOperationRecord, isDatabaseOperation } from '../../../prot
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { operationPresenter } from '../../foundation/operations/extension-points.ts';
 import { databaseOperationOf, readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { databaseCommands } from './commands.ts';
@@ -26,6 +27,7 @@ export const databasesModule = {
     volumeNotManaged: commandCheck('volume.update', 'volume.delete', 'volume.reset'),
     versionNotNeeded: commandCheck('version.delete'),
     secretNotManaged: commandCheck('secret.delete'),
+    operationPresenter,
   },
 };
 
@@ -40,9 +42,6 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
   };
   const { ownCommands } = deps;
   const uploads = new Uploads(deps);
-  deps.presentOperations((record) =>
-    isDatabaseOperation(record) ? { ...record, done: record.state === 'succeeded' ? 1 : 0, total: 1 } : undefined,
-  );
   defineController(deps, uploads, 'removals');
   defineController(deps, uploads, 'replacements');
   const api = createDatabasesApi(deps, uploads);
@@ -51,6 +50,8 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
     volumeNotManaged: (command) => ownCommands.has(command) || checkVolume(records, command),
     versionNotNeeded: (command) => checkVersion(records, command),
     secretNotManaged: (command) => checkSecret(records, command),
+    operationPresenter: (record) =>
+      isDatabaseOperation(record) ? { ...record, done: record.state === 'succeeded' ? 1 : 0, total: 1 } : undefined,
   };
   return { api, services: api, adds };
 }

@@ -2,6 +2,7 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandHandler } from '../../foundation/catalog/extension-points.ts';
 import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { forkSteps } from '../../stacks/deploys/extension-points.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { ForksApi } from './api.ts';
 import { forkCommands } from './commands.ts';
@@ -13,15 +14,17 @@ import { forkRoutes } from './routes.ts';
 export const forksModule = {
   commands: forkCommands,
   routes: [forkRoutes],
-  adds: { forkStack: commandHandler('stack.fork'), setLimits: commandHandler('fork.set-limits') },
+  adds: {
+    forkStack: commandHandler('stack.fork'),
+    setLimits: commandHandler('fork.set-limits'),
+    forkSteps,
+  },
 };
 
 /** Creates the services that copy a stack with its data, and that remove such a copy. */
 export function createForksModule(base: ForksModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
-  const { runner, forkSteps } = deps;
-  forkSteps.copyData = (run, changes) => copyData(deps, run, changes);
-  forkSteps.remove = (run) => removeFork(deps, run);
+  const { runner } = deps;
   // The planner needs the Compose loader, which most agents never load.
   const planner = () => import('./plan-fork.ts');
   const api: ForksApi = {
@@ -43,6 +46,7 @@ export function createForksModule(base: ForksModuleDeps) {
       await sendToAllHosts(deps, stackRecords.key(command.stack), context);
       return result;
     },
+    forkSteps: { copyData: (run, changes) => copyData(deps, run, changes), remove: (run) => removeFork(deps, run) },
   };
   return { api, adds };
 }

@@ -4,6 +4,7 @@ import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
 import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
+import { containerSecrets } from '../../workloads/runtime/extension-points.ts';
 import type { LinksApi } from './api.ts';
 import { linkCommands } from './commands.ts';
 import { checkHasNoLinks, checkNotLinked, checkNotSetByLink } from './core/checks.ts';
@@ -22,6 +23,7 @@ export const linksModule = {
     variablesNotLinked: commandCheck('app.deploy', 'version.create'),
     link: commandHandler('database.link'),
     unlink: commandHandler('database.unlink'),
+    containerSecrets,
   },
 };
 
@@ -45,6 +47,7 @@ export function createLinksModule(base: LinksModuleDeps) {
       await sendToAllHosts(deps, linkRecords.key(command), context);
       return result;
     },
+    containerSecrets: withLinkedVariables(deps, deps.containerSecrets),
   };
-  return { services: { linkedSecrets: withLinkedVariables(deps, deps.containerSecrets) }, api, adds };
+  return { api, adds };
 }

@@ -1,6 +1,5 @@
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { GitStacksApi } from '../../stacks/builds/git-stacks/api.ts';
-import type { GitStackHooks } from '../../stacks/builds/git-stacks/deps.ts';
 import type { DeploysModuleDeps } from '../../stacks/deploys/deps.ts';
 import type { DatabasesServices } from '../databases/index.ts';
 import type { ForksApi } from '../forks/api.ts';
@@ -14,6 +13,6 @@ export interface PreviewsAdapters {
 
 export type PreviewsModuleDeps = PreviewsAdapters &
   DatabasesServices &
-  DeploysModuleDeps & { readonly gitStackHooks: GitStackHooks; readonly platform: GitStacksApi & LinksApi & ForksApi };
+  DeploysModuleDeps & { readonly platform: GitStacksApi & LinksApi & ForksApi };
 
 export type PreviewsDeps = PreviewsModuleDeps & { readonly records: CatalogView; readonly mayAct: () => boolean };

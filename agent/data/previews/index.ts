@@ -3,6 +3,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { forgeSecret, stackWebhookHandler } from '../../stacks/builds/extension-points.ts';
 import { pushActor } from '../../stacks/builds/git-stacks/core/push-rights.ts';
 import type { PreviewsApi } from './api.ts';
 import { previewCommands } from './commands.ts';
@@ -22,7 +23,11 @@ export const previewsModule = {
   records: [previewRecords, pullRequestRecords, forgeRecords, statusRecords],
   commands: previewCommands,
   routes: [previewRoutes, forgeRoutes],
-  adds: { secretNotInUse: commandCheck('secret.delete') },
+  adds: {
+    secretNotInUse: commandCheck('secret.delete'),
+    onPullRequest: stackWebhookHandler,
+    forgeSecret,
+  },
 };
 
 /** Creates the services that give each pull request a copy of its stack, and that send commit statuses. */
@@ -34,21 +39,24 @@ export function createPreviewsModule(base: PreviewsModuleDeps) {
   watchPullRequests(deps, connections);
   runPreviews(deps);
   sendStatuses(deps, connections);
-  deps.gitStackHooks.onDelivery = async (stack, { headers }, signal) => {
-    if (!isPullRequestEvent(headers) || !readPreviews(records, stack.stack).isEnabled) return false;
-    await runner.submit({ kind: 'previews.refresh', stack: stack.stack }, { actor: pushActor(records, stack), signal });
-    return true;
-  };
   const forgeSecretOf = (stack: string) => {
     const gitStack = readParent(records, stack);
     return gitStack && readForge(records, gitStack).tokenSecret;
   };
-  deps.gitStackHooks.forgeSecretOf = forgeSecretOf;
   const api: PreviewsApi = { previews: createPreviews(deps) };
   const adds: Implementations<typeof previewsModule.adds> = {
     secretNotInUse: ({ stack, secret }) => {
       if (forgeSecretOf(stack) === secret) throw new ShoalError('conflict', msg('forges.secret-in-use', { stack }));
     },
+    onPullRequest: async (stack, { headers }, signal) => {
+      if (!isPullRequestEvent(headers) || !readPreviews(records, stack.stack).isEnabled) return false;
+      await runner.submit(
+        { kind: 'previews.refresh', stack: stack.stack },
+        { actor: pushActor(records, stack), signal },
+      );
+      return true;
+    },
+    forgeSecret: forgeSecretOf,
   };
   return { api, adds };
 }

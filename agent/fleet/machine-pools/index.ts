@@ -6,7 +6,6 @@ import { commandHandler } from '../../foundation/catalog/extension-points.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { defineCall, NoFields } from '../../foundation/mesh/define-call.ts';
-import type { MachineNeed } from '../../workloads/placement/core/auction-types.ts';
 import type { MachinePoolsApi } from './api.ts';
 import { poolCommands } from './commands.ts';
 import { machinesOf, poolsIn, refuseVariables } from './core/pools.ts';
@@ -75,7 +74,7 @@ export function createMachinePoolsModule(base: MachinePoolsModuleDeps) {
     },
   };
   return {
-    services: { requestMachines: (need: MachineNeed) => requests.request(need), addableHosts: () => newMachines(deps) },
+    services: { machineRequests: requests, addableHosts: () => newMachines(deps) },
     api,
     adds,
   };

@@ -1,4 +1,6 @@
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { operationPresenter } from '../../foundation/operations/extension-points.ts';
 import type { RebootsApi } from './api.ts';
 import { rebootCommands } from './commands.ts';
 import { isFinished } from './core/advance-reboot.ts';
@@ -17,31 +19,32 @@ export const rebootsModule = {
   records: [latestRebootRecord, rebootWindowRecord],
   commands: rebootCommands,
   routes: [rebootRoutes],
+  adds: { operationPresenter },
 };
 
 /** Creates the services that upgrade and reboot hosts one at a time. */
-export function createRebootsModule(base: RebootsModuleDeps): { api: RebootsApi } {
+export function createRebootsModule(base: RebootsModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   serveMachine(deps);
   driveReboots(deps);
   holdHosts(deps);
   watchWindow(deps);
-  deps.presentOperations((record) =>
-    isReboot(record)
-      ? { ...record, done: record.steps.filter(isFinished).length, total: record.steps.length }
-      : undefined,
-  );
-  return {
-    api: {
-      planReboot: (request) => planReboot(deps, request),
-      rebootWindow(window = deps.records.get(rebootWindowRecord.key())) {
-        const coming = window && comingWindow(window, deps.clock.nowMs());
-        return {
-          ...(window && { window }),
-          ...(coming && { opensAt: coming.opensAt }),
-          isOpen: coming?.isOpen ?? false,
-        };
-      },
+  const api: RebootsApi = {
+    planReboot: (request) => planReboot(deps, request),
+    rebootWindow(window = deps.records.get(rebootWindowRecord.key())) {
+      const coming = window && comingWindow(window, deps.clock.nowMs());
+      return {
+        ...(window && { window }),
+        ...(coming && { opensAt: coming.opensAt }),
+        isOpen: coming?.isOpen ?? false,
+      };
     },
   };
+  const adds: Implementations<typeof rebootsModule.adds> = {
+    operationPresenter: (record) =>
+      isReboot(record)
+        ? { ...record, done: record.steps.filter(isFinished).length, total: record.steps.length }
+        : undefined,
+  };
+  return { api, adds };
 }

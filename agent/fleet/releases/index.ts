@@ -5,7 +5,10 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { activeFeatureRecords } from '../../foundation/hosts/records.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { operationPresenter } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
+import { keptBlobs, workerReadRule } from '../../images/blobs/extension-points.ts';
 import type { ReleasesApi } from './api.ts';
 import { releaseCommands } from './commands.ts';
 import { currentHost, isFinished } from './core/advance-upgrade.ts';
@@ -22,6 +25,11 @@ export const releasesModule = {
   records: [archiveRecords, latestUpgradeRecord, releaseKeyRecord, workerReleaseRecord],
   commands: releaseCommands,
   routes: [releaseRoutes],
+  adds: {
+    operationPresenter,
+    keptArchives: keptBlobs,
+    archiveReads: workerReadRule,
+  },
 };
 
 export type ReleasesAdapters = Pick<ReleaseStoreDeps, 'installation'>;
@@ -32,11 +40,6 @@ export function createReleasesModule(deps: Deps) {
   const stopping = new AbortController();
   const releases = new ReleaseStore(deps);
   const upgrader = new HostUpgrader(deps, releases, stopping.signal);
-  deps.presentOperations((record) =>
-    record.kind === 'mesh-upgrade'
-      ? { ...record, done: record.steps.filter(isFinished).length, total: record.steps.length }
-      : undefined,
-  );
   const api: ReleasesApi = {
     releases,
     async planMeshUpgrade(request) {
@@ -69,8 +72,17 @@ export function createReleasesModule(deps: Deps) {
       return { ...plan, steps: [...plan.steps, ...workers] };
     },
   };
-  defineControllers(deps, upgrader, new WorkerUpgrades(deps, releases, upgrader));
-  return { services: { releases }, api, stop: () => stopping.abort() };
+  const workers = new WorkerUpgrades(deps, releases, upgrader);
+  defineControllers(deps, upgrader, workers);
+  const adds: Implementations<typeof releasesModule.adds> = {
+    operationPresenter: (record) =>
+      record.kind === 'mesh-upgrade'
+        ? { ...record, done: record.steps.filter(isFinished).length, total: record.steps.length }
+        : undefined,
+    keptArchives: () => releases.keptBlobs(),
+    archiveReads: workers.readRule,
+  };
+  return { services: { releases }, api, stop: () => stopping.abort(), adds };
 }
 
 const POLL_MS = 500;

@@ -26,17 +26,19 @@ export const digestOf = (sha256: string) => `sha256:${sha256}` as Digest;
 /** Stores release archives as replicated blobs, and reads them back. */
 export class ReleaseStore {
   readonly #deps: ReleaseStoreDeps;
+  #kept: ReadonlyMap<Digest, number> | undefined;
 
   constructor(deps: ReleaseStoreDeps) {
     this.#deps = deps;
-    let kept: ReadonlyMap<Digest, number> | undefined;
     deps.catalog.onChange((keys) => {
-      if (keys.some(archiveRecords.owns)) kept = undefined;
+      if (keys.some(archiveRecords.owns)) this.#kept = undefined;
     });
-    deps.privateBlobs.keep(() => {
-      kept ??= new Map(this.uploaded().map(({ sha256, sizeBytes }) => [digestOf(sha256), sizeBytes]));
-      return kept;
-    });
+  }
+
+  /** Returns the sizes of the uploaded archives. It is the same map until they change. */
+  keptBlobs(): ReadonlyMap<Digest, number> {
+    this.#kept ??= new Map(this.uploaded().map(({ sha256, sizeBytes }) => [digestOf(sha256), sizeBytes]));
+    return this.#kept;
   }
 
   uploaded(): ReleaseArchive[] {

@@ -14,7 +14,7 @@ import { memberRecords, restartRecords } from '../../foundation/hosts/records.ts
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
-import type { BlobsServices } from '../../images/blobs/index.ts';
+import type { ReadRule } from '../../images/blobs/worker-reads.ts';
 import { advanceWorkers, type HostProgress, isFinished } from './core/advance-upgrade.ts';
 import { runningUpgrade } from './core/decisions.ts';
 import { isTrusted } from './core/trust.ts';
@@ -30,7 +30,6 @@ const SLOW_POLL_MS = 60_000;
 export interface WorkerUpgradesDeps
   extends CatalogServices,
     EventsServices,
-    Pick<BlobsServices, 'workerReads'>,
     Pick<HostsServices, 'controllers' | 'view' | 'hostChanges'> {
   readonly installation: Installation;
   readonly clock: Clock;
@@ -56,10 +55,6 @@ export class WorkerUpgrades {
     this.#store = store;
     this.#upgrader = upgrader;
     const { catalog, view } = deps;
-    deps.workerReads.allow((_worker, { digest }) => {
-      const archive = this.#target()?.archives.find(({ sha256 }) => digestOf(sha256) === digest);
-      return archive && { digest, sizeBytes: archive.sizeBytes };
-    });
     deps.controllers.define({
       name: 'worker-upgrades',
       watches: [
@@ -73,6 +68,12 @@ export class WorkerUpgrades {
       forget: (hostId) => this.#followed.delete(hostId),
     });
   }
+
+  /** Lets every worker read the archives of the release that it must install. */
+  readonly readRule: ReadRule = (_worker, { digest }) => {
+    const archive = this.#target()?.archives.find(({ sha256 }) => digestOf(sha256) === digest);
+    return archive && { digest, sizeBytes: archive.sizeBytes };
+  };
 
   /** On the steward of an upgrade whose members are finished, releases it to the workers and records their progress. */
   async watch(upgrade: MeshUpgradeRecord, signal: AbortSignal): Promise<void> {

@@ -9,15 +9,17 @@ import { tenantOf, tenantOfStack } from './core/tenants.ts';
 import { teamsOf } from './core/users.ts';
 import { ownerRecords } from './records.ts';
 
-type AcquireRule = (actor: Actor, action: AccessAction, resource: Resource) => boolean;
+export type AcquireRule = (actor: Actor, action: AccessAction, resource: Resource) => boolean;
 
 /** Applies the access rules to this member's copy of the catalog. */
 export class AccessControl {
   readonly #records: CatalogView;
-  #canAcquire: AcquireRule = () => false;
+  readonly #canAcquire: AcquireRule;
 
-  constructor(records: CatalogView) {
+  /** `canAcquire` makes `authorize` accept the actions that will acquire a free name for the actor's team. */
+  constructor(records: CatalogView, canAcquire: AcquireRule = () => false) {
     this.#records = records;
+    this.#canAcquire = canAcquire;
   }
 
   may(actor: Actor, action: AccessAction, resource: Resource): boolean {
@@ -28,11 +30,6 @@ export class AccessControl {
   authorize(actor: Actor, action: AccessAction, resource: Resource): void {
     const verdict = may(actor, action, resource, this.#records);
     if (!verdict.ok && !this.#canAcquire(actor, action, resource)) throw new ShoalError(verdict.code, verdict.reason);
-  }
-
-  /** Makes `authorize` accept the actions that will acquire a free name for the actor's team. */
-  allowAcquiring(canAcquire: AcquireRule): void {
-    this.#canAcquire = canAcquire;
   }
 
   /** Returns the team that owns something, if any. */

@@ -2,11 +2,12 @@ import { catalogViewOf } from '../catalog/catalog.ts';
 import { commandHandler } from '../catalog/extension-points.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { Clock } from '../lib/clock.ts';
-import type { Implementations } from '../lib/extensions.ts';
+import type { Implementations, WithExtensions } from '../lib/extensions.ts';
 import { AccessControl } from './access-control.ts';
 import type { AccessApi } from './api.ts';
 import { accessCommands } from './commands.ts';
 import { Credentials } from './credentials.ts';
+import { canAcquire } from './extension-points.ts';
 import { credentialRecords, membershipRecords, ownerRecords, teamRecords } from './records.ts';
 import { credentialRoutes } from './routes.ts';
 
@@ -18,8 +19,9 @@ export const accessModule = {
 };
 
 /** Creates the service that issues and checks API tokens. */
-export function createAccessModule({ catalog, runner, clock }: CatalogServices & { readonly clock: Clock }) {
-  const access = new AccessControl(catalogViewOf(catalog));
+export function createAccessModule(deps: CatalogServices & WithExtensions & { readonly clock: Clock }) {
+  const { catalog, runner, clock, extensions } = deps;
+  const access = new AccessControl(catalogViewOf(catalog), (...request) => extensions.one(canAcquire)(...request));
   const credentials = new Credentials({ catalog, runner, clock });
   const api: AccessApi = {
     access,

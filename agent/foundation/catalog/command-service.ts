@@ -38,13 +38,14 @@ export interface CommandServiceDeps {
   /** Whether the mesh has other members, but none that could store a second copy. */
   readonly isCutOff: () => boolean;
   readonly clock: Clock;
+  /** Returns what replaces the path to the stewards. A worker sends its commands to an uplink. */
+  readonly sender?: () => CommandService['run'] | undefined;
 }
 
 /** Forwards a command from the member that took the request to its steward, with retries. */
 export class CommandService {
   readonly #deps: CommandServiceDeps;
   readonly #slots: RetrySlots;
-  #send: CommandService['run'] | undefined;
 
   constructor(deps: CommandServiceDeps) {
     this.#deps = deps;
@@ -59,14 +60,10 @@ export class CommandService {
     });
   }
 
-  /** Replaces the path to the stewards. A worker sends its commands to an uplink. */
-  sendThrough(send: CommandService['run']): void {
-    this.#send = send;
-  }
-
   /** Runs a command on its steward. @throws ShoalError the steward's refusal, or not-replicated if the outcome is unknown after 12 s */
   async run(command: AnyCommand, context: CommandContext): Promise<CommandResult> {
-    if (this.#send !== undefined) return this.#send(command, context);
+    const send = this.#deps.sender?.();
+    if (send !== undefined) return send(command, context);
     const outcome = await this.#runWithRetries(this.#requestOf(command, context), context.signal);
     const { operationId, revision, body, isNew = false, replayed } = outcome.result;
     return {

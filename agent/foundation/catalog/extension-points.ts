@@ -1,6 +1,9 @@
 import type { Command, CommandKind, CommandOf } from '../../../protocol/schemas/commands.ts';
 import { definePoint } from '../lib/extensions.ts';
 import type { CommandContext, CommandResult } from './api.ts';
+import type { AnyCommand } from './core/command.ts';
+import type { Write } from './core/verdict.ts';
+import type { ShareGuard, WriteGuard } from './steward.ts';
 
 /** Use a check for rules that `decide` cannot apply, because they belong to a later module or need live host records. */
 export const commandCheck = <Kind extends CommandKind>(...keys: readonly Kind[]) =>
@@ -23,3 +26,34 @@ export const commandHandler = <Kind extends CommandKind>(...keys: readonly Kind[
     keys,
     isExclusive: true,
   });
+
+export const commandSender = definePoint<
+  ((command: AnyCommand, context: CommandContext) => Promise<CommandResult>) | undefined
+>({
+  name: 'catalog.commandSender',
+  description: 'On a worker, sends commands to an uplink instead of their stewards',
+  isExclusive: true,
+});
+
+export const writeGuard = definePoint<WriteGuard>({
+  name: 'catalog.writeGuard',
+  description: 'Admits or refuses the writes of all commands, and of guarded changes by controllers',
+  isExclusive: true,
+});
+
+export const shareGuard = definePoint<ShareGuard>({
+  name: 'catalog.shareGuard',
+  description: 'Keeps the commands of each team and user within their share of the catalog',
+  isExclusive: true,
+});
+
+export const extraWrites = definePoint<(writes: readonly Write[]) => readonly Write[]>({
+  name: 'catalog.extraWrites',
+  description: 'Adds writes to every batch that this member drafts',
+});
+
+export const canKeepDeleted = definePoint<(copies: readonly Write[]) => boolean>({
+  name: 'catalog.canKeepDeleted',
+  description: 'Decides whether the values that a batch deletes are kept',
+  isExclusive: true,
+});

@@ -11,6 +11,7 @@ import { CommandRunner, type CommandRunnerDeps } from './command-runner.ts';
 import { CommandService } from './command-service.ts';
 import type { CommandTable } from './core/command.ts';
 import type { AnyRecordKind } from './core/record-kind.ts';
+import { canKeepDeleted, commandSender, extraWrites, shareGuard, writeGuard } from './extension-points.ts';
 import { LocalCatalog } from './local-catalog.ts';
 import { idempotencyRecords, operationRecords, retrySlotRecords } from './records.ts';
 import { Replicator } from './replicator.ts';
@@ -52,8 +53,13 @@ export interface CatalogModuleDeps
 
 /** Creates the typed catalog and the path that commands take to their stewards. */
 export function createCatalogModule(deps: CatalogModuleDeps) {
-  const { mesh, meshEvents, transport, clock, log, membership } = deps;
-  const catalog = new LocalCatalog({ ...deps, clock: mesh.catalogClock });
+  const { mesh, meshEvents, transport, clock, log, membership, extensions } = deps;
+  const catalog = new LocalCatalog({
+    ...deps,
+    clock: mesh.catalogClock,
+    extraWrites: (writes) => extensions.all(extraWrites).flatMap((extend) => extend(writes)),
+    canKeepDeleted: (copies) => extensions.one(canKeepDeleted)(copies),
+  });
   const watchers = new Watchers(clock, log);
   const isEvicted = () => membership().isEvicted(transport.hostId);
   /** Whether this member's catalog is recent enough to make decisions. */
@@ -74,12 +80,20 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
     others: () => (deps.isWorkerHost ? [] : membership().replicationTargets(transport.hostId)),
     log,
   });
-  const steward = new Steward({ ...deps, catalog, replicator, isReady });
+  const steward = new Steward({
+    ...deps,
+    catalog,
+    replicator,
+    isReady,
+    guard: () => extensions.one(writeGuard),
+    shares: () => extensions.one(shareGuard),
+  });
   const commands = new CommandService({
     ...deps,
     calls,
     catalog,
     steward,
+    sender: () => extensions.one(commandSender),
     isCutOff: () => membership().memberIds().length > 1 && membership().aliveIds().length <= 1,
     view: { aliveIds: () => membership().aliveIds(), stewardOf: (key) => membership().stewardOf(key) },
   });

@@ -22,6 +22,10 @@ export interface LocalCatalogDeps {
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly log: Log;
   readonly isWorkerHost?: boolean | undefined;
+  /** Returns the writes that later modules add to a batch. */
+  readonly extraWrites?: (writes: readonly Write[]) => readonly Write[];
+  /** Decides whether the values that a batch deletes are kept. */
+  readonly canKeepDeleted?: (copies: readonly Write[]) => boolean;
 }
 
 /** From this fullness on, deleted values are not kept, so that deleting frees capacity. */
@@ -38,13 +42,11 @@ export class LocalCatalog implements Catalog {
   readonly #deps: LocalCatalogDeps;
   readonly #changes = new Emitter<[keys: readonly string[]]>();
   readonly #validate: RecordValidator;
-  readonly #extensions: ((writes: readonly Write[]) => readonly Write[])[] = [];
   /** The deleted value for each tombstone drafted here. It spreads by gossip, because it may be too large for a command's response. */
   readonly #deletedValues = new WeakMap<CatalogRecord, readonly CatalogRecord[]>();
   /** The timestamps of the invalid records that were reported, by key. */
   readonly #invalid = new Map<string, string>();
   #unreadable = 0;
-  #canKeepDeleted: (copies: readonly Write[]) => boolean = () => true;
 
   constructor(deps: LocalCatalogDeps) {
     this.#deps = deps;
@@ -87,16 +89,6 @@ export class LocalCatalog implements Catalog {
     return record;
   }
 
-  /** Lets a later module add its own writes to every batch that this member drafts. */
-  extendWrites(extension: (writes: readonly Write[]) => readonly Write[]): void {
-    this.#extensions.push(extension);
-  }
-
-  /** Lets a later module decide whether the values that a batch deletes are kept. */
-  keepDeletedIf(canKeep: (copies: readonly Write[]) => boolean): void {
-    this.#canKeepDeleted = canKeep;
-  }
-
   /** Reports the space that every record takes, and from then on every change. */
   observeFootprints(observer: (change: FootprintChange) => void): void {
     observeFootprints(this.#state, observer);
@@ -108,7 +100,7 @@ export class LocalCatalog implements Catalog {
   }
 
   draft(requested: readonly Write[]): readonly CatalogRecord[] {
-    const writes = [...requested, ...this.#extensions.flatMap((extension) => extension(requested))];
+    const writes = [...requested, ...(this.#deps.extraWrites?.(requested) ?? [])];
     for (const { key, value } of writes) {
       // This throws if the previous version, which becomes an ancestor, cannot be read.
       this.record(key);
@@ -133,7 +125,7 @@ export class LocalCatalog implements Catalog {
 
   /** A value that cannot be kept, for example in a full catalog, does not prevent its deletion. */
   #keepDeleted(tombstones: readonly CatalogRecord[]): void {
-    const { recordKinds, mesh, clock } = this.#deps;
+    const { recordKinds, mesh, clock, canKeepDeleted } = this.#deps;
     const copies = tombstones.flatMap((tombstone) => {
       const key = deletedKey(tombstone);
       const stored = recordKinds.some((kind) => kind.owns(key))
@@ -141,7 +133,7 @@ export class LocalCatalog implements Catalog {
         : undefined;
       return stored === undefined ? [] : { tombstone, key, value: stored.value };
     });
-    if (copies.length === 0 || this.fullness() >= KEEP_DELETED_BELOW || !this.#canKeepDeleted(copies)) return;
+    if (copies.length === 0 || this.fullness() >= KEEP_DELETED_BELOW || canKeepDeleted?.(copies) === false) return;
     for (const { tombstone, key, value } of copies) {
       const drafted = draft(this.#state, [{ key, value: JSON.stringify(value) }], mesh.state.self, clock.nowMs());
       if (drafted.ok) this.#deletedValues.set(tombstone, drafted.records);

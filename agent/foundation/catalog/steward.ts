@@ -50,6 +50,10 @@ export interface StewardDeps {
   readonly clock: Clock;
   /** False until this member has synced its catalog with another member, or is alone. Before that, it would decide on stale data. */
   readonly isReady: () => boolean;
+  /** Returns the guard that all commands and guarded changes must pass. */
+  readonly guard?: () => WriteGuard;
+  /** Returns the guard of shares, which all commands must pass. */
+  readonly shares?: () => ShareGuard;
 }
 
 /**
@@ -60,21 +64,9 @@ export interface StewardDeps {
 export class Steward {
   readonly #deps: StewardDeps;
   readonly #queue = new KeyedQueue(MAX_WAITING_PER_KEY);
-  #guard: WriteGuard | undefined;
-  #shares: ShareGuard | undefined;
 
   constructor(deps: StewardDeps) {
     this.#deps = deps;
-  }
-
-  /** Sets the guard that all commands and guarded changes must pass. */
-  guardWith(guard: WriteGuard): void {
-    this.#guard = guard;
-  }
-
-  /** Sets the guard of shares, which all commands must pass. */
-  shareWith(shares: ShareGuard): void {
-    this.#shares = shares;
   }
 
   /** Predicts whether a guard would refuse these writes. Shares apply only to the writes of a command. */
@@ -83,7 +75,7 @@ export class Steward {
     view = catalogViewOf(this.#deps.catalog),
     sent?: SentCommand,
   ): Refused | undefined {
-    return (sent && this.#shares?.refusalOf(sent, writes)) ?? this.#guard?.refusalOf(writes, view);
+    return (sent && this.#deps.shares?.().refusalOf(sent, writes)) ?? this.#deps.guard?.().refusalOf(writes, view);
   }
 
   /**
@@ -116,7 +108,7 @@ export class Steward {
       const writes = computeWrites().map((write) => ({ ...write, isFollowUp: write.key === stewardKey }));
       if (writes.length === 0) return;
       const records = this.#deps.catalog.draft(writes);
-      if (isGuarded) await this.#guard?.admit(writes, records);
+      if (isGuarded) await this.#deps.guard?.().admit(writes, records);
       await this.#deps.replicator.commit(records);
     });
   }
@@ -176,9 +168,10 @@ export class Steward {
       keys: [...written, ...others.map(({ key }) => key), senderKey(request.actor.id)],
     };
     const stored = { key: responseKeyOf(request), value: response };
-    const { canStoreResponse = true } = (await this.#shares?.admit(request, verdict.writes, stored, drafts)) ?? {};
+    const { canStoreResponse = true } =
+      (await this.#deps.shares?.().admit(request, verdict.writes, stored, drafts)) ?? {};
     const records = [...drafts, ...others, ...(canStoreResponse ? catalog.draft([stored]) : [])];
-    await this.#guard?.admit(verdict.writes, records);
+    await this.#deps.guard?.().admit(verdict.writes, records);
     await replicator.commit(records, copies);
     return { result, records };
   }

@@ -38,6 +38,7 @@ export interface EventRecorderDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly hostId: HostId;
+  readonly shares?: () => EventShares;
 }
 
 /** Appends events to the timeline. Callers never wait: events are written in batches and reach other members by gossip. */
@@ -53,14 +54,9 @@ export class EventRecorder {
   readonly #minutes = { user: newMinute(0), system: newMinute(0) };
   /** The time in the last event id. It strictly increases, so ids sort in the order of recording. */
   #lastIdMs = 0;
-  #shares: EventShares | undefined;
 
   constructor(deps: EventRecorderDeps) {
     this.#deps = deps;
-  }
-
-  shareWith(shares: EventShares): void {
-    this.#shares = shares;
   }
 
   record(event: NewEvent): void {
@@ -77,8 +73,8 @@ export class EventRecorder {
     const { kind, message, codedMessage, source, actor, host, stack, app, container, operation } = sent;
     const fields = { kind, message, codedMessage, source, actor, host, stack, app, container, operation };
     const value = { ...fields, ...this.#stamp() };
-    const holder = this.#shares?.holderOfEvent(sent);
-    const isSurplus = holder === undefined ? !hasRoom() : this.#shares?.hasSurplusEvents(holder);
+    const holder = this.#deps.shares?.().holderOfEvent(sent);
+    const isSurplus = holder === undefined ? !hasRoom() : this.#deps.shares?.().hasSurplusEvents(holder);
     return { key: (isSurplus ? surplusEventRecords : eventRecords).key(value.id), value };
   }
 
@@ -132,10 +128,10 @@ export class EventRecorder {
     const batch = [...(lost > 0 ? [this.#create(notice)] : []), ...held.map((each) => this.#delayed(each)), ...queue];
     if (batch.length === 0) return;
     try {
-      const writes = [...Map.groupBy(batch, (event) => this.#shares?.holderOfEvent(event))].flatMap(
+      const writes = [...Map.groupBy(batch, (event) => this.#deps.shares?.().holderOfEvent(event))].flatMap(
         ([holder, events]) => {
           const kind =
-            holder !== undefined && this.#shares?.hasSurplusEvents(holder) ? surplusEventRecords : eventRecords;
+            holder !== undefined && this.#deps.shares?.().hasSurplusEvents(holder) ? surplusEventRecords : eventRecords;
           return events.map((event) => ({ key: kind.key(event.id), value: event }));
         },
       );
@@ -162,13 +158,13 @@ export class EventRecorder {
     const minute = this.#minutes[kind];
     const key = `${stack}/${app}`;
     const ofApp = (minute.byApp.get(key) ?? 0) + 1;
-    const holder = this.#shares?.holderOfEvent(event);
+    const holder = this.#deps.shares?.().holderOfEvent(event);
     const ofHolder = minute.byHolder.get(holder) ?? 0;
     const share = shareOf({
       capacity: MAX_PER_MINUTE,
       usedByOthers: minute.recorded - ofHolder,
       holder: holder === undefined ? 'admin' : 'team',
-      teamCount: this.#shares?.teamCount() ?? 0,
+      teamCount: this.#deps.shares?.().teamCount() ?? 0,
     });
     const isWithin = ofHolder < share && (app === '' || ofApp <= MAX_PER_APP_AND_MINUTE);
     if (!isWithin) {

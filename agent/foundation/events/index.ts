@@ -2,16 +2,18 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { Clock } from '../lib/clock.ts';
 import { compareText } from '../lib/core/order.ts';
+import type { WithExtensions } from '../lib/extensions.ts';
 import type { Log } from '../lib/log.ts';
 import type { EventsApi } from './api.ts';
 import { matchesEvent } from './event-filter.ts';
 import { EventRecorder } from './event-recorder.ts';
+import { eventShares } from './extension-points.ts';
 import { eventKinds } from './records.ts';
 import { eventRoutes } from './routes.ts';
 
 export const eventsModule = { records: eventKinds, routes: [eventRoutes] };
 
-export interface EventsModuleDeps extends CatalogServices {
+export interface EventsModuleDeps extends CatalogServices, WithExtensions {
   readonly hostId: HostId;
   readonly clock: Clock;
   readonly log: Log;
@@ -19,7 +21,7 @@ export interface EventsModuleDeps extends CatalogServices {
 
 /** Creates the timeline. */
 export function createEventsModule(deps: EventsModuleDeps) {
-  const events = new EventRecorder(deps);
+  const events = new EventRecorder({ ...deps, shares: () => deps.extensions.one(eventShares) });
   const api: EventsApi = {
     events: (filter = {}) =>
       eventKinds

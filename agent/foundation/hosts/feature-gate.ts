@@ -25,15 +25,14 @@ interface FeatureGateDeps extends Pick<CatalogServices, 'catalog'>, Pick<EventsS
  */
 export class FeatureGate {
   readonly #deps: FeatureGateDeps;
+  readonly #kinds: readonly AnyRecordKind[];
 
   constructor(deps: FeatureGateDeps) {
     this.#deps = deps;
+    this.#kinds = mostSpecificFirst(deps.recordKinds);
     const { catalog, events, name, hostId } = deps;
     // The uplink checks a worker's writes and commands.
     if (deps.isWorkerHost) return;
-    const kinds = mostSpecificFirst(deps.recordKinds);
-    const usedBy = ({ key, value }: Write) => featuresUsed(kinds.find((kind) => kind.owns(key))?.schema, value);
-    catalog.extendWrites((writes) => this.#activations(writes.flatMap(usedBy)));
     // This host may have joined, or been downgraded, on the other side of a partition.
     catalog.onChange((keys) => {
       const message = keys.some(activeFeatureRecords.owns) ? this.#whyTooOld(name, FEATURES) : undefined;
@@ -44,6 +43,13 @@ export class FeatureGate {
   /** Checks a command before it is forwarded, because an older steward could not decode it. @throws ShoalError conflict */
   checkCommand(command: Command): void {
     if (!this.#deps.isWorkerHost) this.#activations(featuresUsed(Command, command));
+  }
+
+  /** Returns the writes that activate the features that a batch uses. @throws ShoalError conflict if a member lacks one */
+  activationsFor(writes: readonly Write[]): readonly Write[] {
+    if (this.#deps.isWorkerHost) return [];
+    const usedBy = ({ key, value }: Write) => featuresUsed(this.#kinds.find((kind) => kind.owns(key))?.schema, value);
+    return this.#activations(writes.flatMap(usedBy));
   }
 
   /** Publishes this agent's features in the catalog, where they outlast an outage. */

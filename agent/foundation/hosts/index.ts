@@ -7,7 +7,7 @@ import { commandKinds } from '../../../protocol/schemas/commands.ts';
 import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { AnyRecordKind } from '../catalog/core/record-kind.ts';
-import { commandCheck, commandHandler } from '../catalog/extension-points.ts';
+import { commandCheck, commandHandler, extraWrites } from '../catalog/extension-points.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
 import { idleControllers } from '../lib/controllers/controller.ts';
@@ -73,10 +73,12 @@ export const hostsModule = {
     featuresSupported: commandCheck(...commandKinds),
     createToken: commandHandler('token.create'),
     removeHost: commandHandler('host.remove'),
+    activateFeatures: extraWrites,
   },
 };
 
 export type HostsAdapters = Pick<NatDetectorDeps, 'natSettings'>;
+/** A function of the later `network` module. */
 export type HostsUpcalls = Required<Pick<MeshViewDeps, 'tunnelAddressOf'>>;
 
 export type HostsModuleDeps = MeshModuleDeps &
@@ -125,6 +127,7 @@ export function createHostsModule(base: HostsModuleDeps) {
       checkNoImagesLeft(view, command);
       return runner.submit(command, context);
     },
+    activateFeatures: (writes) => features.activationsFor(writes),
   };
 
   return {

@@ -1,5 +1,7 @@
 import { Emitter } from '../lib/emitter.ts';
+import type { WithExtensions } from '../lib/extensions.ts';
 import { counter } from '../lib/module.ts';
+import { relayRoutes } from './extension-points.ts';
 import { type MeshListener, MeshService } from './mesh-service.ts';
 import { Relay } from './worker/relay.ts';
 import { WorkerMesh, type WorkerMeshDeps } from './worker/worker-mesh.ts';
@@ -23,7 +25,7 @@ export class MeshEvents {
 }
 
 /** Creates this member's side of the mesh. The `hosts` module starts the transport, because it knows who may connect. */
-export function createMeshModule(deps: MeshModuleDeps) {
+export function createMeshModule(deps: MeshModuleDeps & WithExtensions) {
   const { transport } = deps;
   const mesh = deps.isWorkerHost ? new WorkerMesh(deps) : new MeshService(deps);
   const events = new MeshEvents();
@@ -43,7 +45,11 @@ export function createMeshModule(deps: MeshModuleDeps) {
       }
     };
   return {
-    services: { mesh, meshEvents: events, relay: new Relay(transport, deps.clock) },
+    services: {
+      mesh,
+      meshEvents: events,
+      relay: new Relay(transport, deps.clock, () => deps.extensions.one(relayRoutes)),
+    },
     metrics: [
       counter('shoal_mesh_handler_errors_total', 'Changes in the mesh on which a module failed', () => errors.count),
       counter('shoal_transport_sent_bytes_total', 'Bytes sent to other agents', () => transport.stats().sentBytes),

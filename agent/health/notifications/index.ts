@@ -1,5 +1,7 @@
 import type { NotificationChannel } from '../../../protocol/schemas/health/notification.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { hostReport } from '../../workloads/runtime/extension-points.ts';
 import { HostMonitor, type HostMonitorDeps } from './alerts/host-monitor.ts';
 import { listAlerts } from './alerts/list-alerts.ts';
 import { alertRoutes } from './alerts/routes.ts';
@@ -21,6 +23,7 @@ export const notificationsModule = {
   records: [channelRecords, smtpRecord, heartbeatRecord, deliveryRecords, silenceRecords],
   commands: [...channelCommands, ...silenceCommands],
   routes: [alertRoutes, silenceRoutes, notificationRoutes, notificationSettingsRoutes],
+  adds: { alertReport: hostReport('alerts') },
 };
 
 export type NotificationsAdapters = Pick<ChannelsDeps, 'postWebhook' | 'sendMail'>;
@@ -36,9 +39,12 @@ export function createNotificationsModule(deps: Omit<NotifierDeps, 'send'> & Cha
     list: () => activeSilences(catalogViewOf(deps.catalog), deps.clock.nowMs()),
   };
   const monitor = new HostMonitor(deps);
+  const adds: Implementations<typeof notificationsModule.adds> = {
+    alertReport: () => monitor.report,
+  };
   return {
-    services: { alertReport: () => monitor.report },
     api: { ...api, notifications, silences, alerts: () => listAlerts(deps) },
+    adds,
     stop: () => notifier.stop(),
     init: () => monitor.load(),
   };

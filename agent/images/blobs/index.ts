@@ -6,30 +6,28 @@ import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { hostIntentRecords } from '../../foundation/hosts/records.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
+import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import { counter } from '../../foundation/lib/module.ts';
 import { isNewRun } from '../../foundation/mesh/core/membership/liveness.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
 import { transfersCall } from './blob-calls.ts';
 import { BlobPeers } from './blob-peers.ts';
 import type { Blobs, TransferStats } from './blobs.ts';
+import { blobBucket, blobOrigin, blobReferences, keptBlobs, workerReadRule } from './extension-points.ts';
 import { HeldTickets } from './held-tickets.ts';
 import { PrivateBlobs } from './private-blobs.ts';
 import { hiddenBlobRecords } from './records.ts';
 import { LocalBlobIndex } from './replication/local-blob-index.ts';
-import { ReplicaReconciler, type ReplicaReconcilerDeps } from './replication/replica-reconciler.ts';
+import { ReplicaReconciler } from './replication/replica-reconciler.ts';
 import { Replication } from './replication/replication.ts';
 import { UsageReporter } from './replication/usage-reporter.ts';
 import { Swarm } from './swarm/swarm.ts';
-import { TrackerService, type TrackerServiceDeps } from './swarm/tracker-service.ts';
+import { TrackerService } from './swarm/tracker-service.ts';
 import { WorkerReads } from './worker-reads.ts';
 
 export const blobsModule = { records: [hiddenBlobRecords] };
 
-/** What this module needs from `images`. These functions are not called before the agent starts. */
-export type BlobsUpcalls = Pick<ReplicaReconcilerDeps, 'blobReferences' | 'blobBucket'> &
-  Pick<TrackerServiceDeps, 'originOf'>;
-
-interface BlobsModuleDeps extends BlobsUpcalls, MeshModuleDeps, MeshServices, CatalogServices, HostsServices {
+interface BlobsModuleDeps extends WithExtensions, MeshModuleDeps, MeshServices, CatalogServices, HostsServices {
   readonly hostId: HostId;
   readonly blobs: Blobs;
   readonly hostRecordChanged: () => void;
@@ -44,9 +42,16 @@ const transferCounters: readonly (readonly [name: string, help: string, field: k
 
 /** Creates peer-to-peer transfer, replication and private blobs, on top of this host's blob store. */
 export function createBlobsModule(deps: BlobsModuleDeps) {
-  const { blobs, catalog, calls, mesh, transport } = deps;
+  const { blobs, catalog, calls, mesh, transport, extensions } = deps;
   const peers = new BlobPeers(deps);
-  const common = { ...deps, log: deps.log.child({ part: 'images' }), peers, changed: deps.hostRecordChanged };
+  const common = {
+    ...deps,
+    log: deps.log.child({ part: 'images' }),
+    peers,
+    changed: deps.hostRecordChanged,
+    blobReferences: () => extensions.one(blobReferences),
+    blobBucket: () => extensions.one(blobBucket),
+  };
   const usage = new UsageReporter(common);
   const localIndex = new LocalBlobIndex(common);
   const pieceArrived = new Emitter<[]>();
@@ -59,11 +64,15 @@ export function createBlobsModule(deps: BlobsModuleDeps) {
     heldBytes: (digest) => localIndex.sizeOf(digest),
     onPiece: () => pieceArrived.emit(),
   });
-  const tracker = new TrackerService({ ...common, swarm });
+  const tracker = new TrackerService({
+    ...common,
+    swarm,
+    originOf: (repository) => extensions.one(blobOrigin)(repository),
+  });
   const replication = new Replication({ ...common, localIndex, swarm });
-  const privateBlobs = new PrivateBlobs({ ...common, replication, swarm });
+  const privateBlobs = new PrivateBlobs({ ...common, replication, swarm, lookups: () => extensions.all(keptBlobs) });
   const replicas = new ReplicaReconciler({ ...common, localIndex, replication, privateBlobs });
-  const workerReads = new WorkerReads({ ...common, records, localIndex, swarm, pieceArrived });
+  new WorkerReads({ ...common, records, localIndex, swarm, pieceArrived, rules: () => extensions.all(workerReadRule) });
   const onRemoved = (digest: Digest): void => {
     localIndex.removed(digest);
     swarm.removed(digest);
@@ -85,7 +94,6 @@ export function createBlobsModule(deps: BlobsModuleDeps) {
   return {
     services: {
       meshBlobs: { peers, localIndex, swarm, replication, replicas, usage, pieceArrived, onRemoved, heldTickets },
-      workerReads,
       privateBlobs,
     },
     metrics: transferCounters.map(([name, help, field]) =>

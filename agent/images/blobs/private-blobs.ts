@@ -23,6 +23,8 @@ export interface PrivateBlobsDeps {
   readonly steward: Pick<Steward, 'change'>;
   readonly replication: Replication;
   readonly swarm: Pick<Swarm, 'download' | 'progressOf'>;
+  /** Returns the implementations of `keptBlobs`. */
+  readonly lookups: () => readonly (() => ReadonlyMap<Digest, number>)[];
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -30,7 +32,6 @@ export interface PrivateBlobsDeps {
 /** Stores the blobs of a later module. They are replicated like pushed layers, but the registry treats them as absent. */
 export class PrivateBlobs {
   readonly #deps: PrivateBlobsDeps;
-  readonly #lookups: (() => ReadonlyMap<Digest, number>)[] = [];
   #parts: ReadonlyMap<Digest, number>[] = [];
   #kept = new Map<Digest, number>();
 
@@ -38,14 +39,9 @@ export class PrivateBlobs {
     this.#deps = deps;
   }
 
-  /** Adds a function that returns blobs to keep, with their sizes. It is called often, and must return the same map until that changes. */
-  keep(lookup: () => ReadonlyMap<Digest, number>): void {
-    this.#lookups.push(lookup);
-  }
-
   /** Returns the blobs to keep, with their sizes. It is the same map until they change. */
   kept(): ReadonlyMap<Digest, number> {
-    const parts = this.#lookups.map((lookup) => lookup());
+    const parts = this.#deps.lookups().map((lookup) => lookup());
     if (parts.some((part, index) => part !== this.#parts[index]))
       this.#kept = new Map(parts.flatMap((part) => [...part]));
     this.#parts = parts;

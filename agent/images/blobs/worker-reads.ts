@@ -24,7 +24,7 @@ const READS_PER_WORKER_MAX = 8;
 type ReadRequest = RequestOf<typeof readStream>;
 
 /** Returns a blob if the worker may read it. Its size must come from the catalog. */
-type ReadRule = (worker: HostId, request: ReadRequest) => DownloadRequest | undefined;
+export type ReadRule = (worker: HostId, request: ReadRequest) => DownloadRequest | undefined;
 
 interface WorkerReadsDeps {
   readonly blobs: Pick<Blobs, 'readPiece' | 'touch'>;
@@ -33,12 +33,12 @@ interface WorkerReadsDeps {
   readonly localIndex: Pick<LocalBlobIndex, 'sizeOf'>;
   readonly swarm: Pick<Swarm, 'download'>;
   readonly pieceArrived: Emitter<[]>;
+  readonly rules: () => readonly ReadRule[];
 }
 
 /** On a member, streams to workers the blobs that a rule allows, while they may still be arriving here. */
 export class WorkerReads {
   readonly #deps: WorkerReadsDeps;
-  readonly #rules: ReadRule[] = [];
   readonly #limit = new SharedLimit('worker-downloads', READS_MAX, { perUser: READS_PER_WORKER_MAX });
 
   constructor(deps: WorkerReadsDeps) {
@@ -52,13 +52,10 @@ export class WorkerReads {
     );
   }
 
-  /** Lets workers read more blobs. On a worker, the registry and `PrivateBlobs.open` then get them. */
-  allow(rule: ReadRule): void {
-    this.#rules.push(rule);
-  }
-
   #find(worker: HostId, request: ReadRequest): DownloadRequest | undefined {
-    return this.#rules.reduce<DownloadRequest | undefined>((found, rule) => found ?? rule(worker, request), undefined);
+    return this.#deps
+      .rules()
+      .reduce<DownloadRequest | undefined>((found, rule) => found ?? rule(worker, request), undefined);
   }
 
   async *#read(worker: HostId, request: ReadRequest, signal: AbortSignal): AsyncGenerator<Uint8Array> {

@@ -5,10 +5,14 @@ import type { CommandTable } from '../../foundation/catalog/core/command.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
+import { operationPresenter } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import type { UsersServices } from '../../foundation/users/index.ts';
+import { containerImages } from '../../workloads/runtime/extension-points.ts';
 import type { RuntimeServices } from '../../workloads/runtime/index.ts';
+import { blobBucket, blobOrigin, blobReferences, workerReadRule } from '../blobs/extension-points.ts';
 import type { BlobsServices } from '../blobs/index.ts';
 import type { ImagesApi } from './api.ts';
 import { imageCommands } from './commands.ts';
@@ -64,6 +68,14 @@ export const registryModule = {
     bucketRoutes,
     replicationRoutes,
   ],
+  adds: {
+    operationPresenter,
+    containerImages,
+    blobReferences,
+    blobBucket,
+    blobOrigin,
+    pulledLayers: workerReadRule,
+  },
 };
 
 /** What the images module needs from the machine and from the agent's configuration. */
@@ -105,20 +117,28 @@ export function createRegistryModule(deps: RegistryModuleDeps) {
   });
   defineImageOperations(deps);
   defineTagConflictResolver(deps);
-  deps.presentOperations((record, hasSteps) => {
-    if (!isImageOperation(record)) return undefined;
-    const operation = composeImageOperation(
-      record,
-      (hostId) => view.host(hostId),
-      view.stewardOf(imageSettingsRecord.key()),
-    );
-    return hasSteps ? operation : { ...operation, steps: [] };
-  });
   const api: ImagesApi = { images: images.platform, imageBucket: images.bucketViews, replications: images.replicator };
+  const adds: Implementations<typeof registryModule.adds> = {
+    operationPresenter: (record, hasSteps) => {
+      if (!isImageOperation(record)) return undefined;
+      const operation = composeImageOperation(
+        record,
+        (hostId) => view.host(hostId),
+        view.stewardOf(imageSettingsRecord.key()),
+      );
+      return hasSteps ? operation : { ...operation, steps: [] };
+    },
+    containerImages: images,
+    blobReferences: images.metadata,
+    blobBucket: images.bucket,
+    blobOrigin: (repository) => images.upstreamConfigs.of(repository),
+    pulledLayers: images.workerPulls.readRule,
+  };
 
   return {
     services: { images },
     api,
+    adds,
     init: () => images.registry.start(),
     stop: () => images.stop(),
   };

@@ -14,7 +14,7 @@ import { defineCall } from '../../foundation/mesh/define-call.ts';
 import { Tickets } from '../blobs/blob-calls.ts';
 import type { BlobPeers } from '../blobs/blob-peers.ts';
 import type { HeldTickets } from '../blobs/held-tickets.ts';
-import type { WorkerReads } from '../blobs/worker-reads.ts';
+import type { ReadRule } from '../blobs/worker-reads.ts';
 import { blobsOf, reachedFrom } from './core/sizes.ts';
 import type { ImageMetadata } from './image-metadata.ts';
 import type { RegistryBackend } from './registry-backend.ts';
@@ -34,7 +34,6 @@ export interface WorkerPullsDeps {
   readonly clock: Clock;
   readonly images: Pick<ImageMetadata, 'manifest' | 'isPrivate'>;
   readonly peers: Pick<BlobPeers, 'uplink'>;
-  readonly workerReads: WorkerReads;
   readonly heldTickets: HeldTickets;
   readonly registry: () => Pick<RegistryBackend, 'manifest'>;
   /** Returns the versions of the replicas that are assigned to a worker. */
@@ -49,7 +48,7 @@ export class WorkerPulls {
 
   constructor(deps: WorkerPullsDeps) {
     this.#deps = deps;
-    const { calls, images, workerReads } = deps;
+    const { calls, images } = deps;
     calls.serve(
       manifestCall,
       async ({ repository, digest }, { from, signal }) => {
@@ -65,13 +64,15 @@ export class WorkerPulls {
           this.#manifests(from, repository, tickets).some(({ manifests }) => manifests.some(isOf(digest))),
       },
     );
-    workerReads.allow((worker, { repository, digest, tickets = [] }) => {
-      if (repository === undefined || images.isPrivate(digest)) return undefined;
-      const blob = this.#manifests(worker, repository, tickets).flatMap(blobsOf).find(isOf(digest));
-      const origin = upstreamOf(repository) === undefined ? undefined : repository;
-      return blob && { digest, sizeBytes: blob.sizeBytes, repository, origin };
-    });
   }
+
+  /** Lets a worker read the blobs of the images that it may pull. */
+  readonly readRule: ReadRule = (worker, { repository, digest, tickets = [] }) => {
+    if (repository === undefined || this.#deps.images.isPrivate(digest)) return undefined;
+    const blob = this.#manifests(worker, repository, tickets).flatMap(blobsOf).find(isOf(digest));
+    const origin = upstreamOf(repository) === undefined ? undefined : repository;
+    return blob && { digest, sizeBytes: blob.sizeBytes, repository, origin };
+  };
 
   /** On a member, returns a ticket with which one worker can pull a resolved image through any member, for a limited time. */
   issueTicket(worker: HostId, image: string, durationMs: number): string {

@@ -6,9 +6,11 @@ import type { AccessServices } from '../../foundation/access/index.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { OpenFolder } from '../../foundation/lib/folder.ts';
 import { counter, gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
 import type { IngressAdapters, IngressServices } from '../../traffic/ingress/index.ts';
+import { beforeContainerRemoval, containerLogs } from '../../workloads/runtime/extension-points.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
 import { createAccessLogs } from './access/access-logs.ts';
 import type { LogsApi, LogTarget, StackLogTarget } from './api.ts';
@@ -31,6 +33,10 @@ export const logsModule = {
   records: [logForwardRecords],
   commands: logCommands,
   routes: [logRoutes, accessLogRoutes, logForwardRoutes],
+  adds: {
+    saveLastLines: beforeContainerRemoval,
+    containerLogs,
+  },
 };
 
 /** Access logs have their own part of the history, so that a flood of requests cannot push out the logs of containers. */
@@ -69,14 +75,6 @@ export function createLogsModule(deps: LogsModuleDeps) {
     { ...logStorage, maxBytes: accessBytes },
   );
   const sources = deps.logSources && new LogSources({ ...deps, ...deps.logSources, sink: history.writer });
-
-  deps.beforeContainerRemoval(async (identity, engineId, extra) => {
-    const { containerId: id, stack, app, appUid, replica, version } = identity;
-    const name = containerKey(identity.name, extra);
-    const container = { id, name, stack, app, appUid, replica, version, ...(extra && { extra }) };
-    if (extra === undefined) await sources?.finish(identity);
-    await Promise.all([history.collector.finish(container, engineId), forwarding.finish(container, engineId)]);
-  });
 
   const containersOf = (target: LogTarget | StackLogTarget): readonly Container[] => {
     if ('container' in target) return [view.container(target.container) ?? []].flat();
@@ -144,10 +142,21 @@ export function createLogsModule(deps: LogsModuleDeps) {
     accessLog: (options, signal) => access.reader.read(options, signal),
     forwards: new MeshForwards({ ...deps, own: forwarding }),
   };
+  const adds: Implementations<typeof logsModule.adds> = {
+    saveLastLines: async (identity, engineId, extra) => {
+      const { containerId: id, stack, app, appUid, replica, version } = identity;
+      const name = containerKey(identity.name, extra);
+      const container = { id, name, stack, app, appUid, replica, version, ...(extra && { extra }) };
+      if (extra === undefined) await sources?.finish(identity);
+      await Promise.all([history.collector.finish(container, engineId), forwarding.finish(container, engineId)]);
+    },
+    containerLogs: sources,
+  };
 
   return {
-    services: { logs: api, containerLogs: sources },
+    services: { logs: api },
     api,
+    adds,
     metrics: [
       ...forwardingMetrics(forwarding),
       counter(

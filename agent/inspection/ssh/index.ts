@@ -23,7 +23,7 @@ export type SshAdapters = Pick<PortForwardsDeps, 'portDialer'>;
 type SshModuleDeps = ContainerGateDeps &
   HostKeyDeps &
   Omit<PortForwardsDeps, 'gate'> &
-  Pick<SshBackend, 'shells' | 'containerFiles' | 'log'>;
+  Pick<SshBackend, 'containerFiles' | 'log'> & { readonly platform: Pick<SshBackend, 'shells'> };
 
 /** Creates the services behind SSH and port forwarding. The daemon starts the listener. */
 export function createSshModule(deps: SshModuleDeps) {
@@ -33,6 +33,7 @@ export function createSshModule(deps: SshModuleDeps) {
   const portForwards = new PortForwards({ ...deps, gate });
   const ssh: SshBackend = {
     ...deps,
+    shells: deps.platform.shells,
     gate,
     hostKey,
     portForwards,

@@ -29,8 +29,6 @@ export type BuildsModuleDeps = BuildsAdapters &
   Pick<RegistryModuleDeps, 'acquireNamespace'> &
   UploadedContextsDeps & {
     readonly blobs: Blobs;
-    /** Checks for the grant `unconfined-builds`, which belongs to the later `teams` module. */
-    readonly mayBuildUnconfined: (view: CatalogView, team: string, cluster: string) => boolean;
   };
 
 export type BuildsDeps = BuildsModuleDeps & { readonly records: CatalogView; readonly uploads: UploadedContexts };

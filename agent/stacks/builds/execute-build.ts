@@ -15,6 +15,7 @@ import { imageTag } from './core/image-tag.ts';
 import { cacheSourceOf } from './core/queue.ts';
 import { buildActor, refuseLogin, refuseSettings } from './core/rights.ts';
 import type { BuildsDeps } from './deps.ts';
+import { mayBuildUnconfined } from './extension-points.ts';
 import { readSecrets, remoteOf } from './git-remote.ts';
 import { hashSource } from './input-hashes.ts';
 import { detectUpload } from './source/detect-upload.ts';
@@ -37,14 +38,11 @@ async function checkRights({ records, clock }: BuildsDeps, build: Build, signal:
 }
 
 /** A preview uses no grants. A push never has a mesh admin's rights, even if the stack has no team. */
-function isUnconfined(
-  { records, mayBuildUnconfined }: BuildsDeps,
-  { stack, cluster, definition, source }: Build,
-): boolean {
+function isUnconfined({ records, extensions }: BuildsDeps, { stack, cluster, definition, source }: Build): boolean {
   const team = ownerOf(records, 'stack', stack);
   if (previewParentOf(records, stack) !== undefined) return false;
   if (team === undefined) return source.type === 'upload' || definition !== undefined;
-  return mayBuildUnconfined(records, team, cluster);
+  return extensions.one(mayBuildUnconfined)(records, team, cluster);
 }
 
 /** The parts of a job that do not depend on its source. */

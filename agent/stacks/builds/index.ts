@@ -5,6 +5,7 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandCheck, commandHandler } from '../../foundation/catalog/extension-points.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { keptBlobs } from '../../images/blobs/extension-points.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { BuildsApi } from './api.ts';
 import { BuildController } from './build-controller.ts';
@@ -35,6 +36,7 @@ export const buildsModule = {
     gitUrlValid: commandCheck('build-definition.put'),
     secretNotInUse: commandCheck('secret.delete'),
     stackHasNoDefinitions: commandCheck('stack.discard'),
+    keptContexts: keptBlobs,
   },
 };
 
@@ -90,6 +92,7 @@ export function createBuildsModule(base: BuildsModuleDeps) {
       const name = definitionsOf(stack)[0]?.name;
       if (name !== undefined) throw new ShoalError('conflict', msg('builds.stack-not-empty', { stack, name }));
     },
+    keptContexts: () => deps.uploads.keptBlobs(),
   };
 
   return { api, stop: () => runner.stop(), adds };

@@ -3,6 +3,7 @@ import type { StackApp, StackNotice } from '../../../protocol/schemas/stacks/sta
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { notice } from './core/draft.ts';
 import type { StacksDeps } from './deps.ts';
+import { isDeployedByBuild } from './extension-points.ts';
 import { latestStackApps } from './stored-changes.ts';
 
 /**
@@ -17,7 +18,7 @@ export function reviewBuiltImage(
 ): { readonly notice: StackNotice; readonly kept?: StackApp & { readonly imageInFile: string } } | undefined {
   const { name, spec, at } = app;
   if (deployed?.resolvedImage === undefined || deployed.spec.image === spec.image) return undefined;
-  if (!deps.isDeployedByBuild(deps.records, stack, name, deployed.resolvedImage)) return undefined;
+  if (!deps.extensions.one(isDeployedByBuild)(deps.records, stack, name, deployed.resolvedImage)) return undefined;
   const { image } = deployed.spec;
   const last = latestStackApps(deps, stack).find((each) => each.name === name);
   if ((last?.imageInFile ?? last?.spec.image) !== spec.image)

@@ -1,4 +1,3 @@
-import type { StackDocument } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { JobsApi } from '../../inspection/jobs/api.ts';
 import type { LogsApi } from '../../inspection/logs/api.ts';
@@ -19,10 +18,6 @@ export type DeploysModuleDeps = AppsModuleDeps &
     /** Returns the hosts that machine pools could add. That module is created later. */
     readonly newMachines?: () => readonly HostView[];
     readonly seeds: Pick<Seeds, 'compare'>;
-    /** Checks whether a resolved image of an app comes from a build definition. The `builds` module provides it. */
-    readonly isDeployedByBuild: (view: CatalogView, stack: string, app: string, image: string) => boolean;
-    /** Lists what a stack uses beyond its own stack. The later `teams` module provides it. */
-    readonly needsOfStack: (view: CatalogView, stack: string, document: StackDocument) => string[];
   };
 
 export type StacksDeps = DeploysModuleDeps & { readonly records: CatalogView };

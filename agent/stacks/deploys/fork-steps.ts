@@ -8,8 +8,3 @@ export interface ForkSteps {
   /** Deletes everything in the stack of a fork. @throws ShoalError that says what is left */
   remove(run: Execution): Promise<void>;
 }
-
-export function unconnectedForkSteps(): ForkSteps {
-  const fail = () => Promise.reject(new Error('the forks module is not connected'));
-  return { copyData: fail, remove: fail };
-}

@@ -2,13 +2,13 @@ import { isStackOperation } from '../../../protocol/schemas/foundation/operation
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandCheck, commandPreparation } from '../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { operationPresenter } from '../../foundation/operations/extension-points.ts';
 import type { StacksApi } from './api.ts';
 import { checkNotDeploying, checkNotEdited } from './check-edits.ts';
 import { checkReleaseCommandNotSkipped } from './check-release-command.ts';
 import { stackCommands } from './commands.ts';
 import { withGitStacks } from './core/push-states.ts';
 import type { DeploysModuleDeps } from './deps.ts';
-import { unconnectedForkSteps } from './fork-steps.ts';
 import { diffRevision, diffStacks, listOverrides } from './overrides.ts';
 import { dependenciesOf, presentOperation, presentStack } from './present.ts';
 import { chunkRecords, deployStateRecords, settingsRecords } from './records.ts';
@@ -26,6 +26,7 @@ export const deploysModule = {
     releaseNotSkipped: commandCheck('app.deploy'),
     stackNotEdited: commandCheck('stack.deploy'),
     stackNotDeploying: commandPreparation,
+    operationPresenter,
   },
 };
 
@@ -33,9 +34,7 @@ export const deploysModule = {
 export function createDeploysModule(base: DeploysModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const planner = new StackPlanner(deps);
-  const forkSteps = unconnectedForkSteps();
-  defineStackControllers(deps, forkSteps);
-  deps.presentOperations((record) => (isStackOperation(record) ? presentOperation(deps, record) : undefined));
+  defineStackControllers(deps);
   const api: StacksApi = {
     stacks: {
       list: () =>
@@ -64,6 +63,7 @@ export function createDeploysModule(base: DeploysModuleDeps) {
     releaseNotSkipped: (command) => checkReleaseCommandNotSkipped(deps, command),
     stackNotEdited: (command) => checkNotEdited(deps, command),
     stackNotDeploying: async (command, context) => checkNotDeploying(deps, command, context),
+    operationPresenter: (record) => (isStackOperation(record) ? presentOperation(deps, record) : undefined),
   };
-  return { services: { forkSteps, dependenciesOfApp, needsOfStack: deps.needsOfStack }, api, adds };
+  return { services: { dependenciesOfApp }, api, adds };
 }

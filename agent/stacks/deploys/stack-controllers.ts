@@ -9,14 +9,14 @@ import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import { runningOperationOf, superseding, timeToLiveMs } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { Execution, Interrupted } from './execution.ts';
-import type { ForkSteps } from './fork-steps.ts';
+import { forkSteps } from './extension-points.ts';
 import { performPhase } from './phases.ts';
 import { deployStateRecords } from './records.ts';
 
 const RETRY_MS = 1_000;
 
 /** Performs the operations of stacks, and removes those whose time to live has passed. The key is the name of a stack. */
-export function defineStackControllers(deps: StacksDeps, forks: ForkSteps): void {
+export function defineStackControllers(deps: StacksDeps): void {
   const { controllers, runningOperations, hostChanges, catalog, records } = deps;
   const executions = new Map<StackOperationRecord, Execution>();
   const temporary = new RecordIndex(catalog, deployStateRecords.prefix(), ({ name, expiresAt }) =>
@@ -46,7 +46,7 @@ export function defineStackControllers(deps: StacksDeps, forks: ForkSteps): void
       const execution = new Execution(deps, operation, signal);
       executions.set(operation, execution);
       try {
-        await performPhase(execution, forks);
+        await performPhase(execution, deps.extensions.one(forkSteps));
         return { requeueAfterMs: 0 };
       } catch (error) {
         const cause = error instanceof Interrupted ? error.cause : error;

@@ -5,23 +5,29 @@ import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { defineCall, NoFields, QUERY_MS } from '../../foundation/mesh/define-call.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
 import { isIngressHost } from '../../traffic/ingress/core/route-table.ts';
+import { sleepers } from '../../traffic/ingress/extension-points.ts';
 import type { IngressAdapters, IngressServices } from '../../traffic/ingress/index.ts';
 import { UnitActivitySchema } from '../../traffic/ingress/nginx-responses.ts';
+import type { NetworkServices } from '../../traffic/network/index.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import { httpRoutesOf, keyOf, type Unit } from './core/units.ts';
 import { SleepController } from './sleep-controller.ts';
 import { SleepingApps } from './sleeping-apps.ts';
 
-export const sleepModule = {};
+export const sleepModule = {
+  adds: { sleepers },
+};
 
 export type SleepModuleDeps = MeshModuleDeps &
   MeshServices &
   CatalogServices &
   EventsServices &
   HostsServices &
+  NetworkServices &
   IngressAdapters &
   IngressServices;
 
@@ -33,7 +39,7 @@ const wakeCall = defineCall('sleep.wake', { ...named, response: NoFields });
 export function createSleepModule(deps: SleepModuleDeps) {
   const { calls, view, proxy, routeTable } = deps;
   const apps = new SleepingApps(deps.catalog);
-  deps.followSleepers(() => apps.sleepers(), apps.changed);
+  apps.changed.on(() => deps.network.wake());
 
   /** A dead host counts as silent, because its proxy may keep serving requests while its agent is down. */
   function askProxies(unit: Unit) {
@@ -72,8 +78,8 @@ export function createSleepModule(deps: SleepModuleDeps) {
     name: 'held-requests',
     watches: [watch(apps.changed)],
     async reconcile(_key, signal) {
-      const sleepers = apps.sleepers().values();
-      if (!sleepers.some(({ isClosed, waking }) => isClosed || waking.length > 0)) return;
+      const asleep = apps.sleepers().values();
+      if (!asleep.some(({ isClosed, waking }) => isClosed || waking.length > 0)) return;
       try {
         for (const name of await proxy.takeWanted(signal)) wake(name);
         return { requeueAfterMs: 0 };
@@ -84,5 +90,8 @@ export function createSleepModule(deps: SleepModuleDeps) {
       }
     },
   });
-  return {};
+  const adds: Implementations<typeof sleepModule.adds> = {
+    sleepers: () => apps.sleepers(),
+  };
+  return { adds };
 }

@@ -7,7 +7,9 @@ import { commandCheck, commandHandler } from '../../foundation/catalog/extension
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
+import { keptBlobs } from '../../images/blobs/extension-points.ts';
 import { currentCopy } from '../volumes/core/copies.ts';
+import { volumeDetails, volumeTask } from '../volumes/extension-points.ts';
 import type { VolumesServices } from '../volumes/index.ts';
 import type { SnapshotsApi } from './api.ts';
 import { snapshotCommands } from './commands.ts';
@@ -29,6 +31,10 @@ export const snapshotsModule = {
     authorizeExec: commandHandler('snapshot.create', 'snapshot.schedule'),
     hostIsUp: commandCheck('snapshot.create'),
     stackHasNoSnapshots: commandCheck('stack.discard'),
+    takeSnapshot: volumeTask('volume-snapshot'),
+    restoreSnapshot: volumeTask('volume-restore'),
+    keptSnapshots: keptBlobs,
+    lastSnapshot: volumeDetails,
   },
 };
 
@@ -46,9 +52,7 @@ export function createSnapshotsModule(deps: SnapshotsModuleDeps) {
   const records = catalogViewOf(deps.catalog);
   const store = new SnapshotStore(deps);
   const seeds = new Seeds(deps, store);
-  deps.volumeTasks.register('volume-snapshot', (context) => snapshotTask({ ...deps, store }, context));
-  deps.volumeTasks.register('volume-restore', (context) => restoreTask({ ...deps, store }, seeds, context));
-  provideLookups(deps);
+  const index = indexSnapshots(deps);
   runSchedules(deps);
   const adds: Implementations<typeof snapshotsModule.adds> = {
     authorizeExec: (command, context) => {
@@ -65,12 +69,19 @@ export function createSnapshotsModule(deps: SnapshotsModuleDeps) {
       const count = snapshotsOf(records, stack).length;
       if (count > 0) throw new ShoalError('conflict', msg('snapshots.stack-not-empty', { stack, count }));
     },
+    takeSnapshot: (context) => snapshotTask({ ...deps, store }, context),
+    restoreSnapshot: (context) => restoreTask({ ...deps, store }, seeds, context),
+    keptSnapshots: () => index().blobs,
+    lastSnapshot: (stack, name) => {
+      const lastSnapshotAt = index().latest.get(`${stack}/${name}`);
+      return lastSnapshotAt === undefined ? {} : { lastSnapshotAt };
+    },
   };
   return { services: { seeds, snapshotStore: store }, api: createApi(deps, store), adds };
 }
 
-/** Tells earlier modules which blobs to keep, and when each volume's last snapshot was taken. */
-function provideLookups({ catalog, privateBlobs, setLastSnapshotLookup }: SnapshotsModuleDeps): void {
+/** Returns a function that says which blobs to keep, and when each volume's last snapshot was taken. */
+function indexSnapshots({ catalog }: SnapshotsModuleDeps) {
   const build = () => {
     const all = snapshotsOf(catalogViewOf(catalog));
     return {
@@ -81,15 +92,13 @@ function provideLookups({ catalog, privateBlobs, setLastSnapshotLookup }: Snapsh
     };
   };
   let cached: ReturnType<typeof build> | undefined;
-  const index = () => {
-    cached ??= build();
-    return cached;
-  };
   catalog.onChange((keys) => {
     if (keys.some(snapshotRecords.owns)) cached = undefined;
   });
-  privateBlobs.keep(() => index().blobs);
-  setLastSnapshotLookup((stack, name) => index().latest.get(`${stack}/${name}`));
+  return () => {
+    cached ??= build();
+    return cached;
+  };
 }
 
 /** A part of the uploads that the blob store allows. */

@@ -6,6 +6,7 @@ import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
 import { readVolume } from '../volumes/core/copies.ts';
+import { canStartOnCopy, volumeDetails, volumeTask } from '../volumes/extension-points.ts';
 import { copyRecords } from '../volumes/records.ts';
 import type { StandbysApi } from './api.ts';
 import { AutoFailover } from './auto-failover.ts';
@@ -25,7 +26,13 @@ import { Witness } from './witness.ts';
 export const standbysModule = {
   commands: standbyCommands,
   routes: [standbyRoutes],
-  adds: { failoverIsPossible: commandCheck('volume.failover'), oldHostIsUp: commandCheck('volume-copy.convert') },
+  adds: {
+    failoverIsPossible: commandCheck('volume.failover'),
+    oldHostIsUp: commandCheck('volume-copy.convert'),
+    failOver: volumeTask('volume-failover'),
+    hasLease: canStartOnCopy,
+    standbyStatus: volumeDetails,
+  },
 };
 
 /** Creates the services that keep standby copies of volumes on other hosts, and fail over to them. */
@@ -37,7 +44,6 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
   new StandbySender(context, receiver);
   if (context.isWorkerHost) serveTransfers(context, deps.forStandbys.stepServer);
   else new AutoFailover(context, receiver, new Witness(context));
-  deps.volumeTasks.register('volume-failover', failoverTask(context, receiver));
 
   const describe = (set: StandbySet, name: string): StandbyStatus => {
     const ageMsOf = (takenAt: string) => elapsedMs(clock, takenAt);
@@ -45,13 +51,6 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
     if (set.isAutomatic || !leases.isUnconfirmed(set)) return status;
     return { ...status, ...toDetail(msg('standbys.unconfirmed', { volume: keyOf(set), host }), 1_024) };
   };
-  deps.forStandbys.connect(
-    (copy) => leases.mayStart(copy),
-    (stack, name) => {
-      const set = setOf(stack, name);
-      return set && describe(set, name);
-    },
-  );
   const api: StandbysApi = {
     standbys: {
       problems: () =>
@@ -78,6 +77,12 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
       const copy = records.get(copyRecords.key(stack, volume, id));
       if (copy !== undefined && (stateOf(copy.hostId) === 'down' || !view.isHost(copy.hostId)))
         throw new ShoalError('conflict', msg('standbys.old-copy-unavailable', { host: copy.hostName }));
+    },
+    failOver: failoverTask(context, receiver),
+    hasLease: (copy) => leases.mayStart(copy),
+    standbyStatus: (stack, name) => {
+      const set = setOf(stack, name);
+      return set === undefined ? {} : { standby: describe(set, name) };
     },
   };
   return { api, metrics: [ageMetric(context)], init: () => leases.init(), adds };

@@ -6,14 +6,16 @@ import {
   type VolumeOperation,
   type VolumeOperationRecord,
 } from '../../../protocol/schemas/foundation/operation.ts';
-import type { StandbyStatus, VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
-import { commandCheck, commandHandler } from '../../foundation/catalog/extension-points.ts';
+import type { Volume } from '../../../protocol/schemas/storage/volume.ts';
+import { commandCheck, commandHandler, extraWrites } from '../../foundation/catalog/extension-points.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { operationPresenter } from '../../foundation/operations/extension-points.ts';
 import type { VolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
 import { versionRecords } from '../../workloads/apps/records.ts';
 import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
 import type { ContainerVolumes } from '../../workloads/runtime/container-volumes.ts';
+import { containerVolumes } from '../../workloads/runtime/extension-points.ts';
 import type { VolumesApi } from './api.ts';
 import { chooseHost, rankHosts, whyCannotStart } from './choose-host.ts';
 import { volumeCommands } from './commands.ts';
@@ -32,6 +34,7 @@ import { checkSharing, writerCommands } from './core/sharing.ts';
 import { createTask } from './create-task.ts';
 import { localDataHost } from './data-host.ts';
 import { drainVolumes } from './drain-volumes.ts';
+import { volumeDetails, volumeTask } from './extension-points.ts';
 import { LocalCopies } from './local-copies.ts';
 import { LocalPointInTime } from './local-point-in-time.ts';
 import { MoveSource } from './move-source.ts';
@@ -62,10 +65,13 @@ export const volumesModule = {
     sharingIsExplicit: commandCheck(...writerCommands),
     copyCanMove: commandCheck('volume.move'),
     stackHasNoVolumes: commandCheck('stack.discard'),
+    operationPresenter,
+    acknowledgeDeletions: extraWrites,
+    createCopy: volumeTask('volume-create', 'volume-reset'),
+    moveCopy: volumeTask('volume-move'),
+    containerVolumes,
   },
 };
-
-type LastSnapshotLookup = (stack: string, name: string) => string | undefined;
 
 /** Creates the services that track where volumes are, give them to this host's containers, and move them. */
 export function createVolumesModule(deps: VolumesModuleDeps) {
@@ -87,17 +93,10 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const stepServer = deps.isWorkerHost ? serveSteps(context, copies, local) : undefined;
   if (!deps.isWorkerHost) serveWorkerCalls(context, copyRecorder, target);
   serveRelayedTransfers(context);
-  tasks.register('volume-create', createTask(context));
-  tasks.register('volume-reset', createTask(context));
-  tasks.register('volume-move', (task) => source.run(task));
   drainVolumes(context);
   wakeApps(context);
-  deps.catalog.extendWrites((writes) => acknowledgeDeletions(records, writes));
-  deps.presentOperations((record) => (isVolumeOperation(record) ? present(context, record) : undefined));
 
-  let lastSnapshotOf: LastSnapshotLookup = () => undefined;
-  let standbyOf: (stack: string, name: string) => StandbyStatus | undefined = () => undefined;
-  const containerVolumes: ContainerVolumes = {
+  const localVolumes: ContainerVolumes = {
     mounts: (...args) => mounter.mounts(...args),
     guardStart: (...args) => guard.start(...args),
     afterRemove: ({ stack, containerId }) => reconciler.afterRemove(stack, containerId),
@@ -107,14 +106,11 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     pluginReport: () => plugins.report(),
   };
   const pluginProblemOf: PluginProblems = (driver, stack, apps) => plugins.problemOf(driver, stack, apps);
+  const withDetails = (volume: Volume): Volume =>
+    Object.assign({}, volume, ...deps.extensions.all(volumeDetails).map((read) => read(volume.stack, volume.name)));
   const api: VolumesApi = {
     volumes: {
-      list: (stack) =>
-        listVolumes(records, stateOf, pluginProblemOf, stack).map((volume) => {
-          const lastSnapshotAt = lastSnapshotOf(volume.stack, volume.name);
-          const standby = standbyOf(volume.stack, volume.name);
-          return { ...volume, ...(standby && { standby }), ...(lastSnapshotAt && { lastSnapshotAt }) };
-        }),
+      list: (stack) => listVolumes(records, stateOf, pluginProblemOf, stack).map(withDetails),
       chooseHost: (...args) => chooseHost(context, ...args),
       encryptPlugin: (...args) => encryptPlugin(deps.cipher, ...args),
       plugins: () => allowedPlugins(records).map((driver) => plugins.describe(driver)),
@@ -141,10 +137,14 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
           msg('volumes.stack-not-empty', { stack, count: names.length, volumes: names.slice(0, 5) }),
         );
     },
+    operationPresenter: (record) => (isVolumeOperation(record) ? present(context, record) : undefined),
+    acknowledgeDeletions: (writes) => acknowledgeDeletions(records, writes),
+    createCopy: createTask(context),
+    moveCopy: (task) => source.run(task),
+    containerVolumes: localVolumes,
   };
   return {
     services: {
-      containerVolumes,
       volumeLocations: placementOf(context),
       volumeTasks: tasks,
       /** Gives access to the volumes of this host, and of the workers for which it performs operations. */
@@ -153,18 +153,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       volumeHost: { write: context.write, waitUntil: context.waitUntil, stateOf },
       pointInTime,
       /** What the standbys module shares with this one. */
-      forStandbys: {
-        context,
-        copies,
-        stepServer,
-        connect(mayStart: (copy: VolumeCopy) => boolean, lookup: typeof standbyOf): void {
-          guard.addGate(mayStart);
-          standbyOf = lookup;
-        },
-      },
-      setLastSnapshotLookup(lookup: LastSnapshotLookup): void {
-        lastSnapshotOf = lookup;
-      },
+      forStandbys: { context, copies, stepServer },
     },
     api,
     adds,

@@ -8,6 +8,7 @@ import { labelKeys } from '../../workloads/runtime/labels.ts';
 import type { VolumesContext } from './context.ts';
 import { copiesOf, copyKey, isAwaitingSwitch, isHandingOver, isUsable, readVolume } from './core/copies.ts';
 import { isContainerOf, isExclusive, isSoleWriter, normalPath, usesOfAll } from './core/mounts.ts';
+import { canStartOnCopy } from './extension-points.ts';
 import type { LocalCopies } from './local-copies.ts';
 import { checkNfsVolume } from './nfs-volumes.ts';
 import type { PluginVolumes } from './plugin-volumes.ts';
@@ -36,18 +37,12 @@ export class StartGuard {
   readonly #copies: LocalCopies;
   readonly #target: Arrivals;
   readonly #plugins: PluginVolumes;
-  #mayStart: (copy: VolumeCopy) => boolean = () => true;
 
   constructor(context: VolumesContext, copies: LocalCopies, target: Arrivals, plugins: PluginVolumes) {
     this.#context = context;
     this.#copies = copies;
     this.#target = target;
     this.#plugins = plugins;
-  }
-
-  /** Makes containers wait until `mayStart` allows each of their copies. */
-  addGate(mayStart: (copy: VolumeCopy) => boolean): void {
-    this.#mayStart = mayStart;
   }
 
   async start(
@@ -71,7 +66,7 @@ export class StartGuard {
       if (copies.some((copy) => this.#copies.isHeld(copy))) return false;
       if (names.some((name) => isAwaitingSwitch(records, identity.stack, name))) return false;
       if (isWorkerHost && copies.some((copy) => isHandingOver(records, copy))) return false;
-      if (!copies.every((copy) => this.#mayStart(copy))) return false;
+      if (!this.#context.extensions.all(canStartOnCopy).every((canStart) => copies.every(canStart))) return false;
       for (const each of mounted) {
         const container = await this.#otherWriter(identity, each, signal);
         if (container === undefined) continue;

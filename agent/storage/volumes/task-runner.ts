@@ -33,23 +33,20 @@ import {
 import { whyStranded } from './core/locations.ts';
 import { mayHold } from './core/worker-volumes.ts';
 import type { DataHost } from './data-host.ts';
+import { volumeTask } from './extension-points.ts';
 import type { MoveTarget } from './move-target.ts';
 import { stewardKeyOf, volumeRecords } from './records.ts';
-import type { TaskContext, TaskProgress, VolumeTask } from './volume-task.ts';
+import type { TaskContext, TaskProgress } from './volume-task.ts';
 
 const AT_ONCE_MAX = 4;
 const PROGRESS_MS = 1_000;
 /** The steward ends an operation whose host has been unreachable for this long. */
 const HOST_LOST_MS = 15_000;
 
-/** A restore from an off-site backup has its own task. */
-type Kind = VolumeOperationRecord['kind'] | 'backup-restore';
-
 /** Performs the volume operations of this host and of the workers that it acts for, and ends those of lost hosts. */
 export class TaskRunner {
   readonly #context: VolumesContext;
   readonly #hostOf: (hostId: HostId) => DataHost;
-  readonly #tasks = new Map<Kind, VolumeTask>();
   readonly #limit = new SharedLimit('volume-operations', AT_ONCE_MAX, { adminSlots: 1 });
   readonly #running = new Map<OperationId, AbortController>();
   readonly #controller: Controller;
@@ -95,10 +92,6 @@ export class TaskRunner {
       requires: ['synced', 'connected'],
       reconcile: (key) => this.#endIfHostLost(key.split('/')[1] as OperationId),
     });
-  }
-
-  register(kind: Kind, task: VolumeTask): void {
-    this.#tasks.set(kind, task);
   }
 
   /** Waits for a slot of this host's limit. Its holder must not wait for another host, which may be waiting for a slot too. */
@@ -209,7 +202,9 @@ export class TaskRunner {
     if (reason !== undefined) throw reason;
     if (!hasEffect && operation.phase !== 'pending')
       throw new ShoalError('not-ready', msg('volumes.interrupted', { host }));
-    const task = this.#tasks.get(operation.backup === undefined ? operation.kind : 'backup-restore');
+    const [task] = this.#context.extensions.all(
+      volumeTask(operation.backup === undefined ? operation.kind : 'backup-restore'),
+    );
     if (task === undefined) throw new Error(`no module performs operations of kind ${operation.kind}`);
     this.#checkHost(operation);
     const report = this.#reporter(operation.id, progress);

@@ -1,8 +1,12 @@
 import { teamRecords } from '../../foundation/access/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { canKeepDeleted, extraWrites, shareGuard, writeGuard } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
+import { eventShares } from '../../foundation/events/extension-points.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { quotaRecords } from '../../workloads/apps/records.ts';
+import { volumeQuota } from '../../workloads/runtime/extension-points.ts';
 import type { QuotasApi } from './api.ts';
 import { quotaCommands } from './commands.ts';
 import { namesByTeam } from './core/admission.ts';
@@ -24,6 +28,14 @@ export const quotasModule = {
   records: [quotaRecords, pricesRecord, usageRecords],
   commands: quotaCommands,
   routes: [quotaRoutes, usageReportRoutes, sharedLimitRoutes],
+  adds: {
+    deleteQuotas: extraWrites,
+    writeGuard,
+    shareGuard,
+    eventShares,
+    canKeepDeleted,
+    volumeQuota,
+  },
 };
 
 export type QuotasModuleDeps = CatalogServices &
@@ -34,18 +46,21 @@ export type QuotasModuleDeps = CatalogServices &
 
 /** Enforces the quotas of teams, and records what the teams use. */
 export function createQuotasModule(deps: QuotasModuleDeps) {
-  const { catalog, steward, clock } = deps;
+  const { catalog, clock } = deps;
   const imageStorage = createImageStorage(catalog, clock);
   new UsageRecorder({ ...deps, imageStorage });
   const shares = new Shares(deps);
-  steward.guardWith(new QuotaGuard(deps));
-  catalog.extendWrites((writes) => quotaDeletions(catalogViewOf(catalog), writes));
-  steward.shareWith(shares);
-  deps.events.shareWith(shares);
-  catalog.keepDeletedIf((copies) => shares.canKeepDeleted(copies));
+  const adds: Implementations<typeof quotasModule.adds> = {
+    deleteQuotas: (writes) => quotaDeletions(catalogViewOf(catalog), writes),
+    writeGuard: new QuotaGuard(deps),
+    shareGuard: shares,
+    eventShares: shares,
+    canKeepDeleted: (copies) => shares.canKeepDeleted(copies),
+    volumeQuota: (team) => catalog.get(quotaRecords.key(team))?.value.volumeBytes,
+  };
   return {
-    services: { volumeQuotaBytesOf: (team: string) => catalog.get(quotaRecords.key(team))?.value.volumeBytes },
     api: { quotas: createApi(deps, imageStorage, shares) },
+    adds,
   };
 }
 

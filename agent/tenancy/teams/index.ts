@@ -1,21 +1,28 @@
+import { canAcquire } from '../../foundation/access/extension-points.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
-import { commandCheck, commandPreparation } from '../../foundation/catalog/extension-points.ts';
+import { commandCheck, commandPreparation, extraWrites } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { mayBuildUnconfined } from '../../stacks/builds/extension-points.ts';
+import { stackNeeds } from '../../stacks/deploys/extension-points.ts';
+import { containerConfinement, ownHostRule } from '../../workloads/runtime/extension-points.ts';
 import type { TeamsApi } from './api.ts';
 import { teamCommands } from './commands.ts';
 import { acquiredBy, settleOwnership } from './core/acquire-name.ts';
 import { confinementOf } from './core/confinement.ts';
 import { grantUses } from './core/grant-uses.ts';
+import { grantedClusters } from './core/grants.ts';
+import { isolationGuard } from './core/isolation-guard.ts';
 import { listTeams } from './core/list-teams.ts';
 import { recordUsedNames } from './core/names.ts';
 import { needsOwnHost } from './core/own-hosts.ts';
+import { needsOfStack } from './core/stack-needs.ts';
 import { pendingInvitations } from './core/team-invitations.ts';
 import { checkAdoption, checkHostIsVacant } from './host-checks.ts';
 import { NameOwnership } from './name-ownership.ts';
@@ -35,8 +42,18 @@ import { teamRoutes } from './routes/teams.ts';
 export const teamsModule = {
   records: [grantRecords, hostRequestRecords, teamInvitationRecords, usedNameRecords],
   commands: teamCommands,
+  commandGuards: [isolationGuard],
   routes: [teamRoutes, teamInvitationRoutes, grantRoutes, ownerRoutes, clusterHostRoutes],
-  adds: { acquireName: commandPreparation, hostIsVacant: commandCheck('cluster.add-host', 'cluster.remove-host') },
+  adds: {
+    acquireName: commandPreparation,
+    hostIsVacant: commandCheck('cluster.add-host', 'cluster.remove-host'),
+    recordUsedNames: extraWrites,
+    canAcquire,
+    containerConfinement,
+    ownHostRule,
+    stackNeeds,
+    mayBuildUnconfined,
+  },
 };
 
 type TeamsModuleDeps = CatalogServices &
@@ -45,7 +62,7 @@ type TeamsModuleDeps = CatalogServices &
 
 /** Creates the services that give names to teams and hosts to private clusters. */
 export function createTeamsModule(deps: TeamsModuleDeps) {
-  const { catalog, runner, access, view, commandTable, clock } = deps;
+  const { catalog, runner, view, commandTable, clock } = deps;
   const records = catalogViewOf(catalog);
   const ownership = new NameOwnership(records, runner);
   // After a partition, the first owner of a name must win. The catalog would keep the newer one.
@@ -64,11 +81,6 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
         return ownership === undefined ? [] : settleOwnership(records, ownership);
       }),
   });
-  catalog.extendWrites((writes) => recordUsedNames(records, writes, clock.nowMs()));
-  access.allowAcquiring((actor, action, resource) => {
-    const named = acquiredBy(action, resource);
-    return named !== undefined && ownership.teamFor(actor, named) !== undefined;
-  });
   const api: TeamsApi = {
     teams: (isSelected) => listTeams(records, isSelected),
     teamInvitations: (team) => pendingInvitations(records, clock.nowMs(), team),
@@ -83,13 +95,19 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
       if (command.kind === 'volume.create' && context.actor.role !== 'admin') checkAdoption({ records, view }, command);
     },
     hostIsVacant: (command) => checkHostIsVacant({ records, view }, command),
+    recordUsedNames: (writes) => recordUsedNames(records, writes, clock.nowMs()),
+    canAcquire: (actor, action, resource) => {
+      const named = acquiredBy(action, resource);
+      return named !== undefined && ownership.teamFor(actor, named) !== undefined;
+    },
+    containerConfinement: (...replica) => confinementOf(records, ...replica),
+    ownHostRule: (replica) => needsOwnHost(records, replica),
+    stackNeeds: needsOfStack,
+    mayBuildUnconfined: (catalogView, team, cluster) =>
+      grantedClusters(catalogView, team, 'unconfined-builds').includes(cluster),
   };
   return {
-    services: {
-      ownership,
-      confinementOf: confinementOf.bind(undefined, records),
-      needsOwnHost: needsOwnHost.bind(undefined, records),
-    },
+    services: { ownership },
     api,
     adds,
   };

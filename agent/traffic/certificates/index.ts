@@ -8,6 +8,7 @@ import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
+import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { Log } from '../../foundation/lib/log.ts';
 import { gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
 import type { TlsSource } from '../../foundation/lib/tls-source.ts';
@@ -15,12 +16,12 @@ import type { Acme } from './acme.ts';
 import { AcmeOrders } from './acme-orders.ts';
 import type { CertificatesApi } from './api.ts';
 import type { CertificateSource } from './certificate-source.ts';
-import type { ChallengeZones } from './challenge-zones.ts';
 import { certificateCommands } from './commands.ts';
 import { listCertificates } from './core/certificate-list.ts';
 import { type Inventory, keyPurposes, readInventory } from './core/inventory.ts';
 import { isServerName, isWildcard } from './core/names.ts';
 import { warningOf } from './core/warnings.ts';
+import { challengeZones } from './extension-points.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import { HostCertificates } from './host-certificates.ts';
 import { MeshCa } from './mesh-ca.ts';
@@ -53,10 +54,10 @@ export interface CertificatesAdapters {
 }
 
 export type CertificatesModuleDeps = CertificatesAdapters &
+  WithExtensions &
   CatalogServices &
   EventsServices &
   HostsServices & {
-    readonly challengeZones: () => ChallengeZones;
     readonly hostId: HostId;
     readonly clock: Clock;
     readonly log: Log;
@@ -70,7 +71,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
   let domain: string | undefined;
   let names: ReadonlySet<string> = new Set();
   const consoleNames = () => [catalog.get(consoleRecord.key())?.value.name ?? []].flat();
-  const zones = deps.challengeZones;
+  const zones = () => deps.extensions.one(challengeZones);
   const inventory = () => readInventory(catalogViewOf(catalog), names, clock.nowMs(), zones().list());
   const served = new ServedCertificates({ ...deps, inventory });
   const meshCa = new MeshCa({ ...deps, inventory });

@@ -3,9 +3,12 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { challengeZones } from '../certificates/extension-points.ts';
 import type { CertificatesServices } from '../certificates/index.ts';
 import type { FloatingServices } from '../ingress/floating/index.ts';
 import type { IngressServices } from '../ingress/index.ts';
+import { publicDnsSource } from '../network/extension-points.ts';
 import type { NetworkServices } from '../network/index.ts';
 import type { DnsApi } from './api.ts';
 import { ChallengePublisher } from './challenge-publisher.ts';
@@ -31,6 +34,7 @@ export const dnsModule = {
   records: [dnsZoneRecords, dnsChallengeRecords, dnsCheckRecords, dnsSyncRecords],
   commands: dnsCommands,
   routes: [dnsRoutes],
+  adds: { publicDnsSource, challengeZones },
 };
 
 /** What the DNS module needs from outside. */
@@ -53,7 +57,7 @@ export function createDnsModule(deps: DnsModuleDeps) {
   const catalog = catalogViewOf(deps.catalog);
   const hosts = () => dnsHosts(deps.view, deps.routeTable().settings);
   new ZoneSyncer({ ...deps, hosts });
-  serveZones({ ...deps, hosts });
+  const servedZones = serveZones({ ...deps, hosts });
   deps.controllers.define({
     name: 'dns-own-addresses',
     watches: [watchRecords(deps.catalog, [dnsZoneRecords], () => [''])],
@@ -64,7 +68,7 @@ export function createDnsModule(deps: DnsModuleDeps) {
     },
   });
   const check = checkDelegations({ ...deps, hosts });
-  const challengeZones = new ChallengePublisher({ ...deps, hosts });
+  const challenges = new ChallengePublisher({ ...deps, hosts });
   deps.catalog.onChange((keys) => {
     if (keys.some((key) => dnsZoneRecords.owns(key) || dnsCheckRecords.owns(key))) deps.challengeZonesChanged();
   });
@@ -74,13 +78,17 @@ export function createDnsModule(deps: DnsModuleDeps) {
     dnsProviders,
     checkRouteDomain: createDomainChecker({ ...deps, catalog, hosts }),
   };
+  const adds: Implementations<typeof dnsModule.adds> = {
+    publicDnsSource: servedZones,
+    challengeZones: challenges,
+  };
   return {
     services: {
-      dnsLeaveDelayMs: (hostId: HostId) => leaveDelayMs(hostId, readZones(catalog), hosts()),
+      leaveDelayMsOf: (hostId: HostId) => leaveDelayMs(hostId, readZones(catalog), hosts()),
       dnsZones: () => readZones(catalog),
       dnsHosts: hosts,
-      challengeZones,
     },
     api,
+    adds,
   };
 }

@@ -3,6 +3,7 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { ingressSettingsRecord } from '../ingress/records.ts';
+import type { PublicDns } from '../network/core/public-dns.ts';
 import type { NetworkServices } from '../network/index.ts';
 import { desiredPublicDns } from './core/desired-public-dns.ts';
 import type { DnsHost } from './core/wanted-addresses.ts';
@@ -17,10 +18,15 @@ export interface ServeZonesDeps
   readonly hosts: () => readonly DnsHost[];
 }
 
-/** Gives the network service the zones of which this host is a name server. The network controller sends and retries them. */
-export function serveZones({ catalog, view, hostChanges, network, hostId: self, hosts }: ServeZonesDeps): void {
+/** Returns the function that gives the network service the zones of which this host is a name server. The network controller sends and retries them. */
+export function serveZones({ catalog, view, hostChanges, network, hostId: self, hosts }: ServeZonesDeps) {
   let isServing = false;
-  network.servePublicDns((served) => {
+  const isInput = (key: string) => dnsChallengeRecords.owns(key) || ingressSettingsRecord.owns(key);
+  catalog.onChange((keys) => {
+    if (keys.some((key) => dnsZoneRecords.owns(key) || (isServing && isInput(key)))) network.wake();
+  });
+  hostChanges.status.on(() => isServing && network.wake());
+  return (served: PublicDns | undefined): PublicDns | undefined => {
     const zones = readZones(catalogViewOf(catalog)).filter((zone) =>
       nameServersOf(zone).some(({ hostId }) => hostId === self),
     );
@@ -29,10 +35,5 @@ export function serveZones({ catalog, view, hostChanges, network, hostId: self, 
     const challenges = catalog.list(dnsChallengeRecords.prefix()).map(({ value }) => value);
     const unreported = new Set(view.memberIds().filter((hostId) => view.recordOf(hostId) === undefined));
     return desiredPublicDns({ self, zones, hosts: hosts(), challenges, served, unreported });
-  });
-  const isInput = (key: string) => dnsChallengeRecords.owns(key) || ingressSettingsRecord.owns(key);
-  catalog.onChange((keys) => {
-    if (keys.some((key) => dnsZoneRecords.owns(key) || (isServing && isInput(key)))) network.wake();
-  });
-  hostChanges.status.on(() => isServing && network.wake());
+  };
 }

@@ -9,20 +9,23 @@ import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
-import type { Implementations } from '../../foundation/lib/extensions.ts';
+import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
+import { operationWarnings } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import type { PortKey } from '../../workloads/placement/core/ports.ts';
-import type { ContainerIdentity } from '../../workloads/runtime/core/container.ts';
+import { containerReadiness, hostReport, reservedPorts } from '../../workloads/runtime/extension-points.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
 import type { CertificatesServices } from '../certificates/index.ts';
+import { networkCheck, networkExtension } from '../network/extension-points.ts';
 import type { NetworkServices } from '../network/index.ts';
 import type { IngressApi } from './api.ts';
 import { ingressCommands } from './commands.ts';
 import { awaitedPortsOf, isWaking } from './core/awaited-ports.ts';
 import { servedNames } from './core/desired-proxy.ts';
 import { reportsOf, rolloutWarnings } from './core/proxy-reports.ts';
-import type { ProxyState, ProxyStats, Sleeper } from './core/proxy-state.ts';
+import type { ProxyState, ProxyStats } from './core/proxy-state.ts';
 import { occupiedPortsOf } from './core/route-table.ts';
+import { sleepers } from './extension-points.ts';
 import { createHostQueries } from './host-queries.ts';
 import { createIngressReader } from './ingress-reader.ts';
 import { routeMetrics } from './metrics.ts';
@@ -42,7 +45,15 @@ export const ingressModule = {
   records: [routeRecords, ingressSettingsRecord],
   commands: ingressCommands,
   routes: [ingressRoutes],
-  adds: { putRoute: commandHandler('route.put') },
+  adds: {
+    putRoute: commandHandler('route.put'),
+    operationWarnings,
+    proxy: networkExtension,
+    routeProbes: networkCheck,
+    routePorts: reservedPorts,
+    containerReadiness,
+    proxyReport: hostReport('proxy'),
+  },
 };
 
 /** What the ingress module needs from the machine. */
@@ -51,6 +62,7 @@ export interface IngressAdapters {
 }
 
 export type IngressModuleDeps = IngressAdapters &
+  WithExtensions &
   RuntimeAdapters &
   CatalogServices &
   EventsServices &
@@ -63,15 +75,14 @@ export type IngressModuleDeps = IngressAdapters &
 /** Creates the services that keep the routes, and make this host's proxy and kernel serve them. */
 export function createIngressModule(base: IngressModuleDeps) {
   const { catalog, network, certificates, runner } = base;
-  const isOn = base.containerNetwork !== undefined;
+  const isOn = base.isNetworkOn;
   const { table, tableChanged } = routeTableCache(catalog);
   const loggedRoutes = new Emitter<[readonly RouteRecord[]]>();
   const onDesired = ({ routes }: ProxyState): void => {
     const ids = new Set(routes.flatMap(({ id, accessLog }) => (accessLog === undefined ? [] : id)));
     loggedRoutes.emit(table().served.filter(({ id }) => ids.has(id)));
   };
-  let sleepers = (): ReadonlyMap<string, Sleeper> => new Map();
-  const deps = { ...base, table, tableChanged, onDesired, sleepers: () => sleepers() };
+  const deps = { ...base, table, tableChanged, onDesired, sleepers: () => base.extensions.one(sleepers)() };
   const controller: ProxyController = new ProxyController({ ...deps, onApplied: () => monitor.routesChanged() });
   const ports = createPortQueries(deps);
   const health = new ProxyHealth({ ...deps, catalog: catalogViewOf(catalog), ports, status: () => controller.status });
@@ -95,9 +106,6 @@ export function createIngressModule(base: IngressModuleDeps) {
   });
 
   controller.attempted.on(() => health.refresh());
-  base.addOperationWarnings((operation) =>
-    rolloutWarnings(operation, table(), reportsOf(base.view.hosts()), base.clock.nowMs()),
-  );
   const reports = new Map<HostId, string | undefined>();
   base.hostChanges.record.on(({ hostId, proxy }) => {
     const text = proxy && JSON.stringify(proxy);
@@ -106,8 +114,6 @@ export function createIngressModule(base: IngressModuleDeps) {
     // The API shows the reports as part of the routes.
     base.watchers.touch('apps');
   });
-  network.extend(controller);
-  base.addNetworkCheck(createRouteProbes({ ...deps, ports, boundPorts: () => controller.boundPorts }));
   certificates.onChange(() => network.wake());
   tableChanged.on(() => network.wake());
   const hashPasswords = createPasswordHasher(base.cipher);
@@ -122,6 +128,7 @@ export function createIngressModule(base: IngressModuleDeps) {
       locality: () => controller.locality,
     }),
   };
+  const routePorts = (): readonly PortKey[] => occupiedPortsOf(table());
   const adds: Implementations<typeof ingressModule.adds> = {
     putRoute: async (command, context) => {
       const [hashed = command] = await hashPasswords(command.stack, [command]);
@@ -129,14 +136,21 @@ export function createIngressModule(base: IngressModuleDeps) {
       const original = canonicalJson(hashed) === canonicalJson(command) ? {} : { originalRequest: hashed };
       return runner.submit({ ...hashed, usedPorts: await queries.usedPorts([command]) }, { ...context, ...original });
     },
+    operationWarnings: (operation) =>
+      rolloutWarnings(operation, table(), reportsOf(base.view.hosts()), base.clock.nowMs()),
+    proxy: controller,
+    routeProbes: createRouteProbes({ ...deps, ports, boundPorts: () => controller.boundPorts }),
+    routePorts,
+    containerReadiness: {
+      awaitedPorts: (container) => awaitedPortsOf(catalogViewOf(catalog), container),
+      isWaking: (container) => isWaking(catalogViewOf(catalog), container),
+    },
+    proxyReport: () => health.report,
   };
   return {
     services: {
       /** Returns the host ports that routes occupy. No container may publish them. */
-      routePorts: (): readonly PortKey[] => occupiedPortsOf(table()),
-      awaitedPorts: (container: ContainerIdentity) => awaitedPortsOf(catalogViewOf(catalog), container),
-      isWaking: (container: ContainerIdentity) => isWaking(catalogViewOf(catalog), container),
-      proxyReport: () => health.report,
+      routePorts,
       /** Announces the routes whose requests this host's proxy logs, before the proxy gets them. */
       loggedRoutes,
       /** Announces each reading of the counters of this host's proxy. */
@@ -144,11 +158,6 @@ export function createIngressModule(base: IngressModuleDeps) {
       servedRoutes: () => table().served,
       routeTable: table,
       routeTableChanged: tableChanged,
-      /** Tells the proxy which apps sleep. `read` returns them by `stack/app`. */
-      followSleepers(read: typeof sleepers, changed: Emitter<[readonly string[]]>): void {
-        sleepers = read;
-        changed.on(() => network.wake());
-      },
       hashPasswords,
       usedPorts: queries.usedPorts,
       localErrorRates: () => monitor.errorRates(),

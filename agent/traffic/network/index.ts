@@ -1,5 +1,4 @@
 import type { HostId } from '../../../protocol/ids.ts';
-import type { NetworkReport } from '../../../protocol/schemas/traffic/network-health.ts';
 import { allowListRecords } from '../../foundation/access/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../foundation/catalog/extension-points.ts';
@@ -7,10 +6,10 @@ import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { subnetRecords } from '../../foundation/hosts/records.ts';
-import type { Implementations } from '../../foundation/lib/extensions.ts';
+import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { MeshServices } from '../../foundation/mesh/index.ts';
 import { specCommands } from '../../workloads/apps/core/command-spec.ts';
-import type { ContainerNetwork } from '../../workloads/runtime/container-network.ts';
+import { containerNetwork, hostReport } from '../../workloads/runtime/extension-points.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
 import { AppAddresses } from './app-addresses.ts';
 import { bypassDockerResolver } from './bypass-docker-resolver.ts';
@@ -20,12 +19,13 @@ import { createNetworkApi } from './create-api.ts';
 import type { Dataplane } from './dataplane.ts';
 import { DesiredApps } from './desired-apps.ts';
 import { egressRoutes } from './egress-routes.ts';
+import { networkCheck } from './extension-points.ts';
 import { LanContainers } from './lan-containers.ts';
 import { LanLeases } from './lan-leases.ts';
 import { LocalContainers } from './local-containers.ts';
 import { NatPaths } from './nat-paths.ts';
 import { NetworkController } from './network-controller.ts';
-import { type ExtraCheck, NetworkDiagnostics } from './network-diagnostics.ts';
+import { NetworkDiagnostics } from './network-diagnostics.ts';
 import type { NetworkHandle } from './network-extension.ts';
 import { NetworkHealth } from './network-health.ts';
 import { NetworkHosts } from './network-hosts.ts';
@@ -40,7 +40,12 @@ export const networkModule = {
   records: [networkRecords, subnetRecords, appAddressRecords, lanLeaseRecords, allowListRecords, exceptionRecords],
   commands: networkCommands,
   routes: [networkRoutes, appAddressRoutes, egressRoutes],
-  adds: { attachmentsValid: commandCheck(...specCommands) },
+  adds: {
+    attachmentsValid: commandCheck(...specCommands),
+    containerNetwork,
+    networkReport: hostReport('network'),
+    pathReport: hostReport('paths'),
+  },
 };
 
 /** What the network module needs from the machine and from the agent's configuration. */
@@ -53,6 +58,7 @@ export interface NetworkAdapters {
 }
 
 export type NetworkModuleDeps = NetworkAdapters &
+  WithExtensions &
   RuntimeAdapters &
   MeshServices &
   CatalogServices &
@@ -103,21 +109,24 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
 
   const catalogView = catalogViewOf(catalog);
 
-  const containerNetwork: ContainerNetwork | undefined = isOn ? local : undefined;
-  const networkReport = (): NetworkReport | undefined => (isOn ? health.report : { hasOwnFault: true });
   const network: NetworkHandle = controller;
-  const diagnostics = new NetworkDiagnostics({ ...deps, controller, isOn });
+  const diagnostics = new NetworkDiagnostics({
+    ...deps,
+    controller,
+    isOn,
+    extraChecks: () => deps.extensions.all(networkCheck),
+  });
   const adds: Implementations<typeof networkModule.adds> = {
     attachmentsValid: (command) => checkAttachments(command, catalogView),
+    containerNetwork: isOn ? local : undefined,
+    networkReport: () => (isOn ? health.report : { hasOwnFault: true }),
+    pathReport: () => nat.settings?.report,
   };
   return {
     services: {
-      addNetworkCheck: (check: ExtraCheck) => diagnostics.add(check),
       network,
-      tunnelAddressOf: (hostId: HostId) => subnets.gatewayOf(hostId),
-      containerNetwork,
-      networkReport,
-      pathReport: () => nat.settings?.report,
+      isNetworkOn: isOn,
+      gatewayOfHost: (hostId: HostId) => subnets.gatewayOf(hostId),
     },
     api: createNetworkApi(catalogView, network, diagnostics),
     adds,

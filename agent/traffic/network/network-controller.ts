@@ -14,6 +14,7 @@ import { hostIntentRecords, networkSettingsRecord } from '../../foundation/hosts
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { type Controller, type Controllers, type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
+import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import { appAddressRangeOf } from './core/address-plan.ts';
 import { type AttachedContainer, canSendTo, peerOf } from './core/desired-state.ts';
 import { changedSettings, isEmptyUpdate, joinState, keyOf, setAppState } from './core/network-model.ts';
@@ -30,6 +31,7 @@ import type { Locality } from './core/prefer-zone.ts';
 import type { PublicDns } from './core/public-dns.ts';
 import type { Dataplane, DataplaneStatus } from './dataplane.ts';
 import type { DesiredApps } from './desired-apps.ts';
+import { networkExtension, publicDnsSource } from './extension-points.ts';
 import type { NatPaths } from './nat-paths.ts';
 import type { NetworkExtension, NetworkHandle } from './network-extension.ts';
 import type { NetworkHosts } from './network-hosts.ts';
@@ -42,7 +44,7 @@ const STATUS_EVERY_MS = 5_000;
 const RETRY_MS = 500;
 const FAILING_AFTER_MS = 10_000;
 
-export interface NetworkControllerDeps {
+export interface NetworkControllerDeps extends WithExtensions {
   readonly hostId: HostId;
   readonly dataplane: Dataplane;
   /** The UDP port of this host's tunnel. */
@@ -72,7 +74,7 @@ export interface Applied {
 export class NetworkController implements NetworkHandle {
   readonly #deps: NetworkControllerDeps;
   #rounds: Controller | undefined;
-  readonly #extensions: NetworkExtension[] = [];
+  readonly #isWorker: boolean;
   readonly #waiters = new Set<() => void>();
   readonly #stopped = new AbortController();
   #previous: Partial<HostSettings> | undefined;
@@ -82,7 +84,6 @@ export class NetworkController implements NetworkHandle {
   #applied: (Applied & { readonly apps: Map<string, AppNetworkState> }) | undefined;
   /** Present while the network service is known to have the applied state. */
   #sent: { readonly sequence: number } | undefined;
-  #publicDnsSource: ((served: PublicDns | undefined) => PublicDns | undefined) | undefined;
   #publicDns: PublicDns | undefined;
   #statusDueMs = 0;
   /** If it is true, the holder of that address may get all visitors. */
@@ -92,6 +93,12 @@ export class NetworkController implements NetworkHandle {
 
   constructor(deps: NetworkControllerDeps) {
     this.#deps = deps;
+    this.#isWorker = deps.view.isWorker(deps.hostId);
+  }
+
+  /** A worker serves no routes and holds no floating address. */
+  get #extensions(): readonly NetworkExtension[] {
+    return this.#isWorker ? [] : this.#deps.extensions.all(networkExtension);
   }
 
   /** The state that is in effect, or undefined until the first one has been applied. */
@@ -138,15 +145,6 @@ export class NetworkController implements NetworkHandle {
   stop(): void {
     this.#stopped.abort();
     for (const check of this.#waiters) check();
-  }
-
-  extend(extension: NetworkExtension): void {
-    // A worker serves no routes and holds no floating address.
-    if (!this.#deps.view.isWorker(this.#deps.hostId)) this.#extensions.push(extension);
-  }
-
-  servePublicDns(source: (served: PublicDns | undefined) => PublicDns | undefined): void {
-    this.#publicDnsSource = source;
   }
 
   publicDns() {
@@ -328,7 +326,7 @@ export class NetworkController implements NetworkHandle {
     // Until the engine's containers have been listed, those of the previous state keep their settings.
     if (view.recordOf(hostId)?.engine.state === 'ready') this.#previous = this.#containerSettings();
     const { dnsClients = [], dnsTeams } = this.#previous ?? {};
-    this.#publicDns = this.#publicDnsSource?.(this.#publicDns);
+    this.#publicDns = this.#deps.extensions.one(publicDnsSource)(this.#publicDns);
     return {
       range: rangeOf(catalog),
       appAddressRange: appAddressRangeOf(rangeOf(catalog)),

@@ -22,23 +22,17 @@ export interface NetworkDiagnosticsDeps {
   readonly view: Pick<MeshView, 'hostIds' | 'nameOf' | 'recordOf' | 'pathsOf' | 'isWorker'>;
   /** False if the container network is turned off on this host. */
   readonly isOn: boolean;
+  /** Returns the checks that later modules add. */
+  readonly extraChecks: () => readonly (() => Promise<readonly NetworkCheck[]>)[];
 }
-
-/** A check that a later module adds. It must limit its own duration. */
-export type ExtraCheck = () => Promise<readonly NetworkCheck[]>;
 
 /** Checks this host's network service, and the tunnel, MTU and DNS to every other host. */
 export class NetworkDiagnostics {
   readonly #deps: NetworkDiagnosticsDeps;
-  readonly #extra: ExtraCheck[] = [];
   #running: Promise<readonly NetworkCheck[]> | undefined;
 
   constructor(deps: NetworkDiagnosticsDeps) {
     this.#deps = deps;
-  }
-
-  add(check: ExtraCheck): void {
-    this.#extra.push(check);
   }
 
   /** Runs the checks. Concurrent callers share one run, which limits the probes that API clients can cause. */
@@ -65,7 +59,9 @@ export class NetworkDiagnostics {
       return [
         checkOf('service', host, true, msg('network.check-service-ok', { host, subnet, range })),
         dnsCheck(host, subnet, await dataplane.probe(subnet, 'full', signal)),
-        ...(await Promise.all([this.#checkOthers(state, signal), ...this.#extra.map((check) => check())])).flat(),
+        ...(
+          await Promise.all([this.#checkOthers(state, signal), ...this.#deps.extraChecks().map((check) => check())])
+        ).flat(),
       ];
     } catch (error) {
       return failed(messageOfError(error));

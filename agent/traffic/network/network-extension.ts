@@ -37,12 +37,6 @@ export interface NetworkExtension {
 
 /** What the network module offers to later modules, as the service `network`. */
 export interface NetworkHandle {
-  extend(extension: NetworkExtension): void;
-  /**
-   * Makes this host a name server while `source` returns zones. Call `wake()` when its result may have changed.
-   * It gets what is served now, also after a restart of the agent, to fill in for hosts that have not reported yet.
-   */
-  servePublicDns(source: (served: PublicDns | undefined) => PublicDns | undefined): void;
   /** Returns what this host's name server has taken, and its status of at most 5 seconds ago. */
   publicDns(): { readonly served: PublicDns | undefined; readonly status: PublicDnsStatus | undefined };
   /** Starts a round soon. */

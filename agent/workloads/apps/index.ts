@@ -7,12 +7,14 @@ import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
-import type { Implementations } from '../../foundation/lib/extensions.ts';
+import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
+import { operationPresenter } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import { Auctioneer, type AuctioneerDeps } from '../placement/auctioneer.ts';
 import { resolvedSpec } from '../placement/core/resolved-spec.ts';
 import type { Requirement } from '../placement/core/types.ts';
+import { containerFiles } from '../runtime/extension-points.ts';
 import type { RuntimeServices } from '../runtime/index.ts';
 import type { AppsApi } from './api.ts';
 import { capacityOf } from './capacity.ts';
@@ -78,10 +80,16 @@ export const appsModule = {
     capacityRoutes,
     drainRoutes,
   ],
-  adds: { canariesValid: commandCheck('app.deploy'), deployApp: commandHandler('app.deploy') },
+  adds: {
+    canariesValid: commandCheck('app.deploy'),
+    deployApp: commandHandler('app.deploy'),
+    operationPresenter,
+    containerFiles,
+  },
 };
 
 export type AppsModuleDeps = MeshModuleDeps &
+  WithExtensions &
   MeshServices &
   CatalogServices &
   EventsServices &
@@ -122,20 +130,23 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
     create: (stack, app, own) => new AppController(stack, app, { ...controllerDeps, auctioneer, operations, ...own }),
   });
   const moves = new MoveController(controllerDeps);
-  deps.presentOperations(appOperationPresenter(deps));
   const adds: Implementations<typeof appsModule.adds> = {
     canariesValid: (command) => checkCanaries(hostsApi, command),
     deployApp: (command, context) => submitWithStack(deps, command, context),
+    operationPresenter: appOperationPresenter(deps),
+    containerFiles: {
+      contentOf: (file, signal) => files.fetch(file, signal),
+      copyOf: (...request) => fileCopies.provide(...request),
+      isCopyChanged: (...request) => fileCopies.isChanged(...request),
+    },
   };
 
   return {
     services: {
       tickVotes,
       isAppPaused,
-      files,
-      fileCopies,
       auctioneer,
-      specOfAsk({ stack, app, revision = '' }: Requirement) {
+      specOfRequirement({ stack, app, revision = '' }: Requirement) {
         const version = deps.catalog.get(versionRecords.key(stack, app, Number.parseInt(revision, 10) || 0))?.value;
         return version && resolvedSpec(version);
       },

@@ -1,10 +1,10 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import type { Operation, OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { isAppOperation, isMoveOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { hostIntentRecords, rebalanceRecord } from '../../foundation/hosts/records.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
-import type { OperationPresenter } from '../../foundation/operations/index.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { composeMoves } from './core/moves/compose-moves.ts';
 import { composeOperation } from './core/operation-view.ts';
@@ -19,10 +19,10 @@ export function appOperationPresenter(
       readonly view: MeshView;
       readonly clock: Clock;
     },
-): OperationPresenter {
+) {
   const { catalog, view, clock } = deps;
   const nameOf = (hostId: HostId) => view.nameOf(hostId);
-  return (record, hasSteps) => {
+  return (record: OperationRecord, hasSteps: boolean): Operation | undefined => {
     if (isMoveOperation(record)) {
       const stewardKey = record.hostId === undefined ? rebalanceRecord.key() : hostIntentRecords.key(record.hostId);
       const observed = { ...observeMoves(record, deps, clock.nowMs()), nameOf };

@@ -15,7 +15,7 @@ import type { EventsServices } from '../../foundation/events/index.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { clusterRecords, hostIntentRecords } from '../../foundation/hosts/records.ts';
-import type { Implementations } from '../../foundation/lib/extensions.ts';
+import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
 import { gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
 import type { MeshServices } from '../../foundation/mesh/index.ts';
 import type { Transport } from '../../foundation/mesh/transport.ts';
@@ -23,10 +23,12 @@ import { runtimeCommands } from './commands.ts';
 import { defineAssignments } from './define-assignments.ts';
 import { DiskShortage } from './disk-guard/disk-shortage.ts';
 import { EngineCleaner } from './engine-cleaner.ts';
+import { extendedOptions } from './extended-options.ts';
+import { ownHostRule } from './extension-points.ts';
 import { GuardedHostCalls, type GuardedHostCallsDeps } from './guarded-host-calls.ts';
 import { HostAgent } from './host-agent.ts';
 import type { HostCalls } from './host-calls.ts';
-import type { HostAgentOptions, HostImages } from './options.ts';
+import type { HostAgentOptions } from './options.ts';
 import { containerRoutes } from './routes.ts';
 import { shutDownHost } from './shut-down-host.ts';
 
@@ -48,8 +50,7 @@ export interface RuntimeAdapters
     | 'teamOf'
     | 'siblingsOf'
     | 'onEvent'
-    | keyof RuntimeUpcalls
-    | 'beforeRemove'
+    | keyof ReturnType<typeof extendedOptions>
     | 'diskShortage'
     | 'engineCleaner'
   > {
@@ -63,62 +64,36 @@ export interface RuntimeAdapters
   readonly transport: Transport;
 }
 
-/** Functions of the `apps`, `secrets`, `images`, `volumes`, `network`, `ingress` and `logs` modules. They are created later, so none of these is called before the agent starts. */
-export type RuntimeUpcalls = Required<
-  Pick<
-    HostAgentOptions,
-    | 'contentOf'
-    | 'copyOf'
-    | 'confinementOf'
-    | 'volumeQuotaBytesOf'
-    | 'isCopyChanged'
-    | 'containerNetwork'
-    | 'containerSecrets'
-    | 'containerLogs'
-    | 'containerVolumes'
-    | 'routePorts'
-    | 'awaitedPorts'
-    | 'isWaking'
-    | 'proxyReport'
-    | 'networkReport'
-    | 'pathReport'
-    | 'alertReport'
-  >
-> &
-  Pick<GuardedHostCallsDeps, 'specOfAsk' | 'needsOwnHost'> & {
-    readonly images: () => HostImages;
-  };
+/** A function of the later `apps` module. */
+export type RuntimeUpcalls = Pick<GuardedHostCallsDeps, 'specOfAsk'>;
 
 export type RuntimeModuleDeps = RuntimeAdapters &
   RuntimeUpcalls &
+  WithExtensions &
   MeshServices &
   CatalogServices &
   AccessServices &
   EventsServices &
   HostsServices & { readonly hostId: HostId };
 
-/** Runs before a container is removed, while its output can still be read. */
-type PreRemoveHook = NonNullable<HostAgentOptions['beforeRemove']>;
-
 /** Creates the services that run this host's containers and publish its host record. */
 export function createRuntimeModule(deps: RuntimeModuleDeps) {
   const { hostId, mesh, transport, view, hostChanges, events } = deps;
-  const preRemoveHooks: PreRemoveHook[] = [];
-  const images = lateBound(deps.images);
+  const extended = extendedOptions(deps);
   const localContainers = () => view.recordOf(hostId)?.containers ?? [];
   const diskShortage = new DiskShortage(deps.clock);
   const recordCleanup = (what: readonly Message[]): void =>
     events.record({ kind: 'host.cleaned', message: msg('runtime.cleaned', { host: deps.name, what }), host: hostId });
   const engineCleaner = new EngineCleaner({
     ...deps,
-    images,
+    images: extended.images,
     diskShortage,
     replicas: localContainers,
     onRemoved: recordCleanup,
   });
   const host = new HostAgent({
     ...deps,
-    images,
+    ...extended,
     diskShortage,
     engineCleaner,
     identity: { ...deps, hostName: deps.name, meshId: deps.labelMeshId ?? deps.meshId },
@@ -127,16 +102,18 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
     teams: () => ({
       teamCount: teamCountOf(catalogViewOf(deps.catalog)),
       teamOf: deps.teamOf,
-      addressCount: deps.containerNetwork()?.addressCount(),
+      addressCount: extended.containerNetwork()?.addressCount(),
     }),
     siblingsOf: ({ stack, app, appUid }) =>
       view
         .containersOf(stack, app)
         .flatMap((each) => (each.appUid === appUid ? { ...each, isReachable: isReachable(each) } : [])),
     onEvent: (event) => events.record({ ...event, host: hostId }),
-    beforeRemove: async (...args) => void (await Promise.all(preRemoveHooks.map((hook) => hook(...args)))),
   });
-  const hostCalls = new GuardedHostCalls(deps, host);
+  const hostCalls = new GuardedHostCalls(
+    { ...deps, needsOwnHost: (replica) => deps.extensions.one(ownHostRule)(replica) },
+    host,
+  );
   defineAssignments(deps, hostCalls);
 
   // The other hosts replace the containers of an evicted host, so it must not keep running them.
@@ -163,7 +140,6 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
   };
 
   return {
-    adds,
     services: {
       hostCalls,
       diskShortage,
@@ -186,8 +162,8 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       localDisks: () => host.disks(),
       fetchImage: host.fetchImage.bind(host),
       removeLocalContainer: (id: ContainerId, why: string): void => void host.remove(id, why),
-      beforeContainerRemoval: (hook: PreRemoveHook): void => void preRemoveHooks.push(hook),
     },
+    adds,
     metrics: runtimeMetrics(() => view.recordOf(hostId)),
     async start() {
       host.onChange((record, json) => void mesh.publishHost(record, json));
@@ -199,17 +175,6 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
 }
 
 export type RuntimeServices = ReturnType<typeof createRuntimeModule>['services'];
-
-function lateBound(images: () => HostImages): HostImages {
-  return {
-    engineReference: (resolved) => images().engineReference(resolved),
-    engineLogin: () => images().engineLogin(),
-    progressOf: (resolved) => images().progressOf(resolved),
-    needed: () => images().needed(),
-    blobs: () => images().blobs(),
-    tasks: () => images().tasks(),
-  };
-}
 
 async function powerContainer(
   { hostsApi, view }: HostsServices,

@@ -11,6 +11,7 @@ import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
+import { operationPresenter } from '../../../foundation/operations/extension-points.ts';
 import type { OffsiteApi } from './api.ts';
 import { TargetChecks } from './check-target.ts';
 import { offsiteCommands } from './commands.ts';
@@ -39,7 +40,10 @@ export const offsiteModule = {
   records: [targetRecords, backupScheduleRecord, targetStateRecords, taskRecords, backupRecords, pageRecords],
   commands: offsiteCommands,
   routes: [targetRoutes, scheduleRoutes, backupListRoutes],
-  adds: { meshResumed: commandCheck('backup.start') },
+  adds: {
+    meshResumed: commandCheck('backup.start'),
+    operationPresenter,
+  },
 };
 
 /** Creates the services that back up the mesh to a restic repository, and maintain that repository. */
@@ -55,7 +59,6 @@ export function createOffsiteModule(base: OffsiteModuleDeps) {
     const bytes = await restic.clearCache();
     if (bytes > 0) deps.recordCleanup([msg('runtime.removed-backup-cache', { size: formatBytes(bytes) })]);
   });
-  deps.presentOperations((record) => (isBackupOperation(record) ? present(deps, record) : undefined));
   const offsite: OffsiteApi['offsite'] = {
     targets: () =>
       records.list(targetRecords.prefix()).map(({ value: { encryptedKeys: _hidden, ...target } }) => {
@@ -73,6 +76,7 @@ export function createOffsiteModule(base: OffsiteModuleDeps) {
   };
   const adds: Implementations<typeof offsiteModule.adds> = {
     meshResumed: () => checkResumed(records),
+    operationPresenter: (record) => (isBackupOperation(record) ? present(deps, record) : undefined),
   };
   return { api: { offsite }, adds };
 }

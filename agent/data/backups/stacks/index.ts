@@ -8,6 +8,7 @@ import { repositoryResource } from '../../../images/registry/core/image-access.t
 import { pushImage } from '../../../images/registry/core/images.ts';
 import { repositoryRecords } from '../../../images/registry/records.ts';
 import { deployStack } from '../../../stacks/deploys/core/stacks.ts';
+import { restoreSource } from '../../../stacks/deploys/extension-points.ts';
 import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { isProven } from '../drills/core/history.ts';
 import { fillFromBackup } from '../offsite-restore/restore-task.ts';
@@ -53,7 +54,10 @@ const commands = [
 export const stackBackupsModule = {
   commands,
   routes: [stackBackupRoutes],
-  adds: { restoreImage: commandHandler('image.restore') },
+  adds: {
+    restoreImage: commandHandler('image.restore'),
+    fillFromBackup: restoreSource('backup'),
+  },
 };
 
 /** Creates the services that restore one stack from an off-site backup. */
@@ -61,7 +65,6 @@ export function createStackBackupsModule(base: StackBackupsModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const { records, meshId, access } = deps;
   const plans = new SharedLimit('backup-lookups', PLANS_MAX, { adminSlots: 1 });
-  deps.stackRestores.addSource('backup', ({ backup }, ...rest) => fillFromBackup(deps, backup, ...rest));
   const stackBackups: StackBackupsApi['stackBackups'] = {
     list: (stack, actor) =>
       Array.from(backupsOf(records, { stack, meshId }, actor), ({ id, target, startedAt }) => ({
@@ -81,6 +84,7 @@ export function createStackBackupsModule(base: StackBackupsModuleDeps) {
   };
   const adds: Implementations<typeof stackBackupsModule.adds> = {
     restoreImage: (command, context) => restoreImage(deps, command, context),
+    fillFromBackup: ({ backup }, ...rest) => fillFromBackup(deps, backup, ...rest),
   };
   return { api: { stackBackups }, adds };
 }

@@ -12,6 +12,7 @@ import type { RequestOf } from '../../../foundation/mesh/define-call.ts';
 import type { MeshServices } from '../../../foundation/mesh/index.ts';
 import type { MeshService } from '../../../foundation/mesh/mesh-service.ts';
 import type { Transport } from '../../../foundation/mesh/transport.ts';
+import type { RelayRoutes } from '../../../foundation/mesh/worker/relay.ts';
 import { notConnected } from '../../../foundation/mesh/worker/relay.ts';
 import { HEARTBEAT_MS, heartbeatCall, helloCall, recordCall, SILENCE_MS, WRITES_MAX } from '../uplink-calls.ts';
 import { Allowance } from './allowance.ts';
@@ -48,6 +49,7 @@ const tooFast = () => new ShoalError('rate-limited', msg('uplink.too-fast'));
 
 /** Makes this member an uplink: it keeps the sessions of workers, sends them their views, and publishes their host records. */
 export class WorkerSessions {
+  readonly routes: RelayRoutes;
   readonly #deps: WorkerSessionsDeps;
   readonly #mesh: MeshService;
   readonly #sessions = new Map<HostId, { readonly views: ViewSender; missedBeats: number }>();
@@ -89,7 +91,7 @@ export class WorkerSessions {
     hostChanges.workers.distrusted.on((worker, claim) => {
       if (claim === 'bid' || this.#sessions.has(worker)) this.audit(worker, 'workerClaim', claim);
     });
-    relay.routes = {
+    this.routes = {
       isWorker: (hostId) => view.isWorker(hostId),
       hopsTo: (to) => {
         const views = this.#sessions.get(to)?.views;

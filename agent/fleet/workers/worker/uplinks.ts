@@ -1,16 +1,19 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { FEATURES } from '../../../../protocol/features.ts';
 import { type HostId, ulid } from '../../../../protocol/ids.ts';
-import type { CommandResult } from '../../../foundation/catalog/api.ts';
+import type { CommandContext, CommandResult } from '../../../foundation/catalog/api.ts';
+import type { AnyCommand } from '../../../foundation/catalog/core/command.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
 import type { HostsServices } from '../../../foundation/hosts/index.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { type Controller, watch } from '../../../foundation/lib/controllers/controller.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import type { ViewEntry } from '../../../foundation/mesh/core/merged-view.ts';
+import type { CatalogRecord } from '../../../foundation/mesh/core/records/record.ts';
 import type { CallDefinition, RequestOf } from '../../../foundation/mesh/define-call.ts';
 import type { MeshServices } from '../../../foundation/mesh/index.ts';
 import type { Transport } from '../../../foundation/mesh/transport.ts';
+import type { RelayRoutes } from '../../../foundation/mesh/worker/relay.ts';
 import { notConnected } from '../../../foundation/mesh/worker/relay.ts';
 import { cutOff, type WorkerMesh } from '../../../foundation/mesh/worker/worker-mesh.ts';
 import {
@@ -44,6 +47,7 @@ const SETTLED_MS = 10_000;
 
 /** Keeps this worker connected to two members, and sends its host record, calls, writes and commands through them. */
 export class Uplinks {
+  readonly routes: RelayRoutes;
   readonly #deps: UplinksDeps;
   readonly #mesh: WorkerMesh;
   readonly #sessions = new Map<HostId, Session>();
@@ -53,7 +57,7 @@ export class Uplinks {
   constructor(deps: UplinksDeps, mesh: WorkerMesh) {
     this.#deps = deps;
     this.#mesh = mesh;
-    const { calls, commands, controllers, relay, view } = deps;
+    const { calls, controllers, view } = deps;
     let peers = '';
     this.#connections = controllers.define({
       name: 'uplinks',
@@ -75,19 +79,23 @@ export class Uplinks {
       reconcile: (peer, signal) => this.#sendRecord(peer as HostId, signal),
     });
     calls.serve(viewCall, (page, { from }) => this.#receive(from, page));
-    relay.routes = {
+    this.routes = {
       isWorker: (hostId) => hostId === deps.hostId || view.isWorker(hostId),
       hopsTo: (to) => this.#require().toSorted((a, b) => Number(b === to) - Number(a === to)),
     };
-    mesh.sendWrites = async (records) => {
-      const writes = records.map(({ key, value, deleted }) => (deleted ? { key } : { key, value: JSON.parse(value) }));
-      for (let at = 0; at < writes.length; at += WRITES_MAX)
-        await this.#call(writeCall, writes.slice(at, at + WRITES_MAX));
-    };
-    commands.sendThrough(async (command, { idempotencyKey, signal }) => {
-      const request = { command, ...(idempotencyKey && { idempotencyKey }) } as RequestOf<typeof commandCall>;
-      return { isNew: false, ...(await this.#call(commandCall, request, signal)) } as CommandResult;
-    });
+  }
+
+  /** Sends this host's own catalog writes to an uplink. */
+  async sendWrites(records: readonly CatalogRecord[]): Promise<void> {
+    const writes = records.map(({ key, value, deleted }) => (deleted ? { key } : { key, value: JSON.parse(value) }));
+    for (let at = 0; at < writes.length; at += WRITES_MAX)
+      await this.#call(writeCall, writes.slice(at, at + WRITES_MAX));
+  }
+
+  /** Runs a command through an uplink. */
+  async sendCommand(command: AnyCommand, { idempotencyKey, signal }: CommandContext): Promise<CommandResult> {
+    const request = { command, ...(idempotencyKey && { idempotencyKey }) } as RequestOf<typeof commandCall>;
+    return { isNew: false, ...(await this.#call(commandCall, request, signal)) } as CommandResult;
   }
 
   /** Returns the uplinks whose view has arrived. Those that are connected to a majority come first. */

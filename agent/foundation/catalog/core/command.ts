@@ -76,7 +76,7 @@ export function defineDirectCommand<K extends AnyCommand['kind']>(
   return { kind, ...basics };
 }
 
-/** Rules that apply to the commands of all modules. The `teams` module provides them. */
+/** Rules that apply to the commands of all modules. List them in the `commandGuards` of a module. */
 export interface CommandGuard {
   /** Returns the keys that `refuse` reads and the steward may not have received yet. */
   references(command: AnyCommand, resource: Resource, view: CatalogView): readonly string[];
@@ -90,10 +90,10 @@ export interface CommandGuard {
 /** Looks up the definitions of all modules' commands by kind. */
 export class CommandTable {
   readonly #definitions: ReadonlyMap<string, CommandDefinition>;
-  readonly #guard: CommandGuard;
+  readonly #guards: readonly CommandGuard[];
 
-  constructor(definitions: readonly CommandDefinition[], guard: CommandGuard) {
-    this.#guard = guard;
+  constructor(definitions: readonly CommandDefinition[], guards: readonly CommandGuard[]) {
+    this.#guards = guards;
     this.#definitions = new Map(definitions.map((definition) => [definition.kind, definition]));
   }
 
@@ -113,14 +113,18 @@ export class CommandTable {
   /** Returns the keys of the records that are sent to the steward with a command. */
   referencesOf(command: AnyCommand, view: CatalogView): readonly string[] {
     const resource = this.definitionOf(command).resource(command);
-    return [
-      ...new Set([...this.rulesOf(command).references(command), ...this.#guard.references(command, resource, view)]),
-    ];
+    const guarded = this.#guards.flatMap((guard) => guard.references(command, resource, view));
+    return [...new Set([...this.rulesOf(command).references(command), ...guarded])];
   }
 
-  /** Returns why the guard refuses a command, if it does. */
+  /** Returns why a guard refuses a command, if one does. */
   refusalOf(command: AnyCommand, view: CatalogView, actor: Actor): Refused | undefined {
-    return this.#guard.refuse(command, this.definitionOf(command).resource(command), view, actor);
+    const resource = this.definitionOf(command).resource(command);
+    for (const guard of this.#guards) {
+      const refused = guard.refuse(command, resource, view, actor);
+      if (refused !== undefined) return refused;
+    }
+    return undefined;
   }
 
   /** Decides a command, and refuses it if one of its writes is too large for the catalog. */
@@ -128,10 +132,9 @@ export class CommandTable {
     const verdict =
       this.refusalOf(command, view, context.actor) ?? this.rulesOf(command).decide(command, view, context);
     if (!verdict.ok) return verdict;
-    return refuseOversizedWrites({
-      ...verdict,
-      writes: [...this.#guard.amend(verdict, view).writes, ...this.#guard.extraWrites(command, view, context)],
-    });
+    const { writes } = this.#guards.reduce((accepted, guard) => guard.amend(accepted, view), verdict);
+    const added = this.#guards.flatMap((guard) => guard.extraWrites(command, view, context));
+    return refuseOversizedWrites({ ...verdict, writes: [...writes, ...added] });
   }
 
   eventOf(command: AnyCommand, hostName: HostNames): CommandEvent {

@@ -53,16 +53,17 @@ export class Relay {
   readonly hostId: HostId;
   /** A worker tried something that only members may do. */
   readonly refused = new Emitter<[worker: HostId, what: string]>();
-  routes: RelayRoutes = { isWorker: () => false, hopsTo: (to) => [to] };
+  readonly #routes: () => RelayRoutes;
   readonly #transport: Transport;
   readonly #clock: Clock;
   readonly #handlers = new Map<string, CallHandler>();
   readonly #streamHandlers = new Map<string, StreamHandler>();
 
-  constructor(transport: Transport, clock: Clock) {
+  constructor(transport: Transport, clock: Clock, routes: () => RelayRoutes) {
     this.hostId = transport.hostId;
     this.#transport = transport;
     this.#clock = clock;
+    this.#routes = routes;
     transport.handle(METHOD, async (peer, bytes, signal) => {
       const { envelope, body } = await this.#receive(peer, bytes, signal);
       if (envelope.to === this.hostId) return this.#find(this.#handlers, envelope)(envelope.from, body, signal);
@@ -86,7 +87,7 @@ export class Relay {
     else
       this.#transport.handle(method, async (from, body, signal) => {
         // Small requests do not wait, so that heartbeats never queue behind data.
-        if (body.length > 2 * REQUEST_COST_BYTES) await this.routes.admit?.(from, body.length, signal);
+        if (body.length > 2 * REQUEST_COST_BYTES) await this.#routes().admit?.(from, body.length, signal);
         return handler(from, body, signal);
       });
   }
@@ -111,14 +112,14 @@ export class Relay {
 
   /** Returns undefined for a request that needs no relay. */
   #envelopeOf(to: HostId, method: string, { timeoutMs }: CallOptions): Envelope | undefined {
-    const isFromWorker = this.routes.isWorker(this.hostId);
-    if (isUplinkMethod(method) || !(isFromWorker || this.routes.isWorker(to))) return undefined;
+    const isFromWorker = this.#routes().isWorker(this.hostId);
+    if (isUplinkMethod(method) || !(isFromWorker || this.#routes().isWorker(to))) return undefined;
     return { from: this.hostId, isFromWorker, to, method, timeoutMs, hops: 0 };
   }
 
   async #receive(peer: HostId, bytes: Uint8Array, signal: AbortSignal) {
-    const isWorker = this.routes.isWorker(peer);
-    if (isWorker) await this.routes.admit?.(peer, bytes.length + REQUEST_COST_BYTES, signal);
+    const isWorker = this.#routes().isWorker(peer);
+    if (isWorker) await this.#routes().admit?.(peer, bytes.length + REQUEST_COST_BYTES, signal);
     const end = bytes.indexOf(NEWLINE);
     const { from, isFromWorker, to, method, hops, ...sent } = envelopeCodec.decode(
       bytes.subarray(0, Math.max(0, end)),
@@ -132,7 +133,7 @@ export class Relay {
 
   #find<Handler>(handlers: ReadonlyMap<string, Handler>, { from, isFromWorker, method }: Envelope): Handler {
     // `Calls` would take a worker that this host does not know for a member.
-    if (isFromWorker && !this.routes.isWorker(from)) throw this.#refuse(from, method);
+    if (isFromWorker && !this.#routes().isWorker(from)) throw this.#refuse(from, method);
     const handler = handlers.get(method);
     if (handler === undefined) throw new ShoalError('invalid-request', msg('mesh.unknown-method'));
     return handler;
@@ -154,7 +155,7 @@ export class Relay {
     // Only the first member on the way may choose another uplink.
     const isLast = hops + (isFromWorker ? 1 : 2) >= HOPS_MAX;
     let failure: unknown = notConnected();
-    for (const hop of await this.#within(timeoutMs, this.routes.hopsTo(to))) {
+    for (const hop of await this.#within(timeoutMs, this.#routes().hopsTo(to))) {
       if (isLast && hop !== to) continue;
       try {
         const result = await this.#transport[kind](hop, METHOD, bytes, { timeoutMs, signal });
@@ -177,7 +178,7 @@ export class Relay {
 
   /** Copies one direction of a stream. What comes from a worker counts towards its rate. */
   #forward(source: Duplex, sender: HostId, target: Duplex, signal: AbortSignal): void {
-    const { admit, isWorker } = this.routes;
+    const { admit, isWorker } = this.#routes();
     const isLimited = isWorker(sender);
     const limiter = new Transform({
       transform(chunk: Buffer, _encoding, done) {

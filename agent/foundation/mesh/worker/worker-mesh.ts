@@ -3,6 +3,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { HostRecord, Liveness } from '../../../../protocol/schemas/foundation/host.ts';
 import { Emitter } from '../../lib/emitter.ts';
+import type { WithExtensions } from '../../lib/extensions.ts';
 import { BatchWriter } from '../batch-writer.ts';
 import { CatalogClock } from '../catalog-clock.ts';
 import { encodeJson } from '../codec/json.ts';
@@ -13,6 +14,7 @@ import type { SignedHostRecord } from '../core/records/host-record.ts';
 import { EVICTION_PREFIX, MEMBER_PREFIX } from '../core/records/keys.ts';
 import type { CatalogRecord, Hlc } from '../core/records/record.ts';
 import { createMesh, type MeshState } from '../core/state.ts';
+import { uplinkWrites } from '../extension-points.ts';
 import { type LivenessView, type MeshListener, type MeshServiceDeps, signedBytes } from '../mesh-service.ts';
 import type { Store } from '../store.ts';
 import type { Admission } from '../transport.ts';
@@ -40,8 +42,6 @@ export class WorkerMesh implements LivenessView {
   readonly changed = new Emitter();
   /** This host's latest record. */
   signedRecord: SignedHostRecord | undefined;
-  /** Sends this host's own writes to an uplink. The `workers` module sets it. */
-  sendWrites: (records: readonly CatalogRecord[]) => Promise<void> = () => Promise.reject(cutOff());
   readonly admission: Admission = {
     isMember: (hostId) => this.#view.held.has(entryKey('peer', hostId)),
     isJoinOpen: () => false,
@@ -49,7 +49,7 @@ export class WorkerMesh implements LivenessView {
       ...new Set([...this.#deps.disk.addresses.of(hostId), ...(this.#read<string[]>(entryKey('peer', hostId)) ?? [])]),
     ],
   };
-  readonly #deps: WorkerMeshDeps;
+  readonly #deps: WorkerMeshDeps & WithExtensions;
   readonly #view = new MergedView();
   readonly #writer: BatchWriter;
   readonly #statuses = new Map<HostId, ReturnType<LivenessView['status']>>();
@@ -65,7 +65,7 @@ export class WorkerMesh implements LivenessView {
   #cancelCompaction: (() => void) | undefined;
   #isLeaving = false;
 
-  constructor(deps: WorkerMeshDeps) {
+  constructor(deps: WorkerMeshDeps & WithExtensions) {
     const { identity, disk, clock } = deps;
     this.#deps = deps;
     this.#writer = new BatchWriter(deps.store, clock, deps.log);
@@ -177,7 +177,7 @@ export class WorkerMesh implements LivenessView {
   /** Sends this host's own writes to an uplink. The records of other authors reach a worker only through its view. */
   async commit(records: readonly CatalogRecord[]): Promise<void> {
     const own = records.filter(({ author }) => author === this.state.self);
-    if (own.length > 0) await this.sendWrites(own);
+    if (own.length > 0) await this.#deps.extensions.one(uplinkWrites)?.(own);
   }
 
   publishHost(record: HostRecord, json: string): Promise<void> {

@@ -8,7 +8,7 @@ import type { GitStacksApi } from './api.ts';
 import { confirmPush, deleteGitStack, putGitStack } from './command-handlers.ts';
 import { gitStackCommands } from './commands.ts';
 import { deployPushes } from './deploy-pushes.ts';
-import type { GitStackHooks, GitStacksModuleDeps } from './deps.ts';
+import type { GitStacksModuleDeps } from './deps.ts';
 import { createGitStacks } from './git-stacks.ts';
 import { gitStackRoutes, stackWebhookRoutes } from './routes.ts';
 import { watchHeads } from './watch-heads.ts';
@@ -29,8 +29,7 @@ export const gitStacksModule = {
 
 /** Creates the services that deploy each new commit of a repository as one revision of a stack. */
 export function createGitStacksModule(base: GitStacksModuleDeps) {
-  const hooks: GitStackHooks = {};
-  const deps = { ...base, hooks, records: catalogViewOf(base.catalog) };
+  const deps = { ...base, records: catalogViewOf(base.catalog) };
   deployPushes(deps);
   watchHeads(deps);
   const api: GitStacksApi = { gitStacks: createGitStacks(deps), stackWebhooks: createStackWebhooks(deps) };
@@ -48,5 +47,5 @@ export function createGitStacksModule(base: GitStacksModuleDeps) {
       if (stackOf(stack)) throw new ShoalError('conflict', msg('pushes.stack-in-use', { stack }));
     },
   };
-  return { services: { gitStackHooks: hooks }, api, adds };
+  return { api, adds };
 }

@@ -21,6 +21,7 @@ import { notice } from '../../deploys/core/draft.ts';
 import { stackLoader } from '../../deploys/source/load-stack.ts';
 import type { PlanRequest } from '../../deploys/source/plan-request.ts';
 import type { LoadedStack } from '../../deploys/source/stack-loader.ts';
+import { forgeSecret } from '../extension-points.ts';
 import type { Commit } from '../source/git.ts';
 import { withProjectFiles } from '../source/with-project-files.ts';
 import type { GitStacksDeps } from './deps.ts';
@@ -52,7 +53,7 @@ export async function loadCommit(
           dockerfileInline: (await tree.stat('Dockerfile')) ? undefined : Object.values(dockerfiles)[0],
         })));
   const project = generatedCompose === undefined ? tree : withComposeFile(tree, generatedCompose);
-  const logins = [stack.settings.auth?.secret, deps.hooks.forgeSecretOf?.(stack.stack)];
+  const logins = [stack.settings.auth?.secret, deps.extensions.one(forgeSecret)(stack.stack)];
   const load = await stackLoader(deps, stack.stack);
   const sizes: DirectorySizes = new Map();
   return withProjectFiles(project, DEFAULT_ROOT, (files) => {

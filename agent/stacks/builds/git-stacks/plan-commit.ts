@@ -8,6 +8,7 @@ import type { StackRisk } from '../../../../protocol/schemas/stacks/stack-review
 import type { BuiltImage, StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { notice } from '../../deploys/core/draft.ts';
 import { suggestRoute } from '../../deploys/core/suggest-route.ts';
+import { stackNeeds } from '../../deploys/extension-points.ts';
 import { pushRecords } from '../../deploys/git-records.ts';
 import { deployStateRecords } from '../../deploys/records.ts';
 import { keyedHash } from '../../deploys/resolve-document.ts';
@@ -105,7 +106,7 @@ export async function planCommit(
 
   // A preview's data is temporary, it keeps its parent's policies, and the isolation guard confines it.
   const { risks = [] } = gitStack.pin ? {} : plan;
-  const used = actor.role === 'admin' && !gitStack.pin ? deps.needsOfStack(records, stack, document) : [];
+  const used = actor.role === 'admin' && !gitStack.pin ? deps.extensions.one(stackNeeds)(records, stack, document) : [];
   const needs = used.filter((need) => !gitStack.allowed.includes(need));
   const ofNeeds = needs.length > 0 ? [msg('pushes.needs-admin', { needs })] : [];
   const blocking = blockingRisks(risks, { acceptedRisks, isTakeover: isTakeover(deps, gitStack, loaded) });

@@ -3,6 +3,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
 import { gitStackRecords, readPushState } from '../../deploys/git-records.ts';
+import { stackWebhookHandler } from '../extension-points.ts';
 import { deliveryOf, isSigned, newWebhookSecret } from '../triggers/webhook-request.ts';
 import type { GitStacksApi } from './api.ts';
 import { mayFollow } from './core/connections.ts';
@@ -18,7 +19,7 @@ export const createStackWebhooks = ({
   cipher,
   runner,
   clock,
-  hooks,
+  extensions,
 }: GitStacksDeps): GitStacksApi['stackWebhooks'] => ({
   get(stack) {
     const gitStack = connectedStack(records, stack);
@@ -45,7 +46,7 @@ export const createStackWebhooks = ({
     )
       throw new ShoalError('unauthenticated', msg('pushes.wrong-signature', { stack }));
     checkResumed(records);
-    if (await hooks.onDelivery?.(gitStack, request, signal)) return { status: 'accepted' };
+    if (await extensions.one(stackWebhookHandler)(gitStack, request, signal)) return { status: 'accepted' };
     const { body } = await runner.submit(
       { kind: 'git-stack.deliver', stack, ...deliveryOf(request, (ref) => mayFollow(gitStack, ref)) },
       { actor: pushActor(records, gitStack), signal },

@@ -36,18 +36,19 @@ export class UploadedContexts {
   readonly #deps: UploadedContextsDeps;
   readonly #limit = new SharedLimit('build-uploads', UPLOADS_MAX, { hasOuterLimit: true });
   readonly #receiving = new Set<{ readonly stack: string }>();
+  #kept: ReadonlyMap<Digest, number> | undefined;
 
   constructor(deps: UploadedContextsDeps) {
     this.#deps = deps;
-    const { catalog, privateBlobs } = deps;
-    let kept: ReadonlyMap<Digest, number> | undefined;
-    catalog.onChange((keys) => {
-      if (keys.some(buildRecords.owns)) kept = undefined;
+    deps.catalog.onChange((keys) => {
+      if (keys.some(buildRecords.owns)) this.#kept = undefined;
     });
-    privateBlobs.keep(() => {
-      kept ??= contextsToKeep(catalog.list(buildRecords.prefix()).map(({ value }) => value));
-      return kept;
-    });
+  }
+
+  /** Returns the sizes of the contexts that builds still need. It is the same map until they change. */
+  keptBlobs(): ReadonlyMap<Digest, number> {
+    this.#kept ??= contextsToKeep(this.#deps.catalog.list(buildRecords.prefix()).map(({ value }) => value));
+    return this.#kept;
   }
 
   /** Stores a .tar.gz file. Returns a ticket, because a digest would let a caller name any blob of the mesh. */

@@ -1,6 +1,9 @@
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import type { Implementations } from '../../../foundation/lib/extensions.ts';
+import { isDeployedByBuild } from '../../deploys/extension-points.ts';
 import type { BuildTriggersApi } from './api.ts';
 import { webhookCommands } from './commands.ts';
+import { deploysImageTo } from './core/deploy-target.ts';
 import type { TriggersModuleDeps } from './deps.ts';
 import { triggerRecords, webhookRecords } from './records.ts';
 import { deliveryRoutes, webhookRoutes } from './routes.ts';
@@ -11,6 +14,7 @@ export const buildTriggersModule = {
   records: [webhookRecords, triggerRecords],
   commands: webhookCommands,
   routes: [webhookRoutes, deliveryRoutes],
+  adds: { isDeployedByBuild },
 };
 
 /** Creates the services that start builds after a push or a change of base, and deploy their images. */
@@ -18,5 +22,8 @@ export function createBuildTriggersModule(base: TriggersModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   new TriggerController(deps);
   const api: BuildTriggersApi = { webhooks: createWebhooks(deps) };
-  return { api };
+  const adds: Implementations<typeof buildTriggersModule.adds> = {
+    isDeployedByBuild: deploysImageTo,
+  };
+  return { api, adds };
 }

@@ -6,19 +6,17 @@ import {
   type StackDataOperation,
   type StackDataOperationRecord,
 } from '../../../../protocol/schemas/foundation/operation.ts';
-import type {
-  RestoreSource,
-  RestoreTarget,
-  StackRestoreRequest,
-} from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
+import type { RestoreTarget, StackRestoreRequest } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { counted } from '../../../foundation/lib/archive-file.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
+import { operationPresenter } from '../../../foundation/operations/extension-points.ts';
 import { stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { readVolume, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
+import { restoreSource } from '../extension-points.ts';
 import type { StackSnapshotsApi } from './api.ts';
 import { stackSnapshotCommands } from './commands.ts';
 import { coordinateOperations, deleteUnfinished, performParts } from './controllers.ts';
@@ -29,7 +27,6 @@ import { isSameTeam, listStackSnapshots, stackSnapshotsOf } from './core/stack-s
 import { toNotices } from './core/start-operations.ts';
 import type { StackSnapshotsDeps, StackSnapshotsModuleDeps } from './deps.ts';
 import { placeTargets } from './place-targets.ts';
-import type { RestoreFiller } from './restore-parts.ts';
 import { stackSnapshotRoutes } from './routes.ts';
 
 export const stackSnapshotsModule = {
@@ -40,6 +37,8 @@ export const stackSnapshotsModule = {
     volumesAvailable: commandCheck('stack-snapshot.create'),
     stackHasNoSnapshots: commandCheck('stack.discard'),
     databaseNotBusy: commandCheck('database.import', 'database.upgrade'),
+    operationPresenter,
+    fillFromSnapshot: restoreSource('snapshot'),
   },
 };
 
@@ -47,34 +46,18 @@ export const stackSnapshotsModule = {
 export interface StackRestores {
   /** Replaces the `hostId` of each target, which is only a preference. The apps need not exist yet. @throws ShoalError unplaceable */
   place(targets: readonly RestoreTarget[], signal: AbortSignal): Promise<RestoreTarget[]>;
-  /** Registers how this host reads one type of source. */
-  addSource<Type extends RestoreSource['type']>(
-    type: Type,
-    fill: RestoreFiller<Extract<RestoreSource, { type: Type }>>,
-  ): void;
 }
 
 /** Creates the services that take and restore snapshots of whole stacks. */
 export function createStackSnapshotsModule(base: StackSnapshotsModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const { records, runningOperations, volumeHost } = deps;
-  const fillers = new Map<string, RestoreFiller>();
   const stackRestores: StackRestores = {
     place: (targets, signal) => placeTargets(deps, targets, signal),
-    addSource: (type, fill) => void fillers.set(type, fill as RestoreFiller),
   };
-  stackRestores.addSource('snapshot', async ({ stack, id }, host, dockerName, onProgress, signal) => {
-    const { archive } = await deps.snapshotStore.open(stack, id, signal);
-    await host.volumeFiles.extract(dockerName, counted(archive, onProgress), signal);
-  });
   coordinateOperations(deps);
   deleteUnfinished(deps);
-  performParts(deps, (source, ...rest) => {
-    const fill = fillers.get(source.type);
-    if (fill === undefined) throw new Error(`no module reads sources of type ${source.type}`);
-    return fill(source, ...rest);
-  });
-  deps.presentOperations((record) => (isStackDataOperation(record) ? present(deps, record) : undefined));
+  performParts(deps, (source, ...rest) => deps.extensions.one(restoreSource(source.type))(source, ...rest));
   const adds: Implementations<typeof stackSnapshotsModule.adds> = {
     // Parts wait for each other outside the hosts' shared limits, so they are limited here. A second one for a stack finds its volumes busy.
     teamHasRoom: ({ stack }) => {
@@ -106,6 +89,11 @@ export function createStackSnapshotsModule(base: StackSnapshotsModuleDeps) {
       const record = readDatabase(records, stack, database);
       const id = record && runningOperationOf(records, readVolume(records, stack, record.volume))?.parentId;
       if (id) throw new ShoalError('in-progress', msg('databases.busy', { database: `${stack}/${database}`, id }));
+    },
+    operationPresenter: (record) => (isStackDataOperation(record) ? present(deps, record) : undefined),
+    fillFromSnapshot: async ({ stack, id }, host, dockerName, onProgress, signal) => {
+      const { archive } = await deps.snapshotStore.open(stack, id, signal);
+      await host.volumeFiles.extract(dockerName, counted(archive, onProgress), signal);
     },
   };
   return { services: { stackRestores }, api: createApi(deps), adds };

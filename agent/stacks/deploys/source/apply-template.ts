@@ -12,6 +12,7 @@ import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { declaredDocumentOf } from '../core/change-set.ts';
 import type { Risk } from '../core/review/risk.ts';
 import type { TemplateState } from '../core/template-state.ts';
+import { stackNeeds } from '../extension-points.ts';
 import { deployStateRecords } from '../records.ts';
 import type { PlanRequest } from './plan-request.ts';
 import { readOrigin } from './promotion-origin.ts';
@@ -63,7 +64,7 @@ function convert({ id, text }: TemplateChoice, { compose = {}, promote }: PlanRe
 
 /** Lists what a document uses beyond its own stack. */
 const needsOf = ({ deps, stack }: StackLoader, document: StackDocument): string[] => [
-  ...deps.needsOfStack(deps.records, stack, document),
+  ...deps.extensions.one(stackNeeds)(deps.records, stack, document),
   ...(document.volumes ?? []).flatMap(({ name, external }) => (external ? `volume:${name}` : [])),
   ...(document.secrets ?? []).flatMap(({ name, valueBase64 }) => (valueBase64 === undefined ? `secret:${name}` : [])),
 ];

@@ -76,9 +76,6 @@ export const grantedClusters = (view: CatalogView, team: string, privilege: Priv
     return includesOnAllHosts(privileges, privilege) || hasAddedHost(view, team, cluster) ? cluster : [];
   });
 
-export const mayBuildUnconfined = (view: CatalogView, team: string, cluster: string): boolean =>
-  grantedClusters(view, team, 'unconfined-builds').includes(cluster);
-
 /** Refuses the fields at `pointers` unless the team has a privilege. Without a cluster, a grant in any cluster is enough. */
 export function refuseUngranted(
   view: CatalogView,

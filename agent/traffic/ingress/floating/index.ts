@@ -14,6 +14,7 @@ import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import { defineCall, NoFields, QUERY_MS } from '../../../foundation/mesh/define-call.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { checkOf } from '../../network/core/network-checks.ts';
+import { networkCheck, networkExtension } from '../../network/extension-points.ts';
 import type { NetworkAdapters } from '../../network/index.ts';
 import type { IngressModuleDeps, IngressServices } from '../index.ts';
 import { deleteOrphans } from '../route-maintenance.ts';
@@ -31,7 +32,12 @@ export const floatingModule = {
   records: [floatingRangeRecord, floatingRecords, floatingFailureRecords],
   commands: floatingCommands,
   routes: [floatingRoutes],
-  adds: { rangeIsFree: commandCheck('network.create'), putRange: commandHandler('floating-range.put') },
+  adds: {
+    rangeIsFree: commandCheck('network.create'),
+    putRange: commandHandler('floating-range.put'),
+    floatingRules: networkExtension,
+    addressChecks: networkCheck,
+  },
 };
 
 type FloatingDeps = IngressModuleDeps & NetworkAdapters & Pick<IngressServices, 'routeTable'>;
@@ -75,7 +81,6 @@ export function createFloatingModule(deps: FloatingDeps) {
     network.wake();
   });
   deps.hostChanges.status.on((hostId) => hostId === deps.hostId && allocation().served.length > 0 && network.wake());
-  network.extend(floatingRules({ ...deps, records, allocation }));
   deleteOrphans(deps, 'orphan-floating-addresses', floatingRecords, keysOfApp);
   reportFailures(deps, changed, floatingAddresses);
 
@@ -106,10 +111,6 @@ export function createFloatingModule(deps: FloatingDeps) {
     return { ...(current.range && { range: current.range }), items };
   }
 
-  deps.addNetworkCheck(async () =>
-    (await floatingAddresses()).items.flatMap((item) => checksOf(item, view.nameOf(deps.hostId))),
-  );
-
   const api: FloatingApi = { floatingAddresses };
   const ingressAddress = () => allocation().served.find(({ app }) => app === undefined)?.address;
   const adds: Implementations<typeof floatingModule.adds> = {
@@ -129,6 +130,9 @@ export function createFloatingModule(deps: FloatingDeps) {
       refuseRange('invalid-request', '/range', range && whyUnfit(range, [...hosts, ...advertised]));
       return runner.submit(command, context);
     },
+    floatingRules: floatingRules({ ...deps, records, allocation }),
+    addressChecks: async () =>
+      (await floatingAddresses()).items.flatMap((item) => checksOf(item, view.nameOf(deps.hostId))),
   };
   return { services: { floatingAddresses, ingressAddress }, api, adds };
 }

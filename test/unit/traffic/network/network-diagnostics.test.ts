@@ -24,6 +24,7 @@ async function diagnose(peers: readonly Peer[], probePeer: () => Promise<ProbeRe
   const diagnostics = new NetworkDiagnostics({
     hostId: 'h1' as HostId,
     isOn,
+    extraChecks: () => [],
     dataplane: {
       status: () => dataplane.status(),
       probe: async (subnet) => (subnet === state.subnet ? healthy : probePeer()),

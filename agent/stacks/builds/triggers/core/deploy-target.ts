@@ -84,7 +84,7 @@ export function rolloutResult(view: CatalogView, deploy: BuildDeploy): DeploySte
 }
 
 /** Checks whether a definition deploys images of this one's repository to an app. */
-export const isDeployedByBuild = (view: CatalogView, stack: string, app: string, image: string): boolean =>
+export const deploysImageTo = (view: CatalogView, stack: string, app: string, image: string): boolean =>
   view
     .list(definitionRecords.prefix(stack))
     .some(({ value: { spec } }) => deployedApps(spec.deploy).includes(app) && image.startsWith(`${spec.repository}@`));

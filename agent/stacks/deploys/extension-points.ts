@@ -1,0 +1,34 @@
+import type { StackDocument } from '../../../protocol/schemas/stacks/stack-document.ts';
+import type { RestoreSource } from '../../../protocol/schemas/stacks/stack-snapshot.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import { definePoint } from '../../foundation/lib/extensions.ts';
+import type { ForkSteps } from './fork-steps.ts';
+import type { RestoreFiller } from './snapshots/restore-parts.ts';
+
+export const forkSteps = definePoint<ForkSteps>({
+  name: 'deploys.forkSteps',
+  description: "Performs the steps of a stack's operations that only forks have",
+  isExclusive: true,
+});
+
+export const isDeployedByBuild = definePoint<(view: CatalogView, stack: string, app: string, image: string) => boolean>(
+  {
+    name: 'deploys.isDeployedByBuild',
+    description: 'Checks whether the image of an app comes from a build definition, so that a deploy keeps it',
+    isExclusive: true,
+  },
+);
+
+export const stackNeeds = definePoint<(view: CatalogView, stack: string, document: StackDocument) => string[]>({
+  name: 'deploys.stackNeeds',
+  description: "Lists the privileges and foreign names that a stack's files use",
+  isExclusive: true,
+});
+
+export const restoreSource = <Key extends RestoreSource['type']>(...keys: readonly Key[]) =>
+  definePoint<RestoreFiller<Extract<RestoreSource, { type: Key }>>>({
+    name: 'deploys.restoreSource',
+    description: 'Fills a volume from one type of source when a stack is restored',
+    keys,
+    isExclusive: true,
+  });

@@ -1,0 +1,9 @@
+import { definePoint } from '../../foundation/lib/extensions.ts';
+import type { Sleeper } from './core/proxy-state.ts';
+
+/** Call `network.wake()` when the result has changed. */
+export const sleepers = definePoint<() => ReadonlyMap<string, Sleeper>>({
+  name: 'ingress.sleepers',
+  description: 'Tells the proxy which apps sleep, by `stack/app`',
+  isExclusive: true,
+});

@@ -1,0 +1,25 @@
+import type { NetworkCheck } from '../../../protocol/schemas/traffic/network.ts';
+import { definePoint } from '../../foundation/lib/extensions.ts';
+import type { PublicDns } from './core/public-dns.ts';
+import type { NetworkExtension } from './network-extension.ts';
+
+export const networkExtension = definePoint<NetworkExtension>({
+  name: 'network.networkExtension',
+  description: "Adds rules to this host's network, and follows the endpoints of apps. Workers do not use it",
+});
+
+/**
+ * Call `network.wake()` when the result may have changed. An implementation gets what is served now, also after a restart of the agent,
+ * to fill in for hosts that have not reported yet.
+ */
+export const publicDnsSource = definePoint<(served: PublicDns | undefined) => PublicDns | undefined>({
+  name: 'network.publicDnsSource',
+  description: 'Makes this host a name server while it returns DNS zones',
+  isExclusive: true,
+});
+
+/** A check must limit its own duration. */
+export const networkCheck = definePoint<() => Promise<readonly NetworkCheck[]>>({
+  name: 'network.networkCheck',
+  description: "Adds checks to the diagnosis of this host's network",
+});

@@ -1,0 +1,52 @@
+import type { WithExtensions } from '../../foundation/lib/extensions.ts';
+import {
+  beforeContainerRemoval,
+  containerConfinement,
+  containerFiles,
+  containerImages,
+  containerLogs,
+  containerNetwork,
+  containerReadiness,
+  containerSecrets,
+  containerVolumes,
+  hostReport,
+  reservedPorts,
+  volumeQuota,
+} from './extension-points.ts';
+import type { HostAgentOptions } from './options.ts';
+
+/** Returns the options of the host agent that later modules provide. Each reads its extension point when it is called. */
+export function extendedOptions({ extensions }: WithExtensions) {
+  const images = () => extensions.one(containerImages);
+  const files = () => extensions.one(containerFiles);
+  const readiness = () => extensions.one(containerReadiness);
+  return {
+    images: {
+      engineReference: (resolved) => images().engineReference(resolved),
+      engineLogin: () => images().engineLogin(),
+      progressOf: (resolved) => images().progressOf(resolved),
+      needed: () => images().needed(),
+      blobs: () => images().blobs(),
+      tasks: () => images().tasks(),
+    },
+    contentOf: (...args) => files().contentOf(...args),
+    copyOf: (...args) => files().copyOf(...args),
+    isCopyChanged: (...args) => files().isCopyChanged(...args),
+    containerSecrets: () => extensions.one(containerSecrets),
+    containerVolumes: () => extensions.one(containerVolumes),
+    containerNetwork: () => extensions.one(containerNetwork),
+    containerLogs: () => extensions.one(containerLogs),
+    confinementOf: (...args) => extensions.one(containerConfinement)(...args),
+    awaitedPorts: (container) => readiness().awaitedPorts(container),
+    isWaking: (container) => readiness().isWaking(container),
+    async beforeRemove(...args) {
+      await Promise.all(extensions.all(beforeContainerRemoval).map((hook) => hook(...args)));
+    },
+    routePorts: () => extensions.all(reservedPorts).flatMap((read) => read()),
+    volumeQuotaBytesOf: (team) => extensions.one(volumeQuota)(team),
+    networkReport: () => extensions.one(hostReport('network'))(),
+    pathReport: () => extensions.one(hostReport('paths'))(),
+    proxyReport: () => extensions.one(hostReport('proxy'))(),
+    alertReport: () => extensions.one(hostReport('alerts'))(),
+  } satisfies Partial<HostAgentOptions>;
+}
