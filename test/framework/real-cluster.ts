@@ -15,7 +15,7 @@ const CRASH = /^Node\.js v|killing the process/m;
 
 const DATA = process.env.SHOAL_CLUSTER_DATA ?? '/var/tmp/shoal-cluster';
 /** The folder for what is slow to build and outlives clusters. */
-export const CACHE = join(DATA, 'cache');
+const CACHE = join(DATA, 'cache');
 /** The archive of test images that `scripts/cluster` builds. */
 export const TEST_IMAGES = join(CACHE, 'shoal-test.tar');
 

@@ -84,7 +84,7 @@ describe.each(['older', 'newer'])('a simulated mesh of both builds, with a stewa
           for (const { number } of mesh.hosts) if (!oldHosts(roles).includes(number)) await upgrade(mesh, number);
           await mesh.advance(5_000);
           for (const { platform } of mesh.hosts)
-            expect(platform.hosts().filter(({ features }) => features?.includes('colours'))).toHaveLength(2);
+            expect(mesh.hosts.filter(({ name }) => platform.host(name)?.features?.includes('colours'))).toHaveLength(2);
           await play(mesh, roles);
           await mesh.until(
             'one catalog',
