@@ -32,7 +32,7 @@ export const TASKS: Readonly<Record<string, Readonly<Record<string, string>>>> =
     scale: 'Change the number of replicas',
     restart: "Replace an app's containers",
     doctor: 'Find problems, and say how to fix them',
-    app: 'Remove apps; settings, versions, autoscaling and stacks',
+    app: 'Remove apps; settings, versions and autoscaling',
     container: 'Inspect or stop containers, copy files, forward ports',
     op: 'Follow operations, and explain where replicas were placed',
     event: 'Events of the mesh',

@@ -30,7 +30,7 @@ const inStack =
   };
 
 const inMesh =
-  (route: 'listHosts' | 'listStackRecords'): Suggest =>
+  (route: 'listHosts' | 'listStacks'): Suggest =>
   async (api, typed) =>
     correct(
       typed,
@@ -60,7 +60,7 @@ const BY_ARGUMENT: Readonly<Record<string, Suggest>> = {
   'app-or-container': inStack('listApps'),
   'stack/secret': inStack('listSecrets'),
   'stack/volume': inStack('listVolumes'),
-  stack: inMesh('listStackRecords'),
+  stack: inMesh('listStacks'),
   host: inMesh('listHosts'),
   image: suggestImage,
   repository: suggestImage,

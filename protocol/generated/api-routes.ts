@@ -232,7 +232,6 @@ interface Schemas {
   StackForge: Static<typeof import('../schemas/data/preview.ts').StackForge>;
   StackForgeChange: Static<typeof import('../schemas/data/preview.ts').StackForgeChange>;
   StackPlan: Static<typeof import('../schemas/stacks/stack.ts').StackPlan>;
-  StackRecord: Static<typeof import('../schemas/workloads/stack.ts').StackRecord>;
   StackRequest: Static<typeof import('../schemas/stacks/stack.ts').StackRequest>;
   StackRestorePlan: Static<typeof import('../schemas/stacks/stack-snapshot.ts').StackRestorePlan>;
   StackRestoreRequest: Static<typeof import('../schemas/stacks/stack-snapshot.ts').StackRestoreRequest>;
@@ -613,12 +612,8 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteStack: {
-    request: { params: { stack: string | number }; query?: { volumes?: boolean }; body?: never };
+    request: { params: { stack: string | number }; query?: { volumes?: boolean; others?: 'remove' | 'keep' }; body?: never };
     response: Schemas['Operation'];
-  };
-  deleteStackRecord: {
-    request: { params: { stack: string | number }; query?: never; body?: never };
-    response: undefined;
   };
   deleteStackSnapshot: {
     request: { params: { stack: string | number; snapshot: string | number }; query?: never; body?: never };
@@ -1032,10 +1027,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['StackForge'];
   };
-  getStackRecord: {
-    request: { params: { stack: string | number }; query?: never; body?: never };
-    response: Schemas['StackRecord'];
-  };
   getStackSource: {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['StackExport'];
@@ -1334,11 +1325,6 @@ export interface RouteTypes {
     response: { items: Array<Schemas['StackBackup']>; nextCursor?: string };
     item: Schemas['StackBackup'];
   };
-  listStackRecords: {
-    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['StackRecord']>; nextCursor?: string };
-    item: Schemas['StackRecord'];
-  };
   listStackSnapshots: {
     request: { params: { stack: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['StackSnapshot']>; nextCursor?: string };
@@ -1523,10 +1509,6 @@ export interface RouteTypes {
   putReplication: {
     request: { params: { repository: string | number }; query?: never; body: Schemas['ReplicationRequest'] };
     response: Schemas['Replication'];
-  };
-  putStack: {
-    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackChange'] };
-    response: Schemas['StackRecord'];
   };
   putTeam: {
     request: { params: { team: string | number }; query?: never; body?: Schemas['TeamChange'] };
@@ -1809,6 +1791,10 @@ export interface RouteTypes {
     request: { params: { stack: string | number; volume: string | number }; query?: never; body: Schemas['SnapshotScheduleRequest'] };
     response: Schemas['SnapshotSchedule'];
   };
+  setStack: {
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackChange'] };
+    response: Schemas['Stack'];
+  };
   setStackForge: {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['StackForgeChange'] };
     response: Schemas['StackForge'];
@@ -2036,7 +2022,6 @@ export const routes = {
   deleteSnapshot: { method: 'DELETE', path: '/v1/stacks/{stack}/volume-snapshots/{snapshot}' },
   deleteSnapshotSchedule: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}/schedule' },
   deleteStack: { method: 'DELETE', path: '/v1/stacks/{stack}' },
-  deleteStackRecord: { method: 'DELETE', path: '/v1/stack-records/{stack}' },
   deleteStackSnapshot: { method: 'DELETE', path: '/v1/stacks/{stack}/snapshots/{snapshot}' },
   deleteStackWebhook: { method: 'DELETE', path: '/v1/stacks/{stack}/git/webhook' },
   deleteTeam: { method: 'DELETE', path: '/v1/teams/{team}' },
@@ -2143,7 +2128,6 @@ export const routes = {
   getStack: { method: 'GET', path: '/v1/stacks/{stack}' },
   getStackDefaults: { method: 'GET', path: '/v1/stack-defaults' },
   getStackForge: { method: 'GET', path: '/v1/stacks/{stack}/forge' },
-  getStackRecord: { method: 'GET', path: '/v1/stack-records/{stack}' },
   getStackSource: { method: 'GET', path: '/v1/stacks/{stack}/source' },
   getStackValues: { method: 'GET', path: '/v1/stacks/{stack}/source/values' },
   getStackWebhook: { method: 'GET', path: '/v1/stacks/{stack}/git/webhook' },
@@ -2207,7 +2191,6 @@ export const routes = {
   listSnapshots: { method: 'GET', path: '/v1/snapshots' },
   listSshKeys: { method: 'GET', path: '/v1/ssh-keys' },
   listStackBackups: { method: 'GET', path: '/v1/stacks/{stack}/backups' },
-  listStackRecords: { method: 'GET', path: '/v1/stack-records' },
   listStackSnapshots: { method: 'GET', path: '/v1/stacks/{stack}/snapshots' },
   listStacks: { method: 'GET', path: '/v1/stacks' },
   listTeamInvitations: { method: 'GET', path: '/v1/me/team-invitations' },
@@ -2251,7 +2234,6 @@ export const routes = {
   putPrices: { method: 'PUT', path: '/v1/prices', hasBody: true },
   putQuota: { method: 'PUT', path: '/v1/teams/{team}/quota', hasBody: true },
   putReplication: { method: 'PUT', path: '/v1/repositories/{repository}/replication', hasBody: true },
-  putStack: { method: 'PUT', path: '/v1/stack-records/{stack}', hasBody: true },
   putTeam: { method: 'PUT', path: '/v1/teams/{team}', hasBody: true },
   putTeamMember: { method: 'PUT', path: '/v1/teams/{team}/members/{user}', hasBody: true },
   putTemplateLibrary: { method: 'PUT', path: '/v1/template-libraries/{library}', hasBody: true },
@@ -2321,6 +2303,7 @@ export const routes = {
   setSecret: { method: 'PUT', path: '/v1/stacks/{stack}/secrets/{secret}', hasBody: true },
   setSmtp: { method: 'PUT', path: '/v1/notification-settings/smtp', hasBody: true },
   setSnapshotSchedule: { method: 'PUT', path: '/v1/stacks/{stack}/volumes/{volume}/schedule', hasBody: true },
+  setStack: { method: 'PATCH', path: '/v1/stacks/{stack}', hasBody: true },
   setStackForge: { method: 'PUT', path: '/v1/stacks/{stack}/forge', hasBody: true },
   setStackWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/git/webhook' },
   setTeamEgress: { method: 'PUT', path: '/v1/teams/{team}/egress', hasBody: true },

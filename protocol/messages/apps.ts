@@ -1,7 +1,6 @@
 /** English templates for the messages of `agent/workloads/apps`. */
 export const apps = {
   // Stacks, apps and versions
-  'apps.stack-not-found': 'Stack "{stack}" does not exist.',
   'apps.stack-not-found-create': 'Stack "{stack}" does not exist. Create it first.',
   'apps.stack-not-empty': 'Stack "{stack}" still has apps: {apps}. Delete them first.',
   'apps.and-more': '{items} and {count} more',
@@ -163,7 +162,6 @@ export const apps = {
   // Events
   'apps.event-stack-defaults-set': 'Changed the mesh-wide defaults for stacks',
   'apps.event-stack-set': 'stack {stack} was saved',
-  'apps.event-stack-deleted': 'stack {stack} was deleted',
   'apps.event-cluster-deleted': 'cluster {cluster} was deleted',
   'apps.event-app-set': 'app {app} was saved',
   'apps.event-app-deleting': 'deleting {app}',

@@ -10,7 +10,6 @@ export const forks = {
     'This would get around the limit "{limit}" of the fork "{stack}". Remove the setting, or run: shoal stack limits {stack} --lift {limit}',
   'forks.link-outside':
     'The databases of a fork serve only that fork, and a fork with the limit "network" can use no others. Use a database in the same stack.',
-  'forks.managed-stack': 'This stack holds a fork. To remove it, run: shoal stack rm {stack}',
   'forks.cron-suspended': 'Cron jobs are suspended in this fork. To run them: shoal stack limits {stack} --lift cron',
   'forks.copying': 'Copies revision {revision} of "{source}", with the images and overrides that it runs with.',
   'forks.unknown-secret':

@@ -1,6 +1,10 @@
 /** Messages of the stacks module. */
 export const stacks = {
   'stacks.not-found': 'Stack "{stack}" does not exist. List the stacks with: shoal stack ls',
+  'stacks.has-others':
+    'Stack "{stack}" has apps or databases that its source did not create: {names}. To review and remove them, run: shoal stack rm {stack}',
+  'stacks.database-in-use':
+    'Stack "{client}" is linked to the database {database}. Remove that link first. To list the links, run: shoal db show {database}',
   'stacks.one-source': 'Give either document, or one or both of compose and promote.',
   'stacks.in-progress': 'Operation {id} on stack "{stack}" is still running. Wait for it or cancel it.',
   'stacks.changed': 'Stack "{stack}" was changed while this request was being planned. Try again.',

@@ -184,7 +184,7 @@ async function addShop(demo: Demo): Promise<void> {
   };
   const checkout = mesh.git.checkout.bind(mesh.git);
   mesh.git.checkout = async (...request) => ({ ...(await checkout(...request)), author: 'Priya Nair' });
-  await call('putStack', { params, body: {} });
+  await call('setStack', { params, body: {} });
   await call('setOwner', { params: { kind: 'stack', name: 'shop' }, body: { team: 'storefront' } });
   await call('setOwner', { params: { kind: 'domain', name: 'shop.example.com' }, body: { team: 'storefront' } });
   await call('setSecret', { params: { ...params, secret: 'forge-token' }, body: { value: 'demo' } });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { hostIntentRecords } from '../../agent/foundation/hosts/records.ts';
 import { type Log, silentLog } from '../../agent/foundation/lib/log.ts';
-import { deployStateRecords } from '../../agent/stacks/deploys/records.ts';
 import { stewardKeyOf } from '../../agent/storage/volumes/records.ts';
+import { stackRecords } from '../../agent/workloads/apps/records.ts';
 import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
 import type { MemoryMesh } from '../framework/memory-mesh.ts';
 import { newerBuild } from '../framework/newer-build.ts';
@@ -237,7 +237,7 @@ describe.each(['older', 'newer'])('a simulated mesh of both builds, with a stewa
 
     it(
       'deploys, updates and removes a stack',
-      scenario(deployStateRecords.key('shop'), async (mesh, roles) => {
+      scenario(stackRecords.key('shop'), async (mesh, roles) => {
         const up = async (via: number, image: string) => {
           const db = { image: 'test:1', volumes: ['data:/data'] };
           const web = { image, depends_on: ['db'], secrets: ['key'], ports: ['80:80'], deploy: { replicas: 4 } };

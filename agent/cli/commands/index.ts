@@ -51,7 +51,6 @@ import { cronCommands } from './workloads/cron.ts';
 import { deployCommands } from './workloads/deploy.ts';
 import { rolloutCommands } from './workloads/rollout.ts';
 import { secretCommands } from './workloads/secret.ts';
-import { stackRecordCommands } from './workloads/stack.ts';
 import { shoalVersionCommands, versionCommands } from './workloads/version.ts';
 
 /** All commands. Subcommands appear in help in this order. */
@@ -80,7 +79,6 @@ export const commandModules: readonly CommandModule[] = [
   statusCommands,
   appCommands,
   versionCommands,
-  stackRecordCommands,
   secretCommands,
   volumeCommands,
   dbCommands,

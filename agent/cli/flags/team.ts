@@ -7,7 +7,7 @@ const acquiringCommands = new Set([
   'build dir',
   'run',
   'stack deploy',
-  'app stack create',
+  'stack set',
   'host cluster create',
   'network create',
   'volume create',

@@ -12,12 +12,13 @@ export const linkedTargetsOf = (links: readonly DatabaseLink[]): string =>
   links.map((link) => `${targetOf(link)} as ${link.env}`).join(', ');
 
 /** Says for each link of a removed stack that its database stays. */
-export const keptDatabaseLines = (links: readonly DatabaseLink[]): string[] => [
+export const keptDatabaseLines = (links: readonly DatabaseLink[], areLinksKept: boolean): string[] => [
   ...new Set(
-    links.map(
-      (link) =>
-        `database ${databaseOf(link)} is kept with its data, and stays linked; to delete it: ` +
-        `shoal db unlink ${databaseOf(link)} ${targetOf(link)} && shoal db rm ${databaseOf(link)}`,
+    links.map((link) =>
+      areLinksKept
+        ? `database ${databaseOf(link)} is kept with its data, and stays linked; to delete it: ` +
+          `shoal db unlink ${databaseOf(link)} ${targetOf(link)} && shoal db rm ${databaseOf(link)}`
+        : `database ${databaseOf(link)} is kept with its data; to delete it: shoal db rm ${databaseOf(link)}`,
     ),
   ),
 ];

@@ -55,12 +55,18 @@ function readiness({ runState, ready, finished = 0, replicas, sleep }: Stack['ap
   return finished === replicas ? 'finished' : `${ready}/${replicas - finished}, ${finished} finished`;
 }
 
+const originColumn = {
+  title: 'FROM SOURCE',
+  cell: ({ isFromSource }: Stack['apps'][number]) => (isFromSource ? 'yes' : 'no'),
+};
+
 export const stackAppLines = ({ apps }: Stack, paint: Paint): string[] =>
   tableLines(
     [
       { title: 'APP', cell: ({ name }) => name },
       { title: 'MODE', cell: ({ mode }) => mode },
       { title: 'READY', cell: readiness, isState: true },
+      ...(new Set(apps.map(({ isFromSource }) => isFromSource)).size > 1 ? [originColumn] : []),
       { title: 'IMAGE', cell: shortImage },
       { title: 'URL', cell: ({ urls }) => urls.join(' ') },
     ],

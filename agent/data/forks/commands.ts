@@ -1,7 +1,6 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
-import { deployStateRecords } from '../../stacks/deploys/records.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { setLimits, startFork } from './core/forks.ts';
 
@@ -10,9 +9,8 @@ export const forkCommands = [
     // The permission is on the source, because that is whose data is read. The fork belongs to the same team.
     action: 'stack.fork',
     resource: ({ origin }) => ({ type: 'stack', stack: origin.source }),
-    stewardKey: ({ stack }) => deployStateRecords.key(stack),
+    stewardKey: ({ stack }) => stackRecords.key(stack),
     references: ({ stack, origin }) => [
-      deployStateRecords.key(stack),
       stackRecords.key(stack),
       ownerRecords.key('stack', stack),
       stackRecords.key(origin.source),

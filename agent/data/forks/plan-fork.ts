@@ -15,7 +15,6 @@ import { releaseCommandJobOf } from '../../stacks/deploys/core/release-command-j
 import { actingFor } from '../../stacks/deploys/core/stack-actor.ts';
 import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
 import { describeApp } from '../../stacks/deploys/present.ts';
-import { deployStateRecords } from '../../stacks/deploys/records.ts';
 import { keyedHash } from '../../stacks/deploys/resolve-document.ts';
 import { readAppFile, readRunningStack } from '../../stacks/deploys/running-stack.ts';
 import { summaryOf } from '../../stacks/deploys/source/stored-source.ts';
@@ -51,7 +50,7 @@ const namesOf = (names: Iterable<string>): string[] =>
 
 /** Returns the team of the source and of its fork. @throws ShoalError conflict, in-progress */
 function checkRequest({ records }: ForksDeps, source: string, { name, stored }: ForkOptions): string | undefined {
-  const id = stored ? undefined : runningOperationOf(records, records.get(deployStateRecords.key(source)))?.id;
+  const id = stored ? undefined : runningOperationOf(records, source)?.id;
   if (id !== undefined) throw new ShoalError('in-progress', msg('stacks.in-progress', { stack: source, id }));
   const team = ownerOf(stored?.records ?? records, 'stack', source);
   const refused = refuseName(records, name, source, team);
@@ -236,7 +235,7 @@ export async function forkCommand(
   const { records } = deps;
   const [{ name: stack }, digest] = [options, digestOf(deps, source, options)];
   const origin = forkOf(records, stack);
-  if (origin && runningOperationOf(records, records.get(deployStateRecords.key(stack)))?.digest === digest)
+  if (origin && runningOperationOf(records, stack)?.digest === digest)
     return {
       kind: 'stack.fork',
       stack,

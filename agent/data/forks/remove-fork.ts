@@ -7,7 +7,7 @@ import { pause } from '../../foundation/lib/pause.ts';
 import { isPreviewNetwork } from '../../stacks/deploys/core/preview-names.ts';
 import { type Execution, failureOf, Interrupted } from '../../stacks/deploys/execution.ts';
 import { networkRecords } from '../../traffic/network/records.ts';
-import { forkOf, previewParentOf } from '../../workloads/apps/core/stacks.ts';
+import { forkOf } from '../../workloads/apps/core/stacks.ts';
 import { forkActorOf } from './core/forks.ts';
 import { isBusy, objectDeletions, snapshotDeletions, workloadDeletions } from './core/leftovers.ts';
 import type { ForksDeps } from './deps.ts';
@@ -37,12 +37,10 @@ function nextCommands({ records, runningOperations }: ForksDeps, stack: string):
     )
     .map(({ value: { name: network } }): Command => ({ kind: 'network.delete', network }));
   const objects = [...snapshotDeletions(records, stack, source), ...objectDeletions(records, stack), ...networks];
-  if (objects.length > 0) return objects;
-  // The stack of a preview belongs to the previews of its parent.
-  return previewParentOf(records, stack) ? undefined : [{ kind: 'stack.discard', stack }];
+  return objects.length > 0 ? objects : undefined;
 }
 
-/** Deletes everything in the stack of a fork, the snapshot that it took of its source, and then the stack. @throws ShoalError conflict */
+/** Deletes everything in a fork, and the snapshot that it took of its source. @throws ShoalError conflict */
 export async function removeFork(deps: ForksDeps, run: Execution): Promise<void> {
   const { runner, records, clock } = deps;
   const { stack, signal } = run;

@@ -3,6 +3,7 @@ import { commandCheck, commandHandler } from '../../foundation/catalog/extension
 import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
+import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
 import { containerSecrets } from '../../workloads/runtime/extension-points.ts';
 import type { LinksApi } from './api.ts';
@@ -19,7 +20,7 @@ export const linksModule = {
   routes: [linkRoutes],
   adds: {
     databaseNotLinked: commandCheck('database.delete'),
-    stackHasNoLinks: commandCheck('stack.discard'),
+    stackHasNoLinks: stackEmptyCheck,
     variablesNotLinked: commandCheck('app.deploy', 'version.create'),
     link: commandHandler('database.link'),
     unlink: commandHandler('database.unlink'),
@@ -35,7 +36,7 @@ export function createLinksModule(base: LinksModuleDeps) {
   const api: LinksApi = { links: createLinks(deps) };
   const adds: Implementations<typeof linksModule.adds> = {
     databaseNotLinked: ({ stack, database }) => checkNotLinked(records, stack, database),
-    stackHasNoLinks: ({ stack }) => checkHasNoLinks(records, stack),
+    stackHasNoLinks: (stack) => checkHasNoLinks(records, stack),
     variablesNotLinked: (command) => checkNotSetByLink(records, command),
     link: async (command, context) => {
       const result = await submitWithStack(deps, command, context);

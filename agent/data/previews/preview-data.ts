@@ -4,9 +4,8 @@ import type { PreviewsRecord, TrackedPullRequest } from '../../../protocol/schem
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
 import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
 import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
-import { deployStateRecords } from '../../stacks/deploys/records.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
-import { forkOf } from '../../workloads/apps/core/stacks.ts';
+import { deployStateOf, forkOf } from '../../workloads/apps/core/stacks.ts';
 import type { PreviewsDeps } from './deps.ts';
 
 interface NewPreview {
@@ -31,8 +30,8 @@ export async function copyParentData(
   // An approval covers what the code does to the mesh. It does not hand production's data to its author.
   if (entry.isFork && forkOf(records, stack)) throw new ShoalError('forbidden', msg('previews.fork-has-no-data'));
   if (entry.isFork || records.get(gitStackRecords.key(stack))) return true;
-  const deployState = records.get(deployStateRecords.key(stack));
-  if (runningOperationOf(records, deployState)) return false;
+  const deployState = deployStateOf(records, stack);
+  if (runningOperationOf(records, stack)) return false;
   if (!record.copiesData || deployState?.revisions.length) return true;
   const { stack: of, commit: tried, operationId: id } = entry.copy ?? {};
   const last = id && of === stack && tried === commit ? readOperation(records, id) : undefined;

@@ -4,7 +4,9 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
 import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
-import { deployStateRecords } from '../../stacks/deploys/records.ts';
+import { settingsRecords } from '../../stacks/deploys/records.ts';
+import { checkStackEmpty } from '../../workloads/apps/check-stack-empty.ts';
+import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import { imageDeletions, isBusy, objectDeletions, workloadDeletions } from '../forks/core/leftovers.ts';
 import type { PreviewsDeps } from './deps.ts';
 import { CONTROLLER } from './steward.ts';
@@ -14,7 +16,7 @@ const REMOVE_AGAIN_MS = 60_000;
 
 /** Takes the next steps that remove a preview and all that is in its stack. Call it until the stack is gone. @throws ShoalError */
 export async function removePreview(
-  { records, runner, clock }: PreviewsDeps,
+  { records, runner, clock, extensions }: PreviewsDeps,
   stack: string,
   signal: AbortSignal,
 ): Promise<void> {
@@ -24,8 +26,8 @@ export async function removePreview(
         if (!(error instanceof ShoalError && tolerated.includes(error.code))) throw error;
       });
   };
-  await send(workloadDeletions(records, stack, records.get(deployStateRecords.key(stack))?.inventory.apps));
-  const deployState = records.get(deployStateRecords.key(stack));
+  await send(workloadDeletions(records, stack, deployStateOf(records, stack)?.inventory.apps));
+  const deployState = deployStateOf(records, stack);
   const last = deployState && readOperation(records, deployState.operationId);
   if (last?.kind === 'stack-remove') {
     if (last.state === 'running') return;
@@ -34,11 +36,12 @@ export async function removePreview(
   }
   // This also deletes the variables that were saved for a stack which was never deployed.
   const exists = deployState !== undefined || records.get(gitStackRecords.key(stack)) !== undefined;
-  if (exists || !isBusy(records, stack)) await send([{ kind: 'stack.delete', stack, volumes: true }]);
-  if (records.get(deployStateRecords.key(stack)) !== undefined || isBusy(records, stack)) return;
+  const hasVariables = records.get(settingsRecords.key(stack)) !== undefined;
+  if (exists || (hasVariables && !isBusy(records, stack))) await send([{ kind: 'stack.delete', stack, volumes: true }]);
+  if (deployStateOf(records, stack) !== undefined || isBusy(records, stack)) return;
   await send(objectDeletions(records, stack));
   // An image that was promoted to another stack is in use, and stays.
   await send(imageDeletions(records, stack), ['not-found', 'conflict']);
-  runner.validate({ kind: 'stack.discard', stack });
+  checkStackEmpty({ records, extensions }, stack);
   await send([{ kind: 'preview.release', stack }]);
 }

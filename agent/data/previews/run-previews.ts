@@ -5,7 +5,6 @@ import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
-import { deployStateRecords } from '../../stacks/deploys/records.ts';
 import { ingressSettingsRecord } from '../../traffic/ingress/records.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
 import { previewParentOf } from '../../workloads/apps/core/stacks.ts';
@@ -50,11 +49,7 @@ export function runPreviews(deps: PreviewsDeps): void {
     name: 'previews',
     debounceMs: 10,
     watches: [
-      watchRecords(
-        catalog,
-        [previewRecords, pullRequestRecords, gitStackRecords, deployStateRecords, linkRecords],
-        ifUsed,
-      ),
+      watchRecords(catalog, [previewRecords, pullRequestRecords, gitStackRecords, stackRecords, linkRecords], ifUsed),
       watchRecords(catalog, [ownerRecords], (key) => ifUsed(key.slice(ownerRecords.prefix().length))),
       watchRecords(catalog, [ingressSettingsRecord]),
     ],

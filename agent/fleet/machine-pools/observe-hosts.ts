@@ -10,10 +10,9 @@ import { isDown } from '../../foundation/hosts/core/placed-container.ts';
 import { hostItem } from '../../foundation/hosts/host-item.ts';
 import { clusterRecords, memberRecords } from '../../foundation/hosts/records.ts';
 import { buildRecords } from '../../stacks/builds/records.ts';
-import { deployStateRecords } from '../../stacks/deploys/records.ts';
 import { copyRecords } from '../../storage/volumes/records.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
-import { appRecords, runRecords } from '../../workloads/apps/records.ts';
+import { appRecords, runRecords, stackRecords } from '../../workloads/apps/records.ts';
 import type { HostView } from '../../workloads/placement/core/filter.ts';
 import { requirementOf } from '../../workloads/placement/core/requirement.ts';
 import { placeOn, type Replica, type TrialHost, templateOf, trialHostOf } from './core/fit-replicas.ts';
@@ -27,8 +26,8 @@ export function keptHosts({ records }: PoolDeps): ReadonlyMap<string, Message> {
   const kept = new Map<string, Message>();
   // Pins name their hosts. Unlike the member list, a machine's record still has that name after its host was removed.
   const byName = new Map(records.list(machineRecords.prefix()).map(({ value }) => [value.name, value.hostId]));
-  for (const { value: stack } of records.list(deployStateRecords.prefix()))
-    for (const [path, hostName] of Object.entries(stack.inventory.pins))
+  for (const { value: stack } of records.list(stackRecords.prefix()))
+    for (const [path, hostName] of Object.entries(stack.deploys?.inventory.pins ?? {}))
       kept.set(byName.get(hostName) ?? '', msg('machine-pools.kept-directory', { path, stack: stack.name }));
   for (const {
     value: { state, attempts, stack },

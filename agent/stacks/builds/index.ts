@@ -6,6 +6,7 @@ import { commandCheck, commandHandler } from '../../foundation/catalog/extension
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { keptBlobs } from '../../images/blobs/extension-points.ts';
+import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { BuildsApi } from './api.ts';
 import { BuildController } from './build-controller.ts';
@@ -35,8 +36,8 @@ export const buildsModule = {
     submitBuild: commandHandler('build.upload', 'build.commit'),
     gitUrlValid: commandCheck('build-definition.put'),
     secretNotInUse: commandCheck('secret.delete'),
-    stackHasNoDefinitions: commandCheck('stack.discard'),
     keptContexts: keptBlobs,
+    stackHasNoDefinitions: stackEmptyCheck,
   },
 };
 
@@ -88,7 +89,7 @@ export function createBuildsModule(base: BuildsModuleDeps) {
       const name = definitionsOf(stack).find(({ spec }) => secretsOf(spec).includes(secret))?.name;
       if (name !== undefined) throw new ShoalError('conflict', msg('builds.secret-in-use', { stack, name }));
     },
-    stackHasNoDefinitions: ({ stack }) => {
+    stackHasNoDefinitions: (stack) => {
       const name = definitionsOf(stack)[0]?.name;
       if (name !== undefined) throw new ShoalError('conflict', msg('builds.stack-not-empty', { stack, name }));
     },

@@ -2,6 +2,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Stack, StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import type { FieldChange, RevisionDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
 import type { StackExport, StackSettings } from '../../../protocol/schemas/stacks/stack-source.ts';
+import type { Revisioned } from '../../foundation/catalog/api.ts';
 import type { OperationsPlatform } from '../../foundation/operations/api.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
 
@@ -9,6 +10,7 @@ import type { PlanContext } from '../../workloads/apps/api.ts';
 export interface StacksApi {
   readonly stacks: {
     list(): readonly Stack[];
+    get(name: string): Revisioned<Stack> | undefined;
     /** Computes what a deploy would do, and changes nothing. Problems of the stack are returned as notices. */
     plan(name: string, request: StackRequest, context: PlanContext): Promise<StackPlan>;
     /** Plans a deploy and returns its command. @throws ShoalError invalid-request with all errors of the plan */

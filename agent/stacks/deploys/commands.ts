@@ -1,8 +1,9 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import { cancelOperation, deleteStack, deployStack, saveSettings } from './core/stacks.ts';
-import { deployStateRecords, settingsRecords } from './records.ts';
+import { settingsRecords } from './records.ts';
 
 interface OnStack {
   readonly stack: string;
@@ -10,8 +11,8 @@ interface OnStack {
 
 const onStack = {
   resource: ({ stack }: OnStack): Resource => ({ type: 'stack', stack }),
-  stewardKey: ({ stack }: OnStack) => deployStateRecords.key(stack),
-  references: ({ stack }: OnStack) => [deployStateRecords.key(stack), settingsRecords.key(stack)],
+  stewardKey: ({ stack }: OnStack) => stackRecords.key(stack),
+  references: ({ stack }: OnStack) => [stackRecords.key(stack), settingsRecords.key(stack)],
 };
 
 export const stackCommands = [

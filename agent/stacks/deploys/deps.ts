@@ -1,4 +1,5 @@
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { JobsApi } from '../../inspection/jobs/api.ts';
 import type { LogsApi } from '../../inspection/logs/api.ts';
 import type { SnapshotsApi } from '../../storage/snapshots/api.ts';
@@ -12,6 +13,7 @@ import type { SecretsServices } from '../../workloads/secrets/index.ts';
 
 /** A stack does nothing that a user could not do by hand, so it works mostly through the API of the other modules. */
 export type DeploysModuleDeps = AppsModuleDeps &
+  WithExtensions &
   IngressServices &
   SecretsServices & {
     readonly platform: AppsPlatform & IngressApi & JobsApi & LogsApi & SnapshotsApi;

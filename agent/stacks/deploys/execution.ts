@@ -14,12 +14,12 @@ import { pause } from '../../foundation/lib/pause.ts';
 import { operationWrite } from '../../foundation/operations/core/lifecycle.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { decideLocally } from '../../workloads/apps/local-decisions.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import { databasePartOf } from './core/database-parts.ts';
 import { inventoryOf } from './core/inventory.ts';
 import { operationActor } from './core/stack-actor.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
-import { deployStateRecords } from './records.ts';
 
 /** Errors that say nothing about the command, only about the mesh at this moment. */
 export const transient: ReadonlySet<ErrorCode> = new Set([
@@ -74,7 +74,7 @@ export class Execution {
   /** The current record. @throws Interrupted if the operation has ended or is in another phase */
   get operation(): StackOperationRecord {
     const { records } = this.deps;
-    const running = runningOperationOf(records, records.get(deployStateRecords.key(this.stack)));
+    const running = runningOperationOf(records, this.stack);
     if (this.signal.aborted || running?.id !== this.#started.id || running.phase !== this.#started.phase)
       throw new Interrupted();
     return running;
@@ -100,7 +100,7 @@ export class Execution {
   }
 
   async #write(writes: () => Write[]): Promise<void> {
-    const cause = await failureOf(this.deps.steward.change(deployStateRecords.key(this.stack), writes));
+    const cause = await failureOf(this.deps.steward.change(stackRecords.key(this.stack), writes));
     if (cause !== undefined) throw new Interrupted(cause.message, { cause });
   }
 

@@ -3,15 +3,16 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandCheck, commandPreparation } from '../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationPresenter } from '../../foundation/operations/extension-points.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import type { StacksApi } from './api.ts';
 import { checkNotDeploying, checkNotEdited } from './check-edits.ts';
 import { checkReleaseCommandNotSkipped } from './check-release-command.ts';
 import { stackCommands } from './commands.ts';
-import { withGitStacks } from './core/push-states.ts';
+import { othersOf } from './core/others.ts';
 import type { DeploysModuleDeps } from './deps.ts';
 import { diffRevision, diffStacks, listOverrides } from './overrides.ts';
 import { dependenciesOf, presentOperation, presentStack } from './present.ts';
-import { chunkRecords, deployStateRecords, settingsRecords } from './records.ts';
+import { chunkRecords, settingsRecords } from './records.ts';
 import { stackRoutes } from './routes.ts';
 import { exportSource, settingsCommand } from './source/load-stack.ts';
 import { sourceRoutes } from './source/routes.ts';
@@ -19,7 +20,7 @@ import { defineStackControllers } from './stack-controllers.ts';
 import { StackPlanner } from './stack-planner.ts';
 
 export const deploysModule = {
-  records: [deployStateRecords, chunkRecords, settingsRecords],
+  records: [chunkRecords, settingsRecords],
   commands: stackCommands,
   routes: [stackRoutes, sourceRoutes],
   adds: {
@@ -37,13 +38,12 @@ export function createDeploysModule(base: DeploysModuleDeps) {
   defineStackControllers(deps);
   const api: StacksApi = {
     stacks: {
-      list: () =>
-        withGitStacks(
-          deps.records,
-          deps.records
-            .list(deployStateRecords.prefix())
-            .flatMap(({ value }) => (value.isRemoved ? [] : presentStack(deps, value))),
-        ),
+      list: () => deps.records.list(stackRecords.prefix()).map(({ value }) => presentStack(deps, value)),
+      get(name) {
+        const stored = deps.catalog.get(stackRecords.key(name));
+        const others = othersOf(deps.records, name);
+        return stored && { item: { ...presentStack(deps, stored.value), others }, revision: stored.revision };
+      },
       plan: (...args) => planner.plan(...args),
       deployCommand: (...args) => planner.deployCommand(...args),
       source: (...args) => exportSource(deps, ...args),
@@ -55,10 +55,8 @@ export function createDeploysModule(base: DeploysModuleDeps) {
       rollbackCommand: (...args) => planner.rollbackCommand(...args),
     },
   };
-  const dependenciesOfApp = (stack: string, app: string): readonly string[] => {
-    const deployState = deps.records.get(deployStateRecords.key(stack));
-    return (deployState && dependenciesOf(deps, deployState).get(app)) ?? [];
-  };
+  const dependenciesOfApp = (stack: string, app: string): readonly string[] =>
+    dependenciesOf(deps, stack).get(app) ?? [];
   const adds: Implementations<typeof deploysModule.adds> = {
     releaseNotSkipped: (command) => checkReleaseCommandNotSkipped(deps, command),
     stackNotEdited: (command) => checkNotEdited(deps, command),

@@ -1,9 +1,10 @@
 import { EMPTY_SOURCE, type StackSource } from '../../../protocol/compose/source/stack-source.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { DeployState } from '../../../protocol/schemas/stacks/stack.ts';
 import type { FieldChange, RevisionDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
+import type { DeployState } from '../../../protocol/schemas/workloads/stack.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
+import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import { localContext } from '../../workloads/apps/local-decisions.ts';
 import { declaredDocumentOf } from './core/change-set.ts';
 import { findOverrides, type History } from './core/overrides/find-overrides.ts';
@@ -14,7 +15,7 @@ import { createMask, joinMasks, type Mask } from './core/review/mask.ts';
 import type { ReviewInput } from './core/review/review-plan.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
-import { chunkRecords, deployStateRecords } from './records.ts';
+import { chunkRecords } from './records.ts';
 import { keyedHash } from './resolve-document.ts';
 import { readableSource } from './source/stored-source.ts';
 import { latestChanges, readChanges } from './stored-changes.ts';
@@ -38,9 +39,9 @@ function maskOf({ files = [], variables = [], composeFiles = [] }: Partial<Stack
 }
 
 /** @throws ShoalError not-ready */
-function readPast(deps: StacksDeps, stack: DeployState): Past {
+function readPast(deps: StacksDeps, name: string, stack: DeployState): Past {
   const { records } = deps;
-  const { name, operationId, revisions, isIncomplete = false } = stack;
+  const { operationId, revisions, isIncomplete = false } = stack;
   const latest = latestChanges(deps, name);
   const isStored =
     operationId !== revisions.at(-1)?.operationId && records.list(chunkRecords.prefix(name, operationId)).length > 0;
@@ -49,7 +50,7 @@ function readPast(deps: StacksDeps, stack: DeployState): Past {
   // Without the record of a failed deploy, what it has left cannot be told from overrides.
   if (isIncomplete && attempt === undefined)
     return { history: { ...NO_HISTORY, isUnreadable: latest !== undefined }, mask };
-  const isRunning = runningOperationOf(records, stack) !== undefined;
+  const isRunning = runningOperationOf(records, name) !== undefined;
   const history = {
     baselines: latest?.baselines ?? [],
     attempted: attempt?.baselines ?? [],
@@ -62,10 +63,10 @@ function readPast(deps: StacksDeps, stack: DeployState): Past {
 }
 
 function pastOf(deps: StacksDeps, name: string): Past {
-  const stack = deps.records.get(deployStateRecords.key(name));
+  const stack = deployStateOf(deps.records, name);
   if (stack === undefined || stack.isRemoved) return { history: NO_HISTORY, mask: maskOf() };
   try {
-    return cache.get(stack) ?? readPast(deps, stack);
+    return cache.get(stack) ?? readPast(deps, name, stack);
   } catch (error) {
     if (!(error instanceof ShoalError)) throw error;
     return { history: { ...NO_HISTORY, isUnreadable: true }, mask: maskOf() };

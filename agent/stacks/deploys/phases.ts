@@ -1,14 +1,19 @@
-import type { ShoalError } from '../../../protocol/errors.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
 import { fromAllContainers } from '../../../protocol/extra-containers.ts';
-import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
+import { fromDetail, type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { StackOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { changeOperation } from '../../foundation/operations/change-operation.ts';
 import { copiesOf } from '../../storage/volumes/core/copies.ts';
-import { forkOf, readStack } from '../../workloads/apps/core/stacks.ts';
+import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
+import { storedLinksOf } from '../../traffic/network/core/database-links.ts';
+import { checkStackEmpty } from '../../workloads/apps/check-stack-empty.ts';
+import { deployStateOf, forkOf, hasSettings, previewParentOf } from '../../workloads/apps/core/stacks.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import type { AppChanges, ChangeSet } from './core/change-set.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
+import { othersOf } from './core/others.ts';
 import { releaseCommandJobsOf } from './core/release-command-jobs.ts';
 import { finishWrites } from './core/stacks.ts';
 import { addRoutes, deployApp, lateRoutesOf, stopRuns } from './deploy-app.ts';
@@ -16,10 +21,11 @@ import { deleteOldSeeds, deleteSeeds } from './directories.ts';
 import { type Execution, failureOf } from './execution.ts';
 import type { ForkSteps } from './fork-steps.ts';
 import { describeLeftovers, isOfKeptSecret, keptApps } from './leftovers.ts';
-import { deployStateRecords } from './records.ts';
 import { addReleaseCommandSteps, runReleaseCommand, stopReleaseCommands } from './run-release-command.ts';
 import { deleteExpiredSnapshots, restoreAdviceOf } from './snapshots/release-command-snapshot.ts';
 import { readChanges } from './stored-changes.ts';
+
+const KEPT_DETAIL_MAX = 512;
 
 /** Performs the current phase of an operation. It ends by moving the operation to its next phase, or by finishing it. */
 export async function performPhase(run: Execution, forks: ForkSteps): Promise<void> {
@@ -95,19 +101,48 @@ async function deploy(run: Execution, changes: ChangeSet): Promise<void> {
 /** Deletes the apps of the apps to remove. With a stack's dependencies known, those that depend on others go first. */
 function removeApps(run: Execution, order?: ChangeSet): Promise<void> {
   const left = () =>
-    run.operation.apps.filter(({ change, state }) => change === 'remove' && state !== 'done' && state !== 'failed');
+    pendingRemovals(run).filter(
+      ({ name }) => !run.operation.removesOthers || !readDatabase(run.deps.records, run.stack, name),
+    );
   return run.all(
     left().map(async ({ name }) => {
       const dependents =
         order?.document.apps.filter(({ dependsOn = [] }) => dependsOn.some(({ app }) => app === name)) ?? [];
       await run.until(() => left().every((step) => dependents.every((dependent) => dependent.name !== step.name)));
-      await run.updateStep(name, { state: 'running' });
-      const failure = await failureOf(
-        run.perform(`remove ${name}`, [{ kind: 'app.delete', stack: run.stack, app: name }]),
-      );
-      await (failure ? fail(run, false, failure, name) : run.updateStep(name, { state: 'done' }));
+      await removeStep(run, name, [{ kind: 'app.delete', stack: run.stack, app: name }]);
     }),
   );
+}
+
+const pendingRemovals = (run: Execution) =>
+  run.operation.apps.filter(({ change, state }) => change === 'remove' && state !== 'done' && state !== 'failed');
+
+async function removeStep(run: Execution, name: string, commands: readonly Command[]): Promise<void> {
+  await run.updateStep(name, { state: 'running' });
+  const failure = await failureOf(run.perform(`remove ${name}`, commands));
+  await (failure ? fail(run, false, failure, name) : run.updateStep(name, { state: 'done' }));
+}
+
+/** Removes the links, databases and secrets that the stack's source did not create. Call it when the apps are gone. */
+async function removeOthers(run: Execution): Promise<void> {
+  const { deps, stack } = run;
+  const volumes = run.operation.volumesSince !== undefined;
+  for (const { app, env, database } of storedLinksOf(deps.records, stack))
+    await run.deleteIfUnused(`${env} ${app}`, { kind: 'database.unlink', stack, ...(app && { app }), env, database });
+  await run.all(
+    pendingRemovals(run).map(({ name }) =>
+      removeStep(run, name, [{ kind: 'database.delete', stack, database: name, volumes }]),
+    ),
+  );
+  for (const { kind, name } of othersOf(deps.records, stack)) {
+    if (kind === 'secret') await run.deleteIfUnused(name, { kind: 'secret.delete', stack, secret: name });
+    if (kind === 'volume' && volumes) await deleteVolume(run, name);
+  }
+}
+
+async function deleteVolume(run: Execution, volume: string): Promise<void> {
+  const refusal = await run.deleteIfUnused(volume, { kind: 'volume.delete', stack: run.stack, volume });
+  await (refusal === undefined ? deleteOldSeeds(run, volume, 0) : fail(run, false, refusal));
 }
 
 async function prune(run: Execution, changes: ChangeSet): Promise<void> {
@@ -135,7 +170,7 @@ async function removeFailedFork(run: Execution, forks: ForkSteps): Promise<void>
 async function removeStack(run: Execution, forks: ForkSteps): Promise<void> {
   const { deps, stack } = run;
   const { volumesSince } = run.operation;
-  const latest = deps.records.get(deployStateRecords.key(stack))?.revisions.at(-1);
+  const latest = deployStateOf(deps.records, stack)?.revisions.at(-1);
   let order: ChangeSet | undefined;
   await failureOf(
     (async () => {
@@ -148,14 +183,11 @@ async function removeStack(run: Execution, forks: ForkSteps): Promise<void> {
     if (failure !== undefined) await fail(run, false, failure);
     return finish(run);
   }
+  if (run.operation.removesOthers) await removeOthers(run);
   await deleteObjects(run, { networks: [], secrets: [] });
-  for (const { name: volume, createdAt } of volumesOf(deps.records, stack, inventoryOf(deps.records, stack))) {
-    if (volumesSince === undefined || createdAt < volumesSince) continue;
-    const refusal = await run.deleteIfUnused(volume, { kind: 'volume.delete', stack, volume });
-    await (refusal === undefined ? deleteOldSeeds(run, volume, 0) : fail(run, false, refusal));
-  }
+  for (const { name: volume, createdAt } of volumesOf(deps.records, stack, inventoryOf(deps.records, stack)))
+    if (volumesSince !== undefined && createdAt >= volumesSince) await deleteVolume(run, volume);
   await deleteExpiredSnapshots(run);
-  await deleteStackRecord(run);
   await finish(run);
 }
 
@@ -198,7 +230,6 @@ async function revert(run: Execution, changes: ChangeSet): Promise<void> {
     if (command.kind === 'volume.create' && copiesOf(deps.records, stack, command.volume).length === 0)
       await run.deleteIfUnused(command.volume, { kind: 'volume.delete', stack, volume: command.volume });
   }
-  await deleteStackRecord(run);
   const [reason] = failures;
   const notes = describeLeftovers(run, changes, kept);
   if (reason !== undefined)
@@ -236,13 +267,15 @@ async function deleteObjects(run: Execution, keep: Pick<ChangeSet['before'], 'ne
     if (!keep.secrets.includes(secret)) await run.deleteIfUnused(secret, { kind: 'secret.delete', stack, secret });
 }
 
-/** Deletes the stack's stack if it is empty and has no settings. */
-async function deleteStackRecord(run: Execution): Promise<void> {
-  const { stack } = run;
-  const hasSettings = Object.keys(readStack(run.deps.records, stack) ?? {}).some(
-    (key) => key !== 'name' && key !== 'createdAt',
-  );
-  if (!hasSettings) await run.deleteIfUnused(stack, { kind: 'stack.discard', stack });
+/** Says what is left in the stack, if anything is. */
+function whatIsLeft({ deps, stack }: Execution): Message | undefined {
+  try {
+    checkStackEmpty(deps, stack);
+    return undefined;
+  } catch (error) {
+    if (error instanceof ShoalError) return error.codedMessage;
+    throw error;
+  }
 }
 
 interface Outcome {
@@ -257,15 +290,18 @@ interface Outcome {
 async function finish(run: Execution, { revertedTo, notes: given = [], code }: Outcome = {}): Promise<void> {
   const notes = [...restoreAdviceOf(run.operation), ...given];
   const { records, clock } = run.deps;
-  const { id, stack, problem: first } = run.operation;
+  const { id, kind, phase, stack, problem: first } = run.operation;
   const problem =
     first && notes.length > 0
       ? problemOf(code ?? first.code, msg('common.lines', { lines: [fromDetail(first), ...notes] }), id)
       : first;
-  await changeOperation(run.deps, deployStateRecords.key(stack), () => {
-    const deployState = records.get(deployStateRecords.key(stack));
-    return deployState
-      ? finishWrites(records, deployState, { ...run.operation, ...(problem && { problem }) }, revertedTo, clock.nowMs())
-      : [];
+  await changeOperation(run.deps, stackRecords.key(stack), () => {
+    // A preview is deleted by its parent. A failed first deploy keeps the settings that a user gave the stack.
+    const isUndone = phase === 'reverting' && (kind === 'stack-fork' || !hasSettings(records, stack));
+    const mayGo = (kind === 'stack-remove' || isUndone) && previewParentOf(records, stack) === undefined;
+    const left = mayGo ? whatIsLeft(run) : undefined;
+    const kept = kind === 'stack-remove' && left && toDetail(left, KEPT_DETAIL_MAX);
+    const ended = { ...run.operation, ...(problem && { problem }), ...(kept && { kept }) };
+    return finishWrites(records, ended, { revertedTo, isEmpty: mayGo && left === undefined }, clock.nowMs());
   });
 }

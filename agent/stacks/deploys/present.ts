@@ -8,18 +8,23 @@ import {
   type StackOperation,
   type StackOperationRecord,
 } from '../../../protocol/schemas/foundation/operation.ts';
-import type { DeployState, Stack } from '../../../protocol/schemas/stacks/stack.ts';
+import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
+import type { DeployState, StackRecord } from '../../../protocol/schemas/workloads/stack.ts';
 import { sleepStatusOf } from '../../../protocol/sleep.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { isGone, isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { routeRecords } from '../../traffic/ingress/records.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { modeOf } from '../../workloads/apps/core/modes.ts';
+import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
+import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
+import { union } from './core/inventory.ts';
+import { otherAppsOf } from './core/others.ts';
+import { withGit } from './core/push-states.ts';
 import { hasReleaseCommandJob, releaseCommandJobOf } from './core/release-command-jobs.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
-import { deployStateRecords } from './records.ts';
 import { latestStackApps } from './stored-changes.ts';
 
 /** Describes an app as it is in the catalog or in a draft. */
@@ -38,11 +43,13 @@ type Dependencies = ReadonlyMap<string, string[] | undefined>;
 const dependencyCache = new WeakMap<DeployState, Dependencies>();
 
 /** Returns the dependencies of each app, or none while this member cannot read the latest revision. */
-export function dependenciesOf(deps: StacksDeps, stack: DeployState): Dependencies {
+export function dependenciesOf(deps: StacksDeps, name: string): Dependencies {
+  const stack = deployStateOf(deps.records, name);
+  if (stack === undefined) return new Map();
   try {
     const dependencies =
       dependencyCache.get(stack) ??
-      new Map(latestStackApps(deps, stack.name).map(({ name, dependsOn }) => [name, dependsOn?.map(({ app }) => app)]));
+      new Map(latestStackApps(deps, name).map(({ name, dependsOn }) => [name, dependsOn?.map(({ app }) => app)]));
     dependencyCache.set(stack, dependencies);
     return dependencies;
   } catch (error) {
@@ -51,11 +58,12 @@ export function dependenciesOf(deps: StacksDeps, stack: DeployState): Dependenci
   }
 }
 
-export function presentStack(deps: StacksDeps, deployState: DeployState): Stack {
+export function presentStack(deps: StacksDeps, { deploys, ...fields }: StackRecord): Stack {
   const { records, view, platform } = deps;
-  const { name: stack, revisions, operationId, createdAt, expiresAt } = deployState;
-  const dependencies = dependenciesOf(deps, deployState);
-  const apps = deployState.inventory.apps.flatMap((app) => {
+  const stack = fields.name;
+  const dependencies = dependenciesOf(deps, stack);
+  const own = deploys?.inventory.apps ?? [];
+  const apps = union(own, otherAppsOf(records, stack)).flatMap((app) => {
     const described = describeApp(deps, records, stack, app);
     const ready = new Set(
       view
@@ -73,6 +81,7 @@ export function presentStack(deps: StacksDeps, deployState: DeployState): Stack 
       ? []
       : {
           ...described,
+          isFromSource: own.includes(app),
           ready,
           ...(finished > 0 && { finished }),
           ...(sleep && { sleep }),
@@ -81,26 +90,26 @@ export function presentStack(deps: StacksDeps, deployState: DeployState): Stack 
           ...(dependsOn && { dependsOn }),
         };
   });
-  const running = runningOperationOf(records, deployState);
+  const running = runningOperationOf(records, stack);
   const isDegraded =
-    platform.ingress.routes({ stack, isFailing: true }).some(({ app }) => deployState.inventory.apps.includes(app)) ||
-    apps.length < deployState.inventory.apps.length ||
+    platform.ingress.routes({ stack, isFailing: true }).some(({ app }) => apps.some(({ name }) => name === app)) ||
+    own.some((app) => apps.every(({ name }) => name !== app)) ||
     apps.some(
-      ({ ready, finished = 0, replicas, runState, sleep }) =>
-        (!sleep && ready + finished < replicas) || runState === 'failed',
+      ({ ready, finished = 0, replicas, runState, sleep, isFromSource }) =>
+        (!sleep && ready + finished < replicas) || (isFromSource && runState === 'failed'),
     );
-  const idle = deployState.isIncomplete ? 'failed' : isDegraded ? 'degraded' : 'running';
-  const status = running === undefined ? idle : running.kind === 'stack-remove' ? 'removing' : 'deploying';
-  return {
-    name: stack,
-    revisions,
-    operationId,
-    createdAt,
-    ...(expiresAt && { expiresAt }),
-    status,
+  const current = deploys?.isRemoved && running === undefined ? undefined : deploys;
+  const isEmpty = records.list(appRecords.prefix(stack)).length === 0;
+  const idle = current?.isIncomplete ? 'failed' : isDegraded ? 'degraded' : isEmpty ? 'empty' : 'running';
+  return withGit(records, {
+    ...fields,
+    revisions: current?.revisions ?? [],
+    ...(current && { operationId: current.operationId }),
+    ...(current?.expiresAt && { expiresAt: current.expiresAt }),
+    status: running === undefined ? idle : running.kind === 'stack-remove' ? 'removing' : 'deploying',
     apps,
-    hasSource: deployState.sourceDigest !== undefined,
-  };
+    hasSource: current?.sourceDigest !== undefined,
+  });
 }
 
 /** Says what an app's operation is doing, if that can take long. */
@@ -125,7 +134,7 @@ export function presentOperation({ platform, view }: StacksDeps, record: StackOp
     const activity = activityOf(child, view);
     return { ...step, done: child.done, total: child.total, ...(activity && toDetail(activity, 1_024)) };
   });
-  const steward = view.stewardOf(deployStateRecords.key(record.stack));
+  const steward = view.stewardOf(stackRecords.key(record.stack));
   return {
     ...record,
     ...(steward && { steward }),

@@ -1,14 +1,6 @@
 import Type from 'typebox';
-import { DeployState, StackSettingsRecord } from '../../../protocol/schemas/stacks/stack.ts';
+import { StackSettingsRecord } from '../../../protocol/schemas/stacks/stack.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
-
-export const deployStateRecords = defineRecordKind({
-  name: 'deploystates',
-  schema: DeployState,
-  path: (name: string) => name,
-  idOf: (stack) => [stack.name] as const,
-  topics: ['apps'],
-});
 
 /** The encrypted change set of an operation, in `count` pieces that each fit in a record. */
 export const chunkRecords = defineRecordKind({

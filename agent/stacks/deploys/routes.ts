@@ -1,14 +1,20 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
-import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
-import { Stack, StackPlan, StackRequest, StackRollbackRequest } from '../../../protocol/schemas/stacks/stack.ts';
+import {
+  OthersChoice,
+  Stack,
+  StackPlan,
+  StackRequest,
+  StackRollbackRequest,
+} from '../../../protocol/schemas/stacks/stack.ts';
 import { RevisionDiff, StackDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
+import { StackChange } from '../../../protocol/schemas/workloads/stack.ts';
 import { HIDDEN } from '../../foundation/access/core/hide-config.ts';
-import { actorOf } from '../../foundation/http/command.ts';
+import { actorOf, run, sendItem } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
 import { requires } from '../../foundation/http/permission.ts';
 import type { Routes } from '../../foundation/http/route-context.ts';
@@ -18,10 +24,9 @@ import type { StacksPlatform } from './api.ts';
 
 const tags = ['stacks'];
 const path = '/v1/stacks/:stack';
-const params = Type.Object({
-  stack: Type.String({ ...Name, description: 'The name of the stack, and of its stack.' }),
-});
+const params = Type.Object({ stack: Name });
 const accepted = responses({ 202: ref(Operation) });
+const notFound = (stack: string) => msg('stacks.not-found', { stack });
 const contextOf = (request: FastifyRequest) => ({ actor: actorOf(request), signal: request.signal });
 
 /** A promotion copies the files and directories of another stack, so it needs the right to read them. */
@@ -56,17 +61,37 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
       config: requires('read', 'stack'),
       schema: { operationId: 'getStack', tags, params, response: responses({ 200: ref(Stack) }) },
     },
-    (request) => {
+    (request, reply) => {
       const { stack } = request.params;
-      const found = platform.stacks.list().find(({ name }) => name === stack);
-      if (found === undefined) throw new ShoalError('not-found', msg('stacks.not-found', { stack }));
+      const found = platform.stacks.get(stack);
       const mayRead = request.may('config.read', { type: 'stack', stack });
       const overrides = platform.stacks
         .overrides(stack)
         .map((each) =>
           mayRead ? each : { ...each, ...(each.from && { from: HIDDEN }), ...(each.to && { to: HIDDEN }) },
         );
-      return { ...found, overrides };
+      return sendItem(reply, found && { ...found, item: { ...found.item, overrides } }, notFound(stack));
+    },
+  );
+
+  app.patch(
+    path,
+    {
+      config: requires('stack.put', 'stack'),
+      schema: {
+        operationId: 'setStack',
+        description:
+          'Changes the description and the defaults of a stack. If it does not exist, this creates it without a source.',
+        tags,
+        params,
+        body: ref(StackChange),
+        response: responses({ 200: ref(Stack), 201: ref(Stack) }),
+      },
+    },
+    async (request, reply) => {
+      const { stack } = request.params;
+      const { isNew } = await run(platform, request, reply, { kind: 'stack.put', stack, ...request.body });
+      return sendItem(reply.code(isNew ? 201 : 200), platform.stacks.get(stack), notFound(stack));
     },
   );
 
@@ -197,10 +222,11 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
       config: requires('stack.delete', 'stack'),
       schema: {
         operationId: 'deleteStack',
-        description: "Removes a stack's apps, networks and secrets.",
+        description:
+          "Removes a stack's apps, networks and secrets. The stack itself stays while anything is left in it, such as volumes.",
         tags,
         params,
-        querystring: query({ volumes: flag('Also delete its volumes. This works even after the stack was removed.') }),
+        querystring: query({ volumes: flag('Also delete its volumes.'), others: Type.Optional(OthersChoice) }),
         response: accepted,
       },
     },
@@ -209,6 +235,7 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
         kind: 'stack.delete',
         ...request.params,
         volumes: request.query.volumes === 'true',
+        ...(request.query.others && { others: request.query.others }),
       }),
   );
 };

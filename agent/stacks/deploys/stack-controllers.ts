@@ -4,14 +4,15 @@ import { isStackOperation } from '../../../protocol/schemas/foundation/operation
 import { historyOf } from '../../foundation/catalog/core/record-kind.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
-import type { Result } from '../../foundation/lib/controllers/controller.ts';
+import type { Result, Watch } from '../../foundation/lib/controllers/controller.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
-import { runningOperationOf, superseding, timeToLiveMs } from './core/stacks.ts';
+import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
+import { runningOperationOf, settleConflict, timeToLiveMs } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { Execution, Interrupted } from './execution.ts';
 import { forkSteps } from './extension-points.ts';
 import { performPhase } from './phases.ts';
-import { deployStateRecords } from './records.ts';
 
 const RETRY_MS = 1_000;
 
@@ -19,12 +20,17 @@ const RETRY_MS = 1_000;
 export function defineStackControllers(deps: StacksDeps): void {
   const { controllers, runningOperations, hostChanges, catalog, records } = deps;
   const executions = new Map<StackOperationRecord, Execution>();
-  const temporary = new RecordIndex(catalog, deployStateRecords.prefix(), ({ name, expiresAt }) =>
-    expiresAt ? [name] : [],
+  const temporary = new RecordIndex(catalog, stackRecords.prefix(), ({ name, deploys }) =>
+    deploys?.expiresAt ? [name] : [],
   );
   const busy = () => runningOperations.list(isStackOperation).map(({ stack }) => stack);
-  const stacks = watchRecords(catalog, [deployStateRecords], (key) => [key.slice(deployStateRecords.prefix().length)]);
-  const onSteward = { stewardKey: deployStateRecords.key, requires: ['synced', 'connected'], debounceMs: 10 } as const;
+  const stacks = watchRecords(catalog, [stackRecords], (key) => [key.slice(stackRecords.prefix().length)]);
+  const lost = historyOf(stackRecords.prefix());
+  const conflicts: Watch = (onChange) =>
+    catalog.onChange((keys) => {
+      for (const key of keys) if (key.startsWith(lost)) onChange(() => key.slice(lost.length).split('/', 1));
+    });
+  const onSteward = { stewardKey: stackRecords.key, requires: ['synced', 'connected'], debounceMs: 10 } as const;
   hostChanges.liveness.on(() => {
     for (const [operation, execution] of executions) if (!mayPerform(deps, operation)) execution.interrupt();
   });
@@ -40,7 +46,7 @@ export function defineStackControllers(deps: StacksDeps): void {
     concurrency: limits.stacks,
     retry: { firstMs: RETRY_MS, maxMs: 5 * RETRY_MS },
     async reconcile(name, signal) {
-      const operation = runningOperationOf(records, records.get(deployStateRecords.key(name)));
+      const operation = runningOperationOf(records, name);
       if (operation === undefined) return;
       if (!mayPerform(deps, operation)) return { requeueAfterMs: RETRY_MS };
       const execution = new Execution(deps, operation, signal);
@@ -60,8 +66,8 @@ export function defineStackControllers(deps: StacksDeps): void {
   controllers.define({
     ...onSteward,
     name: 'stack-cleanup',
-    watches: [stacks, runningOperations.watch(isStackOperation, unlessExecuting)],
-    keys: () => [...temporary.terms(), ...busy()],
+    watches: [stacks, conflicts, runningOperations.watch(isStackOperation, unlessExecuting)],
+    keys: () => [...temporary.terms(), ...busy(), ...catalog.list(lost).map(({ value }) => value.name)],
     reconcile: (name, signal) => cleanUp(deps, name, signal),
   });
 }
@@ -74,16 +80,16 @@ export const mayPerform = (deps: Pick<StacksDeps, 'view'>, { createdAt }: { read
   hasHalf(deps) ||
   deps.view.members().every(({ status, sinceMs }) => status !== 'dead' || sinceMs <= Date.parse(createdAt));
 
-/** Ends the operations that lost a conflict over the stack, and removes the stack once it has expired. */
+/** Settles conflicts over the stack's record, and removes the stack once it has expired. */
 async function cleanUp(deps: StacksDeps, stack: string, signal: AbortSignal): Promise<Result> {
   const { records, runner, steward, clock } = deps;
-  const key = deployStateRecords.key(stack);
-  for (const { value: loser } of records.list(historyOf(key))) {
-    const orphan = runningOperationOf(records, loser);
-    if (orphan && orphan.id !== records.get(key)?.operationId)
-      await steward.change(key, () => [superseding(orphan, clock.nowMs())]);
+  const key = stackRecords.key(stack);
+  const settling = () => settleConflict(records, stack, clock.nowMs());
+  if (settling().length > 0) {
+    await steward.change(key, settling);
+    return { requeueAfterMs: 0 };
   }
-  const deployState = records.get(key);
+  const deployState = deployStateOf(records, stack);
   if (deployState?.expiresAt === undefined) return;
   const leftMs = timeToLiveMs(records, deployState, (start) => nowSinceMs(clock, start));
   if (leftMs > 0 || !hasHalf(deps)) return { requeueAfterMs: Math.max(leftMs, RETRY_MS) };

@@ -7,6 +7,7 @@ import type { StackPlan, StackRequest } from '../../../protocol/schemas/stacks/s
 import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import { encryptPlugin } from '../../storage/volumes/plugin-options.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
+import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import { localContext, predictVerdict } from '../../workloads/apps/local-decisions.ts';
 import type { PinnedApp, PinnedDocument } from './core/change-set.ts';
 import { Draft, notice } from './core/draft.ts';
@@ -22,7 +23,6 @@ import { failureOf } from './execution.ts';
 import { gitStackRecords } from './git-records.ts';
 import { reviewInputOf } from './overrides.ts';
 import { describeApp } from './present.ts';
-import { deployStateRecords } from './records.ts';
 import { keyedHash, resolveDocument } from './resolve-document.ts';
 import type { LoadedRequest, PlanRequest } from './source/plan-request.ts';
 import { readableSource, summaryOf, withoutFiles } from './source/stored-source.ts';
@@ -110,8 +110,8 @@ export class StackPlanner {
   }
 
   #stateOf(stack: string) {
-    const deployState = this.#deps.records.get(deployStateRecords.key(stack));
-    const isBusy = runningOperationOf(this.#deps.records, deployState) !== undefined;
+    const deployState = deployStateOf(this.#deps.records, stack);
+    const isBusy = runningOperationOf(this.#deps.records, stack) !== undefined;
     return { stack, isBusy, basedOn: deployState?.operationId, revision: deployState?.revisions.at(-1)?.number };
   }
 

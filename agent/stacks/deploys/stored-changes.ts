@@ -3,9 +3,10 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import type { ChangeSet, PinnedApp } from './core/change-set.ts';
 import type { StacksDeps } from './deps.ts';
-import { chunkRecords, deployStateRecords } from './records.ts';
+import { chunkRecords } from './records.ts';
 
 type Reader = Pick<StacksDeps, 'cipher' | 'records'>;
 
@@ -50,7 +51,7 @@ export function readChanges(deps: Reader, stack: string, operationId: string): C
 
 /** Returns the change set of a stack's latest revision, if the stack is a stack. @throws ShoalError not-ready */
 export function latestChanges(deps: Reader, stack: string): ChangeSet | undefined {
-  const deployState = deps.records.get(deployStateRecords.key(stack));
+  const deployState = deployStateOf(deps.records, stack);
   const revision = deployState?.isRemoved ? undefined : deployState?.revisions.at(-1);
   return revision && readChanges(deps, stack, revision.operationId);
 }

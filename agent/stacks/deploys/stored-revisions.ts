@@ -3,17 +3,17 @@ import { extrasOf, mapExtras } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { withoutUndefined } from '../../../protocol/setting-reader.ts';
+import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import { declaredDocumentOf, type PinnedApp } from './core/change-set.ts';
 import { extraImagesOf } from './core/overrides/merge-app.ts';
 import type { StacksDeps } from './deps.ts';
-import { deployStateRecords } from './records.ts';
 import { deployedVersion } from './resolve-document.ts';
 import { readableSource, reportRestored, sourceAfterRollback } from './source/stored-source.ts';
 import { readChanges } from './stored-changes.ts';
 
 /** @throws ShoalError not-found */
 export function existingStack({ records }: StacksDeps, stack: string) {
-  const record = records.get(deployStateRecords.key(stack));
+  const record = deployStateOf(records, stack);
   if (record === undefined || record.isRemoved) throw new ShoalError('not-found', msg('stacks.not-found', { stack }));
   return record;
 }

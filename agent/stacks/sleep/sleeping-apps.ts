@@ -6,8 +6,7 @@ import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
 import type { Sleeper } from '../../traffic/ingress/core/proxy-state.ts';
 import { appOfKey } from '../../workloads/apps/controller/define-per-app.ts';
-import { appRecords } from '../../workloads/apps/records.ts';
-import { deployStateRecords } from '../deploys/records.ts';
+import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { keyOf, sleeperOf, type Unit, unitsOf, usesSleep } from './core/units.ts';
 
 /** Indexes the apps that use sleep, by `stack/app`. */
@@ -56,7 +55,7 @@ export class SleepingApps {
 
   #affectedBy(key: string): string[] {
     if (ownerRecords.owns(key)) return this.keys();
-    if (!appRecords.owns(key) && !deployStateRecords.owns(key)) return [];
+    if (!appRecords.owns(key) && !stackRecords.owns(key)) return [];
     const apps = this.#appsOf(key.split('/')[1] ?? '').map(keyOf);
     return this.#sleepers?.has(appOfKey(key)) ? [...apps, appOfKey(key)] : apps;
   }

@@ -8,6 +8,7 @@ import type { EventsServices } from '../../foundation/events/index.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { keptBlobs } from '../../images/blobs/extension-points.ts';
+import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { currentCopy } from '../volumes/core/copies.ts';
 import { volumeDetails, volumeTask } from '../volumes/extension-points.ts';
 import type { VolumesServices } from '../volumes/index.ts';
@@ -30,11 +31,11 @@ export const snapshotsModule = {
   adds: {
     authorizeExec: commandHandler('snapshot.create', 'snapshot.schedule'),
     hostIsUp: commandCheck('snapshot.create'),
-    stackHasNoSnapshots: commandCheck('stack.discard'),
     takeSnapshot: volumeTask('volume-snapshot'),
     restoreSnapshot: volumeTask('volume-restore'),
     keptSnapshots: keptBlobs,
     lastSnapshot: volumeDetails,
+    stackHasNoSnapshots: stackEmptyCheck,
   },
 };
 
@@ -65,7 +66,7 @@ export function createSnapshotsModule(deps: SnapshotsModuleDeps) {
       if (copy === undefined || view.liveHostIds().includes(copy.hostId)) return;
       throw new ShoalError('host-unreachable', msg('snapshots.host-down', { host: copy.hostName }));
     },
-    stackHasNoSnapshots: ({ stack }) => {
+    stackHasNoSnapshots: (stack) => {
       const count = snapshotsOf(records, stack).length;
       if (count > 0) throw new ShoalError('conflict', msg('snapshots.stack-not-empty', { stack, count }));
     },

@@ -12,6 +12,7 @@ import { operationRecords } from '../../foundation/catalog/records.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationPresenter } from '../../foundation/operations/extension-points.ts';
 import type { VolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
+import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { versionRecords } from '../../workloads/apps/records.ts';
 import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
 import type { ContainerVolumes } from '../../workloads/runtime/container-volumes.ts';
@@ -64,12 +65,12 @@ export const volumesModule = {
     createVolume: commandHandler('volume.create'),
     sharingIsExplicit: commandCheck(...writerCommands),
     copyCanMove: commandCheck('volume.move'),
-    stackHasNoVolumes: commandCheck('stack.discard'),
     operationPresenter,
     acknowledgeDeletions: extraWrites,
     createCopy: volumeTask('volume-create', 'volume-reset'),
     moveCopy: volumeTask('volume-move'),
     containerVolumes,
+    stackHasNoVolumes: stackEmptyCheck,
   },
 };
 
@@ -129,7 +130,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       const problem = copy && problemOfCopy(copy, stateOf, records);
       if (problem !== undefined) throw new ShoalError('conflict', problem.reason);
     },
-    stackHasNoVolumes: ({ stack }) => {
+    stackHasNoVolumes: (stack) => {
       const names = records.list(volumeRecords.prefix(stack)).map(({ value }) => value.name);
       if (names.length > 0)
         throw new ShoalError(

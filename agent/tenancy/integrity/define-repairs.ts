@@ -12,7 +12,6 @@ import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Affected, Watch } from '../../foundation/lib/controllers/controller.ts';
 import { parseHistoryKey } from '../../foundation/mesh/core/records/keys.ts';
 import { manifestRecords } from '../../images/registry/records.ts';
-import { deployStateRecords } from '../../stacks/deploys/records.ts';
 import { deletionRecords } from '../../storage/volumes/records.ts';
 import { networkRecords } from '../../traffic/network/records.ts';
 import { appOfKey } from '../../workloads/apps/controller/define-per-app.ts';
@@ -43,7 +42,7 @@ export function defineRepairs(deps: RepairsDeps, records: RepairView): void {
   const affectedBy = (storedKey: string): Affected => {
     const key = keyBeforeDeletion(storedKey) ?? parseHistoryKey(storedKey)?.of ?? storedKey;
     if ([appRecords, versionRecords, fileRecords].some((kind) => kind.owns(key))) return [appOfKey(key)];
-    if ([deletionRecords, deployStateRecords, stackRecords].some((kind) => kind.owns(key)))
+    if ([deletionRecords, stackRecords].some((kind) => kind.owns(key)))
       return catalog.keys(appRecords.prefix(key.split('/')[1] ?? '')).map(appOfKey);
     if (deletedValue(records, key as RecordKey<unknown>) === undefined) return [];
     const term = (manifestRecords.owns(key) && deletedValue(records, key)?.repository) || key;

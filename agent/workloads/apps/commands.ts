@@ -19,7 +19,7 @@ import { cancelOperation } from './core/operations.ts';
 import { cancelRebalance, startRebalance } from './core/rebalances.ts';
 import { restart } from './core/restart.ts';
 import { actOnRollout, rollback, setTraffic } from './core/rollouts.ts';
-import { deleteStackRecord, putStack, setStackDefaults } from './core/stacks.ts';
+import { putStack, setStackDefaults } from './core/stacks.ts';
 import { createVersion } from './core/versions.ts';
 import { appRecords, stackDefaultsRecord, stackRecords, versionRecords } from './records.ts';
 
@@ -62,12 +62,6 @@ const stackRecordCommands = [
     action: 'stack.put',
     decide: putStack,
     event: ({ stack }) => ({ kind: 'stack.set', message: msg('apps.event-stack-set', { stack }), stack }),
-  }),
-  defineCommand('stack.discard', {
-    ...onStack,
-    action: 'stack.discard',
-    decide: deleteStackRecord,
-    event: ({ stack }) => ({ kind: 'stack.deleted', message: msg('apps.event-stack-deleted', { stack }), stack }),
   }),
   defineCommand('stack-defaults.set', {
     action: 'stack-defaults.set',

@@ -167,11 +167,6 @@ export type AppsServices = ReturnType<typeof createAppsModule>['services'];
 function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: DeploymentPlanner): AppsApi {
   const { catalog, runner } = deps;
   return {
-    stackRecords: () => catalog.list(stackRecords.prefix()).map(revisioned),
-    stack(name) {
-      const stored = catalog.get(stackRecords.key(name));
-      return stored && revisioned(stored);
-    },
     stackDefaults: () => readStackDefaults(catalogViewOf(catalog)),
     apps: (stack) => catalog.list(stack === undefined ? appRecords.prefix() : appRecords.prefix(stack)).map(revisioned),
     app(stack, name) {

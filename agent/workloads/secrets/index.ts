@@ -12,6 +12,7 @@ import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { Log } from '../../foundation/lib/log.ts';
 import { specCommands, specOfCommand } from '../apps/core/command-spec.ts';
+import { stackEmptyCheck } from '../apps/extension-points.ts';
 import { appRecords, runRecords, versionRecords } from '../apps/records.ts';
 import type { ContainerSecrets } from '../runtime/container-secrets.ts';
 import type { SecretsApi } from './api.ts';
@@ -33,7 +34,7 @@ export const secretsModule = {
   adds: {
     secretsExist: commandCheck(...specCommands),
     valueFitsVariables: commandCheck('secret.set'),
-    stackHasNoSecrets: commandCheck('stack.discard'),
+    stackHasNoSecrets: stackEmptyCheck,
   },
 };
 
@@ -64,7 +65,7 @@ export function createSecretsModule(deps: SecretsModuleDeps) {
   const adds: Implementations<typeof secretsModule.adds> = {
     secretsExist: (command) => checkSecretsExist(catalogView, command.stack, specOfCommand(command, catalogView)),
     valueFitsVariables: (command) => checkFitsVariables(catalogView, command, (value) => values.decrypt(value)),
-    stackHasNoSecrets: ({ stack }) => checkHasNoSecrets(catalogView, stack),
+    stackHasNoSecrets: (stack) => checkHasNoSecrets(catalogView, stack),
   };
   return { services: { containerSecrets, secretValues: values }, api, adds };
 }

@@ -1,11 +1,10 @@
 import Type from 'typebox';
-import { limits } from '../../limits.ts';
 import { ForkOrigin } from '../data/fork-origin.ts';
 import { AppName, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { AppChangeKind } from '../foundation/operation.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { AppMode } from '../workloads/app.ts';
-import { PreviewOrigin } from '../workloads/stack.ts';
+import { DeployState, hash, SourceSummary, StackInventory, stackFields } from '../workloads/stack.ts';
 import { GitSummary, PushIdSchema } from './git-stack.ts';
 import { StackDocument, StackNotice } from './stack-document.ts';
 import { deployOptions } from './stack-options.ts';
@@ -72,52 +71,41 @@ export const StackPlan = Type.Object(
 );
 export type StackPlan = Type.Static<typeof StackPlan>;
 
-const hash = Type.Optional(Type.String({ maxLength: 64 }));
-
-/** What the steward knows of a deploy's encrypted source. `settingsId` names the saved settings that it includes. */
-const SourceSummary = Type.Object({ sourceDigest: hash, commit: hash, settingsId: hash });
-
-/** A successful deploy. Its content is stored under the id of its operation. */
-const StackRevision = Type.Object({
-  number: Type.Integer({ minimum: 1 }),
-  operationId: OperationIdSchema,
-  createdAt: Timestamp,
-  createdBy: Type.String({ maxLength: 128 }),
-  commit: hash,
+const StackPart = Type.Object({
+  kind: Type.Union([Type.Literal('app'), Type.Literal('database'), Type.Literal('secret'), Type.Literal('volume')]),
+  name: Type.String(),
 });
+export type StackPart = Type.Static<typeof StackPart>;
 
-const stackFields = {
-  /** Also the name of its stack. */
-  name: Name,
-  /** The latest revisions, oldest first. */
-  revisions: Type.Array(StackRevision, { maxItems: limits.stackRevisions }),
-  /** The latest operation. Only one runs at a time. */
-  operationId: OperationIdSchema,
-  expiresAt: Type.Optional(Timestamp),
-  createdAt: Timestamp,
-};
+export const OthersChoice = Type.Union([Type.Literal('remove'), Type.Literal('keep')], {
+  description:
+    "What happens to the apps, databases, secrets and volumes that the stack's source did not create. Required if there are such apps or databases.",
+});
 
 export const Stack = Type.Object(
   {
     ...stackFields,
-    /** Absent if the stack follows a repository, and has nothing deployed. */
+    revisions: DeployState.properties.revisions,
+    expiresAt: Type.Optional(Timestamp),
+    /** The latest operation on the stack's source. Absent if nothing is deployed from a source. */
     operationId: Type.Optional(OperationIdSchema),
     git: Type.Optional(GitSummary),
     /** Whether the stack's files are stored. They are not after the deploy of a `document`. */
     hasSource: Type.Optional(Type.Boolean()),
-    preview: Type.Optional(PreviewOrigin),
-    fork: Type.Optional(ForkOrigin),
-    /** `failed`: the latest operation failed and was not undone. `degraded`: an app lacks ready replicas or has a failing route, or a commit cannot be deployed. */
+    /** `empty`: it has no apps. `failed`: the latest operation failed and was not undone. `degraded`: an app lacks ready replicas or has a failing route, or a commit cannot be deployed. */
     status: Type.Union([
       Type.Literal('deploying'),
       Type.Literal('removing'),
       Type.Literal('running'),
       Type.Literal('degraded'),
       Type.Literal('failed'),
+      Type.Literal('empty'),
     ]),
     apps: Type.Array(
       Type.Object({
         name: AppName,
+        /** False for an app that was deployed by itself. Deploys of the stack leave such an app alone. */
+        isFromSource: Type.Boolean(),
         mode: AppMode,
         image: Type.String(),
         replicas: Type.Integer(),
@@ -136,45 +124,12 @@ export const Stack = Type.Object(
     ),
     /** Absent in lists. */
     overrides: Type.Optional(StackOverrides),
+    /** What the stack has that its source did not create. Absent in lists. */
+    others: Type.Optional(Type.Array(StackPart)),
   },
   { $id: 'Stack' },
 );
 export type Stack = Type.Static<typeof Stack>;
-
-const names = Type.Array(Type.String({ maxLength: 256 }), { maxItems: 4_096 });
-
-/** What a stack has created, and may therefore delete. */
-export const StackInventory = Type.Object({
-  apps: names,
-  /** As `APP/ID`. */
-  routes: names,
-  networks: names,
-  volumes: names,
-  secrets: names,
-  /** The apps that have or had a release command. The stack owns the jobs of those commands. */
-  releaseCommands: Type.Optional(Type.Array(AppName, { maxItems: 4_096 })),
-  /** The name of the host that holds each data path. */
-  pins: Type.Record(Type.String({ maxLength: 1_024 }), Name),
-});
-export type StackInventory = Type.Static<typeof StackInventory>;
-
-export const DeployState = Type.Object({
-  ...stackFields,
-  inventory: StackInventory,
-  /** Identifies the source that the next deploy starts from. It is absent if that has no files. */
-  sourceDigest: hash,
-  /** The source of the running deploy. */
-  nextSource: Type.Optional(SourceSummary),
-  /** A failed deploy that left apps or data behind. They depend on its variables, so the next deploy starts from its source. */
-  attemptId: hash,
-  /** When the stack was given a time to live. Older volumes survive its expiry. */
-  temporarySince: Type.Optional(Timestamp),
-  /** True if the latest operation failed and left changes behind. */
-  isIncomplete: Type.Optional(Type.Boolean()),
-  /** A removed stack is remembered while it has volumes or data paths. */
-  isRemoved: Type.Optional(Type.Boolean()),
-});
-export type DeployState = Type.Static<typeof DeployState>;
 
 /** Encrypted variables and options that wait for the stack's next deploy. */
 export const StackSettingsRecord = Type.Object({ id: Type.String({ maxLength: 64 }), encrypted: Type.String() });
@@ -205,6 +160,7 @@ export const stackCommands = [
   command('stack.delete', {
     stack: Name,
     volumes: Type.Optional(Type.Boolean()),
+    others: Type.Optional(OthersChoice),
     isExpiry: Type.Optional(Type.Boolean()),
   }),
   command('stack-operation.cancel', { stack: Name, operationId: OperationIdSchema }),

@@ -1,6 +1,7 @@
 import Type from 'typebox';
+import { limits } from '../../limits.ts';
 import { ForkOrigin } from '../data/fork-origin.ts';
-import { Description, memoryLimit, Name, Timestamp } from '../foundation/common.ts';
+import { AppName, Description, memoryLimit, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
 
 const reservation = memoryLimit('Memory reservation in bytes.');
@@ -8,23 +9,82 @@ const reservation = memoryLimit('Memory reservation in bytes.');
 /** The stack and the pull request that a preview belongs to. */
 export const PreviewOrigin = Type.Object({ parent: Name, number: Type.Integer({ minimum: 1, maximum: 999_999_999 }) });
 
-/** A stack contains the apps of one team. */
-export const StackRecord = Type.Object(
-  {
-    name: Name,
-    description: Type.Optional(Description),
-    /** The memory limit for versions that do not set one. */
-    defaultMemoryBytes: Type.Optional(memoryLimit()),
-    /** The memory reservation for versions that set neither a reservation nor a limit. */
-    defaultMemoryReservationBytes: Type.Optional(reservation),
-    /** Present if the stack holds a preview. It then has no grants, and can name nothing outside itself. */
-    preview: Type.Optional(PreviewOrigin),
-    /** Present if the stack holds a fork. Removing its stack then deletes everything in it. */
-    fork: Type.Optional(ForkOrigin),
-    createdAt: Timestamp,
-  },
-  { $id: 'StackRecord' },
-);
+export const hash = Type.Optional(Type.String({ maxLength: 64 }));
+
+/** What the steward knows of a deploy's encrypted source. `settingsId` names the saved settings that it includes. */
+export const SourceSummary = Type.Object({ sourceDigest: hash, commit: hash, settingsId: hash });
+
+/** A successful deploy. Its content is stored under the id of its operation. */
+const StackRevision = Type.Object({
+  number: Type.Integer({ minimum: 1 }),
+  operationId: OperationIdSchema,
+  createdAt: Timestamp,
+  createdBy: Type.String({ maxLength: 128 }),
+  commit: hash,
+});
+
+const names = Type.Array(Type.String({ maxLength: 256 }), { maxItems: 4_096 });
+
+/** What a stack's source has created, and may therefore delete. */
+export const StackInventory = Type.Object({
+  apps: names,
+  /** As `APP/ID`. */
+  routes: names,
+  networks: names,
+  volumes: names,
+  secrets: names,
+  /** The apps that have or had a release command. The stack owns the jobs of those commands. */
+  releaseCommands: Type.Optional(Type.Array(AppName, { maxItems: 4_096 })),
+  /** The name of the host that holds each data path. */
+  pins: Type.Record(Type.String({ maxLength: 1_024 }), Name),
+});
+export type StackInventory = Type.Static<typeof StackInventory>;
+
+/** What the deploys of a stack's source have done. */
+export const DeployState = Type.Object({
+  /** The latest revisions, oldest first. */
+  revisions: Type.Array(StackRevision, { maxItems: limits.stackRevisions }),
+  /** The latest operation. Only one runs at a time. */
+  operationId: OperationIdSchema,
+  expiresAt: Type.Optional(Timestamp),
+  /** When the first deploy started. */
+  createdAt: Timestamp,
+  inventory: StackInventory,
+  /** Identifies the source that the next deploy starts from. It is absent if that has no files. */
+  sourceDigest: hash,
+  /** The source of the running deploy. */
+  nextSource: Type.Optional(SourceSummary),
+  /** A failed deploy that left apps or data behind. They depend on its variables, so the next deploy starts from its source. */
+  attemptId: hash,
+  /** When the stack was given a time to live. Older volumes survive its expiry. */
+  temporarySince: Type.Optional(Timestamp),
+  /** True if the latest operation failed and left changes behind. */
+  isIncomplete: Type.Optional(Type.Boolean()),
+  /** True once the source was removed. Its volumes and data paths are remembered while they exist. */
+  isRemoved: Type.Optional(Type.Boolean()),
+});
+export type DeployState = Type.Static<typeof DeployState>;
+
+export const stackFields = {
+  name: Name,
+  description: Type.Optional(Description),
+  /** The memory limit for versions that do not set one. */
+  defaultMemoryBytes: Type.Optional(memoryLimit()),
+  /** The memory reservation for versions that set neither a reservation nor a limit. */
+  defaultMemoryReservationBytes: Type.Optional(reservation),
+  /** Present if the stack is a preview. It then has no grants, and can name nothing outside itself. */
+  preview: Type.Optional(PreviewOrigin),
+  /** Present if the stack is a fork. Removing it then deletes everything in it. */
+  fork: Type.Optional(ForkOrigin),
+  createdAt: Timestamp,
+};
+
+/** A stack is a named set of apps, with their volumes, secrets, routes and databases. */
+export const StackRecord = Type.Object({
+  ...stackFields,
+  /** Absent if the stack has no source, because its apps were deployed one by one. */
+  deploys: Type.Optional(DeployState),
+});
 export type StackRecord = Type.Static<typeof StackRecord>;
 
 export const StackChange = requestBody(
@@ -64,5 +124,4 @@ export const StackDefaultsChange = requestBody(
 export const stackRecordCommands = [
   command('stack-defaults.set', StackDefaultsChange.properties),
   command('stack.put', { stack: Name, ...StackChange.properties }),
-  command('stack.discard', { stack: Name }),
 ] as const;

@@ -1,10 +1,9 @@
 import { type Command, Option } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import type { DatabaseLink } from '../../../../protocol/schemas/data/database-link.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandModule, type Handle, type Handler, positionals } from '../../command-module.ts';
-import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
-import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
 import { type ConfigFlags, type StackDeployFlags, withComposeFlags, withStackDeployFlags } from '../../flags/stack.ts';
 import { GIT_FLAGS, GIT_HELP, type GitDeployFlags, withGitFlags } from '../../flags/stack-git.ts';
 import { parseName } from '../../parse/values.ts';
@@ -13,7 +12,7 @@ import { type ShortHelp, withShortHelp } from '../../short-help.ts';
 import { deployTemplate } from '../../stack/deploy-template.ts';
 import { fetchLinks } from '../../stack/fetch-links.ts';
 import { hasUpdate, installedTemplateOf } from '../../stack/fetch-template.ts';
-import { keptDatabaseLines, linkedDatabasesOf } from '../../view/database-links.ts';
+import { linkedDatabasesOf } from '../../view/database-links.ts';
 import { forkFields } from '../../view/forks.ts';
 import { formatAge } from '../../view/format.ts';
 import { commitColumn, gitColumns, pushLines, repositoryFields } from '../../view/git-stacks.ts';
@@ -25,8 +24,10 @@ import { addPreviewCommands } from '../data/stack-previews.ts';
 import { type LogFlags, printLogs, withLogFlags } from '../inspection/logs.ts';
 import { containerTable } from '../workloads/container.ts';
 import { addGitCommands } from './stack-git.ts';
+import { addRemoveCommand } from './stack-remove.ts';
 import { addStackReview } from './stack-review.ts';
-import { addStackSnapshotCommands, mentionKeptSnapshots } from './stack-snapshots.ts';
+import { addSettingsCommands, settingsFields } from './stack-settings.ts';
+import { addStackSnapshotCommands } from './stack-snapshots.ts';
 import { addSourceCommands } from './stack-source.ts';
 import { addTemplateCommands } from './stack-templates.ts';
 
@@ -84,7 +85,7 @@ const DEPLOY_HELP: ShortHelp = {
 function addStack(program: Command, handle: Handle): void {
   const up = program.command('up').description("Deploy the current directory's Compose file as a stack");
   handle(withStackDeployFlags(withShortHelp(up, UP_HELP).argument('[stack]', DEFAULT_NAME)), deploy);
-  const stack = program.command('stack').description('Manage stacks, which are deployed from Compose files');
+  const stack = program.command('stack').description('Manage stacks, which are named sets of apps');
   const named = (name: string, description: string) => stack.command(name).description(description).argument('<stack>');
   handle(
     withStackDeployFlags(
@@ -112,15 +113,8 @@ function addStack(program: Command, handle: Handle): void {
   addStackReview(stack, handle);
   addForkCommands(stack, handle);
   addStackSnapshotCommands(named, handle);
-  const remove = named('rm', "Remove a stack's apps, networks, secrets and stored variables");
-  handle(
-    withConfirmFlags(
-      withDetachFlag(
-        remove.option('--volumes', 'Also delete its volumes and their data, but not data on NFS or plugins'),
-      ),
-    ),
-    removeStack,
-  );
+  addSettingsCommands(stack, handle);
+  addRemoveCommand(stack, handle);
   addGitCommands(named, handle);
   addTemplateCommands(stack, handle);
   addPreviewCommands(stack, handle);
@@ -143,6 +137,9 @@ async function listStacks(session: Session): Promise<void> {
       { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
       ...(stacks.some(({ fork }) => fork) ? [{ title: 'FORK OF', cell: ({ fork }: Stack) => fork?.source }] : []),
       ...(stacks.some(({ git }) => git) ? gitColumns : []),
+      ...(stacks.some(({ description }) => description)
+        ? [{ title: 'DESCRIPTION', cell: ({ description }: Stack) => description }]
+        : []),
     ],
     stacks,
     ({ name }) => name,
@@ -169,10 +166,11 @@ async function showStack(session: Session, _flags: object, args: readonly string
   const fields = {
     stack: stack.name,
     status: stack.status,
+    ...settingsFields(stack),
     operation: stack.operationId,
     expires: stack.expiresAt,
     ...(stack.fork && forkFields(stack.fork)),
-    databases: linkedDatabasesOf(links) || undefined,
+    databases: databasesOf(stack, links).join(', ') || undefined,
     ...(git && repositoryFields(git, webhook)),
     ...(template && { template: template.id }),
   };
@@ -188,11 +186,9 @@ async function showStack(session: Session, _flags: object, args: readonly string
   );
   session.lines([
     ...fieldLines(Object.entries(fields), paint),
-    '',
-    ...stackAppLines(stack, paint),
+    ...(stack.apps.length > 0 ? ['', ...stackAppLines(stack, paint)] : []),
     ...overrideLines(stack.overrides ?? [], paint),
-    '',
-    ...revisions,
+    ...(stack.revisions.length > 0 ? ['', ...revisions] : []),
     ...(git ? ['', ...pushLines(git, Date.now(), paint)] : []),
   ]);
   if (template?.hasUpdate)
@@ -200,11 +196,20 @@ async function showStack(session: Session, _flags: object, args: readonly string
   if (stack.overrides?.length) session.info(`to undo an override: shoal stack reset ${stack.name} APP FIELD`);
 }
 
+/** Lists the databases that are in a stack or linked to it. */
+const databasesOf = ({ name: stack, others = [] }: Stack, links: readonly DatabaseLink[]): string[] => [
+  ...(links.length > 0 ? [linkedDatabasesOf(links)] : []),
+  ...others.flatMap(({ kind, name }) =>
+    kind !== 'database' || links.some(({ database }) => database.stack === stack && database.name === name)
+      ? []
+      : `${stack}/${name}`,
+  ),
+];
+
 async function listContainers(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const { name: stack, apps } = await getStack(session, args);
+  const { name: stack } = await getStack(session, args);
   const containers = await (await session.api()).list('listContainers', { query: { stack } });
-  const own = containers.filter(({ app }) => apps.some(({ name }) => name === app));
-  containerTable(session, own, `stack ${stack} has no containers`);
+  containerTable(session, containers, `stack ${stack} has no containers`);
 }
 
 async function showLogs(session: Session, flags: LogFlags, args: readonly string[]): Promise<void> {
@@ -222,45 +227,4 @@ async function showLogs(session: Session, flags: LogFlags, args: readonly string
     flags,
     chosen.map((app) => ({ app: { stack, app } })),
   );
-}
-
-async function removeStack(
-  session: Session,
-  flags: ConfirmFlags & DetachFlag & { readonly volumes?: boolean },
-  args: readonly string[],
-): Promise<void> {
-  const { stack } = paramsOf(args);
-  const { volumes } = flags;
-  const api = await session.api();
-  const { item: { fork, preview } = {} } = await api.find('getStackRecord', { params: { stack } });
-  if (fork !== undefined)
-    await confirm(session, flags, stack, `This removes the fork ${stack} and deletes its databases and all its data.`);
-  else if (volumes || flags.confirm !== undefined)
-    await confirm(
-      session,
-      flags,
-      stack,
-      `This removes stack ${stack} and deletes the data in its volumes and writable files.`,
-    );
-  else if (!flags.yes) {
-    const containers = await api.list('listContainers', { query: { stack } });
-    const writers = [...new Set(containers.flatMap(({ app, changedFiles }) => (changedFiles ? app : [])))].join(', ');
-    const loss = `This deletes what ${writers} wrote to mounted files, which are not volumes. Save them first with shoal container cp.`;
-    const template = await installedTemplateOf(session, stack);
-    const lockout = `This deletes the generated passwords that the data in its volumes may need. Save them first with: shoal stack env ls ${stack} --with-values`;
-    const losses = [writers && loss, template?.variables.some(({ kind }) => kind === 'generated') && lockout].filter(
-      Boolean,
-    );
-    if (losses.length > 0) await confirm(session, flags, stack, losses.join('\n'));
-  }
-  // The databases of a preview or a fork are removed with it.
-  const links = (fork ?? preview) ? [] : await fetchLinks(session, stack);
-  const response = await api.send('deleteStack', { params: { stack }, query: { volumes } });
-  await followOperation(session, flags, response, `stack ${stack} removed`);
-  for (const line of keptDatabaseLines(links)) session.info(line);
-  await mentionKeptSnapshots(session, stack);
-  if (!volumes && fork === undefined)
-    session.info(
-      `its stored variables are deleted, and any volumes are kept; to delete those: shoal stack rm ${stack} --volumes`,
-    );
 }

@@ -169,8 +169,8 @@ async function imagesOf(api: Api, app: App, containers: readonly Container[]): P
   return item === undefined ? [] : [item.spec.image];
 }
 
-/** Prints a table of apps and their deployments. `shoal app stack show` uses it too. */
-export async function appTable(session: Session, apps: readonly App[], stack: string | undefined, empty: string) {
+/** Prints a table of apps and their deployments. */
+async function appTable(session: Session, apps: readonly App[], stack: string | undefined, empty: string) {
   const nowMs = Date.now();
   const api = await session.api();
   const query = { stack };

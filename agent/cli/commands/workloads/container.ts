@@ -137,7 +137,7 @@ export function containerTable(session: Session, containers: readonly Container[
 
 /** Resolves a name without a slash: to the stack of that name, or else to the apps of that name. */
 async function scopeOf(api: Api, name: string): Promise<Pick<FilterFlags, 'stack' | 'app'>> {
-  if ((await api.list('listStackRecords')).some((stack) => stack.name === name)) return { stack: name };
+  if ((await api.list('listStacks')).some((stack) => stack.name === name)) return { stack: name };
   if ((await api.list('listApps')).some((app) => app.name === name)) return { app: name };
   throw new CliError(exitCodes.notFound, `no app or stack is named '${name}'`, { next: 'shoal ls' });
 }

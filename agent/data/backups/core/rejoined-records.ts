@@ -8,6 +8,7 @@ import { manifestRecords, namespaceRecords, repositoryRecords, tagRecords } from
 import { scheduleRecords, snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { copyRecords, volumeRecords } from '../../../storage/volumes/records.ts';
 import { lanLeaseRecords } from '../../../traffic/network/records.ts';
+import { withoutDeploys } from '../../../workloads/apps/core/stacks.ts';
 import { restoreRecord, stackRecords } from '../../../workloads/apps/records.ts';
 import { valuesOf } from './restored-records.ts';
 
@@ -51,9 +52,15 @@ export function rejoinedRecords(own: readonly CatalogRecord[], mesh: readonly Ca
     const isGap = known === undefined || known.deleted;
     return dataKinds.some((kind) => kind.owns(key)) || (isGap && ownershipKinds.some((kind) => kind.owns(key)));
   };
-  for (const record of own) if (isKept(record)) result.set(record.key, record);
+  for (const record of own) if (isKept(record)) result.set(record.key, withoutSource(record));
   return [...result.values()];
 }
+
+/** The change sets of a stack's deploys are not carried over, so neither is its list of them. */
+const withoutSource = (record: CatalogRecord): CatalogRecord =>
+  stackRecords.owns(record.key)
+    ? { ...record, value: JSON.stringify(withoutDeploys(JSON.parse(record.value))) }
+    : record;
 
 /** Returns the key prefixes of the volumes that have a filled copy with an id from `firstId` on. */
 const volumesWithData = (records: readonly CatalogRecord[], firstId: string): ReadonlySet<string> =>

@@ -10,8 +10,7 @@ import { newCatalog } from '../../../foundation/mesh/core/records/catalog.ts';
 import { draft } from '../../../foundation/mesh/core/records/draft.ts';
 import { parseHistoryKey } from '../../../foundation/mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../../foundation/mesh/core/records/record.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
-import { restoreRecord, runRecords } from '../../../workloads/apps/records.ts';
+import { restoreRecord, runRecords, stackRecords } from '../../../workloads/apps/records.ts';
 
 /** Parses the live records of one kind. */
 export const valuesOf = <T>(records: readonly CatalogRecord[], kind: { owns(key: string): key is RecordKey<T> }): T[] =>
@@ -55,6 +54,7 @@ function restored(record: CatalogRecord, at: string, dropped: readonly AnyRecord
   if (operationRecords.owns(key) && value.state === 'running') return changed({ state: 'cancelled', finishedAt: at });
   if (hostIntentRecords.owns(key)) return changed({ drain: undefined, reboot: undefined });
   // The time to live may have been extended since, and expiry deletes volumes.
-  if (deployStateRecords.owns(key)) return changed({ expiresAt: undefined, temporarySince: undefined });
+  if (stackRecords.owns(key) && value.deploys)
+    return changed({ deploys: { ...value.deploys, expiresAt: undefined, temporarySince: undefined } });
   return record;
 }

@@ -8,7 +8,7 @@ import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
+import { stackRecords } from '../../../workloads/apps/records.ts';
 import { backupsOf } from '../stacks/core/saved-stack.ts';
 import type { StackBackupsModuleDeps } from '../stacks/deps.ts';
 import type { DrillsApi } from './api.ts';
@@ -25,7 +25,7 @@ const onStack = (kind: string, describe: (stack: string) => Message) => ({
   action: 'stack.fork' as const,
   resource: ({ stack }: OnStack): Resource => ({ type: 'stack', stack }),
   stewardKey: () => DRILLS_STEWARD_KEY,
-  references: ({ stack }: OnStack) => [deployStateRecords.key(stack), drillScheduleRecords.key(stack)],
+  references: ({ stack }: OnStack) => [stackRecords.key(stack), drillScheduleRecords.key(stack)],
   event: ({ stack }: OnStack) => ({ kind, message: describe(stack), stack }),
 });
 

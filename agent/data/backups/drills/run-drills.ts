@@ -12,8 +12,7 @@ import { readOperation } from '../../../foundation/operations/core/lifecycle.ts'
 import { DRILL_ACTOR_ID } from '../../../stacks/deploys/core/stack-actor.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { transient } from '../../../stacks/deploys/execution.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
-import { forkOf } from '../../../workloads/apps/core/stacks.ts';
+import { deployStateOf, forkOf } from '../../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { HEALTHY_DEADLINE_MS } from '../../../workloads/runtime/core/startup.ts';
 import { forkActorOf } from '../../forks/core/forks.ts';
@@ -45,7 +44,7 @@ export function runDrills(deps: StackBackupsDeps): void {
     watches: [
       watchRecords(catalog, [drillRecords, drillScheduleRecords], (key) => [nameIn(key)]),
       watchRecords(catalog, [stackRecords], (key) => sourceOf(nameIn(key))),
-      watchRecords(catalog, [deployStateRecords], (key) =>
+      watchRecords(catalog, [stackRecords], (key) =>
         records.get(drillScheduleRecords.key(nameIn(key))) ? [nameIn(key)] : [],
       ),
       watchRecords(catalog, [outsidePauseRecord]),
@@ -83,13 +82,9 @@ async function removeCopies({ records, runner }: StackBackupsDeps, stack: string
     .filter(({ value: { fork } }) => active?.phase !== 'restoring' || fork?.drill !== active.number);
   const context = { actor: { id: DRILL_ACTOR_ID, role: 'admin' }, isAutomatic: true, signal } as const;
   for (const stack of copies.map(({ value }) => value.name)) {
-    const record = records.get(deployStateRecords.key(stack));
-    const { kind, phase } = runningOperationOf(records, record) ?? {};
+    const { kind, phase } = runningOperationOf(records, stack) ?? {};
     if (forkOf(records, stack)?.drill === undefined || kind === 'stack-remove' || phase === 'reverting') continue;
-    await runner.run(
-      record ? { kind: 'stack.delete', stack, volumes: true } : { kind: 'stack.discard', stack },
-      context,
-    );
+    await runner.run({ kind: 'stack.delete', stack, volumes: true }, context);
   }
   return copies.length > 0;
 }
@@ -110,12 +105,8 @@ async function advance(deps: StackBackupsDeps, drill: Drill, isRemoving: boolean
   const { records, clock } = deps;
   const end = (result: 'failed' | 'cancelled', problem?: Message) =>
     update(deps, drill, (each) => withResult(each, result, clock.nowMs(), problem));
-  if (drill.phase === 'removing') {
-    // The stack of a copy goes a moment before its stack.
-    const isEnding =
-      runningOperationOf(records, records.get(deployStateRecords.key(drill.copy)))?.actor === DRILL_ACTOR_ID;
-    return isRemoving || isEnding ? undefined : update(deps, drill, (each) => ({ ...each, phase: 'done' }));
-  }
+  if (drill.phase === 'removing')
+    return isRemoving ? undefined : update(deps, drill, (each) => ({ ...each, phase: 'done' }));
   if (outsidePauseOf(records) !== undefined || !hasStack(records, drill.stack)) return end('cancelled');
   if (drill.phase === 'waiting') {
     if (isRemoving || runningPrune(deps) || !isNext(records, drill)) return;
@@ -142,8 +133,7 @@ async function advance(deps: StackBackupsDeps, drill: Drill, isRemoving: boolean
 async function startFork(deps: StackBackupsDeps, drill: Drill, signal: AbortSignal): Promise<Message | undefined> {
   const { records, runner, platform } = deps;
   const { stack, number, copy: name, secrets = [], healthyDeadlineMs = HEALTHY_DEADLINE_MS } = drill;
-  let operationId =
-    forkOf(records, name)?.drill === number ? records.get(deployStateRecords.key(name))?.operationId : undefined;
+  let operationId = forkOf(records, name)?.drill === number ? deployStateOf(records, name)?.operationId : undefined;
   if (operationId === undefined) {
     // It has the rights of the stack's team, so that team's quotas and grants apply.
     const context = { actor: { ...forkActorOf(records, stack), id: DRILL_ACTOR_ID }, signal };

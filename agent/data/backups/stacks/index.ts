@@ -9,7 +9,7 @@ import { pushImage } from '../../../images/registry/core/images.ts';
 import { repositoryRecords } from '../../../images/registry/records.ts';
 import { deployStack } from '../../../stacks/deploys/core/stacks.ts';
 import { restoreSource } from '../../../stacks/deploys/extension-points.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
+import { stackRecords } from '../../../workloads/apps/records.ts';
 import { isProven } from '../drills/core/history.ts';
 import { fillFromBackup } from '../offsite-restore/restore-task.ts';
 import type { StackBackupsApi } from './api.ts';
@@ -27,8 +27,8 @@ const commands = [
   defineCommand('stack.restore', {
     action: 'stack.deploy',
     resource: ({ stack }) => ({ type: 'stack', stack }),
-    stewardKey: ({ stack }) => deployStateRecords.key(stack),
-    references: ({ stack }) => [deployStateRecords.key(stack)],
+    stewardKey: ({ stack }) => stackRecords.key(stack),
+    references: ({ stack }) => [stackRecords.key(stack)],
     decide: (command, view, context) =>
       deployStack({ ...command, kind: 'stack.deploy', isRollback: false }, view, context, {
         kind: 'stack-deploy',

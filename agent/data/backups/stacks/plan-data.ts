@@ -1,9 +1,9 @@
 import type { StackRestoreRequest } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { currentSecret } from '../../../stacks/deploys/core/plan-objects.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { planRestore } from '../../../stacks/deploys/snapshots/core/plan-restore.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { dataOf, type SavedStack } from './core/saved-stack.ts';
 import type { StackBackupsDeps } from './deps.ts';
 
@@ -30,7 +30,7 @@ export function planData(deps: StackBackupsDeps, view: CatalogView, saved: Saved
     const createdAt = (isSame && readDatabase(view, database.stack, database.name)?.createdAt) || '';
     return { ...copy, stored, ...(database && { database: { ...database, createdAt } }) };
   });
-  const revision = old.get(deployStateRecords.key(stack))?.revisions.at(-1);
+  const revision = deployStateOf(old, stack)?.revisions.at(-1);
   return planRestore(
     view,
     { stack, members, notices: [], ...(revision && { revision }) },

@@ -13,8 +13,8 @@ import { currentSecret } from '../../../stacks/deploys/core/plan-objects.ts';
 import { withPins } from '../../../stacks/deploys/core/plan-stack.ts';
 import { restorationOf } from '../../../stacks/deploys/core/route-changes.ts';
 import { actingFor } from '../../../stacks/deploys/core/stack-actor.ts';
+import { deployStateWrite } from '../../../stacks/deploys/core/stacks.ts';
 import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { keyedHash } from '../../../stacks/deploys/resolve-document.ts';
 import { readAppFile, readRunningStack } from '../../../stacks/deploys/running-stack.ts';
 import { fullNameOf, linkedDatabasesOf } from '../../../stacks/deploys/snapshots/core/stack-data.ts';
@@ -28,7 +28,7 @@ import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { readStack } from '../../../workloads/apps/core/stacks.ts';
+import { deployStateOf, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { localContext, predictVerdict } from '../../../workloads/apps/local-decisions.ts';
 import { fullNameOf as databaseNameOf } from '../../databases/core/databases.ts';
 import { withData } from '../../databases/core/specs.ts';
@@ -133,8 +133,11 @@ export async function planRemoved(
   sender: PlanContext,
 ) {
   const { stack, records: old } = saved;
-  const [key, { skipDatabases = [], healthyDeadlineMs }] = [deployStateRecords.key(stack), request];
-  const [basedOn, record] = [deps.records.get(key)?.operationId, existingStack({ ...deps, records: old }, stack)];
+  const { skipDatabases = [], healthyDeadlineMs } = request;
+  const [basedOn, record] = [
+    deployStateOf(deps.records, stack)?.operationId,
+    existingStack({ ...deps, records: old }, stack),
+  ];
   const context = { ...sender, actor: actingFor(deps.records, stack, sender.actor) };
   const { source, document, overridden } = definitionOf(deps, saved);
   const base = new Foundation(deps, saved, context);
@@ -155,7 +158,7 @@ export async function planRemoved(
     .filter((command) => base.draft.apply(command));
   const data = planData(
     deps,
-    overlay(base.draft.view, [{ key, value: { ...record, isIncomplete: false } }]),
+    overlay(base.draft.view, [deployStateWrite(base.draft.view, stack, { ...record, isIncomplete: false })]),
     saved,
     request,
   );

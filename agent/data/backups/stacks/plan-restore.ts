@@ -3,13 +3,12 @@ import { fromDetail, type Message, msg } from '../../../../protocol/messages/mes
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { StackBackupPlan, StackBackupRequest } from '../../../../protocol/schemas/data/stack-backup.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { fullNameOf } from '../../../stacks/deploys/snapshots/core/stack-data.ts';
 import { toNotices } from '../../../stacks/deploys/snapshots/core/start-operations.ts';
 import { isError } from '../../../stacks/deploys/stack-planner.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
-import { readStack } from '../../../workloads/apps/core/stacks.ts';
+import { deployStateOf, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { keyOfVolume } from '../offsite/core/tasks.ts';
 import { recentLosses } from '../offsite-restore/core/recent-losses.ts';
 import { about, backupsOf, type SavedStack, storedStackOf } from './core/saved-stack.ts';
@@ -45,8 +44,8 @@ function modeOf({ records }: StackBackupsDeps, stack: string, request: StackBack
     return 'fork';
   }
   if (request.secrets?.length) throw refuse(msg('stack-backups.only-for-forks'));
-  const record = records.get(deployStateRecords.key(stack));
-  const id = runningOperationOf(records, record)?.id;
+  const record = deployStateOf(records, stack);
+  const id = runningOperationOf(records, stack)?.id;
   if (id !== undefined) throw new ShoalError('in-progress', msg('stacks.in-progress', { stack, id }));
   return record?.revisions.length ? 'data' : 'stack';
 }

@@ -12,7 +12,7 @@ import { ByteReader } from '../../../foundation/lib/byte-reader.ts';
 import { decodeRecord } from '../../../foundation/mesh/core/records/codec.ts';
 import { manifestRecords, tagRecords } from '../../../images/registry/records.ts';
 import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
-import { chunkRecords, deployStateRecords } from '../../../stacks/deploys/records.ts';
+import { chunkRecords } from '../../../stacks/deploys/records.ts';
 import { copyRecords, databaseRecords, volumeRecords } from '../../../storage/volumes/records.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
@@ -37,7 +37,7 @@ const EMPTY: CatalogView = { get: () => undefined, list: () => [] };
 /** The keys of these kinds continue with the stack, and those of `appKinds` then with the app. */
 const appKinds = [appRecords, versionRecords, fileRecords];
 const dataKinds = [stackRecords, databaseRecords, secretRecords, secretVersionRecords, volumeRecords, copyRecords];
-const stackKinds = [deployStateRecords, chunkRecords, gitStackRecords, routeRecords, linkRecords, drillScheduleRecords];
+const stackKinds = [chunkRecords, gitStackRecords, routeRecords, linkRecords, drillScheduleRecords];
 const savedKinds: readonly AnyRecordKind[] = [...appKinds, ...dataKinds, ...stackKinds];
 
 /** Reads the records of some kinds whose path, which follows the kind in a key, is wanted. */

@@ -4,6 +4,7 @@ import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { ForkOrigin } from '../../../../protocol/schemas/data/fork-origin.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import {
   accept,
@@ -19,14 +20,19 @@ import {
 import { isPreviewNetwork } from '../../../stacks/deploys/core/preview-names.ts';
 import { deployStack, runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { canRequireSignIn, pointersAround } from '../../../tenancy/teams/core/check-fork.ts';
 import { isFree, isInUse } from '../../../tenancy/teams/core/names.ts';
 import { usedNameRecords } from '../../../tenancy/teams/records.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { databaseKeyOf, storedLinksOf } from '../../../traffic/network/core/database-links.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
-import { inheritedSettingsOf, previewParentOf, putStack, readStack } from '../../../workloads/apps/core/stacks.ts';
+import {
+  deployStateOf,
+  inheritedSettingsOf,
+  previewParentOf,
+  putStack,
+  readStack,
+} from '../../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { forkActorIdOf, isBusy } from './leftovers.ts';
@@ -51,7 +57,7 @@ export function refuseName(
       : owner === team || isFree(view, 'stack', name, team);
   const isEmpty =
     (previewParentOf(view, name) === source ? !isBusy(view, name) : !isInUse(view, 'stack', name)) &&
-    (view.get(deployStateRecords.key(name)) ?? view.get(gitStackRecords.key(name))) === undefined &&
+    (deployStateOf(view, name) ?? view.get(gitStackRecords.key(name))) === undefined &&
     view.list(networkRecords.prefix()).every(({ value }) => !isPreviewNetwork(name, value.name));
   return isOwn && isEmpty ? undefined : refuseField('conflict', '/name', msg('forks.name-taken', { name }));
 }
@@ -71,12 +77,12 @@ export function stackWrite(view: CatalogView, name: string, fork: ForkOrigin, no
 export function startFork(command: CommandOf<'stack.fork'>, view: CatalogView, context: DecideContext): Verdict {
   const { kind: _, origin, team, ...fields } = command;
   const { stack, digest } = fields;
-  const deploy = () =>
-    deployStack({ ...fields, kind: 'stack.deploy', isRollback: false }, view, context, {
+  const deploy = (on: CatalogView) =>
+    deployStack({ ...fields, kind: 'stack.deploy', isRollback: false }, on, context, {
       kind: 'stack-fork',
       phase: 'copying',
     });
-  if (runningOperationOf(view, view.get(deployStateRecords.key(stack)))?.digest === digest) return deploy();
+  if (runningOperationOf(view, stack)?.digest === digest) return deploy(view);
   // The source of a stored stack may no longer exist.
   if (
     ownerOf(view, 'stack', stack) !== team ||
@@ -84,10 +90,7 @@ export function startFork(command: CommandOf<'stack.fork'>, view: CatalogView, c
   )
     return refuse('conflict', msg('forks.other-team', { source: origin.source }));
   const created = refuseName(view, stack, origin.source, team) ?? putStack({ kind: 'stack.put', stack }, view, context);
-  const started = created.ok ? deploy() : created;
-  return started.ok
-    ? { ...started, writes: [stackWrite(view, stack, origin, context.nowMs), ...started.writes] }
-    : started;
+  return created.ok ? deploy(overlay(view, [stackWrite(view, stack, origin, context.nowMs)])) : created;
 }
 
 /** Lists what users have added to a fork while a limit was lifted, and what would get around it. */

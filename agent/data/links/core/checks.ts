@@ -4,7 +4,6 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { ownValuesOf } from '../../../stacks/deploys/core/linked-variables.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { covers, linksOf, storedLinksOf, targetOf } from '../../../traffic/network/core/database-links.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
@@ -32,7 +31,7 @@ export function checkNotSetByLink(
 ): void {
   const links = linksOf(view, stack).filter((link) => covers(link, name));
   if (spec === undefined || links.length === 0 || readDatabase(view, stack, name)) return;
-  if (runningOperationOf(view, view.get(deployStateRecords.key(stack)))) return;
+  if (runningOperationOf(view, stack)) return;
   const app = readApp(view, stack, name);
   const deployed = app ? deployedSpecsOf(view, app) : [];
   for (const link of links) {

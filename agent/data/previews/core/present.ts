@@ -10,9 +10,9 @@ import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import { type CatalogView, timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { buildRecords } from '../../../stacks/builds/records.ts';
 import { gitStackRecords, readPushState } from '../../../stacks/deploys/git-records.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { nameOf } from '../../../traffic/ingress/core/route-table.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { pullUrlOf } from './pull-request.ts';
 import { expiryOf, isTrusted } from './pull-requests.ts';
 import { readDomain, readPreviews } from './settings.ts';
@@ -52,7 +52,7 @@ export function publicReasonOf(view: CatalogView, stack: string, push: Push): Me
 /** Returns why no preview of a stack can be deployed, if that is so. */
 export function obstacleOf(view: CatalogView, stack: string): Message | undefined {
   if (readDomain(view) === undefined) return msg('previews.no-domain');
-  return view.get(deployStateRecords.key(stack))?.revisions.length ? undefined : msg('previews.no-revision', { stack });
+  return deployStateOf(view, stack)?.revisions.length ? undefined : msg('previews.no-revision', { stack });
 }
 
 /** Returns the state of a pull request's latest commit, with a reason that may be published. */

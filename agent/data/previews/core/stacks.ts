@@ -14,20 +14,18 @@ import {
 } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { isPreviewHost, isPreviewNetwork, previewNameOf } from '../../../stacks/deploys/core/preview-names.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { acquireName } from '../../../tenancy/teams/core/acquire-name.ts';
 import { isFree, isInUse, releaseWrites, usedNameWrite } from '../../../tenancy/teams/core/names.ts';
 import { usedNameRecords } from '../../../tenancy/teams/records.ts';
 import { nameOf, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
 import {
-  deleteStackRecord,
   inheritedSettingsOf,
   noSuchStack,
   previewParentOf,
   putStack,
   readStack,
 } from '../../../workloads/apps/core/stacks.ts';
-import { stackRecords } from '../../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 
 /** A preview has a stack, and a namespace of the same name for its images. */
 const KINDS = ['stack', 'namespace'] as const;
@@ -45,7 +43,6 @@ function isAvailable(view: CatalogView, stack: string, team: string | undefined)
     );
   const hosts = [...all.map((route) => nameOf(route, settings.domain)), ...namesOf('domain')];
   return (
-    view.get(deployStateRecords.key(stack)) === undefined &&
     KINDS.every((kind) => isUnused(kind, stack)) &&
     namesOf('network').every((name) => !isPreviewNetwork(stack, name) || isUnused('network', name)) &&
     !hosts.some((host) => isPreviewHost(stack, settings.domain, host))
@@ -91,8 +88,7 @@ export function releaseStack(
   { nowMs }: DecideContext,
 ): Verdict {
   if (previewParentOf(view, stack) === undefined) return noSuchStack(stack);
-  const deleted = deleteStackRecord({ kind: 'stack.discard', stack }, view);
-  if (!deleted.ok) return deleted;
+  if (view.list(appRecords.prefix(stack)).length > 0) return refuse('conflict', msg('stacks.changed', { stack }));
   const networks = view.list(ownerRecords.prefix('network')).filter(({ value }) => isPreviewNetwork(stack, value.name));
   const released = [
     ...KINDS.flatMap((kind) => view.get(ownerRecords.key(kind, stack)) ?? []),
@@ -103,5 +99,5 @@ export function releaseStack(
         team === ownerOf(view, 'stack', stack) && (kind === 'stack' || !isInUse(view, kind, name)),
     )
     .flatMap((owned) => releaseWrites(view, owned, nowMs, owned.team));
-  return { ...deleted, body: {}, writes: [...deleted.writes, ...released] };
+  return accept({}, { key: stackRecords.key(stack), value: undefined }, ...released);
 }

@@ -9,7 +9,6 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'shell.open',
     'container.power',
     'stack.put',
-    'stack.discard',
     'owner.claim',
     'app.put',
     'app.delete',

@@ -10,7 +10,6 @@ import {
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { secretRecords } from '../../../workloads/secrets/records.ts';
 import { type GitStackRecord, gitStackRecords, pushRecords } from '../../deploys/git-records.ts';
-import { deployStateRecords } from '../../deploys/records.ts';
 import { connect, deliver, disconnect, setWebhook } from './core/connections.ts';
 import { confirmPush, queuePush, shortCommit } from './core/pushes.ts';
 
@@ -20,7 +19,7 @@ interface OnStack {
 
 const onStack = {
   resource: ({ stack }: OnStack): Resource => ({ type: 'stack', stack }),
-  stewardKey: ({ stack }: OnStack) => deployStateRecords.key(stack),
+  stewardKey: ({ stack }: OnStack) => stackRecords.key(stack),
   references: ({ stack }: OnStack) => [gitStackRecords.key(stack), pushRecords.key(stack)],
 };
 

@@ -5,10 +5,9 @@ import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import type { Result } from '../../../foundation/lib/controllers/controller.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
-import { restoreRecord } from '../../../workloads/apps/records.ts';
+import { restoreRecord, stackRecords } from '../../../workloads/apps/records.ts';
 import { transient } from '../../deploys/execution.ts';
 import { gitStackRecords, pushRecords, readPushState } from '../../deploys/git-records.ts';
-import { deployStateRecords } from '../../deploys/records.ts';
 import { mayPerform } from '../../deploys/stack-controllers.ts';
 import { buildRecords } from '../records.ts';
 import { nextStep } from './core/next-step.ts';
@@ -64,7 +63,7 @@ export function deployPushes(deps: GitStacksDeps): void {
     ...onStackSteward,
     name: 'stack-pushes',
     watches: [
-      watchRecords(catalog, [gitStackRecords, pushRecords, deployStateRecords, buildRecords], (key) =>
+      watchRecords(catalog, [gitStackRecords, pushRecords, stackRecords, buildRecords], (key) =>
         stackIn(key).filter(hasPushes),
       ),
       runningOperations.watch(isStackOperation, ({ stack }) => [stack].filter(hasPushes)),
@@ -94,5 +93,5 @@ async function deletePushes(deps: GitStacksDeps, stack: string, signal: AbortSig
   const isOrphan = () => catalog.record(gitStackRecords.key(stack))?.deleted && records.get(key) !== undefined;
   if (!isOrphan()) return;
   await cancelBuilds(deps, stack, [], signal);
-  await steward.change(deployStateRecords.key(stack), () => (isOrphan() ? [{ key, value: undefined }] : []));
+  await steward.change(stackRecords.key(stack), () => (isOrphan() ? [{ key, value: undefined }] : []));
 }

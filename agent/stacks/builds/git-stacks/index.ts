@@ -3,6 +3,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { commandCheck, commandHandler } from '../../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
+import { stackEmptyCheck } from '../../../workloads/apps/extension-points.ts';
 import { gitStackRecords, pushRecords } from '../../deploys/git-records.ts';
 import type { GitStacksApi } from './api.ts';
 import { confirmPush, deleteGitStack, putGitStack } from './command-handlers.ts';
@@ -23,7 +24,7 @@ export const gitStacksModule = {
     deleteGitStack: commandHandler('git-stack.delete'),
     confirmPush: commandHandler('git-stack.confirm'),
     secretNotInUse: commandCheck('secret.delete'),
-    stackNotConnected: commandCheck('stack.discard'),
+    stackNotConnected: stackEmptyCheck,
   },
 };
 
@@ -43,7 +44,7 @@ export function createGitStacksModule(base: GitStacksModuleDeps) {
       if (gitStack?.settings.auth?.secret === secret && gitStack.pin === undefined)
         throw new ShoalError('conflict', msg('pushes.secret-in-use', { stack }));
     },
-    stackNotConnected: ({ stack }) => {
+    stackNotConnected: (stack) => {
       if (stackOf(stack)) throw new ShoalError('conflict', msg('pushes.stack-in-use', { stack }));
     },
   };

@@ -6,11 +6,11 @@ import type { GitStackPlan } from '../../../../protocol/schemas/stacks/git-stack
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackRisk } from '../../../../protocol/schemas/stacks/stack-review.ts';
 import type { BuiltImage, StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { notice } from '../../deploys/core/draft.ts';
 import { suggestRoute } from '../../deploys/core/suggest-route.ts';
 import { stackNeeds } from '../../deploys/extension-points.ts';
 import { pushRecords } from '../../deploys/git-records.ts';
-import { deployStateRecords } from '../../deploys/records.ts';
 import { keyedHash } from '../../deploys/resolve-document.ts';
 import { currentSource } from '../../deploys/source/stored-source.ts';
 import { isError, StackPlanner } from '../../deploys/stack-planner.ts';
@@ -91,7 +91,7 @@ export async function planCommit(
   }
   const { acceptedRisks, ...options } = push.options ?? {};
   const actor = actorOf(records, gitStack);
-  const basedOn = records.get(deployStateRecords.key(stack))?.operationId;
+  const basedOn = deployStateOf(records, stack)?.operationId;
   const { plan, command } = await new StackPlanner(deps).prepare(
     stack,
     {

@@ -2,10 +2,10 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { withPush } from '../../deploys/core/push-states.ts';
 import { runningOperationOf } from '../../deploys/core/stacks.ts';
 import { type GitStackRecord, gitStackRecords, type PushState, readPushState } from '../../deploys/git-records.ts';
-import { deployStateRecords } from '../../deploys/records.ts';
 import { currentSource, savedSettings } from '../../deploys/source/stored-source.ts';
 import { maskValues, storedNotices, type Values } from './core/mask-values.ts';
 import type { Outcome } from './core/next-step.ts';
@@ -111,7 +111,7 @@ export class PushTask {
 
   #isBusy(): boolean {
     const { records } = this.#deps;
-    return runningOperationOf(records, records.get(deployStateRecords.key(this.#stack.stack))) !== undefined;
+    return runningOperationOf(records, this.#stack.stack) !== undefined;
   }
 
   #readBasis(): string {
@@ -120,7 +120,7 @@ export class PushTask {
     return [
       records.get(gitStackRecords.key(stack))?.updatedAt,
       readPushState(records, this.#stack).pushes[0]?.id,
-      records.get(deployStateRecords.key(stack))?.operationId,
+      deployStateOf(records, stack)?.operationId,
       this.#isBusy(),
     ].join();
   }

@@ -1,5 +1,6 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
+import { stackRecords } from '../../../workloads/apps/records.ts';
 import {
   type GitStackRecord,
   gitStackRecords,
@@ -7,14 +8,13 @@ import {
   pushStateWrite,
   readPushState,
 } from '../../deploys/git-records.ts';
-import { deployStateRecords } from '../../deploys/records.ts';
 import type { GitStacksDeps } from './deps.ts';
 
 export const RETRY = { firstMs: 2_000, maxMs: 30_000 } as const;
 
 /** A slow forge must not hold up other stacks. The git port limits how many requests run, and lets teams take turns. */
 export const onStackSteward = {
-  stewardKey: deployStateRecords.key,
+  stewardKey: stackRecords.key,
   requires: ['synced', 'connected', 'resumed'],
   concurrency: limits.stacks,
   debounceMs: 10,
@@ -30,7 +30,7 @@ export async function changePushes(
   change: (state: PushState) => PushState,
 ): Promise<boolean> {
   let isChanged = false;
-  await steward.change(deployStateRecords.key(stack.stack), () => {
+  await steward.change(stackRecords.key(stack.stack), () => {
     if (records.get(gitStackRecords.key(stack.stack))?.updatedAt !== stack.updatedAt) return [];
     const state = readPushState(records, stack);
     const changed = change(state);

@@ -9,7 +9,6 @@ import { localContext, predictVerdict } from '../../../workloads/apps/local-deci
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { resolveSpec } from '../../../workloads/apps/routes/resolve-image.ts';
 import { runningOperationOf } from '../../deploys/core/stacks.ts';
-import { deployStateRecords } from '../../deploys/records.ts';
 import { latestStackApps } from '../../deploys/stored-changes.ts';
 import { withDeploys } from '../core/progress.ts';
 import { buildRecords } from '../records.ts';
@@ -40,7 +39,7 @@ export const hasDeployWork = (task: TriggerTask): boolean =>
 
 /** A running operation of the app's stack goes first. It would fail if a deploy superseded one of its steps. */
 function isDue({ deps: { records }, definition }: TriggerTask, { state }: BuildDeploy): boolean {
-  return state === 'pending' && !runningOperationOf(records, records.get(deployStateRecords.key(definition.stack)));
+  return state === 'pending' && !runningOperationOf(records, definition.stack);
 }
 
 /** Records finished rollouts, and starts those of new images, newest first. @throws ShoalError if it should be retried */

@@ -9,8 +9,7 @@ import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import { tagRecords } from '../../../images/registry/records.ts';
 import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
-import { restoreRecord } from '../../../workloads/apps/records.ts';
-import { deployStateRecords } from '../../deploys/records.ts';
+import { restoreRecord, stackRecords } from '../../../workloads/apps/records.ts';
 import { isDeploying } from '../core/progress.ts';
 import { buildRecords, definitionRecords, queueIn, queueKey } from '../records.ts';
 import { rebuildCandidate } from './core/build-history.ts';
@@ -67,7 +66,7 @@ export class TriggerController {
       watches: [
         watchRecords(catalog, [...kinds, buildRecords], (key) => this.#onRecord(key)),
         watchRecords(catalog, [tagRecords], (key) => this.#onTag(key)),
-        watchRecords(catalog, [operationRecords, deployStateRecords], () => deploying.terms()),
+        watchRecords(catalog, [operationRecords, stackRecords], () => deploying.terms()),
         watchRecords(catalog, [restoreRecord]),
       ],
       keys: () => kinds.flatMap((kind) => catalog.keys(kind.prefix())).map((key) => queueKey(queueIn(key))),

@@ -1,7 +1,7 @@
 import type { StackSource } from '../../../../protocol/compose/source/stack-source.ts';
 import type { Command, CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { StackInventory } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { ForkChanges } from './fork-changes.ts';
 import type { Change, Fields } from './overrides/fields.ts';
 import type { Promoted } from './promoted.ts';

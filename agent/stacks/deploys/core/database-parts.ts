@@ -1,7 +1,7 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { StackInventory } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { databaseOperationOf } from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../../storage/volumes/records.ts';
@@ -12,7 +12,7 @@ import { releaseCommandJobOf } from './release-command-jobs.ts';
 type Part = 'app' | 'volume' | 'secret';
 
 /** Returns the database that an app, volume or secret of a stack belongs to, as `stack/name`. */
-function databaseOf(view: CatalogView, stack: string, part: Part, name: string): string | undefined {
+export function databaseOf(view: CatalogView, stack: string, part: Part, name: string): string | undefined {
   const found = view.list(databaseRecords.prefix(stack)).find(({ value: database }) => {
     if (part !== 'volume') return name === (part === 'app' ? database.name : database.passwordSecret);
     return [database, ...database.keptVolumes, databaseOperationOf(view, database)?.to].some(

@@ -1,13 +1,13 @@
-import type { StackInventory } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
+import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { baseName } from '../../../storage/volumes/core/mounts.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
-import { deployStateRecords } from '../records.ts';
 import { withoutDatabases } from './database-parts.ts';
 import { hasReleaseCommandJob, releaseCommandJobOf } from './release-command-jobs.ts';
 
@@ -17,7 +17,7 @@ export const inventoryOf = (view: CatalogView, stack: string): StackInventory =>
   withoutDatabases(
     view,
     stack,
-    view.get(deployStateRecords.key(stack))?.inventory ?? {
+    deployStateOf(view, stack)?.inventory ?? {
       apps: [],
       routes: [],
       networks: [],

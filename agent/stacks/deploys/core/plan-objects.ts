@@ -32,7 +32,9 @@ export function draftObjects(
   { networks = [], volumes = [] }: PinnedDocument,
   encryptPlugin: PluginEncryptor,
 ): Command[] {
-  const commands = readStack(draft.view, stack) === undefined ? applied(draft, { kind: 'stack.put', stack }) : [];
+  // The command that starts the deploy creates the stack, so only the draft needs this one.
+  if (readStack(draft.view, stack) === undefined) draft.apply({ kind: 'stack.put', stack });
+  const commands: Command[] = [];
   for (const { name, external, at, ...options } of networks) {
     const old = draft.view.get(networkRecords.key(name));
     const settingsOf = ({ internal = false, macvlan }: typeof options) => canonicalJson([internal, macvlan ?? null]);

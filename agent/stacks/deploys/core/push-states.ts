@@ -4,7 +4,6 @@ import type { GitAuth } from '../../../../protocol/schemas/stacks/build-definiti
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { type CatalogView, type Refused, refuse, type Write } from '../../../foundation/catalog/core/verdict.ts';
-import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { type GitStackRecord, gitStackRecords, type PushState, pushStateWrite, readPushState } from '../git-records.ts';
 
 const DETAIL_LENGTH = 2_048;
@@ -46,7 +45,7 @@ export function startPush(
 }
 
 /** Adds its repository to a stack. It is not `running` while its latest commit is not deployed. */
-function withGit(view: CatalogView, stack: Stack): Stack {
+export function withGit(view: CatalogView, stack: Stack): Stack {
   const record = view.get(gitStackRecords.key(stack.name));
   if (record === undefined) return stack;
   const { head, problem, pushes } = readPushState(view, record);
@@ -62,30 +61,9 @@ function withGit(view: CatalogView, stack: Stack): Stack {
   };
   if (push?.state === 'queued' || push?.state === 'building' || push?.state === 'deploying')
     return { ...stack, git, status: 'deploying' };
-  if (stack.status !== 'running') return { ...stack, git };
-  const isEmpty = stack.apps.length === 0;
+  if (stack.status !== 'running' && stack.status !== 'empty') return { ...stack, git };
+  const isEmpty = !stack.apps.some(({ isFromSource }) => isFromSource);
   if (isEmpty && push?.state === 'failed') return { ...stack, git, status: 'failed' };
   const isBehind = isEmpty || problem !== undefined || push?.state === 'failed' || push?.state === 'waiting';
   return { ...stack, git, status: isBehind ? 'degraded' : 'running' };
-}
-
-/** Adds their repositories to the deployed stacks, and the stacks that follow one but have nothing deployed. */
-export function withGitStacks(view: CatalogView, deployed: readonly Stack[]): Stack[] {
-  const names = new Set(deployed.map(({ name }) => name));
-  const others = view
-    .list(gitStackRecords.prefix())
-    .filter(({ value }) => !names.has(value.stack))
-    .map(
-      ({ value: { stack: name, createdAt } }): Stack => ({
-        name,
-        createdAt,
-        revisions: [],
-        apps: [],
-        status: 'running',
-      }),
-    );
-  return [...deployed, ...others].map((stack) => {
-    const { preview, fork } = readStack(view, stack.name) ?? {};
-    return withGit(view, { ...stack, ...(preview && { preview }), ...(fork && { fork }) });
-  });
 }

@@ -1,5 +1,5 @@
-import type { StackInventory } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';

@@ -2,7 +2,8 @@ import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { isStackOperation, type StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { DeployState } from '../../../../protocol/schemas/stacks/stack.ts';
+import type { DeployState } from '../../../../protocol/schemas/workloads/stack.ts';
+import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';
 import {
   accept,
   type CatalogView,
@@ -21,26 +22,42 @@ import {
   requestCancel,
   supersedeOperation,
 } from '../../../foundation/operations/core/lifecycle.ts';
-import { forkOf } from '../../../workloads/apps/core/stacks.ts';
-import { type GitStackRecord, gitStackRecords } from '../git-records.ts';
-import { chunkRecords, deployStateRecords, settingsRecords } from '../records.ts';
+import {
+  deployStateOf,
+  forkOf,
+  newStack,
+  readStack,
+  refuseNewStack,
+  withoutDeploys,
+} from '../../../workloads/apps/core/stacks.ts';
+import { stackRecords } from '../../../workloads/apps/records.ts';
+import { gitStackRecords } from '../git-records.ts';
+import { chunkRecords, settingsRecords } from '../records.ts';
 import { inventoryOf, remainingOf, union } from './inventory.ts';
+import { otherWorkloadsOf, refuseOthers } from './others.ts';
 import { generatedKeyOf, startPush } from './push-states.ts';
 import { releaseCommandJobsOf } from './release-command-jobs.ts';
 
 const CHUNK_LENGTH = limits.recordBytes / 2;
 const EPOCH = timestamp({ nowMs: 0 });
 
-export function runningOperationOf(
-  view: CatalogView,
-  stack: DeployState | undefined,
-): StackOperationRecord | undefined {
-  const operation = stack && view.get(operationRecords.key(stack.operationId));
+/** Returns the operation that is running on a stack's source. */
+export const runningOperationOf = (view: CatalogView, stack: string): StackOperationRecord | undefined =>
+  ifRunning(view, deployStateOf(view, stack));
+
+function ifRunning(view: CatalogView, state: DeployState | undefined): StackOperationRecord | undefined {
+  const operation = state && view.get(operationRecords.key(state.operationId));
   return operation?.state === 'running' && isStackOperation(operation) ? operation : undefined;
 }
 
+/** Returns the write that replaces a stack's deploy state, and creates the stack if needed. */
+export const deployStateWrite = (view: CatalogView, stack: string, deploys: DeployState): Write => ({
+  key: stackRecords.key(stack),
+  value: { ...(readStack(view, stack) ?? newStack(view, stack, deploys.createdAt)), deploys },
+});
+
 function newOperation(
-  fields: Pick<StackOperationRecord, 'kind' | 'stack' | 'phase' | 'digest' | 'volumesSince'>,
+  fields: Pick<StackOperationRecord, 'kind' | 'stack' | 'phase' | 'digest' | 'volumesSince' | 'removesOthers'>,
   steps: CommandOf<'stack.deploy'>['apps'],
   context: DecideContext,
 ): StackOperationRecord {
@@ -56,7 +73,7 @@ const accepted = (operation: StackOperationRecord, writes: readonly Write[]): Ve
   ok: true,
   writes,
   body: operation,
-  primaryKey: deployStateRecords.key(operation.stack),
+  primaryKey: stackRecords.key(operation.stack),
   operation,
 });
 
@@ -71,9 +88,10 @@ export function deployStack(
   },
 ): Verdict {
   const { stack, digest, content, inventory, ttlMs, source } = command;
-  const key = deployStateRecords.key(stack);
-  const before = view.get(key);
-  const running = runningOperationOf(view, before);
+  const refused = refuseNewStack(view, stack);
+  if (refused !== undefined) return refused;
+  const before = deployStateOf(view, stack);
+  const running = runningOperationOf(view, stack);
   if (running?.digest === digest && command.pushId === undefined) return accepted(running, []);
   if (running !== undefined) return refuse('in-progress', msg('stacks.in-progress', { stack, id: running.id }));
   const savedId = view.get(settingsRecords.key(stack))?.id ?? '';
@@ -88,7 +106,6 @@ export function deployStack(
       ? !before?.isRemoved && before?.expiresAt
       : ttlMs > 0 && timestamp({ nowMs: context.nowMs + ttlMs });
   const deployState: DeployState = {
-    name: stack,
     revisions: before?.revisions ?? [],
     createdAt: before && !before.isRemoved ? before.createdAt : operation.createdAt,
     operationId: operation.id,
@@ -104,7 +121,12 @@ export function deployStack(
     key: chunkRecords.key(stack, operation.id, index),
     value: { text: content.slice(index * CHUNK_LENGTH, (index + 1) * CHUNK_LENGTH), count },
   }));
-  return accepted(operation, [...chunks, ...pushed, { key, value: deployState }, operationWrite(operation)]);
+  return accepted(operation, [
+    ...chunks,
+    ...pushed,
+    deployStateWrite(view, stack, deployState),
+    operationWrite(operation),
+  ]);
 }
 
 /** Replaces the saved settings, unless another request has changed them since they were read. */
@@ -115,62 +137,96 @@ export function saveSettings({ stack, id, encrypted, basedOn }: CommandOf<'stack
 }
 
 /** Starts removing a stack. That supersedes any running operation, and disconnects its repository. */
-export function deleteStack(
-  { stack, volumes, isExpiry }: CommandOf<'stack.delete'>,
-  view: CatalogView,
-  context: DecideContext,
-): Verdict {
-  const key = deployStateRecords.key(stack);
+export function deleteStack(command: CommandOf<'stack.delete'>, view: CatalogView, context: DecideContext): Verdict {
+  const { stack, volumes, isExpiry } = command;
   const git = view.get(gitStackRecords.key(stack));
   const saved = view.get(settingsRecords.key(stack));
-  const gitStack = git || saved ? withConnection(view, stack, git, context) : view.get(key);
-  if (gitStack === undefined || (gitStack.isRemoved && !git && !saved && !gitStack.attemptId && !volumes && !isExpiry))
+  if ((readStack(view, stack) ?? git ?? saved) === undefined)
     return refuse('not-found', msg('stacks.not-found', { stack }));
-  if (isExpiry && !(timeToLiveMs(view, gitStack, context.nowSinceMs ?? (() => context.nowMs)) <= 0))
+  const before = deployStateOf(view, stack);
+  if (isExpiry && !(before && timeToLiveMs(view, before, context.nowSinceMs ?? (() => context.nowMs)) <= 0))
     return refuse('conflict', msg('stacks.changed', { stack }));
-  const { expiresAt: _expiry, nextSource: _source, temporarySince, ...kept } = gitStack;
-  const volumesSince = isExpiry ? temporarySince : volumes ? EPOCH : undefined;
-  const running = runningOperationOf(view, gitStack);
-  if (running?.kind === 'stack-remove' && running.volumesSince === volumesSince) return accepted(running, []);
-  const apps = [...inventoryOf(view, stack).apps, ...releaseCommandJobsOf(view, stack, gitStack.inventory)];
-  const steps = apps.map((name) => ({ name, change: 'remove' as const }));
+  const refused = refuseOthers(view, command);
+  if (refused !== undefined) return refused;
+  const volumesSince = isExpiry ? before?.temporarySince : volumes ? EPOCH : undefined;
+  const removesOthers = command.others === 'remove' || undefined;
+  const running = runningOperationOf(view, stack);
+  if (
+    running?.kind === 'stack-remove' &&
+    running.volumesSince === volumesSince &&
+    running.removesOthers === removesOthers
+  )
+    return accepted(running, []);
+  const own = inventoryOf(view, stack);
+  const apps = [
+    ...own.apps,
+    ...releaseCommandJobsOf(view, stack, own),
+    ...(removesOthers ? otherWorkloadsOf(view, stack) : []),
+  ];
   const operation = newOperation(
-    { kind: 'stack-remove', stack, phase: 'removing', ...(volumesSince && { volumesSince }) },
-    steps,
+    {
+      kind: 'stack-remove',
+      stack,
+      phase: 'removing',
+      ...(volumesSince && { volumesSince }),
+      ...(removesOthers && { removesOthers }),
+    },
+    apps.map((name) => ({ name, change: 'remove' as const })),
     context,
   );
-  const superseded = running ? [superseding(running, context.nowMs)] : [];
+  const {
+    expiresAt: _expiry,
+    nextSource: _source,
+    temporarySince: _since,
+    ...kept
+  }: Partial<DeployState> = before ?? {};
+  const inventory = { ...own, secrets: union(own.secrets, [generatedKeyOf(git)?.secret ?? []].flat()) };
   return accepted(operation, [
-    { key, value: { ...kept, operationId: operation.id } },
+    deployStateWrite(view, stack, {
+      revisions: [],
+      createdAt: operation.createdAt,
+      ...kept,
+      inventory,
+      operationId: operation.id,
+    }),
     operationWrite(operation),
-    ...superseded,
+    ...(running ? [superseding(running, context.nowMs)] : []),
     ...(saved ? [{ key: settingsRecords.key(stack), value: undefined }] : []),
     ...(git ? [{ key: gitStackRecords.key(stack), value: undefined }] : []),
   ]);
 }
 
-/** Returns what to remove of a stack that has a repository or saved settings. That includes its deploy key, and it may have no record yet. */
-function withConnection(
-  view: CatalogView,
-  name: string,
-  git: GitStackRecord | undefined,
-  context: DecideContext,
-): DeployState {
-  const createdAt = git?.createdAt ?? timestamp(context);
-  const stack = view.get(deployStateRecords.key(name)) ?? {
-    name,
-    createdAt,
-    revisions: [],
-    operationId: beginOperation(context).id,
-  };
-  const inventory = inventoryOf(view, name);
-  const secrets = union(inventory.secrets, [(git && generatedKeyOf(git))?.secret ?? []].flat());
-  return { ...stack, inventory: { ...inventory, secrets } };
-}
-
 /** Returns the write that ends an operation because another one on its stack has replaced it. */
-export const superseding = (running: StackOperationRecord, nowMs: number): Write =>
+const superseding = (running: StackOperationRecord, nowMs: number): Write =>
   supersedeOperation(running, msg('stacks.superseded'), nowMs);
+
+/** Orders the states of one stack: by their latest operation, and then by whether it has become a revision. */
+const progressOf = (state: DeployState | undefined): string =>
+  state === undefined
+    ? ''
+    : `${state.operationId} ${Number(state.revisions.at(-1)?.operationId === state.operationId)}`;
+
+/**
+ * Returns the next writes that settle a conflict over a stack's record. A deploy that lost to an older state, such as one that
+ * only changed the description, is put back while its content exists. Any other operation that lost is ended.
+ */
+export function settleConflict(view: CatalogView, stack: string, nowMs: number): Write[] {
+  const current = deployStateOf(view, stack);
+  for (const {
+    value: { deploys: lost },
+  } of view.list(historyOf(stackRecords.key(stack)))) {
+    if (lost === undefined) continue;
+    const hasContent = view.list(chunkRecords.prefix(stack, lost.operationId)).length > 0;
+    const isAhead = hasContent && readStack(view, stack) && progressOf(lost) > progressOf(current);
+    const orphan = lost.operationId === current?.operationId ? undefined : ifRunning(view, isAhead ? current : lost);
+    const writes = [
+      ...(isAhead ? [deployStateWrite(view, stack, lost)] : []),
+      ...(orphan ? [superseding(orphan, nowMs)] : []),
+    ];
+    if (writes.length > 0) return writes;
+  }
+  return [];
+}
 
 /** Returns the time until a stack expires, or NaN if it never does. Steps of the clock since its last operation do not count. */
 export const timeToLiveMs = (view: CatalogView, stack: DeployState, nowSinceMs: (start: string) => number): number =>
@@ -180,10 +236,10 @@ export function cancelOperation(
   { stack, operationId: id }: CommandOf<'stack-operation.cancel'>,
   view: CatalogView,
 ): Verdict {
-  const running = runningOperationOf(view, view.get(deployStateRecords.key(stack)));
+  const running = runningOperationOf(view, stack);
   if (running?.id !== id || running.phase === 'removing')
     return refuse('conflict', msg('stacks.cannot-cancel', { id }));
-  return requestCancel(running, deployStateRecords.key(stack));
+  return requestCancel(running, stackRecords.key(stack));
 }
 
 /** Records which source the next deploy starts from. */
@@ -205,15 +261,17 @@ function withSourceAfter(
  * Returns the writes that end an operation: its result, the stack's new revision, and the deletion of unneeded change sets.
  *
  * @param revertedTo the stack's earlier apps, if a failure was fully undone
- */
+ * @param isEmpty true if nothing is left in the stack, so that its record can go */
 export function finishWrites(
   view: CatalogView,
-  deployState: DeployState,
   operation: StackOperationRecord,
-  revertedTo: string[] | undefined,
+  { revertedTo, isEmpty }: { readonly revertedTo?: string[] | undefined; readonly isEmpty?: boolean | undefined },
   nowMs: number,
 ): Write[] {
   const { id: operationId, kind, problem, stack, createdAt, actor: createdBy } = operation;
+  const record = readStack(view, stack);
+  const deployState = record?.deploys;
+  if (record === undefined || deployState === undefined) return [];
   const inventory = { ...remainingOf(view, stack, deployState.inventory), ...(revertedTo && { apps: revertedTo }) };
   // A fork whose removal has failed stays, so that a user can remove it again.
   const isDone = kind === 'stack-remove' && !(problem && forkOf(view, stack));
@@ -247,8 +305,9 @@ export function finishWrites(
   // The next deploy must tell what a failure has left behind from overrides.
   if (problem !== undefined && !isRemoved) needed.push(operationId);
   const unneeded = view.list(chunkRecords.prefix(stack)).filter(({ key }) => needed.every((id) => !key.includes(id)));
+  const remaining = isEmpty ? undefined : withoutDeploys(record);
   return [
-    { key: deployStateRecords.key(stack), value: isRemoved && !hasData ? undefined : next },
+    { key: stackRecords.key(stack), value: isRemoved && !hasData ? remaining : { ...record, deploys: next } },
     operationWrite(endOperation(operation, problem, nowMs)),
     ...(isApplied ? [{ key: settingsRecords.key(stack), value: undefined }] : []),
     ...unneeded.map(({ key }) => ({ key, value: undefined })),

@@ -5,7 +5,6 @@ import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
-import { deployStateRecords } from '../records.ts';
 import { deleteStackSnapshot } from './core/stack-snapshots.ts';
 import { cancelOperation, startRestore, startSnapshot } from './core/start-operations.ts';
 
@@ -18,7 +17,7 @@ export const stackSnapshotCommands = [
   defineCommand('stack-snapshot.create', {
     ...inStack,
     action: 'snapshot.create',
-    references: ({ stack }) => [deployStateRecords.key(stack)],
+    references: ({ stack }) => [stackRecords.key(stack)],
     decide: startSnapshot,
     event: ({ stack }) => ({
       kind: 'stack-snapshot.requested',

@@ -16,6 +16,7 @@ import { stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { readVolume, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
+import { stackEmptyCheck } from '../../../workloads/apps/extension-points.ts';
 import { restoreSource } from '../extension-points.ts';
 import type { StackSnapshotsApi } from './api.ts';
 import { stackSnapshotCommands } from './commands.ts';
@@ -35,7 +36,7 @@ export const stackSnapshotsModule = {
   adds: {
     teamHasRoom: commandCheck('stack-snapshot.create', 'stack-snapshot.restore'),
     volumesAvailable: commandCheck('stack-snapshot.create'),
-    stackHasNoSnapshots: commandCheck('stack.discard'),
+    stackHasNoSnapshots: stackEmptyCheck,
     databaseNotBusy: commandCheck('database.import', 'database.upgrade'),
     operationPresenter,
     fillFromSnapshot: restoreSource('snapshot'),
@@ -81,7 +82,7 @@ export function createStackSnapshotsModule(base: StackSnapshotsModuleDeps) {
           );
       }
     },
-    stackHasNoSnapshots: ({ stack }) => {
+    stackHasNoSnapshots: (stack) => {
       const count = stackSnapshotsOf(records, stack).length;
       if (count > 0) throw new ShoalError('conflict', msg('stack-snapshots.stack-not-empty', { stack, count }));
     },

@@ -9,11 +9,11 @@ import type { TemplateChoice } from '../../../../protocol/schemas/stacks/templat
 import { COMPOSE_FILE, convertTemplate } from '../../../../protocol/templates/convert-template.ts';
 import { digestOf } from '../../../../protocol/templates/header.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { declaredDocumentOf } from '../core/change-set.ts';
 import type { Risk } from '../core/review/risk.ts';
 import type { TemplateState } from '../core/template-state.ts';
 import { stackNeeds } from '../extension-points.ts';
-import { deployStateRecords } from '../records.ts';
 import type { PlanRequest } from './plan-request.ts';
 import { readOrigin } from './promotion-origin.ts';
 import type { LoadedStack, StackLoader } from './stack-loader.ts';
@@ -85,7 +85,7 @@ function installRisks(loader: StackLoader, id: string, { document }: LoadedStack
 
 /** Removing a stack deletes its variables and keeps its volumes. New passwords would lock the apps out of that data. */
 function checkOldVolumes({ deps, stack, changes }: StackLoader, { document }: LoadedStack, names: string[]) {
-  const kept = changes ? [] : (deps.records.get(deployStateRecords.key(stack))?.inventory.volumes ?? []);
+  const kept = changes ? [] : (deployStateOf(deps.records, stack)?.inventory.volumes ?? []);
   const volumes = (document?.volumes ?? []).flatMap(({ name }) => (kept.includes(name) ? name : []));
   return noticeOf('error', volumes.length > 0 ? names : [], () =>
     msg('templates.old-volumes', { names, volumes, stack }),

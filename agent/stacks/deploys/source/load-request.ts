@@ -6,13 +6,13 @@ import { hasFiles } from '../../../../protocol/compose/source/stack-source.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { SeedItem } from '../../../../protocol/seed-archive.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { declaredDocumentOf } from '../core/change-set.ts';
 import { notice } from '../core/draft.ts';
 import { containerImagesOf, type ImagePin, pinsOf } from '../core/image-pins.ts';
 import { suggestRoute } from '../core/suggest-route.ts';
 import type { StacksDeps } from '../deps.ts';
 import { withListings } from '../directories.ts';
-import { deployStateRecords } from '../records.ts';
 import { deployedVersion } from '../resolve-document.ts';
 import { applyTemplate } from './apply-template.ts';
 import { checkLostVariables } from './lost-variables.ts';
@@ -56,7 +56,7 @@ function runningImagesOf(
 ): ImagePin[] {
   const { set = {}, setFromText, unset = [] } = compose;
   const isEdit = Object.keys(set).length + unset.length > 0 || setFromText;
-  const isSettled = deps.records.get(deployStateRecords.key(stack))?.attemptId === undefined;
+  const isSettled = deployStateOf(deps.records, stack)?.attemptId === undefined;
   if (!isEdit || !isSettled || promote || pull || template || replacesFiles({ ...compose, tree })) return [];
   return (changes?.document.apps ?? []).flatMap(({ name, spec, imageInFile: image = spec.image }) => {
     const version = deployedVersion(deps, stack, name);

@@ -6,12 +6,12 @@ import type { Promotion } from '../../../../protocol/schemas/stacks/stack-source
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { declaredDocumentOf } from '../core/change-set.ts';
 import { notice } from '../core/draft.ts';
 import { containerImagesOf } from '../core/image-pins.ts';
 import { runningOperationOf } from '../core/stacks.ts';
 import type { StacksDeps } from '../deps.ts';
-import { deployStateRecords } from '../records.ts';
 import { deployedVersion, keyedHash } from '../resolve-document.ts';
 import { readChanges } from '../stored-changes.ts';
 
@@ -24,12 +24,12 @@ const isRollingOut = ({ records }: StacksDeps, stack: string, app: string): bool
 
 /** Reads what a promotion takes. Without a revision number, the images are those that run, because those were tested. */
 export function readOrigin(deps: StacksDeps, { from, revision: wanted, fingerprint: planned }: Promotion) {
-  const stack = deps.records.get(deployStateRecords.key(from));
+  const stack = deployStateOf(deps.records, from);
   if (stack === undefined || stack.isRemoved)
     throw new ShoalError('not-found', msg('stacks.not-found', { stack: from }));
   const isUnsettled =
     stack.isIncomplete ||
-    runningOperationOf(deps.records, stack) ||
+    runningOperationOf(deps.records, from) ||
     stack.inventory.apps.some((app) => isRollingOut(deps, from, app));
   if (wanted === undefined && isUnsettled) throw new ShoalError('conflict', msg('sources.origin-unsettled', { from }));
   const revision = stack.revisions.findLast(({ number }) => number === (wanted ?? number));

@@ -18,13 +18,13 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { StackDocument, type StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackExport, StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import type { ChangeSet, StoredSource } from '../core/change-set.ts';
 import { notice } from '../core/draft.ts';
 import { checkLinkedBuilds, checkLinkedSource } from '../core/linked-variables.ts';
 import { type Promoted, withOwnSettings } from '../core/promoted.ts';
 import type { StacksDeps } from '../deps.ts';
-import { deployStateRecords } from '../records.ts';
 import { keyedHash } from '../resolve-document.ts';
 import type { PlanRequest } from './plan-request.ts';
 import { currentChanges, encryptSettings, savedSettings, sourceOf } from './stored-source.ts';
@@ -141,7 +141,7 @@ export class StackLoader {
         : secretFiles.has(contentBase64);
       return { ...file, ...(isShown && !isCopy && contentBase64 !== undefined && { contentBase64 }) };
     });
-    const revision = this.deps.records.get(deployStateRecords.key(stack))?.revisions.at(-1)?.number;
+    const revision = deployStateOf(this.deps.records, stack)?.revisions.at(-1)?.number;
     const { template } = stored;
     // Descriptions are part of the files.
     const described = template?.variables.map((each) =>

@@ -5,9 +5,10 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import type { ChangeSet, StoredSource } from '../core/change-set.ts';
 import type { StacksDeps } from '../deps.ts';
-import { deployStateRecords, settingsRecords } from '../records.ts';
+import { settingsRecords } from '../records.ts';
 import { keyedHash } from '../resolve-document.ts';
 import { latestChanges, readChanges } from '../stored-changes.ts';
 
@@ -15,7 +16,7 @@ type Reader = Pick<StacksDeps, 'cipher' | 'records'>;
 
 /** Returns the change set that a stack's next deploy starts from. @throws ShoalError not-ready */
 export function currentChanges(deps: Reader, stack: string): ChangeSet | undefined {
-  const attemptId = deps.records.get(deployStateRecords.key(stack))?.attemptId;
+  const attemptId = deployStateOf(deps.records, stack)?.attemptId;
   return attemptId === undefined ? latestChanges(deps, stack) : readChanges(deps, stack, attemptId);
 }
 

@@ -7,9 +7,10 @@ import {
   SIGNING_KEY,
   signToken,
 } from '../../../../protocol/templates/magic-variables.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import type { TemplateState } from '../core/template-state.ts';
 import type { StacksDeps } from '../deps.ts';
-import { chunkRecords, deployStateRecords } from '../records.ts';
+import { chunkRecords } from '../records.ts';
 import { readChanges } from '../stored-changes.ts';
 
 /**
@@ -17,7 +18,7 @@ import { readChanges } from '../stored-changes.ts';
  * volume was initialized with them. @throws ShoalError not-ready
  */
 export function attemptedValues(deps: StacksDeps, stack: string): Map<string, string> {
-  const id = deps.records.get(deployStateRecords.key(stack))?.operationId;
+  const id = deployStateOf(deps.records, stack)?.operationId;
   const isStored = id !== undefined && deps.records.list(chunkRecords.prefix(stack, id)).length > 0;
   const { template, variables = [] } = (isStored && readChanges(deps, stack, id).source) || {};
   return new Map(

@@ -5,9 +5,9 @@ import type { Sleeper } from '../../../traffic/ingress/core/proxy-state.ts';
 import { appKeyOf, type RouteTable } from '../../../traffic/ingress/core/route-table.ts';
 import { activeSchedule } from '../../../workloads/apps/core/autoscale-policy.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { runningOperationOf } from '../../deploys/core/stacks.ts';
-import { deployStateRecords } from '../../deploys/records.ts';
 
 /** Apps that sleep and wake together, because they may call each other by name: those of a stack, or else one app. */
 export interface Unit {
@@ -27,7 +27,7 @@ export const usesSleep = ({ sleepAfterMs, sleep }: App): boolean => (sleepAfterM
 /** Divides the apps of one stack that use sleep into units. An app that is scaled to 0 is in none, so no request waits for it. */
 export function unitsOf(view: CatalogView, stack: string, apps: readonly App[]): Unit[] {
   const deployed = apps.filter((app) => desiredReplicas(app) > 0 && app.mode === undefined);
-  if (view.get(deployStateRecords.key(stack)) !== undefined) return [{ name: stack, apps: deployed }];
+  if (deployStateOf(view, stack) !== undefined) return [{ name: stack, apps: deployed }];
   return deployed.map((app) => ({ name: keyOf(app), apps: [app] }));
 }
 
@@ -48,7 +48,7 @@ export const httpRoutesOf = ({ apps }: Unit, { served }: Pick<RouteTable, 'serve
 export function needOf(view: CatalogView, app: App, unit: Unit, nowMs: number): Message | undefined {
   if (app.sleepAfterMs === undefined) return msg('sleep.turned-off');
   const isBusy =
-    runningOperationOf(view, view.get(deployStateRecords.key(app.stack))) !== undefined ||
+    runningOperationOf(view, app.stack) !== undefined ||
     unit.apps.some(({ deployments }) => deployments.some((each) => each.rollout ?? runningOperation(view, each)));
   if (isBusy) return msg('sleep.busy');
   const isScheduled = unit.apps.some(({ deployments }) =>

@@ -14,6 +14,7 @@ import { deployedAttachments } from '../../../traffic/network/core/desired-state
 import { networkRecords } from '../../../traffic/network/records.ts';
 import { versionsInUse } from '../../../workloads/apps/core/delete-versions.ts';
 import { fileChunksOf } from '../../../workloads/apps/core/files.ts';
+import { withoutDeploys } from '../../../workloads/apps/core/stacks.ts';
 import { readVersion, versionIdOf } from '../../../workloads/apps/core/versions.ts';
 import { appRecords, stackRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { appsBySecret, liveSecret } from '../../../workloads/secrets/core/usage.ts';
@@ -31,7 +32,8 @@ export function missingRecords(view: RepairView, app: App, numbers: Iterable<num
     .list(deletionRecords.prefix(stack))
     .filter(({ value }) => mustRestore(view, stack, value.volume.name) && usersOf(view, value).includes(uid));
   return [
-    ...ifMissing(view, 'stack', stack, stackRecords.key(stack)),
+    // The removal of a stack has deleted the content of its deploys.
+    ...ifMissing(view, 'stack', stack, stackRecords.key(stack), withoutDeploys),
     ...app.deployments.flatMap(({ cluster }) =>
       cluster === 'default' ? [] : ifMissing(view, 'cluster', cluster, clusterRecords.key(cluster)),
     ),
@@ -45,10 +47,16 @@ export function missingRecords(view: RepairView, app: App, numbers: Iterable<num
   ];
 }
 
-function ifMissing(view: RepairView, kind: Missing['kind'], name: string, key: RecordKey<object>): Missing[] {
+function ifMissing<T extends object>(
+  view: RepairView,
+  kind: Missing['kind'],
+  name: string,
+  key: RecordKey<T>,
+  restored = (value: T) => value,
+): Missing[] {
   if (view.get(key) !== undefined) return [];
   const value = deletedValue(view, key);
-  return [{ kind, name, writes: value === undefined ? [] : [{ key, value }] }];
+  return [{ kind, name, writes: value === undefined ? [] : [{ key, value: restored(value) }] }];
 }
 
 function missingOfVersion(view: RepairView, app: App, number: number): Missing[] {

@@ -3,7 +3,6 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { databaseOperationOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { dropVersions, versionsInUse } from '../../../workloads/apps/core/delete-versions.ts';
 import { knownVersions, versionIdOf } from '../../../workloads/apps/core/versions.ts';
@@ -54,8 +53,7 @@ const isDeployed = ({ deployments }: App, number: number): boolean =>
   deployments.some(({ version }) => version === number);
 
 /** Checks whether a stack operation is running, which may revert the stack's apps to the versions that they had before. */
-export const isStackBusy = (view: CatalogView, stack: string): boolean =>
-  runningOperationOf(view, view.get(deployStateRecords.key(stack))) !== undefined;
+export const isStackBusy = (view: CatalogView, stack: string): boolean => runningOperationOf(view, stack) !== undefined;
 
 /** Deletes all but the newest versions, those in use, those that containers still run, and each deployment's default rollback target. */
 export function pruneVersions(view: CatalogView, app: App, running: readonly number[], nowMs: number): Repair {

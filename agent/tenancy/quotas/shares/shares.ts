@@ -9,7 +9,8 @@ import { retrySlotRecords } from '../../../foundation/catalog/records.ts';
 import type { SentCommand, ShareGuard } from '../../../foundation/catalog/steward.ts';
 import type { EventShares } from '../../../foundation/events/event-recorder.ts';
 import type { CatalogRecord } from '../../../foundation/mesh/core/records/record.ts';
-import { chunkRecords, deployStateRecords } from '../../../stacks/deploys/records.ts';
+import { chunkRecords } from '../../../stacks/deploys/records.ts';
+import { stackRecords } from '../../../workloads/apps/records.ts';
 import { accountOf, type Holder, holderOf } from './core/accounts.ts';
 import { canUseReserve, demandsOf, isAlwaysAccepted, sumByHolder } from './core/demands.ts';
 import { ShareLedger } from './core/share-ledger.ts';
@@ -101,7 +102,7 @@ export class Shares implements ShareGuard, EventShares {
   #lasting(command: AnyCommand, writes: readonly Write[]): readonly Write[] {
     if (command.kind !== 'stack.deploy' || command.apps.some(({ change }) => change !== 'unchanged')) return writes;
     const { catalog } = this.#deps;
-    const stack = catalog.get(deployStateRecords.key(command.stack))?.value;
+    const stack = catalog.get(stackRecords.key(command.stack))?.value.deploys;
     const chunks = catalog.list(chunkRecords.prefix(command.stack));
     const storedLength = chunks.reduce((sum, { value }) => sum + value.text.length, 0);
     const { sourceDigest = stack?.sourceDigest } = command.source ?? {};

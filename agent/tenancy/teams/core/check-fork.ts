@@ -9,8 +9,6 @@ import type { AnyCommand } from '../../../foundation/catalog/core/command.ts';
 import { type CatalogView, type Refused, refuse, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 import { isHarmlessBind } from '../../../stacks/deploys/core/fork-document.ts';
 import { isForkHost, isPreviewNetwork } from '../../../stacks/deploys/core/preview-names.ts';
-import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
 import { ingressSettingsRecord } from '../../../traffic/ingress/records.ts';
 import { labelled } from '../../../traffic/network/core/networks.ts';
@@ -86,13 +84,6 @@ export function refuseForForks(command: AnyCommand, view: CatalogView): Refused 
       return (command.nfs ?? command.plugin ?? command.adopt) && hasForkLimit(view, command.stack, 'network')
         ? refuse('forbidden', breaking(command.stack, 'network'))
         : undefined;
-    // The stack's next command would create the stack again, without the limits.
-    case 'stack.discard': {
-      const stack = forkOf(view, command.stack) && view.get(deployStateRecords.key(command.stack));
-      const { kind, phase } = runningOperationOf(view, stack) ?? {};
-      const isRemoval = kind === 'stack-remove' || (kind === 'stack-fork' && phase === 'reverting');
-      return stack && !isRemoval ? refuse('conflict', msg('forks.managed-stack', { stack: command.stack })) : undefined;
-    }
     default:
       return undefined;
   }

@@ -74,8 +74,7 @@ export function refuseInPreview(command: AnyCommand, view: CatalogView): Refused
       return refuse('forbidden', msg('previews.no-grants', { privilege: command.nfs ? 'nfs' : 'adopt-volumes' }));
     case 'git-stack.put':
       return command.pin ? undefined : refuse('conflict', msg('previews.managed-stack'));
-    // After a deletion, the next push would create the stack without these rules. The others would remove the preview.
-    case 'stack.discard':
+    // These would remove the preview, or take it from its parent.
     case 'git-stack.delete':
     case 'owner.set':
     case 'owner.delete':

@@ -13,7 +13,7 @@ import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { eventRecords } from '../../../foundation/events/records.ts';
 import { clusterRecords } from '../../../foundation/hosts/records.ts';
 import { manifestRecords, namespaceRecords, repositoryRecords } from '../../../images/registry/records.ts';
-import { deployStateRecords, settingsRecords } from '../../../stacks/deploys/records.ts';
+import { settingsRecords } from '../../../stacks/deploys/records.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { copyRecords, volumeRecords } from '../../../storage/volumes/records.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
@@ -70,11 +70,7 @@ export function isFree(view: CatalogView, kind: AcquirableKind, name: string, te
   const used = view.get(usedNameRecords.key(kind, name));
   if (used !== undefined) return used.team !== undefined && used.team === team;
   if (hasAny(view, deletedOf(key))) return false;
-  return (
-    kind !== 'stack' ||
-    (view.get(deployStateRecords.key(name)) === undefined &&
-      ![copyRecords, secretRecords].some((records) => hasAny(view, records.prefix(name))))
-  );
+  return kind !== 'stack' || ![copyRecords, secretRecords].some((records) => hasAny(view, records.prefix(name)));
 }
 
 /** Checks for the events and operations of a stack whose use was not recorded. It reads them all, so only `acquireName` calls it. */

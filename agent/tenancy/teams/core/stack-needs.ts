@@ -1,10 +1,10 @@
 import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { deployStateRecords } from '../../../stacks/deploys/records.ts';
 import { wildcardOf } from '../../../traffic/certificates/core/names.ts';
 import { nameOf, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
 import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { excessesOf } from './ceilings.ts';
 import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
 import { FIRST_UNPRIVILEGED_PORT } from './grants.ts';
@@ -16,7 +16,7 @@ import { domainOf } from './names.ts';
  */
 export function needsOfStack(view: CatalogView, stack: string, document: StackDocument): string[] {
   const { apps, networks = [], volumes = [] } = document;
-  const own = view.get(deployStateRecords.key(stack))?.inventory.networks ?? [];
+  const own = deployStateOf(view, stack)?.inventory.networks ?? [];
   const isForeign = (name: string) =>
     !own.includes(name) && (!name.startsWith(`${stack}-`) || view.get(networkRecords.key(name)) !== undefined);
   const needs = [

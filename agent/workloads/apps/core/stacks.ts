@@ -4,7 +4,7 @@ import { DEFAULT_RESERVATION_BYTES } from '../../../../protocol/memory.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { ForkOrigin } from '../../../../protocol/schemas/data/fork-origin.ts';
-import type { StackDefaults, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
+import type { DeployState, StackDefaults, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { writeBytes } from '../../../../protocol/units.ts';
 import {
   type CatalogView,
@@ -14,9 +14,22 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { appRecords, stackDefaultsRecord, stackRecords } from '../records.ts';
+import { stackDefaultsRecord, stackRecords } from '../records.ts';
 
 export const readStack = (view: CatalogView, name: string): StackRecord | undefined => view.get(stackRecords.key(name));
+
+/** Returns what the deploys of a stack's source have done, if it has a source. */
+export const deployStateOf = (view: Pick<CatalogView, 'get'>, stack: string): DeployState | undefined =>
+  view.get(stackRecords.key(stack))?.deploys;
+
+/** Returns a stack's record as it is without a source. */
+export const withoutDeploys = ({ deploys: _, ...stack }: StackRecord): StackRecord => stack;
+
+/** Checks whether a user has given a stack a description or defaults. */
+export function hasSettings(view: CatalogView, name: string): boolean {
+  const { description, defaultMemoryBytes, defaultMemoryReservationBytes } = readStack(view, name) ?? {};
+  return (description ?? defaultMemoryBytes ?? defaultMemoryReservationBytes) !== undefined;
+}
 
 /** Returns the parent stack, if the stack holds a preview. */
 export const previewParentOf = (view: Pick<CatalogView, 'get'>, stack: string): string | undefined =>
@@ -36,7 +49,7 @@ export const inheritedSettingsOf = ({
   preview: __,
   fork: ___,
   ...settings
-}: StackRecord): StackRecord => settings;
+}: StackRecord): StackRecord => withoutDeploys(settings);
 
 export const readStackDefaults = (view: CatalogView): StackDefaults =>
   view.get(stackDefaultsRecord.key()) ?? { memoryReservationBytes: DEFAULT_RESERVATION_BYTES };
@@ -46,15 +59,21 @@ export const noSuchStack = (name: string): Refused =>
     { pointer: '/stack', detail: msg('apps.field-no-stack', { stack: name }) },
   ]);
 
+export const newStack = (_view: CatalogView, name: string, createdAt: string): StackRecord => ({ name, createdAt });
+
+/** Refuses to create a stack when the mesh has the most that it can have. */
+export const refuseNewStack = (view: CatalogView, name: string): Refused | undefined =>
+  readStack(view, name) === undefined && view.list(stackRecords.prefix()).length >= limits.stacks
+    ? refuse('conflict', msg('apps.too-many-stacks', { max: limits.stacks }))
+    : undefined;
+
 /** Creates or updates a stack. Settings that the command omits keep their values. */
 export function putStack(command: CommandOf<'stack.put'>, view: CatalogView, context: DecideContext): Verdict {
   const key = stackRecords.key(command.stack);
-  const before = readStack(view, command.stack);
-  if (before === undefined && view.list(stackRecords.prefix()).length >= limits.stacks) {
-    return refuse('conflict', msg('apps.too-many-stacks', { max: limits.stacks }));
-  }
+  const refused = refuseNewStack(view, command.stack);
+  if (refused !== undefined) return refused;
   const stack: StackRecord = {
-    ...(before ?? { name: command.stack, createdAt: timestamp(context) }),
+    ...(readStack(view, command.stack) ?? newStack(view, command.stack, timestamp(context))),
     ...(command.description === undefined ? {} : { description: command.description }),
     ...(typeof command.defaultMemoryBytes === 'number' ? { defaultMemoryBytes: command.defaultMemoryBytes } : {}),
   };
@@ -73,7 +92,7 @@ export function putStack(command: CommandOf<'stack.put'>, view: CatalogView, con
       },
     ]);
   }
-  return { ok: true, writes: [{ key, value: stack }], body: stack, primaryKey: key };
+  return { ok: true, writes: [{ key, value: stack }], body: withoutDeploys(stack), primaryKey: key };
 }
 
 /** Updates the mesh-wide defaults. Settings that the command omits keep their values. */
@@ -82,18 +101,4 @@ export function setStackDefaults(command: CommandOf<'stack-defaults.set'>, view:
   const { memoryReservationBytes = readStackDefaults(view).memoryReservationBytes } = command;
   const defaults: StackDefaults = { memoryReservationBytes: memoryReservationBytes ?? DEFAULT_RESERVATION_BYTES };
   return { ok: true, writes: [{ key, value: defaults }], body: defaults, primaryKey: key };
-}
-
-/** Deletes an empty stack. */
-export function deleteStackRecord(command: CommandOf<'stack.discard'>, view: CatalogView): Verdict {
-  const key = stackRecords.key(command.stack);
-  const stack = readStack(view, command.stack);
-  if (stack === undefined) return noSuchStack(command.stack);
-  const apps = view.list(appRecords.prefix(command.stack)).map(({ value }) => value.name);
-  if (apps.length > 0) {
-    const first = apps.slice(0, 5);
-    const named = apps.length > 5 ? msg('apps.and-more', { items: first, count: apps.length - 5 }) : first;
-    return refuse('conflict', msg('apps.stack-not-empty', { stack: command.stack, apps: named }));
-  }
-  return { ok: true, writes: [{ key, value: undefined }], body: stack, primaryKey: key };
 }

@@ -2,7 +2,6 @@ import type { apps as english } from '../../../../protocol/messages/apps.ts';
 
 export const apps: Record<keyof typeof english, string> = {
   // Stacks, apps and versions
-  'apps.stack-not-found': '堆栈“{stack}”不存在。',
   'apps.stack-not-found-create': '堆栈“{stack}”不存在，请先创建。',
   'apps.stack-not-empty': '堆栈“{stack}”中仍有应用：{apps}。请先删除它们。',
   'apps.and-more': '{items} 以及另外 {count} 个',
@@ -143,7 +142,6 @@ export const apps: Record<keyof typeof english, string> = {
   // Events
   'apps.event-stack-defaults-set': '已更改堆栈的全局默认值',
   'apps.event-stack-set': '已保存堆栈 {stack}',
-  'apps.event-stack-deleted': '已删除堆栈 {stack}',
   'apps.event-cluster-deleted': '已删除集群 {cluster}',
   'apps.event-app-set': '已保存应用 {app}',
   'apps.event-app-deleting': '正在删除 {app}',

@@ -5,7 +5,7 @@ import { CommandRunner } from '../../../../agent/foundation/catalog/command-runn
 import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
 import type { KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
-import { deployStateRecords } from '../../../../agent/stacks/deploys/records.ts';
+import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
@@ -115,7 +115,7 @@ it.each(['forks.taking-snapshot', 'forks.filling', 'forks.starting-databases', '
         .map(({ hostId }) => hostId);
       const steward = mesh.hosts.find(({ id }) => !holders.includes(id)) ?? expect.unreachable();
       const names = Array.from({ length: 50 }, (_, index) => `copy${index}`);
-      const name = names.find((each) => mesh.stewardOf(deployStateRecords.key(each)) === steward.number) ?? '';
+      const name = names.find((each) => mesh.stewardOf(stackRecords.key(each)) === steward.number) ?? '';
       shop.via = mesh.hosts.find((host) => host !== steward)?.number ?? 1;
       await mesh.run(shop.via, { kind: 'host.set', hostId: steward.id, cordoned: true });
       await mesh.advance(1_000);
@@ -134,7 +134,7 @@ describe('a fork that cannot be finished', () => {
     withShop({}, async (shop) => {
       const { mesh, db } = shop;
       db.settings.isDatabaseBroken = true;
-      const steward = mesh.stewardOf(deployStateRecords.key('copy'));
+      const steward = mesh.stewardOf(stackRecords.key('copy'));
       shop.via = (steward % 3) + 1;
       const id = await shop.begin(await shop.commandOf());
       await shop.reaches(id, 'forks.removing');

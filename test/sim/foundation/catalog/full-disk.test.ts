@@ -22,7 +22,7 @@ describe('a host whose disk is full', () => {
       const nothing = { code: 'not-stored', message: expect.stringContaining('nothing was changed') };
       await expect(mesh.run(3, { kind: 'stack.put', stack: 'y' })).rejects.toMatchObject(nothing);
       await mesh.advance(1_000);
-      expect(mesh.host(1).platform.stack('y')).toBeUndefined();
+      expect(mesh.host(1).platform.stacks.get('y')).toBeUndefined();
       expect(host.platform.readiness()).toEqual({ ready: false, reason: msg('hosts.not-ready-disk') });
 
       host.disk.isFull = false;

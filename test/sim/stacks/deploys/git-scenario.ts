@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import type { FakeRepository } from '../../../../agent/stacks/builds/source/git-fake.ts';
-import { deployStateRecords } from '../../../../agent/stacks/deploys/records.ts';
+import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
@@ -42,7 +42,7 @@ export function pullBuiltImages(mesh: MemoryMesh, pullable: string[]): void {
 
 /** Drives the stack `shop` through a host that is not its steward. */
 function shopOn(mesh: MemoryMesh, pullable: string[]) {
-  const steward = mesh.stewardOf(deployStateRecords.key('shop'));
+  const steward = mesh.stewardOf(stackRecords.key('shop'));
   const via = (steward % mesh.hosts.length) + 1;
   const { platform } = mesh.host(via);
   const repository = mesh.git.repository(url);

@@ -86,7 +86,7 @@ describe('connecting a repository', () => {
       expect(await shop.reached(missed)).toMatchObject(succeeded);
       expect(shop.stack()?.status).toBe('running');
       expect(await shop.perform({ kind: 'stack.delete', stack: 'shop' })).toBe('succeeded');
-      expect(platform.stack('shop')).toBeUndefined();
+      expect(platform.stacks.get('shop')).toBeUndefined();
     }));
 });
 

@@ -143,7 +143,11 @@ describe('a stack', () => {
       await mesh.advance(2_000);
       await mesh.run(1, { kind: 'stack-operation.cancel', stack: 'shop', operationId: id as OperationId });
       expect(await mesh.finished(1, id)).toMatchObject({ state: 'cancelled' });
-      expect([images(mesh), stacksOf(mesh).list(), mesh.host(1).platform.stack('shop')]).toEqual([[], [], undefined]);
+      expect([images(mesh), stacksOf(mesh).list(), mesh.host(1).platform.stacks.get('shop')]).toEqual([
+        [],
+        [],
+        undefined,
+      ]);
     }),
   );
 
@@ -228,7 +232,7 @@ describe('a stack', () => {
       await expect(stacksOf(mesh).deployCommand('shop', { compose }, context)).rejects.toThrow(
         /compose.yaml:4: .*os-release/,
       );
-      expect(mesh.host(1).platform.stack('shop')).toBeUndefined();
+      expect(mesh.host(1).platform.stacks.get('shop')).toBeUndefined();
     }),
   );
 
@@ -269,7 +273,7 @@ describe('a stack', () => {
       await up(mesh, apps);
       expect(hosts()).toEqual([a, a, a, d, d]);
       for (const volumes of [false, true]) await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop', volumes });
-      expect(mesh.host(1).platform.stack('shop')).toBeUndefined();
+      expect(mesh.host(1).platform.stacks.get('shop')).toBeUndefined();
     }),
   );
 

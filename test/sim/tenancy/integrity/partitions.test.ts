@@ -101,7 +101,7 @@ describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
       for (const command of deletions) await mesh.run(3, command);
       await heal(mesh);
       expect(sidesOf(mesh)).toEqual([]);
-      expect(mesh.host(1).platform.stackRecords()).toEqual([]);
+      expect(mesh.host(1).platform.stacks.list()).toEqual([]);
     }));
 
   it.each([true, false])(

@@ -159,7 +159,7 @@ it(
     expect(platform.access.ownedBy('red', 'network')).toEqual(['shop-back']);
     expect(platform.ingress.routes({ stack: 'shop' })).toMatchObject([{ protocol: 'tcp' }]);
     await succeeds(mesh, { kind: 'stack.delete', stack: 'shop' }, bob);
-    expect(platform.stack('shop')).toBeUndefined();
+    expect(platform.stacks.get('shop')).toBeUndefined();
 
     await mesh.run(1, { kind: 'membership.delete', team: 'red', user: 'bob' });
     await mesh.advance(500);

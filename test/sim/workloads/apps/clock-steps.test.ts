@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { hostIntentRecords, restartRecords } from '../../../../agent/foundation/hosts/records.ts';
-import { deployStateRecords } from '../../../../agent/stacks/deploys/records.ts';
+import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
 import { releaseLimits } from '../../../../protocol/schemas/fleet/release.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, drain, onEngines, onMesh } from '../../framework/agent-scenario.ts';
@@ -83,7 +83,7 @@ describe.each([
 
   it('does not move the expiry of a stack', async () => {
     await onMesh(three, async (mesh) => {
-      const { number, platform } = mesh.host(mesh.stewardOf(deployStateRecords.key('shop')));
+      const { number, platform } = mesh.host(mesh.stewardOf(stackRecords.key('shop')));
       const compose = { files: { 'compose.yaml': 'services: { web: { image: "test:1" } }' } };
       const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal };
       await mesh.run(

@@ -127,8 +127,8 @@ describe('a dry run', () => {
       expect(
         mesh
           .host(1)
-          .platform.stackRecords()
-          .map(({ item }) => item.name),
+          .platform.stacks.list()
+          .map(({ name }) => name),
       ).toEqual(['team']);
       const missing = { ...deployOf('web', 1), cluster: 'none' };
       await expect(planOf(mesh, 1, missing)).rejects.toMatchObject({

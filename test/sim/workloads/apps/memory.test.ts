@@ -72,8 +72,8 @@ describe('the first deploy to a stack', () => {
   const stacksOf = (mesh: MemoryMesh) =>
     mesh
       .host(1)
-      .platform.stackRecords()
-      .map(({ item }) => item.name);
+      .platform.stacks.list()
+      .map(({ name }) => name);
 
   it('creates the stack, unless the deploy is refused', async () => {
     await onMesh({ hosts: 3, latencyMs: 2 }, async (mesh) => {
@@ -95,7 +95,7 @@ describe('the first deploy to a stack', () => {
         const put = mesh.begin(1, { kind: 'stack.put', stack, description: 'kept' });
         await mesh.settle(Promise.all([put, mesh.begin(2, { ...bare('web'), stack })]));
         await mesh.advance(1_000);
-        expect(mesh.host(3).platform.stack(stack)?.item.description).toBe('kept');
+        expect(mesh.host(3).platform.stacks.get(stack)?.item.description).toBe('kept');
       }
     });
   });

@@ -14,8 +14,8 @@ import {
 } from '../../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../../foundation/lib/core/hash.ts';
 import { compareText } from '../../../../foundation/lib/core/order.ts';
-import { deployStateRecords } from '../../../../stacks/deploys/records.ts';
 import { fullNameOf } from '../../../../stacks/deploys/snapshots/core/stack-data.ts';
+import { deployStateOf } from '../../../../workloads/apps/core/stacks.ts';
 import { backupOwnerOf } from '../../offsite/core/owners.ts';
 import type { SavedStack } from '../../stacks/core/saved-stack.ts';
 import { drillRecords, drillScheduleRecords } from '../records.ts';
@@ -30,7 +30,7 @@ export const drillWrite = (value: Drill): Write => ({ key: drillRecords.key(valu
 
 /** All drills of a stack use one name, because a team keeps each name that it has used. Another team cannot guess it. */
 function copyNameOf(view: CatalogView, stack: string): string {
-  const parts = [stack, view.get(deployStateRecords.key(stack))?.createdAt, backupOwnerOf(view, stack)?.createdAt];
+  const parts = [stack, deployStateOf(view, stack)?.createdAt, backupOwnerOf(view, stack)?.createdAt];
   return `${stack.slice(0, 24).replace(/-+$/, '')}-drill-${hashHex(parts.join(' ')).slice(0, 8)}`;
 }
 

@@ -3,7 +3,7 @@ import { nextTick } from '../../../../../protocol/schedule.ts';
 import type { Drill } from '../../../../../protocol/schemas/data/drill.ts';
 import { type CatalogView, timestamp } from '../../../../foundation/catalog/core/verdict.ts';
 import { outsidePauseOf, resumedAtMs } from '../../../../foundation/hosts/core/outside-pause.ts';
-import { deployStateRecords } from '../../../../stacks/deploys/records.ts';
+import { deployStateOf } from '../../../../workloads/apps/core/stacks.ts';
 import { hasSameOwner } from '../../offsite/core/owners.ts';
 import { drillRecords, drillScheduleRecords } from '../records.ts';
 
@@ -26,7 +26,7 @@ export const isProven = (view: CatalogView, stack: string, id: string): boolean 
   drillsOf(view, stack).some(({ backup, result }) => backup === id && result === 'passed');
 
 export const hasStack = (view: CatalogView, stack: string): boolean =>
-  view.get(deployStateRecords.key(stack)) !== undefined && view.get(deployStateRecords.key(stack))?.isRemoved !== true;
+  deployStateOf(view, stack) !== undefined && deployStateOf(view, stack)?.isRemoved !== true;
 
 /** Lists the stacks that have a schedule or a drill. */
 export const drilledStacks = (view: CatalogView): string[] => [

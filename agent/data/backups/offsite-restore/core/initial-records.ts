@@ -4,6 +4,7 @@ import { offsiteRestoreLimits } from '../../../../../protocol/schemas/data/offsi
 import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
 import type { DnsZoneRecord } from '../../../../../protocol/schemas/traffic/dns.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
+import type { StackRecord } from '../../../../../protocol/schemas/workloads/stack.ts';
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
 import { isRemote } from '../../../../../protocol/volume-mounts.ts';
 import type { AnyRecordKind } from '../../../../foundation/catalog/core/record-kind.ts';
@@ -20,7 +21,6 @@ import { newCatalog } from '../../../../foundation/mesh/core/records/catalog.ts'
 import { draft } from '../../../../foundation/mesh/core/records/draft.ts';
 import { parseHistoryKey } from '../../../../foundation/mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../../../foundation/mesh/core/records/record.ts';
-import { deployStateRecords } from '../../../../stacks/deploys/records.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../../../storage/snapshots/records.ts';
 import { copyKey } from '../../../../storage/volumes/core/copies.ts';
 import { copyRecords, deletionRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
@@ -28,7 +28,7 @@ import { dnsZoneRecords } from '../../../../traffic/dns/records.ts';
 import { ingressSettingsRecord } from '../../../../traffic/ingress/records.ts';
 import { lanLeaseRecords } from '../../../../traffic/network/records.ts';
 import { specHashOf } from '../../../../workloads/apps/core/versions.ts';
-import { appRecords, restoreRecord, versionRecords } from '../../../../workloads/apps/records.ts';
+import { appRecords, restoreRecord, stackRecords, versionRecords } from '../../../../workloads/apps/records.ts';
 import { restoredRecords, valuesOf } from '../../core/restored-records.ts';
 import { backupScheduleRecord, targetRecords, taskRecords } from '../../offsite/records.ts';
 import { offsiteRestoreRecord } from '../records.ts';
@@ -110,7 +110,10 @@ interface Unpinning extends Pick<RestoreInput, 'hash' | 'member'> {
 function changesOf(key: string, json: string, { hash, member, globals, unpinned }: Unpinning): object | undefined {
   if (volumeRecords.owns(key)) return { plannedHostId: undefined, operationId: undefined };
   if (backupScheduleRecord.owns(key)) return { hostPaths: [] };
-  if (deployStateRecords.owns(key)) return { inventory: { ...JSON.parse(json).inventory, pins: {} } };
+  if (stackRecords.owns(key)) {
+    const { deploys }: StackRecord = JSON.parse(json);
+    return deploys && { deploys: { ...deploys, inventory: { ...deploys.inventory, pins: {} } } };
+  }
   if (dnsZoneRecords.owns(key)) {
     const { provider }: DnsZoneRecord = JSON.parse(json);
     if (provider.type !== 'mesh') return undefined;

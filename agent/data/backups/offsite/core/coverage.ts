@@ -8,13 +8,12 @@ import { isSystemPath } from '../../../../../protocol/system-paths.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { manifestRecords } from '../../../../images/registry/records.ts';
 import { runningOperationOf } from '../../../../stacks/deploys/core/stacks.ts';
-import { deployStateRecords } from '../../../../stacks/deploys/records.ts';
 import { currentCopy, readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { baseName, normalPath, workloadsOf } from '../../../../storage/volumes/core/mounts.ts';
 import { volumeRecords } from '../../../../storage/volumes/records.ts';
 import { forkOf } from '../../../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../../../workloads/apps/core/versions.ts';
-import { appRecords } from '../../../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../../../workloads/apps/records.ts';
 import { backupScheduleRecord } from '../records.ts';
 import { backupOwnerOf } from './owners.ts';
 
@@ -49,11 +48,10 @@ export function volumeCoverage(view: CatalogView): { covered: CoveredVolume[]; l
 
 /** Lists the stacks that can be restored from the catalog as it is now. */
 export const restorableStacks = (view: CatalogView): BackedUpStack[] =>
-  view.list(deployStateRecords.prefix()).flatMap(({ value: deployState }) => {
-    const [stack, owner] = [deployState.name, backupOwnerOf(view, deployState.name)];
-    const isLeaving =
-      runningOperationOf(view, deployState)?.kind === 'stack-remove' || forkOf(view, stack)?.drill !== undefined;
-    return isLeaving || deployState.revisions.length === 0 ? [] : { stack, ...(owner && { owner }) };
+  view.list(stackRecords.prefix()).flatMap(({ value: { name: stack, deploys, fork } }) => {
+    const owner = backupOwnerOf(view, stack);
+    const isLeaving = runningOperationOf(view, stack)?.kind === 'stack-remove' || fork?.drill !== undefined;
+    return isLeaving || !deploys?.revisions.length ? [] : { stack, ...(owner && { owner }) };
   });
 
 export const deployedVersions = (view: CatalogView): Version[] =>

@@ -5,11 +5,11 @@ import { type BackupTask, backupLimits } from '../../../../../protocol/schemas/d
 import type { BackupOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
 import { type CatalogView, timestamp, type Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../../foundation/lib/core/hash.ts';
-import { deployStateRecords } from '../../../../stacks/deploys/records.ts';
 import { stackDataOf } from '../../../../stacks/deploys/snapshots/core/stack-data.ts';
 import { scheduleOf } from '../../../../storage/snapshots/core/schedules.ts';
 import { linkedVolumes } from '../../../../storage/volumes/core/mounts.ts';
 import type { VolumeRef } from '../../../../storage/volumes/point-in-time.ts';
+import { stackRecords } from '../../../../workloads/apps/records.ts';
 import { backupScheduleRecord, taskRecords } from '../records.ts';
 import { sumOf } from './backup-index.ts';
 import { type CoveredVolume, volumeCoverage } from './coverage.ts';
@@ -91,7 +91,8 @@ export function volumeSets(view: CatalogView, { createdAt }: BackupOperationReco
     set.some((each) => isStopped(view, each)) ? 'stopped' : 'paused',
   );
   const stacks = view
-    .list(deployStateRecords.prefix())
+    .list(stackRecords.prefix())
+    .filter(({ value }) => value.deploys !== undefined)
     .map(({ value }) => stackDataOf(view, value.name).volumes.map(({ volume }) => volume));
   const sizeOf = (set: readonly Placed[]) => sumOf(set, ({ sizeBytes = 0 }) => sizeBytes);
   return [...joined(paused.flat(), [...paused, ...stacks]), ...stopped].sort((a, b) => sizeOf(a) - sizeOf(b));

@@ -6,6 +6,7 @@ import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts
 import { mayRunOn } from '../../../../foundation/hosts/core/worker-rules.ts';
 import { grantRecords } from '../../../../tenancy/teams/records.ts';
 import { readChunks } from '../../../../workloads/apps/core/file-chunks.ts';
+import { readStack, withoutDeploys } from '../../../../workloads/apps/core/stacks.ts';
 import { appRecords, quotaRecords, stackRecords, versionRecords } from '../../../../workloads/apps/records.ts';
 import { secretPurposeOf, secretVersionRecords } from '../../../../workloads/secrets/records.ts';
 import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
@@ -16,12 +17,17 @@ export const appsPart: ViewPart = {
     ...assignments.flatMap(({ stack, app, appUid, cluster }) => {
       const team = ownerOf(catalog, 'stack', stack);
       const isSameApp = catalog.get(appRecords.key(stack, app))?.uid === appUid;
-      return recordsAt(catalog, [
-        stackRecords.key(stack),
-        ownerRecords.key('stack', stack),
-        ...(isSameApp ? [appRecords.key(stack, app)] : []),
-        ...(team === undefined ? [] : [teamRecords.key(team), grantRecords.key(team, cluster), quotaRecords.key(team)]),
-      ]);
+      const record = readStack(catalog, stack);
+      return [
+        ...(record ? [{ key: stackRecords.key(stack), value: withoutDeploys(record) }] : []),
+        ...recordsAt(catalog, [
+          ownerRecords.key('stack', stack),
+          ...(isSameApp ? [appRecords.key(stack, app)] : []),
+          ...(team === undefined
+            ? []
+            : [teamRecords.key(team), grantRecords.key(team, cluster), quotaRecords.key(team)]),
+        ]),
+      ];
     }),
     ...versions.flatMap((version) => [
       { key: versionRecords.key(version.stack, version.app, version.number), value: version },

@@ -21,7 +21,6 @@ import {
   pushStateWrite,
   readPushState,
 } from '../../../deploys/git-records.ts';
-import { deployStateRecords } from '../../../deploys/records.ts';
 import { parseGitUrl } from '../../core/git-url.ts';
 import { ownedNow, refuseSecrets } from '../../core/rights.ts';
 import { decideDelivery } from '../../triggers/core/deliveries.ts';
@@ -51,7 +50,7 @@ export function connect(
   context: DecideContext,
 ): Verdict {
   if (readStack(view, stack) === undefined) return noSuchStack(stack);
-  const running = runningOperationOf(view, view.get(deployStateRecords.key(stack)));
+  const running = runningOperationOf(view, stack);
   if (running?.kind === 'stack-remove')
     return refuse('in-progress', msg('stacks.in-progress', { stack, id: running.id }));
   const missing = refuseSecrets(view, pin?.parent ?? stack, [settings.auth?.secret ?? []].flat(), '/auth/secret');

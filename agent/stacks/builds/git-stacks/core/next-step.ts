@@ -2,9 +2,9 @@ import { fromDetail, type Message, msg } from '../../../../../protocol/messages/
 import type { Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { readOperation } from '../../../../foundation/operations/core/lifecycle.ts';
+import { deployStateOf } from '../../../../workloads/apps/core/stacks.ts';
 import { runningOperationOf } from '../../../deploys/core/stacks.ts';
 import type { PushState } from '../../../deploys/git-records.ts';
-import { deployStateRecords } from '../../../deploys/records.ts';
 import { buildRecords } from '../../records.ts';
 import { isUnderWay } from './images.ts';
 
@@ -20,7 +20,7 @@ type Step = { readonly push: Push } & (
 /** Decides what a stack's pushes need next, from records alone. Returns undefined while they wait for a build, a deploy or a member. */
 export function nextStep(view: CatalogView, state: PushState): Step | undefined {
   const { stack, pushes, work } = state;
-  const deployState = view.get(deployStateRecords.key(stack));
+  const deployState = deployStateOf(view, stack);
   for (const push of pushes) {
     const { operationId: id } = push;
     if (push.state !== 'deploying' || id === undefined) continue;
@@ -39,7 +39,7 @@ export function nextStep(view: CatalogView, state: PushState): Step | undefined 
   const reason = buildFailureOf(view, stack, push);
   if (reason !== undefined) return { type: 'end', push, outcome: 'build-failed', reason };
   if (work.builds.some((build) => isUnderWay(view, stack, build))) return undefined;
-  const running = runningOperationOf(view, deployState);
+  const running = runningOperationOf(view, stack);
   return running
     ? { type: 'pause', push, reason: msg('pushes.after-operation', { id: running.id }) }
     : { type: 'plan', push };

@@ -1,7 +1,7 @@
 import { extrasOf } from '../../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import { isWithin } from '../../../../../protocol/route-policies.ts';
-import type { StackInventory } from '../../../../../protocol/schemas/stacks/stack.ts';
+import type { StackInventory } from '../../../../../protocol/schemas/workloads/stack.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { currentCopy } from '../../../../storage/volumes/core/copies.ts';
 import { baseName, containerMounts, normalPath } from '../../../../storage/volumes/core/mounts.ts';

@@ -11,10 +11,10 @@ import { readDatabase } from '../../../../storage/volumes/core/database-owners.t
 import { usesOfAll } from '../../../../storage/volumes/core/mounts.ts';
 import { brokenRuleOf, databaseKeyOf, targetOf } from '../../../../traffic/network/core/database-links.ts';
 import { linkRecords } from '../../../../traffic/network/records.ts';
+import { deployStateOf } from '../../../../workloads/apps/core/stacks.ts';
 import { inventoryOf } from '../../core/inventory.ts';
 import { releaseCommandJobOf } from '../../core/release-command-jobs.ts';
 import { runningOperationOf } from '../../core/stacks.ts';
-import { deployStateRecords } from '../../records.ts';
 import { fullNameOf, linkedDatabasesOf, stackDataOf } from './stack-data.ts';
 import { snapshotOfMember } from './stack-snapshots.ts';
 
@@ -78,7 +78,7 @@ function revisionNotices(
   view: CatalogView,
   { stack, revision }: Pick<StackSnapshotRecord, 'stack' | 'revision'>,
 ): Message[] {
-  const { revisions = [], isIncomplete } = view.get(deployStateRecords.key(stack)) ?? {};
+  const { revisions = [], isIncomplete } = deployStateOf(view, stack) ?? {};
   const index = revisions.findIndex(({ operationId }) => operationId === revision?.operationId);
   if (revision === undefined) return revisions.length === 0 ? [] : [msg('stack-snapshots.before-first-revision')];
   if (index < 0) return [msg('stack-snapshots.revision-gone', { revision: revision.number })];
@@ -119,7 +119,7 @@ export function planRestore<Member extends Pick<StackSnapshotMember, 'stack' | '
     if (notice) notices.push(notice);
     if (volume !== undefined) targets.push({ ...target, volume });
   }
-  const deploy = runningOperationOf(view, view.get(deployStateRecords.key(stack)));
+  const deploy = runningOperationOf(view, stack);
   if (deploy) errors.push(msg('stacks.in-progress', { stack, id: deploy.id }));
   if (errors.length === 0 && targets.length === 0) errors.push(msg('stack-snapshots.nothing-left'));
   if (errors.length === 0) notices.push(...sideEffectsOf(view, stack, targets));

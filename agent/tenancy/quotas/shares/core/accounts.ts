@@ -46,7 +46,7 @@ export const keysIn = ({ keys }: Fields): string[] =>
 
 /** The account of every record kind, by the first segment of its keys. Kinds that stay on disk must not read their fields. */
 export const accountRules: ReadonlyMap<string, Rule> = new Map([
-  ...each('stacks apps versions files runs ticks routes vips secrets secretversions stacks stackchunks', byStack),
+  ...each('stacks apps versions files runs ticks routes vips secrets secretversions stackchunks', byStack),
   ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes stacksettings', byStack),
   ...each('volumes volumecopies volumedeletions snapshots snapshotschedules snapshotticks databases', byStack),
   ...each('drills drillschedules stacksnapshots', byStack),
