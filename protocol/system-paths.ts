@@ -2,7 +2,7 @@
 const SYSTEM_PATHS = [
   /^\/(proc|sys|dev|run|boot|lib|lib64|s?bin|var\/run|var\/log\/journal|usr\/(s?bin|lib|src|share\/zoneinfo)|etc\/ssl\/certs)(\/|$)/,
   /^\/(etc|usr|tmp|var\/log|var\/lib\/docker(\/(containers|volumes))?)?$/,
-  /^\/etc\/(localtime|timezone|hostname|hosts|machine-id|os-release|passwd|stack|resolv\.conf)$/,
+  /^\/etc\/(localtime|timezone|hostname|hosts|machine-id|os-release|passwd|group|resolv\.conf)$/,
 ];
 
 /** Checks whether a host path holds no data of an app. */
