@@ -48,7 +48,7 @@ export function summaryLines(source: StackExport): string[] {
 }
 
 /**
- * Returns the files of an export, and a summary. If it has values, its env file also gets the stack's own. A project with files
+ * Returns the files of an export, and a summary. If it has values, its env file also gets the stack's own. A source with files
  * above its directory is put in a subdirectory, so that no path leaves the export.
  */
 export function exportedFiles(source: StackExport): ExportedFile[] {

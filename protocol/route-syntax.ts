@@ -19,11 +19,11 @@ const PORT_THEN_PATH = /^(?<host>[^\s/:]+):(?<target>\d+)(?<path>\/[^\s:]*)$/;
  * `tls/shop.example.com:443`, or `80:8080` for an internal route. The API validates the name and the path.
  */
 export function parseRoute(text: string): ParsedRoute {
-  const stacks = [PORTS, TLS, PATH_THEN_PORT, PORT_THEN_PATH]
+  const groups = [PORTS, TLS, PATH_THEN_PORT, PORT_THEN_PATH]
     .map((form) => form.exec(text.trim())?.groups)
     .find(Boolean);
-  if (stacks === undefined) return { ok: false, message: msg('ingress.syntax-invalid', { text }) };
-  const { protocol, host, path, port, target } = stacks;
+  if (groups === undefined) return { ok: false, message: msg('ingress.syntax-invalid', { text }) };
+  const { protocol, host, path, port, target } = groups;
   if ([port, target].some((number) => Number(number) < 1 || Number(number) > 65_535))
     return { ok: false, message: msg('ingress.syntax-port', { text }) };
   return {

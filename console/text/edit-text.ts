@@ -65,7 +65,7 @@ const en = {
   hiddenHint: 'The file is binary, or holds variables or a secret. To replace it, add a file with the same path.',
   fromGit: 'These files are from commit {commit}. To change them, push to the repository.',
   override:
-    'This app is a service of the stack {stack}. A change here is an override: deploys of the stack keep it until you reset it, or the source changes the same field.',
+    'This app comes from the source of the stack {stack}. A change here is an override: deploys of the stack keep it until you reset it, or the source changes the same field.',
   editStack: 'Edit the stack instead',
   fixField: 'Correct this field first: {field}',
   newerVersion: 'v{number} by {by} was deployed while you were editing.',
@@ -135,7 +135,7 @@ const zh: typeof en = {
   hiddenHint: '该文件是二进制文件，或包含变量或密钥。如需替换，请添加路径相同的文件。',
   fromGit: '这些文件来自提交 {commit}。如需修改，请推送到仓库。',
   override:
-    '此应用是堆栈 {stack} 的服务。在这里所做的更改属于覆盖：堆栈的部署会保留它，直到您将其重置或源文件修改了同一字段。',
+    '此应用来自堆栈 {stack} 的源文件。在这里所做的更改属于覆盖：堆栈的部署会保留它，直到您将其重置或源文件修改了同一字段。',
   editStack: '改为编辑堆栈',
   fixField: '请先修正此字段：{field}',
   newerVersion: '在您编辑期间，{by} 创建的 v{number} 已被部署。',

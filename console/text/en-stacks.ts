@@ -49,7 +49,7 @@ export const enStacks = {
   plan: 'Show plan',
   planOutdated: 'The form has changed. Show the plan again before you deploy.',
   profiles: 'Profiles',
-  profilesHint: 'Also starts the apps that have these Compose profiles',
+  profilesHint: 'Also starts the services that have these Compose profiles',
   prune: 'Remove apps that are no longer in the file',
   redeploy: 'Edit and deploy',
   removeDescription:

@@ -4,7 +4,7 @@ import { language } from './text.ts';
 const en = {
   workloads: 'Stacks, apps and databases',
   filter: 'Filter by name or URL',
-  start: 'Deploy your first project',
+  start: 'Deploy your first stack',
   add: 'Add a repository, template or database',
   nothing: 'Nothing is deployed yet',
   nothingHint: 'Stacks, apps and databases appear here once a developer has created them.',
@@ -50,7 +50,7 @@ const en = {
 const zh: typeof en = {
   workloads: '堆栈、应用和数据库',
   filter: '按名称或 URL 筛选',
-  start: '部署第一个项目',
+  start: '部署第一个堆栈',
   add: '添加仓库、模板或数据库',
   nothing: '尚未部署任何内容',
   nothingHint: '开发者创建堆栈、应用或数据库后，它们会显示在这里。',

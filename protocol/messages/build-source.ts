@@ -44,7 +44,7 @@ export const buildSource = {
   'build-source.upload-gone': 'The uploaded build context is no longer available. Upload it again.',
   'build-source.upload-invalid': 'The uploaded build context is not a complete .tar.gz file. Upload it again.',
   'build-source.project-too-large':
-    'The Compose project reads too many files of the repository, or more than {max}. Copy large files into an image instead.',
+    'The Compose file refers to too many files of the repository, or more than {max}. Copy large files into an image instead.',
   'build-source.outside-repository':
     'Service "{service}": {field} is outside the repository. Use a relative path inside it, or a submodule.',
   'build-source.unsupported-setting':

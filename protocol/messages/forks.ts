@@ -28,7 +28,8 @@ export const forks = {
   'forks.ports-left-out':
     'The ports of "{name}" are not published, because a fork is reached only through HTTP routes.',
   'forks.route-left-out': 'The route {route} is left out, because a fork has only HTTP routes to its own apps.',
-  'forks.apps-left-out': 'These apps are neither apps of "{source}" nor linked databases, and are not copied: {names}.',
+  'forks.apps-left-out':
+    'These apps are neither in the source of "{source}" nor linked databases, and are not copied: {names}.',
   'forks.no-domain':
     'The fork gets no URL, because the mesh has no domain. A mesh admin can set it with: shoal ingress set --domain DOMAIN',
   'forks.source-changed': 'Stack "{source}" or its volumes changed before they were copied. Fork it again.',

@@ -6,7 +6,7 @@ export const links = {
   'links.other-team':
     'The database {database} and the stack "{stack}" belong to different teams. Create a database in that stack, or transfer one of the stacks with: shoal team transfer',
   'links.outside-preview':
-    'A preview shares no database with other stacks. Link the database to its parent stack, and each preview gets an empty one.',
+    'A preview shares no database with other stacks. Link the database to the parent of the preview, and each preview gets an empty one.',
   'links.database-removed':
     'The database {database} was removed, and only its data is kept. Start it again with: shoal db create {database} --engine ENGINE',
   'links.target-is-database': '{target} is a database. Link it to an app or a stack.',

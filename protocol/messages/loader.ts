@@ -5,9 +5,9 @@ export const loader = {
   'loader.no-file':
     'No Compose file was found. Name one, or create one of these: {names}. To generate one for the app in this directory, run: shoal build detect --compose > compose.yaml',
   'loader.unreadable': 'The file {file} does not exist or cannot be read.',
-  'loader.no-services': 'The project has no services. Add them under the top-level key "services".',
+  'loader.no-services': 'The Compose file has no services. Add them under the top-level key "services".',
   'loader.too-large':
-    'The project is too large once its files, aliases, variables and port ranges are expanded. Reduce them, or split the project.',
+    'The Compose file is too large once its includes, aliases, variables and port ranges are expanded. Reduce them, or split the stack.',
   'loader.too-deep': 'Values or references are nested more than {max} levels deep.',
   'loader.too-long': 'The value is longer than {max} characters.',
   'loader.yaml': 'Invalid YAML: {reason}',

@@ -46,7 +46,7 @@ export const mapping = {
   'mapping.default-access':
     'Every user in the container can read this, whatever the mode and owner of the file. To restrict it, set mode and uid in the service.',
   'mapping.no-content': 'There is no content. Set file, environment or external.',
-  'mapping.external-config': 'This config is read from the secret "{name}" in the stack\'s stack.',
+  'mapping.external-config': 'This config is read from the secret "{name}" in the stack.',
   'mapping.volume-name':
     'Volume "{volume}" belongs to this stack. Another stack that uses the name gets its own volume.',
   'mapping.shipped-file':
@@ -67,9 +67,9 @@ export const mapping = {
     '{path} is too large to ship, or does not consist of regular files. It becomes the volume "{volume}", so its services run on one host.',
   'mapping.nested-path':
     '{path} and {parent} become separate copies, so a write to one is not visible in the other. To share data, mount the same path.',
-  'mapping.data-path': '{path} is a path on the host, so the service stays on one host. Nothing is copied there.',
+  'mapping.data-path': '{path} is a path on the host, so the app stays on one host. Nothing is copied there.',
   'mapping.host-path-created': 'If {path} is missing on the host, it is created as a directory.',
-  'mapping.route-flag': 'Invalid route "{text}". Use SERVICE=NAME:PORT with one of these services: {services}.',
+  'mapping.route-flag': 'Invalid route "{text}". Use APP=NAME:PORT with one of these apps: {services}.',
   'mapping.traefik-route': 'This Traefik rule becomes the route {route}, on ports 80 and 443 of the ingress.',
   'mapping.traefik-tls-route': 'This Traefik rule becomes the route {route}, on port 443 of the ingress.',
   'mapping.traefik-path-policy':

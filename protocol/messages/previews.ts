@@ -9,7 +9,7 @@ export const previews = {
   'previews.outside': 'A preview cannot use "{name}", which is outside its own stack. Remove the setting.',
   'previews.own-names': 'A preview can serve only the names {host} and NAME-{host}. Use one of them.',
   'previews.managed-stack':
-    'This stack holds a preview, which its parent stack manages. To remove it, close the pull request or run: shoal stack rm NAME',
+    'This stack is a preview, which its parent stack manages. To remove it, close the pull request or run: shoal stack rm NAME',
   'previews.own-copy': 'A preview shares nothing with other stacks, so it gets a new, empty "{name}".',
   'previews.route-left-out': 'The route {route} is left out, because a preview has only HTTP routes to its own apps.',
   'previews.ports-left-out':

@@ -11,7 +11,7 @@ export const sources = {
     'Line {line} of the variables is not NAME=VALUE, or refers to an unknown variable. Put a value that contains $ in single quotes.',
   'sources.invalid-name':
     'The name of a variable may contain only letters, digits, underscores, dots, hyphens and brackets.',
-  'sources.invalid-route': 'The route "{text}" is not SERVICE=NAME:PORT.',
+  'sources.invalid-route': 'The route "{text}" is not APP=NAME:PORT.',
   'sources.unknown-route':
     'The stack has no stored route {route}. If a Compose file defines it, remove it there. List the stored ones with: shoal stack export NAME',
   'sources.unknown-profile':
@@ -37,7 +37,7 @@ export const sources = {
   'sources.default-applies':
     'No value is left for {names}, so the default in the Compose file applies, or else an empty string.',
   'sources.unused':
-    'Stored, but no service gets {names}. Name the variable in the environment of a service, or give the service env_file: .env',
+    'Stored, but no app gets {names}. Name the variable in the environment of a service, or give the service env_file: .env',
   'sources.values-restored':
     'The earlier value of {names} is restored, or the default if it had none. Later deploys use it too.',
   'sources.value-lost':
@@ -56,7 +56,7 @@ export const sources = {
     'Nothing is copied from {path}, because an export has only a part of it. If it is complete here, delete shoal-stack.txt.',
   'sources.image-kept': '{service} keeps its stored image, because {path} has nothing to build.',
   'sources.image-stale':
-    'The image of {service} was built with other arguments or settings, so it must be built again. In the directory of the project, run: shoal stack deploy {stack} --env NAME=VALUE',
+    'The image of {service} was built with other arguments or settings, so it must be built again. In the directory of the Compose file, run: shoal stack deploy {stack} --env NAME=VALUE',
   'sources.invalid-promotion':
     'A promotion takes its files and images from another stack. Name two different stacks, and send no files or images.',
   'sources.origin-unsettled':
@@ -72,7 +72,7 @@ export const sources = {
   'sources.other-arguments':
     'The image of {names} was built with the build arguments of {from}. Those of {stack} differ, and have no effect.',
   'sources.foreign-routes':
-    'Left out, because {from} has that address: {names}. To add a route, use shoal stack promote --route SERVICE=NAME:PORT',
+    'Left out, because {from} has that address: {names}. To add a route, use shoal stack promote --route APP=NAME:PORT',
   'sources.own-routes': '{stack} keeps its own routes and their settings: {names}',
   'sources.own-replicas': '{stack} keeps its own replica count of {names}.',
   'sources.target-needs-values':

@@ -17,7 +17,7 @@ export const stackSnapshots = {
   'stack-snapshots.not-taken': 'No snapshot was taken.',
   'stack-snapshots.unchanged': 'No volume was changed.',
   'stack-snapshots.volume-taken': 'Another operation has started on volume "{volume}". Try again when it has ended.',
-  'stack-snapshots.transferred': 'Stack "{stack}" now belongs to another team than the stack.',
+  'stack-snapshots.transferred': 'Stack "{stack}" now belongs to another team than the stack of the snapshot.',
   'stack-snapshots.host-returned':
     'Volume "{volume}" is available on {host}, but the restore had chosen another host. Start the restore again.',
   'stack-snapshots.repeated': 'The restore names volume "{volume}" more than once.',

@@ -64,7 +64,7 @@ export const stacks = {
   'stacks.differs':
     '"{name}" exists with other settings, which cannot be changed. Use another name, or mark it as external.',
   'stacks.differences':
-    'Unlike in Docker Compose, an app name resolves to one load-balanced address, and old and new containers overlap in an update. A container has a stable host name, SHOAL_ variables, one routed interface, a read-only resolv.conf and no NET_RAW. Without restart, it is restarted unless it is a task that succeeded. It is killed first if it has no memory limit and its host runs out of memory. See docs/reference/compose.md.',
+    'Unlike in Docker Compose, a service name resolves to one load-balanced address, and old and new containers overlap in an update. A container has a stable host name, SHOAL_ variables, one routed interface, a read-only resolv.conf and no NET_RAW. Without restart, it is restarted unless it is a task that succeeded. It is killed first if it has no memory limit and its host runs out of memory. See docs/reference/compose.md.',
   'stacks.started-again': 'This app has used up its restarts, so the deploy starts it again.',
   'stacks.still-failing':
     'This app is unchanged, and a replica is failing: {reason}\nRead its output with: shoal logs {app}',

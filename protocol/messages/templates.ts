@@ -17,7 +17,7 @@ export const templates = {
   'templates.required': "Give a value for {names}, for example with 'shoal stack deploy --env NAME=VALUE'",
   'templates.left-empty': 'These variables have no value and no default, so they are empty: {names}',
   'templates.needs-name':
-    "Several services share one host name, and the mesh has no domain. Choose a name with 'shoal stack deploy --route {service}=NAME:{port}'",
+    "Several apps share one host name, and the mesh has no domain. Choose a name with 'shoal stack deploy --route {service}=NAME:{port}'",
   'templates.by-address':
     "{service} has no host name, so it is told that its URL is {url}. To give it one: 'shoal stack deploy {stack} --route {service}=NAME:{port}'",
   'templates.library-saved': 'template library {name} read from {url} at commit {commit}',

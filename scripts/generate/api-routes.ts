@@ -108,7 +108,7 @@ function routeType(route: Route, document: OpenApi): string[] {
 
 /** Parts that a route does not have are typed `never`, so that passing one does not compile. */
 function requestMembers({ parameters = [], requestBody }: Route, document: OpenApi): string[] {
-  const stack = (name: string, place: string): string => {
+  const group = (name: string, place: string): string => {
     const found = parameters.filter((parameter) => parameter.in === place);
     if (found.length === 0) return `${name}?: never`;
     const fields = found.map((each) => member(each.name, each.required === true, parameterType(each)));
@@ -119,7 +119,7 @@ function requestMembers({ parameters = [], requestBody }: Route, document: OpenA
   const resolved = body?.$ref === undefined ? body : document.components.schemas[idOf(body.$ref)];
   const isBodyRequired = (resolved?.required ?? []).length > 0;
   const bodyMember = body === undefined ? 'body?: never' : member('body', isBodyRequired, typeOf(body));
-  return [stack('params', 'path'), stack('query', 'query'), bodyMember];
+  return [group('params', 'path'), group('query', 'query'), bodyMember];
 }
 
 /** A URL carries only text, so a number is fine as a path segment, and a boolean as `true` or `false`. */

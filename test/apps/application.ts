@@ -3,7 +3,7 @@ import type { Project } from './project.ts';
 /** Throws unless something that was stored can be read again. */
 export type DataCheck = () => Promise<void>;
 
-/** Describes how to use an application. Its Compose file is in `projects/NAME`. */
+/** Describes how to use an application. Its Compose file is in `stacks/NAME`. */
 export interface Application {
   readonly name: string;
   /** The services with data. A drain must move a container of each. A prefix stands for any one of several equal members. */

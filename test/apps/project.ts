@@ -13,11 +13,11 @@ import type { Application } from './application.ts';
 const run = promisify(execFile);
 const TIMEOUT_MS = 300_000;
 const RETRY_PAUSE_MS = 1_000;
-const PROJECTS = join(import.meta.dirname, 'projects');
+const STACKS = join(import.meta.dirname, 'stacks');
 /** Matches each image reference in a Compose file. */
 export const IMAGE = /(?<=image: )\S+/g;
 
-/** Where projects run. */
+/** Where the Compose files run. */
 export interface Site {
   readonly cluster: RealCluster;
   /** Commands run on the first host, and clients connect to it. */
@@ -46,9 +46,7 @@ export async function createSite(cluster: RealCluster, images: readonly string[]
 
 /** Lists the images that the applications' Compose files name. */
 export async function imagesOf(applications: readonly Application[]): Promise<string[]> {
-  const files = await Promise.all(
-    applications.map(({ name }) => readFile(join(PROJECTS, name, 'compose.yaml'), 'utf8')),
-  );
+  const files = await Promise.all(applications.map(({ name }) => readFile(join(STACKS, name, 'compose.yaml'), 'utf8')));
   return [...new Set(files.flatMap((file) => file.match(IMAGE) ?? []))];
 }
 
@@ -85,7 +83,7 @@ export class Project {
 
   static async create(site: Site, application: Application): Promise<Project> {
     const project = new Project(site, application);
-    await cp(join(PROJECTS, application.name), project.folder, { recursive: true });
+    await cp(join(STACKS, application.name), project.folder, { recursive: true });
     // Containers have other users, and the checkout's modes depend on its owner's umask.
     await run('chmod', ['-R', 'a+rX', project.folder]);
     await application.prepare?.(project);

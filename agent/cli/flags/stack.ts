@@ -56,7 +56,7 @@ export interface StackDeployFlags extends ComposeFlags, SettingsFlags, ApplyFlag
   readonly registry?: string;
 }
 
-export const profileOption = () => repeatable('--profile <name>', 'Include the apps of this profile');
+export const profileOption = () => repeatable('--profile <name>', 'Include the services of this profile');
 
 export const routeOption = () =>
   repeatable(

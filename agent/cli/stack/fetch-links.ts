@@ -2,7 +2,7 @@ import type { DatabaseLink } from '../../../protocol/schemas/data/database-link.
 import { ApiError } from '../cli-error.ts';
 import type { Session } from '../session.ts';
 
-/** Returns the links of a stack and its apps. It has none if its stack is new, or if the agent is too old to know the route. */
+/** Returns the links of a stack and its apps. It has none if it is new, or if the agent is too old to know the route. */
 export async function fetchLinks(session: Session, stack: string): Promise<readonly DatabaseLink[]> {
   try {
     return await (await session.api()).list('listDatabaseLinks', { query: { stack } });

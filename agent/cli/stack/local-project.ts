@@ -92,7 +92,7 @@ function needsValues(session: Session, { usage, stored, settings }: LocalStack):
   );
 }
 
-/** Refuses a path outside the project, unless a local file, a flag or a local variable names it or a directory above it. */
+/** Refuses a path outside the directory of the Compose file, unless a local file, a flag or a local variable names it or a directory above it. */
 function checkPaths(
   { source, project, document, builds, usage }: LoadedSource,
   compose: ComposeSource,
@@ -128,7 +128,7 @@ function checkPaths(
   const path = used.find((each) => allowed.every((parent) => isOutside(parent, each)));
   if (path !== undefined)
     throw usageError(
-      printableLine(`the stack's stored variables or files lead to ${path}, which is outside the project`),
+      printableLine(`the stack's stored variables or files lead to ${path}, which is outside its directory`),
       'to send it, write its path in a Compose file, or give it with: shoal stack deploy NAME --env VARIABLE=PATH',
     );
 }

@@ -8,7 +8,7 @@ import { parseName } from '../parse/values.ts';
 export const environmentOf = (env: Io['env']): Record<string, string> =>
   Object.fromEntries(Object.entries(env).map(([key, value = '']) => [key, value]));
 
-/** Loads Compose files without a stored source. Without `given`, the stack is named after the project. */
+/** Loads Compose files without a stored source. Without `given`, the stack is named after the Compose project. */
 export function findProject(given: string | undefined, flags: ComposeFlags, env: Io['env']) {
   const loaded = loadProject({
     files: diskFiles,
@@ -32,6 +32,6 @@ export function readSavedStack(given: string | undefined, flags: ComposeFlags, e
   return { name, model: project.model, document: mapped.document, notices: [...notices, ...mapped.notices] };
 }
 
-/** A project's name may contain underscores, but a stack's name is a DNS label. */
+/** The name of a Compose project may contain underscores, but a stack's name is a DNS label. */
 const stackNameOf = (project: string): string =>
   parseName(project.replaceAll('_', '-').slice(0, 63).replace(/-+$/, ''), 'stack');

@@ -105,7 +105,7 @@ async function specOfEngine(engine: DatabaseEngine, secret: string): Promise<Ver
   const { project } = loadProject({ files, workingDirectory: DEFAULT_ROOT, composeFiles: [], variables });
   const mapped = project && mapProject(project, { stack: 'database', files }).document?.apps[0]?.spec;
   if (mapped === undefined) throw new Error(`the Compose file of ${engine} is not valid`);
-  // Without the networks of a stack, the app is on that of its stack.
+  // Without the networks of a Compose file, the app is on the default network of its stack.
   const { networks: _networks, ...spec } = mapped;
   const { secrets = [], plain = [] } = Object.groupBy(Object.entries(spec.env ?? {}), ([, value]) =>
     value === DATABASE_PASSWORD_VARIABLE ? 'secrets' : 'plain',

@@ -128,7 +128,7 @@ function reportWritten(apps: readonly StackApp[], { apps: before, filter }: Copi
 /**
  * Returns the source and the document of a fork, and its apps with the overrides of its source.
  *
- * @param deps its catalog has the fork's stack, external secrets and links
+ * @param deps its catalog has the fork, its external secrets and links
  */
 export async function copyDefinition(
   deps: StacksDeps,

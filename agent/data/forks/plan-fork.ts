@@ -59,7 +59,7 @@ function checkRequest({ records }: ForksDeps, source: string, { name, stored }: 
   return team;
 }
 
-/** Names the apps in the source's stack that are neither its apps nor its linked databases. */
+/** Names the apps of the source that neither come from its files nor are linked databases. */
 function reportOthers(
   view: CatalogView,
   source: string,
@@ -88,7 +88,7 @@ const reportOrigin = (
   ...noticeOf('note', databaseSecrets, (names) => msg('forks.opens-databases', { names })),
 ];
 
-/** Plans a fork on a draft of the catalog, as the first deploy of a stack whose stack, secrets and databases exist. It changes nothing. */
+/** Plans a fork on a draft of the catalog, as the first deploy of a stack whose record, secrets and databases exist. It changes nothing. */
 export async function planFork(
   deps: ForksDeps,
   source: string,

@@ -12,7 +12,7 @@ type Context = Pick<CommandContext, 'actor' | 'signal'>;
 /** What routes and previews use of the links module. */
 export interface LinksApi {
   readonly links: {
-    /** Lists the links of the apps and the stack of one stack, or of all stacks. */
+    /** Lists the links of one stack and its apps, or of all stacks. */
     list(stack?: string): readonly DatabaseLink[];
     /** Waits for the end of a database's deploy. @throws ShoalError conflict if it does not run by then, rate-limited */
     untilRunning(database: Database): Promise<void>;

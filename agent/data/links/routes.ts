@@ -28,7 +28,7 @@ export const linkRoutes: Routes<LinksApi & Authenticator> = (app, { platform }) 
       config: requires('read', 'stack'),
       schema: {
         operationId: 'listDatabaseLinks',
-        description: '`stack` is that of the linked apps and stacks.',
+        description: '`stack` is the stack that uses the databases.',
         tags,
         querystring: query({ ...pageQuery, stack: Type.Optional(Name) }),
         response: responses({ 200: pageOf(DatabaseLink) }),

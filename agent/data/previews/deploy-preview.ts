@@ -76,7 +76,7 @@ async function setupOf(deps: PreviewsDeps, { record, entry }: Deploy, stack: str
 }
 
 /**
- * Makes the stack of a pull request deploy a commit, after creating its stack and databases if needed. A refusal is stored for users to see.
+ * Makes the preview of a pull request deploy a commit, after creating it and its databases if needed. A refusal is stored for users to see.
  *
  * @returns whether it is waiting for a database or for its data
  */

@@ -47,7 +47,7 @@ async function prepare(
 }
 
 /**
- * Gives a preview the links of its parent, each to an empty database in its own stack.
+ * Gives a preview the links of its parent, each to an empty database of its own.
  *
  * @returns false while a database is starting. Call it again then.
  * @throws ShoalError

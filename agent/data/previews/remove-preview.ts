@@ -14,7 +14,7 @@ import { CONTROLLER } from './steward.ts';
 /** How long a failed removal of a stack is reported before it is tried again. */
 const REMOVE_AGAIN_MS = 60_000;
 
-/** Takes the next steps that remove a preview and all that is in its stack. Call it until the stack is gone. @throws ShoalError */
+/** Takes the next steps that remove a preview and all that is in it. Call it until its record is gone. @throws ShoalError */
 export async function removePreview(
   { records, runner, clock, extensions }: PreviewsDeps,
   stack: string,

@@ -11,7 +11,7 @@ import { readParent, readPullRequests } from './core/settings.ts';
 import type { PreviewsDeps } from './deps.ts';
 import { previewRecords, pullRequestRecords } from './records.ts';
 
-/** Creates and empties the stacks of previews. Nothing from a repository is deployed with its rights. */
+/** Creates and empties previews. Nothing from a repository is deployed with its rights. */
 export const CONTROLLER: Actor = { id: 'shoal', role: 'admin' };
 
 /** A slow forge must not hold up other stacks. The forge port limits how many requests run, and lets teams take turns. */

@@ -115,7 +115,7 @@ export function findIncidents(sources: IncidentSources, subject: string): FoundI
 
 /** Leaves out the incidents of previews, and marks those that another incident includes. */
 export function markRepeats<T extends StackIncident>(catalog: Catalog, all: readonly T[]): T[] {
-  /** A broken pull request or fork concerns only its author. A preview's events outlast its stack. */
+  /** A broken pull request or fork concerns only its author. A preview's events outlast it. */
   function isOfPreview(name = ''): boolean {
     const stack = catalog.get(stackRecords.key(name))?.value;
     return stack === undefined ? isPreviewName(name) || isCopyName(name) : (stack.preview ?? stack.fork) !== undefined;

@@ -2,7 +2,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 import type { ShoalError } from '../../../protocol/errors.ts';
 import type { UpstreamAccess } from './blobs.ts';
 
-/** Says which repositories reference which blobs. The `images` module provides it. */
+/** Says which repositories reference which blobs. The `registry` module provides it. */
 export interface BlobReferences {
   repositories(): readonly string[];
   /** Returns the blobs of a repository, with their sizes. */
@@ -24,7 +24,7 @@ export interface BlobOrigin {
   readonly explain?: (error: ShoalError) => ShoalError;
 }
 
-/** The optional object storage for pushed blobs. The `images` module provides it. */
+/** The optional object storage for pushed blobs. The `registry` module provides it. */
 export interface BlobBucket {
   canRead(digest: Digest): boolean;
   /** Whether a blob needs no replicas, because the bucket has it and no app version uses it. */

@@ -5,6 +5,6 @@ import type { Execution } from './execution.ts';
 export interface ForkSteps {
   /** Gives a new fork its secrets, data and databases. @throws ShoalError */
   copyData(run: Execution, changes: ChangeSet): Promise<void>;
-  /** Deletes everything in the stack of a fork. @throws ShoalError that says what is left */
+  /** Deletes everything in a fork. @throws ShoalError that says what is left */
   remove(run: Execution): Promise<void>;
 }

@@ -49,13 +49,13 @@ export function readChanges(deps: Reader, stack: string, operationId: string): C
   return decodeChanges(deps, stack, chunks.map(({ text }) => text).join(''));
 }
 
-/** Returns the change set of a stack's latest revision, if the stack is a stack. @throws ShoalError not-ready */
+/** Returns the change set of a stack's latest revision, if it has one. @throws ShoalError not-ready */
 export function latestChanges(deps: Reader, stack: string): ChangeSet | undefined {
   const deployState = deployStateOf(deps.records, stack);
   const revision = deployState?.isRemoved ? undefined : deployState?.revisions.at(-1);
   return revision && readChanges(deps, stack, revision.operationId);
 }
 
-/** Returns the apps of a stack's latest revision, or none if the stack is not a stack. @throws ShoalError not-ready */
+/** Returns the apps of a stack's latest revision, or none if it has no source. @throws ShoalError not-ready */
 export const latestStackApps = (deps: Reader, stack: string): readonly PinnedApp[] =>
   latestChanges(deps, stack)?.document.apps ?? [];

@@ -11,7 +11,7 @@ import { keyOf, sleeperOf, type Unit, unitsOf, usesSleep } from './core/units.ts
 
 /** Indexes the apps that use sleep, by `stack/app`. */
 export class SleepingApps {
-  /** Announces the apps of the stacks in which such an app, or its stack, has changed. */
+  /** Announces the apps of the stacks in which such an app, or the stack record, has changed. */
   readonly changed = new Emitter<[readonly string[]]>();
   readonly #catalog: Catalog;
   readonly #byStack: RecordIndex<App>;

@@ -13,7 +13,7 @@ export const snapshotRecords = defineRecordKind({
   topics: ['volumes'],
 });
 
-/** The `stacks` module takes and restores these. The keys of a stack sort from its oldest snapshot to its latest. */
+/** The `deploys` module takes and restores these. The keys of a stack sort from its oldest snapshot to its latest. */
 export const stackSnapshotRecords = defineRecordKind({
   name: 'stacksnapshots',
   schema: StackSnapshotRecord,

@@ -106,7 +106,7 @@ export class TaskRunner {
   #read(id: OperationId): VolumeOperationRecord | undefined {
     const { records } = this.#context;
     const operation = readVolumeOperation(records, id);
-    // The `stacks` module performs the parts of its operations, and decides what a lost host means for them.
+    // The `deploys` module performs the parts of its operations, and decides what a lost host means for them.
     if (operation?.parentId && readOperation(records, operation.parentId)?.state === 'running') return undefined;
     const isWanted = operation?.volumes.some((name) => readVolume(records, operation.stack, name)?.operationId === id);
     return isWanted && operation?.state === 'running' ? operation : undefined;

@@ -112,7 +112,7 @@ export class DesiredApps {
           const isAttached = ({ networks }: NetworkContainer) => networks.includes(name);
           return [...this.states].flatMap(([appKey, { containers }]) => (containers.some(isAttached) ? appKey : []));
         }),
-        // The limits of a fork are in its stack.
+        // The limits of a fork are in its stack record.
         watchCatalog([stackRecords], (key) =>
           catalog.keys(appRecords.prefix(key.slice(stackRecords.prefix().length))).map(appOfKey),
         ),

@@ -202,7 +202,7 @@ export class LocalContainers implements ContainerNetwork {
     return address;
   }
 
-  /** A host that was away can win an auction before it has the stack, whose record may confine a fork. @throws ShoalError create-failed */
+  /** A host that was away can win an auction before it has the stack's record, which may confine a fork. @throws ShoalError create-failed */
   async #awaitStack(stack: string, signal: AbortSignal): Promise<void> {
     const { catalog, clock } = this.#deps;
     const deadlineMs = clock.monotonicMs() + NETWORK_WAIT_MS;

@@ -40,7 +40,7 @@ export const exceptionRecords = defineRecordKind({
   topics: ['apps'],
 });
 
-/** The links of databases, by the stack that uses them. The `links` module writes them, and the network and stacks read them. */
+/** The links of databases, by the stack that uses them. The `links` module writes them, and `network` and `deploys` read them. */
 export const linkRecords = defineRecordKind({
   name: 'dblinks',
   schema: DatabaseLinkRecord,

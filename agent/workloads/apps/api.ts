@@ -53,7 +53,7 @@ export interface ImageUser {
   readonly signal: AbortSignal;
 }
 
-/** Pins image references. The `images` module provides it. */
+/** Pins image references. The `registry` module provides it. */
 export interface ImageResolution {
   /**
    * Resolves an image reference to its current digest. Returns undefined for an image that exists only in a Docker engine.

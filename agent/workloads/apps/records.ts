@@ -10,7 +10,7 @@ import { StackDefaults, StackRecord } from '../../../protocol/schemas/workloads/
 import { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
-/** Stacks of apps. */
+/** The stacks and their settings. */
 export const stackRecords = defineRecordKind({
   name: 'stacks',
   schema: StackRecord,

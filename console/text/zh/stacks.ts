@@ -50,7 +50,7 @@ export const zhStacks: Readonly<Record<keyof typeof enStacks, string>> = {
   plan: '查看计划',
   planOutdated: '表单已更改。请在部署前重新查看计划。',
   profiles: 'Profile',
-  profilesHint: '同时启动带有这些 Compose profile 的应用',
+  profilesHint: '同时启动带有这些 Compose profile 的服务',
   prune: '移除文件中已不存在的应用',
   redeploy: '编辑并部署',
   removeDescription: '移除堆栈的应用、网络和密钥。默认保留其卷。应用写入单个挂载文件的内容会被删除。',

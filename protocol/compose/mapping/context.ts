@@ -7,9 +7,9 @@ export interface MapOptions {
   readonly files: ProjectFiles;
   /** The files that are searched only to give advice. Default: `files`. */
   readonly searchedFiles?: ProjectFiles;
-  /** Additional routes, as `SERVICE=NAME:PORT`. */
+  /** Additional routes, as `APP=NAME:PORT`. */
   readonly routes?: readonly string[] | undefined;
-  /** Checks whether the stack's stack has a secret. */
+  /** Checks whether the stack has a secret. */
   readonly hasSecret?: (name: string) => boolean;
 }
 

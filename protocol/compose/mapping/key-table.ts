@@ -182,7 +182,7 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
     ],
     'networks.*.ipam.config': [supported('subnet gateway ip_range'), refused('aux_addresses', addresses)],
     'volumes.*': [
-      supported('name external', "The name is looked up in the stack's stack"),
+      supported('name external', 'The name is looked up in the stack'),
       supported('driver', '`local`, or an allowed [volume plugin](../guides/volume-plugins.md)'),
       supported('driver_opts', 'For `local`: `type`, `o` and `device`, for NFS or a bind. For a plugin: all'),
       supported('x-shoal'),
@@ -201,7 +201,7 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
     ],
     'configs.*': [
       supported('file environment content'),
-      supported('name external', "An external config is a secret of the stack's stack"),
+      supported('name external', 'An external config is a secret of the stack'),
       ignored('labels', metadata),
       refused('template_driver', noPlugins),
     ],

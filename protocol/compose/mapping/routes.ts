@@ -14,7 +14,7 @@ import { mapTraefikLabels, type Route } from './traefik.ts';
 export const addressOf = ({ protocol = 'http', host, path, port, targetPort, internal }: Route): string =>
   [protocol, host?.toLowerCase() ?? port ?? targetPort, path, internal].join(' ');
 
-/** Checks whether `SERVICE=NAME:PORT` names a service, by its key in the file or by the name of its app. */
+/** Checks whether `APP=NAME:PORT` names a service, by its key in the file or by the name of its app. */
 export const isRouteOf = (text: string, key: string): boolean =>
   [key, appNameOf(key)].some((name) => text.startsWith(`${name}=`));
 

@@ -50,7 +50,7 @@ export interface LoadedSource {
   readonly changes: readonly StackNotice[];
 }
 
-/** Checks whether a change has a whole project, and not only edits of the stored one. */
+/** Checks whether a change has a whole source, and not only edits of the stored one. */
 export const replacesFiles = ({ tree, files, entries, keepFiles }: SourceChange): boolean =>
   (tree ?? files ?? entries) !== undefined && !keepFiles;
 

@@ -26,7 +26,7 @@ export interface StackSource {
   readonly composeFiles: readonly string[];
   readonly envFiles: readonly string[];
   readonly profiles: readonly string[];
-  /** As `SERVICE=NAME:PORT`. */
+  /** As `APP=NAME:PORT`. */
   readonly routes: readonly string[];
   readonly variables: readonly StoredVariable[];
   readonly images: readonly BuiltImage[];

@@ -26,7 +26,6 @@ const stored = {
 };
 
 export const BackedUpVolume = Type.Object({
-  /** A stack has the name of its stack. */
   stack: Name,
   name: VolumeName,
   ...stored,

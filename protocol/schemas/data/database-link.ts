@@ -12,9 +12,7 @@ const env = Type.String({
 });
 const target = {
   stack: Name,
-  app: Type.Optional(
-    Type.String({ ...AppName, description: 'Absent if the link is for the whole stack of the stack.' }),
-  ),
+  app: Type.Optional(Type.String({ ...AppName, description: 'Absent if the link is for the whole stack.' })),
 };
 const link = {
   ...target,
@@ -26,7 +24,7 @@ const created = { createdAt: Timestamp, createdBy: Type.String({ maxLength: 128 
 /** A link is stored apart from its app or stack, so that no deploy, rollback or promotion changes it. */
 export const DatabaseLinkRecord = Type.Object({
   ...link,
-  /** The job that runs the release command of `app`, if that is or becomes an app of a stack. */
+  /** The job that runs the release command of `app`, if that comes or will come from a stack's source. */
   releaseCommandJob: Type.Optional(AppName),
   ...created,
 });

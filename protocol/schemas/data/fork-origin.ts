@@ -8,7 +8,7 @@ export const forkLimitList = (description: string) =>
 export const forkNameList = (description: string) =>
   Type.Array(Type.String({ minLength: 1, maxLength: 256 }), { maxItems: FORK_NAMES_MAX, description });
 
-/** What a fork was copied from, and what it may not do. It is part of the fork's stack. */
+/** What a fork was copied from, and what it may not do. It is part of the fork's record. */
 export const ForkOrigin = Type.Object({
   source: Name,
   revision: Type.Integer({ minimum: 1, description: 'The revision of the source that was copied.' }),

@@ -10,7 +10,7 @@ const team = Type.Optional(
 );
 const scope = {
   team,
-  stack: Type.Optional(Type.String({ ...Name, description: 'Only the alerts of this stack or stack.' })),
+  stack: Type.Optional(Type.String({ ...Name, description: 'Only the alerts of this stack.' })),
   app: Type.Optional(Type.String({ ...AppName, description: 'Only the alerts of this app. Requires `stack`.' })),
   alertKind: Type.Optional(
     Type.String({ pattern: '^[a-z]+\\.[a-z-]+$', maxLength: 64, description: 'Only this kind, such as `app.down`.' }),

@@ -175,7 +175,7 @@ const StackVolume = Type.Object(
 export const StackDocument = Type.Object(
   {
     apps: Type.Array(StackApp, { minItems: 1, maxItems: limits.stackApps }),
-    /** The apps of inactive profiles. They are neither deployed nor pruned. */
+    /** The services of inactive profiles. They are neither deployed nor pruned. */
     inactive: list(AppName),
     /** Named networks, by their mesh-wide names. */
     networks: list(Type.Object({ ...NetworkRequest.properties, name: Name, external, at }, closed)),

@@ -19,7 +19,7 @@ const values = (description: string) =>
   );
 const Id = Type.Optional(Type.Integer({ minimum: 0, maximum: 2 ** 32 }));
 
-/** A file or directory of a project. Its path is relative to the project's root. */
+/** A file or directory of a stack's source. Its path is relative to the source's root. */
 const SourceEntry = Type.Object(
   {
     path: Path,
@@ -58,8 +58,8 @@ const settings = {
   composeFiles: texts('Default: the stored ones. If empty: compose.yaml and its usual alternatives.', 16),
   profiles: texts('Profiles to add to the stored ones.'),
   removeProfiles: texts('Stored profiles to remove.'),
-  routes: texts('Routes to add, as SERVICE=NAME:PORT. Each replaces a stored route with the same address.'),
-  removeRoutes: texts('Stored routes to remove, as NAME or SERVICE=NAME:PORT.'),
+  routes: texts('Routes to add, as APP=NAME:PORT. Each replaces a stored route with the same address.'),
+  removeRoutes: texts('Stored routes to remove, as NAME or APP=NAME:PORT.'),
 };
 
 export const StackSettings = requestBody('StackSettings', settings, 'Omitted variables and options are kept.');

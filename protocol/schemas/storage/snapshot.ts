@@ -68,7 +68,7 @@ export const Snapshot = Type.Object(
     sizeBytes: Bytes,
     /** The size of each replica, after compression. */
     storedBytes: Bytes,
-    /** The stack snapshot for which it was taken. `stack` is the stack. */
+    /** The stack snapshot for which it was taken. */
     partOf: Type.Optional(Type.Object({ stack: Name, id: StackSnapshotId })),
     /** How long the app was paused or stopped. Absent if the files were read while it ran, or if that is unknown. */
     pausedMs: Type.Optional(Type.Integer({ minimum: 0 })),

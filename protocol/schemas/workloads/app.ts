@@ -196,7 +196,7 @@ export const DeployRequest = requestBody(
     awaitedPorts: Type.Optional(AwaitedPorts),
     bulkUpgradeId: Type.Optional(BulkUpgradeId),
     skipReleaseCommand: Type.Optional(
-      Type.Boolean({ description: "Give a stack's app a new image although its release command does not run." }),
+      Type.Boolean({ description: 'Give the app a new image although its release command does not run.' }),
     ),
     ...CronChange.properties,
     history: Type.Optional(RunHistory),

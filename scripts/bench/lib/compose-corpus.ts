@@ -53,7 +53,7 @@ function compare(path: string, expected: Services) {
   return { isLoaded: project !== undefined, isAccepted: mapped?.document !== undefined, differences, errors };
 }
 
-/** Stacks errors by their code and by the key of the service or resource. */
+/** Groups errors by their code and by the key of the service or resource. */
 const reasonOf = ({ at, codedDetail, detail }: StackNotice): string =>
   `${codedDetail?.code ?? detail} (${at?.key.split(/[.[]/)[2] ?? at?.key.split('.')[0]})`;
 

@@ -390,7 +390,7 @@ it('offers five ways to start on a new mesh, and shows a checklist until it is d
   const { page } = await openPage(browser);
   try {
     await signIn(page, await emptyApi.listen({ host: '127.0.0.1', port: 0 }), ADMIN_TOKEN);
-    const ways = page.getByRole('region', { name: 'Deploy your first project' }).locator('a[href^="#/new/"]');
+    const ways = page.getByRole('region', { name: 'Deploy your first stack' }).locator('a[href^="#/new/"]');
     await expect.poll(() => ways.count()).toBe(5);
     const checklist = page.getByRole('region', { name: 'Go to production' });
     await checklist.getByRole('button', { name: 'Add a second host' }).waitFor();

@@ -127,7 +127,7 @@ it('changes variables without reading the others, and reveals them on request', 
   await heading(/succeeded/i);
   expect(envOf('shop')).toEqual({ PASSWORD, MODE: 'live', KEY: 'two\nlines' });
   await open('stacks/shop/variables');
-  await page.getByText('No service uses it').waitFor();
+  await page.getByText('No app uses it').waitFor();
   await button('Show values').click();
   await expect.poll(() => field('PASSWORD').inputValue()).toBe(PASSWORD);
   await button('Remove TYPO').click();
@@ -151,7 +151,7 @@ it('says why a push has failed, and deploys a waiting one after its plan is conf
   await heading(/deployed/);
 });
 
-it('lists pushes and revisions as one history with their changes, and merges the logs of the services', async () => {
+it('lists pushes and revisions as one history with their changes, and merges the logs of the apps', async () => {
   await open('stacks/shop/deploys');
   const rows = page.getByRole('list', { name: 'Deploys' }).getByRole('listitem');
   await rows.filter({ hasText: 'Open the <b>shop</b>' }).filter({ hasText: '#1' }).getByText('· Test ·').waitFor();

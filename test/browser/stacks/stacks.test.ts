@@ -159,7 +159,7 @@ it('deploys a Compose file only after a current plan without errors, and shows t
   await expectAccessible('operation');
 });
 
-it('shows the services of a stack, rolls it back, and deletes volumes only on request', async () => {
+it('shows the apps of a stack, rolls it back, and deletes volumes only on request', async () => {
   const rollback = vi.spyOn(mesh.stacks, 'rollbackCommand');
   const confirm = async (name: string) => {
     await page.getByRole('dialog').getByRole('button', { name }).click();

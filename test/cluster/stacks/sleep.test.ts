@@ -59,7 +59,7 @@ describe('apps that sleep', { tags: 'long', timeout: 180_000 }, () => {
     expect(await containersOf(h1, 'shop/web')).toHaveLength(1);
   });
 
-  it('wake with the other services of their stack', async () => {
+  it('wake with the other apps of their stack', async () => {
     await Promise.all([asleep('site/front'), asleep('site/api')]);
     expect(await h1.exec('shoal', 'stack', 'show', 'site')).toMatch(/sleeping/);
     expect(await request(h2, 'front.test')).not.toBe('');

@@ -27,7 +27,7 @@ it.each([
   expect(nodes?.flatMap((node) => (node.kind === 'version' ? node.percent : []))).toEqual(percents);
 });
 
-it('frames and connects the services of a stack, and skips a dependency that is not shown', () => {
+it('frames and connects the apps of a stack, and skips a dependency that is not shown', () => {
   const apps = [web, { ...web, name: 'db' }, { ...web, name: 'mail' }, { ...web, stack: 'pay', name: 'db' }];
   const sets = graphOf(treeOf(apps, [], ''), [], mesh.allStacks, 800);
   expect(sets.map(({ cards, frame }) => [cards.map(({ name }) => name), frame?.paths.length])).toEqual([

@@ -5,16 +5,16 @@ import { printable } from '../../view/format.ts';
 export const consoleCommands: CommandModule = {
   parent: 'mesh',
   add(parent, handle) {
-    const stack = parent.command('console').description('Manage the DNS name of the console, API and registry');
-    handle(stack.command('show').description('Print the name'), showName);
+    const group = parent.command('console').description('Manage the DNS name of the console, API and registry');
+    handle(group.command('show').description('Print the name'), showName);
     handle(
-      stack
+      group
         .command('set')
         .description('Serve this name, with an uploaded or ACME certificate if there is one')
         .argument('<name>'),
       (session, _flags: object, args) => setName(session, { name: positionals(args)[0].toLowerCase() }),
     );
-    handle(stack.command('rm').description('Remove the name'), (session) => setName(session, {}));
+    handle(group.command('rm').description('Remove the name'), (session) => setName(session, {}));
   },
 };
 

@@ -35,7 +35,7 @@ export function addSilences(notify: Command, handle: Handle): void {
       .addOption(option('--for <duration>', 'How long, up to 30 days', parseDuration).makeOptionMandatory())
       .requiredOption('--reason <text>', 'Why, for your colleagues')
       .option('--app <stack/app>', 'Alerts of this app')
-      .option('--stack <name>', 'Alerts of this stack or stack')
+      .option('--stack <name>', 'Alerts of this stack')
       .option('--host <host>', 'Alerts of this host, and those that its loss causes')
       .option('--kind <kind>', 'Alerts of this kind, such as app.down')
       .option('--all', 'All alerts, or all of the team')

@@ -111,7 +111,7 @@ function addDeploy(program: Command, handle: Handle): void {
     .option('--cluster <name>', "Cluster to deploy to (default: 'default', all hosts)")
     .addOption(option('--version <number>', 'Deploy an existing version unchanged', parseVersion))
     .option('--no-supersede', 'Fail instead of replacing a running operation of this app')
-    .option('--skip-release-command', "Change the image of a stack's app without running its release command")
+    .option('--skip-release-command', "Change the app's image without running its release command")
     .option('--dry-run', 'Show the planned placement and any refusals without deploying');
   withShortHelp(deploy, SHORT_HELP);
   handle(withDetachFlag(deploy), runDeploy);

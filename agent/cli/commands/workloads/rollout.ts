@@ -107,7 +107,7 @@ function addRollout(program: Command, handle: Handle): void {
     .addOption(option('--canary-replicas <numbers>', 'Use these replicas as canaries, such as 0,3', parseNumbers));
   withTrafficFlags(upgrade, '--canary-')
     .option('--hold', "With blue-green, wait for 'rollout continue' before removing the old containers")
-    .option('--skip-release-command', "Change the image of a stack's app without running its release command")
+    .option('--skip-release-command', "Change the app's image without running its release command")
     .option('--supersede', 'Replace a rollout that is in progress instead of failing');
   withShortHelp(upgrade, SHORT_HELP);
   const tag = new Option('--tag <tag>', "Roll out this tag of each app's own repository").conflicts('image');

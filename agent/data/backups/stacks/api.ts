@@ -7,7 +7,7 @@ import type {
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 
-/** The caller must have checked the actor's rights in the stack's stack. A backup of another owner looks like a missing one. */
+/** The caller must have checked the actor's rights in the stack. A backup of another owner looks like a missing one. */
 export interface StackBackupsApi {
   readonly stackBackups: {
     /** Lists the backups that have a stack, newest first. */

@@ -93,7 +93,7 @@ async function planMode(
     };
   }
   if (mode === 'stack') {
-    // Its limits were in its stack, which is gone.
+    // Its limits were in its stack record, which is gone.
     const { fork, preview } = readStack(saved.records, stack) ?? {};
     if (fork?.limits.length || preview) throw new ShoalError('conflict', msg('stack-backups.was-copy', { stack }));
     return planRemoved(deps, saved, request, context);

@@ -37,7 +37,7 @@ import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { forkActorIdOf, isBusy } from './leftovers.ts';
 
-/** Takes the snapshot of a fork's source, and empties its stack. */
+/** Takes the snapshot of a fork's source, and empties the fork. */
 export function forkActorOf(view: CatalogView, stack: string): Actor {
   const [id, team] = [forkActorIdOf(stack), ownerOf(view, 'stack', stack)];
   return team === undefined ? { id, role: 'admin' } : { id, role: 'member', teams: [{ team, role: 'developer' }] };
@@ -62,7 +62,7 @@ export function refuseName(
   return isOwn && isEmpty ? undefined : refuseField('conflict', '/name', msg('forks.name-taken', { name }));
 }
 
-/** Returns the write that creates the stack of a fork, with its limits and the settings of its source's stack. */
+/** Returns the write that creates a fork, with its limits and the settings of its source. */
 export function stackWrite(view: CatalogView, name: string, fork: ForkOrigin, nowMs: number): Write {
   const model = readStack(view, fork.source);
   const stack = readStack(view, name) ?? {
@@ -73,7 +73,7 @@ export function stackWrite(view: CatalogView, name: string, fork: ForkOrigin, no
   return { key: stackRecords.key(name), value: { ...stack, fork } };
 }
 
-/** Creates the stack of a fork and starts its first deploy, in one write. So nothing of a fork ever exists without its limits. */
+/** Creates a fork and starts its first deploy, in one write. So nothing of a fork ever exists without its limits. */
 export function startFork(command: CommandOf<'stack.fork'>, view: CatalogView, context: DecideContext): Verdict {
   const { kind: _, origin, team, ...fields } = command;
   const { stack, digest } = fields;

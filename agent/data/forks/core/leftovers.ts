@@ -1,4 +1,4 @@
-/** What is in the stack of a fork or a preview besides its stack, whether a build or a member has put it there. */
+/** What a fork or a preview has besides what its source declares, whether a build or a member has put it there. */
 
 import type { Command, CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';

@@ -61,7 +61,7 @@ export function withObservation(
 export const expiryOf = ({ ttlMs }: PreviewsRecord, { sent }: TrackedPullRequest): number =>
   sent === undefined || ttlMs === 0 ? Number.POSITIVE_INFINITY : Date.parse(sent.at) + ttlMs;
 
-/** `empty`: its stack follows no repository. `lost`: its stack is gone, or has another owner than the parent. */
+/** `empty`: it follows no repository. `lost`: it is gone, or has another owner than the parent. */
 export type StackCondition = 'connected' | 'empty' | 'lost';
 
 /** Detaches the stacks that have expired, that a user has removed, or that exceed a lowered limit. */
@@ -85,7 +85,7 @@ export function withoutEnded(
  * Returns the commits to send to the stacks of previews. Pull requests without a stack get one while there is room, oldest first.
  *
  * @param inputs identifies all that a deploy takes from the parent and the settings
- * @param existing the numbers of all preview stacks, including those that are being removed
+ * @param existing the numbers of all previews, including those that are being removed
  */
 export function planDeploys(
   { pullRequests, maxPreviews }: PreviewsRecord,

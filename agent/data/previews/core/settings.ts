@@ -27,7 +27,7 @@ import { forgeRecords, previewRecords, pullRequestRecords } from '../records.ts'
 
 export const readDomain = (view: CatalogView): string | undefined => view.get(ingressSettingsRecord.key())?.domain;
 
-/** Returns a stack that follows a branch, unless its stack has changed owner since it was connected. */
+/** Returns a stack that follows a branch, unless it has changed owner since it was connected. */
 export function readParent(view: CatalogView, stack: string): GitStackRecord | undefined {
   const gitStack = view.get(gitStackRecords.key(stack));
   const owner = ownerOf(view, 'stack', stack);

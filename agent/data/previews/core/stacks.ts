@@ -27,7 +27,7 @@ import {
 } from '../../../workloads/apps/core/stacks.ts';
 import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 
-/** A preview has a stack, and a namespace of the same name for its images. */
+/** A preview is a stack, and has a namespace of the same name for its images. */
 const KINDS = ['stack', 'namespace'] as const;
 
 /** Checks that a preview would take nothing over, and that the names it needs are free. */
@@ -49,7 +49,7 @@ function isAvailable(view: CatalogView, stack: string, team: string | undefined)
   );
 }
 
-/** Creates the stack of a preview, with the owner and the defaults of its parent. Others cannot guess the name that it falls back to. */
+/** Creates a preview, with the owner and the defaults of its parent. Others cannot guess the name that it falls back to. */
 export function createStack(
   { stack: parent, number }: CommandOf<'preview.create'>,
   view: CatalogView,
@@ -81,7 +81,7 @@ export function createStack(
   return accept({ name }, { key: stackRecords.key(name), value }, ...owners);
 }
 
-/** Deletes the empty stack of a preview. Its names no longer count against the team's limit, but no other team can take them. */
+/** Deletes an empty preview. Its names no longer count against the team's limit, but no other team can take them. */
 export function releaseStack(
   { stack }: CommandOf<'preview.release'>,
   view: CatalogView,

@@ -46,7 +46,7 @@ export const endOfDayMs = (atMs: number): number => (Math.floor(atMs / DAY_MS) +
 export const isExpired = ({ startMs }: Segment, retentionDays: number, nowMs: number): boolean =>
   endOfDayMs(startMs) + retentionDays * DAY_MS <= nowMs;
 
-/** Stacks segments by chain, each oldest first. */
+/** Groups segments by chain, each oldest first. */
 export function chainsOf<S extends Segment>(segments: readonly S[]): S[][] {
   const sorted = segments.toSorted((a, b) => compareText(a.name, b.name));
   return [...Map.groupBy(sorted, ({ origin, kind }) => `${origin}.${kind}`).values()];

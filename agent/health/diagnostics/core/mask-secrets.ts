@@ -4,7 +4,7 @@ const VALUE_LENGTH_MIN = 6;
 /** The start of a value is masked from this length, because messages are truncated. */
 const PREFIX_LENGTH_MIN = 16;
 
-/** Credentials with a known form, and the output of containers that messages quote. The first stack is kept. Each pattern takes linear time. */
+/** Credentials with a known form, and the output of containers that messages quote. The first group is kept. Each pattern takes linear time. */
 const SENSITIVE = [
   /(last output: |exit code -?\d+: |so no snapshot was taken\. ).+/g,
   /(\bshoal_)(?![a-z_]+\b)[\w-]{20,}/g,

@@ -9,7 +9,7 @@ export interface Incident {
   readonly message: string;
   /** When a failure happened. Absent for a lasting condition, such as a lost host. */
   readonly at?: string;
-  /** The stack or stack that is affected. Its owner's channels get the incident. */
+  /** The stack that is affected. Its owner's channels get the incident. */
   readonly stack?: string | undefined;
   /** The name of the app that is affected. */
   readonly app?: string;
@@ -57,7 +57,7 @@ export function failureOf(event: Event, operation: OperationRecord | undefined):
 }
 
 function kindOf(operation: OperationRecord): string | undefined {
-  // A run and a stack's app report their own failures.
+  // A run and an app in a stack operation report their own failures.
   if (operation.problem?.code === 'superseded' || 'runId' in operation) return undefined;
   if (
     'apps' in operation &&

@@ -31,7 +31,7 @@ export function connectedStack(view: CatalogView, stack: string): GitStackRecord
   return gitStack;
 }
 
-/** Returns a stack's repository with its decrypted login. @throws ShoalError conflict if its stack has changed owner */
+/** Returns a stack's repository with its decrypted login. @throws ShoalError conflict if the stack has changed owner */
 export async function repositoryOf(deps: GitStacksDeps, gitStack: Connection, signal: AbortSignal): Promise<GitRemote> {
   const { stack, pin, settings, futureTeam: team } = gitStack;
   const loginStack = pin?.parent ?? stack;

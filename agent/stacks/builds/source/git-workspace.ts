@@ -82,7 +82,7 @@ export class GitWorkspace implements AsyncDisposable {
       try {
         if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
       } catch {
-        // The stack has just ended.
+        // The process group has just ended.
       }
     };
     let output = '';

@@ -7,7 +7,7 @@ const PARENT_LENGTH_MAX = 30;
 
 const cut = (text: string, length: number): string => text.slice(0, length).replace(/-+$/, '');
 
-/** Returns the name of a preview's stack and stack. It needs a suffix only if the plain name is taken. */
+/** Returns the name of a preview. It needs a suffix only if the plain name is taken. */
 export const previewNameOf = (parent: string, number: number, suffix?: string): string =>
   `${cut(parent, PARENT_LENGTH_MAX)}-pr-${number}${suffix === undefined ? '' : `-${suffix}`}`;
 

@@ -10,7 +10,7 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 /** Drills act for the team of their stack. No user or robot can have this name. */
 export const DRILL_ACTOR_ID = 'shoal:drill';
 
-/** Makes an actor acquire a stack's new networks for the team that owns its stack. */
+/** Makes an actor acquire a stack's new networks for the team that owns it. */
 export function actingFor(view: CatalogView, stack: string, actor: Actor): Actor {
   const chosenTeam = ownerOf(view, 'stack', stack);
   return chosenTeam === undefined ? actor : { ...actor, chosenTeam };

@@ -55,7 +55,7 @@ export function refuseOwnRoute(view: CatalogView, command: CommandOf<'route.put'
   return isTaken ? refuseField('conflict', '/host', msg('teams.address-taken', { address: host })) : undefined;
 }
 
-/** Refuses a command in a preview's stack that needs a grant, or that names something outside it. This also binds mesh admins. */
+/** Refuses a command in a preview that needs a grant, or that names something outside it. This also binds mesh admins. */
 export function refuseInPreview(command: AnyCommand, view: CatalogView): Refused | undefined {
   switch (command.kind) {
     case 'version.create':

@@ -11,7 +11,7 @@ import { FIRST_UNPRIVILEGED_PORT } from './grants.ts';
 import { domainOf } from './names.ts';
 
 /**
- * Lists what a stack without a team uses beyond its own stack: the privileges that a team would need a grant for, and the networks,
+ * Lists what a stack without a team uses outside itself: the privileges that a team would need a grant for, and the networks,
  * stacks and domains of others. The isolation guard checks none of this for a mesh admin.
  */
 export function needsOfStack(view: CatalogView, stack: string, document: StackDocument): string[] {

@@ -88,9 +88,9 @@ function recordProblems(zone: string, servers: readonly NameServer[], { parents,
       ...stale.map((text) => ({ parent, kind: 'stale', text })),
     ];
   });
-  return [...Map.groupBy(faults, ({ kind, text }) => `${kind} ${text}`).values()].map((stack) => {
-    const { kind, text: record = '' } = stack[0] ?? {};
-    const at = [...new Set(stack.map(({ parent }) => parent))];
+  return [...Map.groupBy(faults, ({ kind, text }) => `${kind} ${text}`).values()].map((group) => {
+    const { kind, text: record = '' } = group[0] ?? {};
+    const at = [...new Set(group.map(({ parent }) => parent))];
     if (kind === 'none') return failure(msg('dns.not-delegated', { zone, servers: at }));
     if (kind === 'foreign') return failure(msg('dns.foreign-servers', { zone, names: record }));
     if (kind === 'stale') return failure(msg('dns.record-stale', { record, servers: at }));

@@ -82,7 +82,7 @@ function nameMap(
  */
 function formatStream(state: ProxyState, listeners: readonly Listener[], hasIpv6: boolean): string {
   const { routes } = state;
-  // nginx refuses some valid spellings of IPv6 addresses, such as `::` for one stack.
+  // nginx refuses some valid spellings of IPv6 addresses, such as `::` for one group.
   const trustedProxies = (state.trustedProxies ?? []).map((range) =>
     range.replace(/^[^/]*:[^/]*/, (address) => new URL(`http://[${address}]`).hostname.slice(1, -1)),
   );

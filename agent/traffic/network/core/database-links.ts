@@ -22,11 +22,11 @@ export function brokenRuleOf(view: CatalogView, { stack, database }: Pick<Link, 
   return forkOf(view, database.stack) || hasForkLimit(view, stack, 'network') ? 'fork' : undefined;
 }
 
-/** Lists the stored links of a stack's stack and apps. Of two with the same variable, that of an app comes last. */
+/** Lists the stored links of a stack and its apps. Of two with the same variable, that of an app comes last. */
 export const storedLinksOf = (view: CatalogView, stack: string): Link[] =>
   view.list(linkRecords.prefix(stack)).map(({ value }) => value);
 
-/** Lists the links that are in effect for a stack's stack and apps. */
+/** Lists the links that are in effect for a stack and its apps. */
 export const linksOf = (view: CatalogView, stack: string): Link[] =>
   storedLinksOf(view, stack).filter((link) => brokenRuleOf(view, link) === undefined);
 

@@ -7,10 +7,10 @@ const NAMES_MAX = 10;
 
 /** Describes the paths that a host behind NAT has reported: one check for the direct ones, one for each relay, and one for the rest. */
 export function pathChecks(host: string, port: number, paths: readonly HostPath[]): NetworkCheck[] {
-  return [...Map.groupBy(paths, ({ kind, relayName }) => `${kind} ${relayName}`).values()].flatMap((stack) => {
-    const names = stack.map(({ hostName }) => hostName);
+  return [...Map.groupBy(paths, ({ kind, relayName }) => `${kind} ${relayName}`).values()].flatMap((group) => {
+    const names = group.map(({ hostName }) => hostName);
     const hosts = names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ', ...' : '');
-    const { kind, relayName: relay = '' } = stack[0] ?? {};
+    const { kind, relayName: relay = '' } = group[0] ?? {};
     if (kind === 'none') return checkOf('path', host, false, msg('network.check-path-none', { host, hosts, port }));
     const message =
       kind === 'direct'

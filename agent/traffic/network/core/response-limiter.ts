@@ -8,10 +8,10 @@ const BUCKETS = 65_536;
 export function networkOfClient(address: string): string {
   if (!address.includes(':')) return address.slice(0, address.lastIndexOf('.'));
   const [head = [], tail = []] = address.split('::').map((part) => (part === '' ? [] : part.split(':')));
-  const stacks = [...head, ...Array<string>(Math.max(0, 8 - head.length - tail.length)).fill('0'), ...tail];
-  return stacks
+  const groups = [...head, ...Array<string>(Math.max(0, 8 - head.length - tail.length)).fill('0'), ...tail];
+  return groups
     .slice(0, 4)
-    .map((stack) => stack.padStart(4, '0'))
+    .map((group) => group.padStart(4, '0'))
     .join('')
     .slice(0, 14);
 }

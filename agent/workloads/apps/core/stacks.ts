@@ -31,19 +31,19 @@ export function hasSettings(view: CatalogView, name: string): boolean {
   return (description ?? defaultMemoryBytes ?? defaultMemoryReservationBytes) !== undefined;
 }
 
-/** Returns the parent stack, if the stack holds a preview. */
+/** Returns the parent stack, if the stack is a preview. */
 export const previewParentOf = (view: Pick<CatalogView, 'get'>, stack: string): string | undefined =>
   view.get(stackRecords.key(stack))?.preview?.parent;
 
-/** Returns the origin and the limits of the fork that a stack holds, if any. */
+/** Returns the origin and the limits of a stack, if it is a fork. */
 export const forkOf = (view: Pick<CatalogView, 'get'>, stack: string): ForkOrigin | undefined =>
   view.get(stackRecords.key(stack))?.fork;
 
-/** Checks whether a stack holds a fork to which a limit applies. */
+/** Checks whether a stack is a fork to which a limit applies. */
 export const hasForkLimit = (view: Pick<CatalogView, 'get'>, stack: string, limit: ForkLimit): boolean =>
   forkOf(view, stack)?.limits.includes(limit) === true;
 
-/** Returns the settings that a preview or a fork takes from the stack of its source. */
+/** Returns the settings that a preview or a fork takes from its source. */
 export const inheritedSettingsOf = ({
   description: _,
   preview: __,

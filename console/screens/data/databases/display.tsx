@@ -18,7 +18,7 @@ export const databaseHref = ({ stack, name }: DatabaseId): string => linkTo(['da
 
 export const databaseTopics = ['apps', 'containers', 'operations'] as const;
 export const useDatabases = () => useList('listDatabases', { topics: databaseTopics, keyOf: nameOf });
-/** Loads the links of one stack's stack and apps, or all links. */
+/** Loads the links of one stack and its apps, or all links. */
 export const useLinks = (stack?: string) =>
   useList('listDatabaseLinks', { query: { stack }, topics: ['apps'], keyOf: linkKeyOf });
 

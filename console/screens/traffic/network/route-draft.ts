@@ -142,7 +142,7 @@ export function changeOf(draft: RouteDraft, initial: RouteDraft): ReadForm<Route
   if (draft.role !== initial.role) value.role = draft.role || null;
   if (isHttp(draft)) {
     const before = readOptions({ ...initial, kind }, new FieldReader());
-    const changed = readOptions(draft, reader).filter((stack, index) => !isSame(stack, before[index]));
+    const changed = readOptions(draft, reader).filter((group, index) => !isSame(group, before[index]));
     value.options = Object.assign({}, ...changed);
   }
   return { value, faults: reader.faults };

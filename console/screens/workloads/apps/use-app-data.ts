@@ -17,7 +17,7 @@ export function useCurrentVersions({ stack, name, deployments, latestVersion }: 
   return value.filter(({ number }) => numbers.includes(number));
 }
 
-/** Returns the name of the stack that has the app as an app, if there is one. */
+/** Returns the name of the stack whose source has the app, if there is one. */
 export function useStackOf({ stack, name }: App): string | undefined {
   const found = useStacks().value?.find((each) => each.name === stack);
   return found?.apps.some((app) => app.name === name) ? stack : undefined;

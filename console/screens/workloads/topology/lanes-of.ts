@@ -14,7 +14,7 @@ export interface HostLanes {
 const collator = new Intl.Collator('en', { numeric: true });
 
 /**
- * Stacks containers by host, sorted by host name. An unchanged host keeps its previous object, so that it is not rendered again.
+ * Groups containers by host, sorted by host name. An unchanged host keeps its previous object, so that it is not rendered again.
  *
  * @param known the previous result by host id, which is updated in place
  */

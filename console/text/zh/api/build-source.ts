@@ -33,7 +33,7 @@ export const buildSource = {
   'build-source.too-many-uploads': '堆栈“{stack}”正在进行的上传过多。请在某个上传完成后重试。',
   'build-source.upload-gone': '上传的构建上下文已不可用。请重新上传。',
   'build-source.upload-invalid': '上传的构建上下文不是完整的 .tar.gz 文件。请重新上传。',
-  'build-source.project-too-large': 'Compose 项目读取的仓库文件过多，或超过 {max}。请改为将大文件复制到镜像中。',
+  'build-source.project-too-large': 'Compose 文件引用的仓库文件过多，或超过 {max}。请改为将大文件复制到镜像中。',
   'build-source.outside-repository': '服务“{service}”：{field} 位于仓库之外。请使用仓库内的相对路径或子模块。',
   'build-source.unsupported-setting':
     '服务“{service}”：从 git 构建不支持 {field}。请将其删除，或自行推送镜像并设置“image”。',

@@ -23,7 +23,7 @@ export const forks = {
   'forks.access-left-out': '分叉无权访问其主机，因此“{name}”运行时没有：{fields}。',
   'forks.ports-left-out': '“{name}”的端口不会发布，因为分叉只能通过 HTTP 路由访问。',
   'forks.route-left-out': '已省略路由 {route}，因为分叉只有指向自身应用的 HTTP 路由。',
-  'forks.apps-left-out': '这些应用既不是“{source}”的应用，也不是关联的数据库，因此不会被复制：{names}。',
+  'forks.apps-left-out': '这些应用既不在“{source}”的源文件中，也不是关联的数据库，因此不会被复制：{names}。',
   'forks.no-domain': '网格没有域名，因此分叉没有 URL。网格管理员可以这样设置：shoal ingress set --domain DOMAIN',
   'forks.source-changed': '堆栈“{source}”或其卷在复制之前发生了变化。请重新分叉。',
   'forks.may-need-secrets':

@@ -5,8 +5,8 @@ export const loader: Record<keyof typeof english, string> = {
   'loader.no-file':
     '未找到 Compose 文件。请指定一个文件，或创建以下文件之一：{names}。如需为当前目录中的应用生成，请运行：shoal build detect --compose > compose.yaml',
   'loader.unreadable': '文件 {file} 不存在或无法读取。',
-  'loader.no-services': '项目中没有服务。请在顶层键 "services" 下添加。',
-  'loader.too-large': '展开文件、别名、变量和端口范围后，项目过大。请精简或拆分项目。',
+  'loader.no-services': 'Compose 文件中没有服务。请在顶层键 "services" 下添加。',
+  'loader.too-large': '展开引入的文件、别名、变量和端口范围后，Compose 文件过大。请精简它们，或拆分堆栈。',
   'loader.too-deep': '值或引用的嵌套超过 {max} 层。',
   'loader.too-long': '值的长度超过 {max} 个字符。',
   'loader.yaml': 'YAML 无效：{reason}',

@@ -40,7 +40,7 @@ export const mapping = {
   'mapping.default-access':
     '无论文件的权限和属主如何，容器中的所有用户都能读取此内容。如需限制，请在服务中设置 mode 和 uid。',
   'mapping.no-content': '没有内容。请设置 file、environment 或 external。',
-  'mapping.external-config': '该配置读取自堆栈所在堆栈的密钥“{name}”。',
+  'mapping.external-config': '该配置读取自该堆栈的密钥“{name}”。',
   'mapping.volume-name': '卷“{volume}”属于此堆栈。使用同一名称的其他堆栈会得到各自的卷。',
   'mapping.shipped-file': '{path} 作为只读文件随服务分发，除私有文件外属主为 root。修改在部署后生效。',
   'mapping.shipped-writable': '{path} 将作为可写文件分发。每个副本各自保留一份，直到你更改该文件或其主机发生故障。',
@@ -55,7 +55,7 @@ export const mapping = {
   'mapping.nested-path': '{path} 和 {parent} 将成为各自独立的副本，写入互不可见。如需共享数据，请挂载同一路径。',
   'mapping.data-path': '{path} 是主机上的路径，因此该服务固定在一台主机上。不会向该路径复制任何内容。',
   'mapping.host-path-created': '如果主机上没有 {path}，会将其创建为目录。',
-  'mapping.route-flag': '路由“{text}”无效。请使用 SERVICE=NAME:PORT，服务可选：{services}。',
+  'mapping.route-flag': '路由“{text}”无效。请使用 APP=NAME:PORT，应用可选：{services}。',
   'mapping.traefik-route': '该 Traefik 规则将成为路由 {route}，位于入口的 80 和 443 端口。',
   'mapping.traefik-tls-route': '该 Traefik 规则将成为路由 {route}，位于入口的 443 端口。',
   'mapping.traefik-path-policy':

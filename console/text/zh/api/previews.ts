@@ -5,7 +5,7 @@ export const previews = {
   'previews.no-ports': '预览不能发布端口，因为路由策略无法保护端口。请使用 HTTP 路由。',
   'previews.outside': '预览不能使用其自身堆栈之外的“{name}”。请删除该设置。',
   'previews.own-names': '预览只能使用 {host} 和 NAME-{host} 这些名称。请使用其中之一。',
-  'previews.managed-stack': '该堆栈属于一个预览，由其父堆栈管理。要移除它，请关闭拉取请求或运行：shoal stack rm NAME',
+  'previews.managed-stack': '该堆栈是一个预览，由其父堆栈管理。要移除它，请关闭拉取请求或运行：shoal stack rm NAME',
   'previews.own-copy': '预览不与其他堆栈共享任何资源，因此会得到一个新的空“{name}”。',
   'previews.route-left-out': '已省略路由 {route}，因为预览只有指向自身应用的 HTTP 路由。',
   'previews.ports-left-out': '“{name}”的端口不会发布，因为预览只能通过 HTTP 路由访问。',

@@ -6,7 +6,7 @@ export const sources = {
   'sources.event-saved': '已保存堆栈 {stack} 的变量或选项',
   'sources.invalid-line': '变量的第 {line} 行不是 NAME=VALUE，或引用了未知变量。包含 $ 的值请放在单引号中。',
   'sources.invalid-name': '变量名只能包含字母、数字、下划线、点、连字符和方括号。',
-  'sources.invalid-route': '路由“{text}”不是 SERVICE=NAME:PORT。',
+  'sources.invalid-route': '路由“{text}”不是 APP=NAME:PORT。',
   'sources.unknown-route':
     '堆栈没有已存储的路由 {route}。如果它由 Compose 文件定义，请在文件中移除。查看已存储的路由：shoal stack export NAME',
   'sources.unknown-profile': '堆栈没有已存储的 profile“{profile}”。查看已存储的 profile：shoal stack export NAME',
@@ -27,7 +27,7 @@ export const sources = {
   'sources.value-kept':
     '以下变量已不在环境文件中，因此保留已存储的值：{names}。要移除，请运行：shoal stack env rm {stack} NAME',
   'sources.default-applies': '{names} 已没有值，因此使用 Compose 文件中的默认值；没有默认值则为空字符串。',
-  'sources.unused': '{names} 已存储，但没有服务使用。请在服务的 environment 中引用该变量，或为服务添加 env_file: .env',
+  'sources.unused': '{names} 已存储，但没有应用使用。请在服务的 environment 中引用该变量，或为服务添加 env_file: .env',
   'sources.values-restored': '{names} 将恢复为之前的值；如果当时没有值，则使用默认值。之后的部署也将沿用。',
   'sources.value-lost':
     '此次部署没有 {names} 的值，这会改变正在运行的堆栈。之前的部署未存储变量，请再提供一次。如不需要该值，请使用 shoal stack deploy {stack} --unset NAME',
@@ -43,7 +43,7 @@ export const sources = {
     '导出内容只包含 {path} 的一部分，因此不会复制。如果此处的目录是完整的，请删除 shoal-stack.txt。',
   'sources.image-kept': '{path} 中没有可构建的内容，因此 {service} 保留已存储的镜像。',
   'sources.image-stale':
-    '{service} 的镜像使用其他参数或设置构建，必须重新构建。请在项目目录中运行：shoal stack deploy {stack} --env NAME=VALUE',
+    '{service} 的镜像使用其他参数或设置构建，必须重新构建。请在 Compose 文件所在的目录中运行：shoal stack deploy {stack} --env NAME=VALUE',
   'sources.invalid-promotion': '晋级从另一个堆栈获取文件和镜像。请指定两个不同的堆栈，且不要发送文件或镜像。',
   'sources.origin-unsettled':
     '堆栈“{from}”正在变更，或上次部署中途失败。请先完成，或使用 shoal stack promote --revision N',
@@ -55,7 +55,7 @@ export const sources = {
   'sources.untested': '{from} 未运行 {names}，因此其镜像并非来自该堆栈。',
   'sources.other-arguments': '{names} 的镜像使用 {from} 的构建参数构建。{stack} 的构建参数与之不同，且不会生效。',
   'sources.foreign-routes':
-    '以下地址属于 {from}，因此已略过：{names}。要添加路由，请使用 shoal stack promote --route SERVICE=NAME:PORT',
+    '以下地址属于 {from}，因此已略过：{names}。要添加路由，请使用 shoal stack promote --route APP=NAME:PORT',
   'sources.own-routes': '{stack} 保留自己的路由及其设置：{names}',
   'sources.own-replicas': '{stack} 保留 {names} 自己的副本数。',
   'sources.target-needs-values':

@@ -13,7 +13,7 @@ export const stackSnapshots = {
   'stack-snapshots.not-taken': '未创建快照。',
   'stack-snapshots.unchanged': '未更改任何卷。',
   'stack-snapshots.volume-taken': '卷“{volume}”上已开始另一个操作。请在其结束后重试。',
-  'stack-snapshots.transferred': '堆栈“{stack}”现在与该堆栈属于不同的团队。',
+  'stack-snapshots.transferred': '堆栈“{stack}”现在与快照所属的堆栈属于不同的团队。',
   'stack-snapshots.host-returned': '卷“{volume}”在 {host} 上可用，但本次恢复选择了另一台主机。请重新开始恢复。',
   'stack-snapshots.repeated': '本次恢复多次指定了卷“{volume}”。',
   'stack-snapshots.already-switched': '操作 {id} 已切换卷，无法取消。',

@@ -50,7 +50,7 @@ export const stacks = {
   'stacks.no-volume': '外部卷不存在。请创建或接管：shoal volume create {volume}',
   'stacks.differs': '“{name}”已存在且设置不同，这些设置无法修改。请换一个名称，或将其标记为 external。',
   'stacks.differences':
-    '与 Docker Compose 不同：应用名解析为一个负载均衡地址，更新时新旧容器会同时运行。容器有固定的主机名、SHOAL_ 变量、一个经路由的网络接口和只读的 resolv.conf，且没有 NET_RAW。未设置 restart 时，除成功结束的一次性任务外，容器都会重启；主机内存耗尽时，没有内存限制的容器最先被终止。参见 docs/reference/compose.md。',
+    '与 Docker Compose 不同：服务名解析为一个负载均衡地址，更新时新旧容器会同时运行。容器有固定的主机名、SHOAL_ 变量、一个经路由的网络接口和只读的 resolv.conf，且没有 NET_RAW。未设置 restart 时，除成功结束的一次性任务外，容器都会重启；主机内存耗尽时，没有内存限制的容器最先被终止。参见 docs/reference/compose.md。',
   'stacks.started-again': '此应用的重启次数已用完，因此本次部署会重新启动它。',
   'stacks.still-failing': '此应用没有变化，且有副本出现故障：{reason}\n查看其输出：shoal logs {app}',
   'stacks.job-not-repeated': '此任务没有变化，因此不会再次运行。如需运行：shoal run {stack}/{name}',

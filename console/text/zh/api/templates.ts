@@ -15,7 +15,7 @@ export const templates: Record<keyof typeof english, string> = {
   'templates.required': '请为 {names} 提供值，例如使用 shoal stack deploy --env NAME=VALUE',
   'templates.left-empty': '以下变量既没有值也没有默认值，因此为空：{names}',
   'templates.needs-name':
-    '多个服务共用一个主机名，而网格没有域名。请用 shoal stack deploy --route {service}=NAME:{port} 指定名称',
+    '多个应用共用一个主机名，而网格没有域名。请用 shoal stack deploy --route {service}=NAME:{port} 指定名称',
   'templates.by-address':
     '{service} 没有主机名，因此它得到的 URL 是 {url}。如需指定：shoal stack deploy {stack} --route {service}=NAME:{port}',
   'templates.library-saved': '已从 {url} 的提交 {commit} 读取模板库 {name}',

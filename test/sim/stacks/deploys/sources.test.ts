@@ -77,7 +77,7 @@ it('keeps a value until it is removed, and says which one applies', async () => 
     [() => cli('stack env rm order A'), 'env file replaces', 'again'],
     [() => cli('stack env rm order A'), 'No value is left for A', 'default'],
     [() => cli('stack rollback order'), 'earlier value of A', 'again'],
-    [() => cli('stack env set order TYPO=1'), 'no service gets TYPO', 'again'],
+    [() => cli('stack env set order TYPO=1'), 'no app gets TYPO', 'again'],
     [() => fails('stack env rm order NONE'), 'no variable NONE', 'again'],
   ];
   for (const [step, text, value] of steps)

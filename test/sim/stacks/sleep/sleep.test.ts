@@ -166,7 +166,7 @@ describe('an app that sleeps', () => {
     }));
 });
 
-it('the routed services of a preview sleep by default, and wake together', { tags: 'long' }, () =>
+it('the routed apps of a preview sleep by default, and wake together', { tags: 'long' }, () =>
   withPreviews({}, async ({ mesh, push, shows }) => {
     const services = `services:
   api: { build: web, restart: always, x-shoal: { routes: ["api.shop.test:80"], sleepAfter: 10s } }

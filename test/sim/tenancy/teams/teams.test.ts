@@ -145,7 +145,7 @@ it(
 );
 
 it(
-  "a developer's stack claims its stack and networks, and stops when the developer leaves the team",
+  "a developer's stack claims its name and networks, and stops when the developer leaves the team",
   scenario(async (mesh) => {
     putUpstream(mesh, testImage('db', 100), 'library/db', '1');
     const { platform } = mesh.host(1);

@@ -11,7 +11,7 @@ import { exportedFiles } from '../../../../protocol/exported-files.ts';
 
 const target = { stack: 'shop', hasSecret: () => false };
 
-it.each(globSync('{examples,test/apps/projects}/*/compose.yaml'))(
+it.each(globSync('{examples,test/apps/stacks}/*/compose.yaml'))(
   'the stored source of %s gives the same stack as its directory',
   (path) => {
     const root = dirname(resolve(path));

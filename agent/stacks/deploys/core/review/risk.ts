@@ -8,5 +8,5 @@ export interface Risk extends Omit<StackRisk, 'id' | 'detail' | 'codedDetail'> {
   readonly terms?: unknown;
 }
 
-/** The apps of a stack's stack before and after a deploy, by name. */
+/** The apps of a stack before and after a deploy, by name. */
 export type Sides = Readonly<Record<'before' | 'after', ReadonlyMap<string, LiveApp>>>;

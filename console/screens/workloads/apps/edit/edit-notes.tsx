@@ -5,7 +5,7 @@ import { t } from '../../../../text/text.ts';
 import { useStackOf } from '../use-app-data.ts';
 import type { AppEditor } from './use-app-edits.ts';
 
-/** Says that the edit of a stack's app is an override, and links to the stack's own source. */
+/** Says that the edit of an app from a stack's source is an override, and links to the stack's own source. */
 export function OverrideNote({
   editor: { app },
   tab,
