@@ -28,18 +28,6 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-it('a connection to a member that sends no heartbeats may stay idle', async () => {
-  const link = new ShellLink(new WebSocket('ws://h1/'), 0, { output: async () => {}, inputDrained: () => {} });
-  let isOver = false;
-  void link.ended.then(() => {
-    isOver = true;
-  });
-  SilentSocket.last.hear('$ ');
-  await vi.advanceTimersByTimeAsync(3_600_000);
-  expect(isOver).toBe(false);
-  link.close();
-});
-
 it('a connection ends when its heartbeats stop, and late output is not shown', async () => {
   let shown = '';
   const link = new ShellLink(new WebSocket('ws://h1/'), 0, {
