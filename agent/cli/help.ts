@@ -40,7 +40,7 @@ export const TASKS: Readonly<Record<string, Readonly<Record<string, string>>>> =
   },
   Traffic: {
     route: 'URLs and ports of apps, their policies and access logs',
-    dns: 'Public DNS: delegate a zone, or connect a provider',
+    dns: 'Public DNS: delegate a DNS zone, or connect a provider',
     cert: "TLS certificates: Let's Encrypt, uploads and the mesh's CA",
     ingress: 'Default domain, serving hosts and floating addresses',
     network: 'Private networks and egress rules',

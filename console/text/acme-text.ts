@@ -8,8 +8,8 @@ const texts = {
     zh: '已保存的 CA 会保留，直到您替换它或更改目录 URL',
   },
   description: {
-    en: 'Gets and renews certificates for public names, from Let’s Encrypt or another ACME server. Each name must reach an ingress host on port 80, or be in one of the mesh’s DNS zones. Wildcards need a zone.',
-    zh: '从 Let’s Encrypt 或其他 ACME 服务器为公网域名申请并续期证书。每个域名都必须能通过 80 端口访问到入口主机，或位于网格的某个 DNS 区域中。通配符证书需要区域。',
+    en: 'Gets and renews certificates for public names, from Let’s Encrypt or another ACME server. Each name must reach an ingress host on port 80, or be in one of the mesh’s DNS zones. Wildcards need a DNS zone.',
+    zh: '从 Let’s Encrypt 或其他 ACME 服务器为公网域名申请并续期证书。每个域名都必须能通过 80 端口访问到入口主机，或位于网格的某个 DNS 区域中。通配符证书需要 DNS 区域。',
   },
   directory: { en: 'Directory URL', zh: '目录 URL' },
   directoryError: { en: 'Enter an https URL', zh: '请输入 https URL' },

@@ -22,7 +22,7 @@ const texts = {
   cpu: { en: 'Cores of one machine', zh: '每台机器的核数' },
   arch: { en: 'Architecture', zh: '架构' },
   labels: { en: 'Labels', zh: '标签' },
-  zone: { en: 'Zone', zh: '区域' },
+  zone: { en: 'Zone', zh: '可用区' },
   cluster: { en: 'Cluster', zh: '集群' },
   price: { en: 'Price per hour', zh: '每小时价格' },
   priceHint: { en: 'The usage report divides it between the replicas', zh: '用量报告会把它分摊给各副本' },

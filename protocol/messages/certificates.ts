@@ -43,9 +43,9 @@ export const certificates = {
   'certificates.caa-forbids':
     'A CAA record forbids this CA to issue a certificate for {name}. Allow the CA in that record. The server reported: {reason}',
   'certificates.dns-challenge-failed':
-    'The ACME server could not validate the TXT record for {name}. Check that its zone is delegated and that port 53 of the name servers is open. The server reported: {reason}',
-  'certificates.provider-failed': 'The DNS provider did not publish the challenge in {zone}. {reason}',
-  'certificates.provider-not-updated': 'No member has updated the zone. That needs a majority of the hosts.',
+    'The ACME server could not validate the TXT record for {name}. Check that its DNS zone is delegated and that port 53 of the name servers is open. The server reported: {reason}',
+  'certificates.provider-failed': 'The DNS provider did not publish the challenge in {dnsZone}. {reason}',
+  'certificates.provider-not-updated': 'No member has updated the DNS zone. That needs a majority of the hosts.',
   'certificates.not-propagated': 'These name servers did not answer with the TXT record {record}: {servers}.',
   'certificates.two-reasons': '{first} Also: {second}',
   'certificates.challenge-failed':
@@ -59,8 +59,8 @@ export const certificates = {
   'certificates.acme-needed': 'For a trusted one, run `shoal cert acme enable --email ADDRESS`.',
   'certificates.private-name':
     'Public CAs do not issue certificates for private or reserved names. Use a public name, or give clients the output of `shoal cert ca export`.',
-  'certificates.wildcard-needs-zone':
+  'certificates.wildcard-needs-dns-zone':
     'A trusted wildcard certificate needs a DNS zone that Shoal can write to. Add one with `shoal dns serve {domain}`.',
   'certificates.wildcard-needs-cname':
-    'A trusted wildcard certificate needs a DNS zone that Shoal can write to. Add a zone for {domain}, or make sure that _acme-challenge.{domain} is a CNAME to _acme-challenge.{zone}.',
+    'A trusted wildcard certificate needs a DNS zone that Shoal can write to. Add a DNS zone for {domain}, or make sure that _acme-challenge.{domain} is a CNAME to _acme-challenge.{dnsZone}.',
 } as const;

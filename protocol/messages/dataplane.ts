@@ -21,5 +21,5 @@ export const dataplane = {
   'dataplane.dns-down':
     'The DNS server for containers cannot listen on {address}:53 ({reason}). If another DNS server listens on all addresses of this host, limit it to the addresses that it needs.',
   'dataplane.public-dns-down':
-    'The name server for public zones cannot listen on port 53 of {address} ({reason}). Stop the other DNS server, or limit it to other addresses. Find it with: ss -lntup sport = :53',
+    'The name server for public DNS zones cannot listen on port 53 of {address} ({reason}). Stop the other DNS server, or limit it to other addresses. Find it with: ss -lntup sport = :53',
 } as const;

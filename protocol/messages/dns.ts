@@ -7,7 +7,7 @@ export const dns = {
   'dns.domain-missing':
     '{name} has no DNS record yet. A new record usually appears within minutes, but resolvers may take an hour.',
   'dns.domain-managed':
-    'Shoal manages {name} in the zone {zone}, so there is no record to create. It does not resolve to the mesh yet. If that lasts, run: shoal dns check {zone}',
+    'Shoal manages {name} in the DNS zone {zone}, so there is no record to create. It does not resolve to the mesh yet. If that lasts, run: shoal dns check {zone}',
   'dns.domain-elsewhere': '{name} resolves to {addresses}, not to the mesh. Replace its records at your DNS provider.',
   'dns.domain-stale':
     '{name} also resolves to {addresses}, so some visitors do not reach the mesh. Delete those records.',
@@ -23,21 +23,21 @@ export const dns = {
   'dns.zone-served': 'Set the name servers of the DNS zone {zone}: {hosts}',
   'dns.zone-deleted': 'Removed the DNS zone {zone}',
   'dns.zone-problem': 'DNS zone {zone}: {problem}',
-  'dns.zone-not-found': 'The DNS zone {zone} does not exist. List the zones with: shoal dns ls',
+  'dns.zone-not-found': 'The DNS zone {zone} does not exist. List the DNS zones with: shoal dns ls',
   'dns.name-invalid': '"{name}" is not a domain name. Use a name such as apps.example.com, without a wildcard.',
   'dns.too-many-zones': 'A mesh can have at most {max} DNS zones. Remove one with: shoal dns rm ZONE',
   'dns.zone-overlaps':
-    '{zone} overlaps the DNS zone {other}, which the mesh already has. Use that zone, or remove it with: shoal dns rm {other}',
+    '{zone} overlaps the DNS zone {other}, which the mesh already has. Use that DNS zone, or remove it with: shoal dns rm {other}',
   'dns.too-few-hosts':
-    'A zone needs two name servers, and {count} {count|host is|hosts are} suitable. A name server must be alive, not drained, not behind NAT, and have no container that publishes port 53. Add a host with: shoal host add',
-  'dns.too-few-named': 'A zone needs at least two name servers. Name two different hosts.',
+    'A DNS zone needs two name servers, and {count} {count|host is|hosts are} suitable. A name server must be alive, not drained, not behind NAT, and have no container that publishes port 53. Add a host with: shoal host add',
+  'dns.too-few-named': 'A DNS zone needs at least two name servers. Name two different hosts.',
   'dns.host-not-found': 'No single host matches "{host}". List the hosts with: shoal host ls',
   'dns.host-behind-nat': '{host} is behind NAT, so resolvers cannot reach it. Choose another host.',
   'dns.host-port-taken': 'A container on {host} publishes port 53, and would get the queries. Choose another host.',
   'dns.host-unsuitable':
     '{host} cannot be a name server, because it has no IP address or its network service is not running. Choose another host.',
   'dns.server-repeated': '{name} is given twice. Each name server needs its own host and name.',
-  'dns.server-name-used': '{name} is the name of a route or a zone. Give the name server another name.',
+  'dns.server-name-used': '{name} is the name of a route or a DNS zone. Give the name server another name.',
   'dns.name-reserved': '{name} is the name of a name server. Choose another name.',
   'dns.zone-not-owned':
     '{name} is in the DNS zone {zone}, which all teams share. A mesh admin can give this name to the team with: shoal team transfer domain {name} {team}',
@@ -49,7 +49,7 @@ export const dns = {
   'dns.record-missing': 'The record "{record}" is missing at {servers}. Create it.',
   'dns.record-stale': 'The record "{record}" at {servers} is out of date. Delete it.',
   'dns.foreign-servers':
-    '{zone} is delegated to {names}, not to the mesh. Replacing these NS records ends all other records of the zone, such as MX. If it has any, serve a subdomain instead.',
+    '{zone} is delegated to {names}, not to the mesh. Replacing these NS records ends all other records of the DNS zone, such as MX. If it has any, serve a subdomain instead.',
   'dns.no-response':
     'The name server {name} ({host}) does not respond to {from} at {address}. Allow UDP and TCP port 53 in its firewalls, and check that the service shoal-network runs on it.',
   'dns.not-authoritative':

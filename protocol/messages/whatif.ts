@@ -70,7 +70,7 @@ export const whatif = {
   'whatif.all-ingress': 'Serve routes on more hosts.',
   'whatif.name-no-name-server': '{name} goes dark, because no name server of {zone} is left',
   'whatif.dns-delegate': 'Delegate {zone} to the mesh, whose name servers answer only with hosts that are serving.',
-  'whatif.dns-serve': 'Let the mesh serve a zone such as {zone}, and make {name} a CNAME of it.',
+  'whatif.dns-serve': 'Let the mesh serve a DNS zone such as {zone}, and make {name} a CNAME of it.',
   'whatif.dns-cname': 'Replace the address records of {name} with a CNAME of {zone}, which the mesh serves.',
   'whatif.dns-provider':
     'A bare domain cannot have a CNAME. Let Shoal update its records through RFC 2136 or Cloudflare, or use a load balancer.',

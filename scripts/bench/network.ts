@@ -1,4 +1,4 @@
-import { DelegatedZone } from '../../test/framework/delegated-zone.ts';
+import { DelegatedDnsZone } from '../../test/framework/delegated-dns-zone.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import { waitUntilAllAlive } from './lib/agent-process.ts';
 import { Apps } from './lib/network/apps.ts';
@@ -50,7 +50,7 @@ const dnsParts = Object.entries(DNS_PARTS).filter(([name]) => parts.includes(nam
 if (dnsParts.length > 0) {
   const cluster = await RealCluster.up({ purpose: 'd', hosts: 3 });
   try {
-    using zone = await DelegatedZone.create(cluster);
+    using zone = await DelegatedDnsZone.create(cluster);
     for (const [name, measure] of dnsParts) results[name] = await measure(cluster, zone);
   } finally {
     await cluster.down();

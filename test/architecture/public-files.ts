@@ -23,7 +23,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     git-stacks/core/push-rights source/git`,
   'foundation/catalog': `catalog command-runner command-service record-body record-index record-validator replicator secret-cipher
     steward watch-records watchers core/`,
-  'traffic/certificates': 'certificate-source challenge-zones core/names pem',
+  'traffic/certificates': 'certificate-source challenge-dns-zones core/names pem',
   daemon: 'main',
   'data/databases': 'core/databases core/specs',
   'foundation/docker': `core/engine-usage brief-pauses engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress

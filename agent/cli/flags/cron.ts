@@ -7,7 +7,7 @@ import { option } from './option.ts';
 export const withCronFlags = (command: Command): Command =>
   command
     .option('--schedule <expression>', "Run as a cron job, such as '0 3 * * *' or @hourly")
-    .option('--time-zone <zone>', 'Time zone of the schedule, such as Europe/Berlin (default: UTC)')
+    .option('--time-zone <time-zone>', 'Time zone of the schedule, such as Europe/Berlin (default: UTC)')
     .addOption(
       option(
         '--overlap <policy>',

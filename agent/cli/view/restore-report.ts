@@ -63,7 +63,7 @@ export function printRestoreReport(session: Session, report: RestoreReport): voi
       'At your DNS provider, replace the records of all old name servers with these:',
       tableLines(recordColumns, delegation, session.paint),
     );
-  const except = delegation.length > 0 ? ', unless they are CNAMEs to such a zone' : '';
+  const except = delegation.length > 0 ? ', unless they are CNAMEs to such a DNS zone' : '';
   if (dns.length > 0)
     section(
       `DNS records to change${except} (behind NAT, use the public address):`,

@@ -1,9 +1,9 @@
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
-import { readZones, zoneOf } from '../../traffic/dns/core/zones.ts';
+import { dnsZoneOf, readDnsZones } from '../../traffic/dns/core/zones.ts';
 import { appKeyOf, hostPortOf, nameOf, readRouteTable } from '../../traffic/ingress/core/route-table.ts';
+import { coveringDnsZone, suggestDnsZone } from './core/dns-zones.ts';
 import type { PublicName } from './core/state.ts';
-import { coveringZone, suggestZone } from './core/zones.ts';
 import type { WhatIfDeps } from './deps.ts';
 import { addressesOf } from './read-hosts.ts';
 
@@ -32,19 +32,19 @@ export async function readNames({ records, view, clock, resolveName, dnsClient, 
       return hostIds.length === 0 ? [] : [[address, hostIds] as const];
     }),
   );
-  const zones = readZones(records);
+  const dnsZones = readDnsZones(records);
   const limiter = new Limiter(PARALLEL_LOOKUPS);
   const endMs = clock.monotonicMs() + LOOKUPS_MS;
   const resolve = async (name: string) => {
     // Any label stands for a wildcard.
     const asked = name.replace('*', 'shoal-whatif');
     const isInTime = clock.monotonicMs() < endMs;
-    const mayBeAlias = isInTime && zones.length > 0 && zoneOf(zones, name) === undefined;
+    const mayBeAlias = isInTime && dnsZones.length > 0 && dnsZoneOf(dnsZones, name) === undefined;
     const [addresses, aliases] = await Promise.all([
       isInTime ? resolveName(asked) : [],
       mayBeAlias ? dnsClient.resolve(asked, 'CNAME') : [],
     ]);
-    return { addresses, zone: coveringZone(records, zones, aliases?.[0] ?? name) };
+    return { addresses, dnsZone: coveringDnsZone(records, dnsZones, aliases?.[0] ?? name) };
   };
   const lookups = new Map<string, ReturnType<typeof resolve>>();
   const lookUp = (name: string) => {
@@ -56,9 +56,9 @@ export async function readNames({ records, view, clock, resolveName, dnsClient, 
   const names = routes.map(async (route): Promise<PublicName> => {
     const { stack, protocol, path = '', options: { fallback, policies = [] } = {} } = route;
     const name = nameOf(route, settings.domain);
-    const { addresses = [], zone } = name === undefined ? {} : await lookUp(name);
+    const { addresses = [], dnsZone } = name === undefined ? {} : await lookUp(name);
     const targets = addresses.map((address) => candidatesAt.get(address) ?? [hostAt.get(address) ?? []].flat());
-    if (name !== undefined && zone === undefined && targets.flat().length === 0) unchecked.push({ name, stack });
+    if (name !== undefined && dnsZone === undefined && targets.flat().length === 0) unchecked.push({ name, stack });
     // A team learns nothing about the app of another team, even if an admin has put it in front of a route.
     const isOwn = (other = stack) => ownerOf(records, 'stack', other) === ownerOf(records, 'stack', stack);
     const guards = policies.flatMap(({ forwardAuth: auth }) =>
@@ -71,8 +71,8 @@ export async function readNames({ records, view, clock, resolveName, dnsClient, 
       fallbackApp: fallback && 'app' in fallback ? `${stack}/${fallback.app}` : undefined,
       needsIngress: protocol === 'http' || protocol === 'tls',
       targets,
-      zone,
-      suggestedZone: name === undefined ? undefined : suggestZone(name, zones, settings.domain),
+      dnsZone,
+      suggestedDnsZone: name === undefined ? undefined : suggestDnsZone(name, dnsZones, settings.domain),
     };
   });
   return { names: await Promise.all(names), unchecked };

@@ -70,7 +70,7 @@ export function findIncidents(sources: IncidentSources, subject: string): FoundI
   if (subject === 'maintenance') return findStuckMaintenance(sources);
   if (subject === 'routes') return degradedApps(sources);
   if (subject === 'certificates') return platform.certificates.list().flatMap((each) => expiryOf(each, nowMs) ?? []);
-  if (subject === 'dns') return failingZones(sources);
+  if (subject === 'dns') return failingDnsZones(sources);
   if (subject === 'floating')
     return catalog.list(floatingFailureRecords.prefix()).map(({ value: { address, state, problem, ...owner } }) => ({
       id: `floating.${state}/${address}/${owner.stack ?? ''}/${owner.app ?? ''}`,
@@ -154,7 +154,7 @@ const failingStandbys = ({ platform, view }: IncidentSources): FoundIncident[] =
     ...causeAmong(view, hostIds),
   }));
 
-const failingZones = ({ platform, view }: IncidentSources): FoundIncident[] =>
+const failingDnsZones = ({ platform, view }: IncidentSources): FoundIncident[] =>
   platform.dnsZones.failures().map(({ zone, kind, problem, hostIds }) => ({
     id: `${kind}/${zone}`,
     kind,

@@ -13,7 +13,7 @@ import type { Result } from '../../foundation/lib/controllers/controller.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import { hlcMs } from '../../foundation/mesh/core/records/hlc.ts';
 import type { Acme, AcmeOrder, AcmeOutcome } from './acme.ts';
-import type { ChallengeTarget, ChallengeZones } from './challenge-zones.ts';
+import type { ChallengeDnsZones, ChallengeTarget } from './challenge-dns-zones.ts';
 import { type Inventory, keyPurposes } from './core/inventory.ts';
 import {
   backOffMs,
@@ -45,7 +45,7 @@ const joined = (first: Message, second: Message): Message => msg('certificates.t
 
 export interface AcmeOrdersDeps extends Pick<CatalogServices, 'catalog' | 'cipher' | 'steward'> {
   readonly acme: Acme;
-  readonly zones: () => ChallengeZones;
+  readonly dnsZones: () => ChallengeDnsZones;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
   readonly inventory: () => Inventory;
@@ -72,12 +72,12 @@ export class AcmeOrders {
     const sinceMs = Math.min(hlc ? hlcMs(hlc) : 0, nextMs - backOffMs(order?.attempts ?? 1));
     const steadyNowMs = nowSinceMs(this.#deps.clock, sinceMs);
     if (acme === undefined || !needsAcmeCertificate(inventory, name)) return this.forget(name);
-    const hasZones = inventory.zones.length > 0;
-    const target = hasZones ? await this.#deps.zones().locate(name) : undefined;
+    const hasDnsZones = inventory.dnsZones.length > 0;
+    const target = hasDnsZones ? await this.#deps.dnsZones().locate(name) : undefined;
     const dns = target === undefined ? 'none' : target.problems.length > 0 ? 'doubtful' : 'ready';
     const challenges = challengesFor(inventory, name, dns);
     const isFailureCached = order !== undefined && steadyNowMs - sinceMs < CA_CACHE_MS;
-    const isRepaired = hasZones && !isFailureCached && this.#isRepaired(name, target, nowMs);
+    const isRepaired = hasDnsZones && !isFailureCached && this.#isRepaired(name, target, nowMs);
     if (challenges.length === 0) return { requeueAfterMs: DNS_POLL_MS };
     if (isOrderDue(inventory, name, steadyNowMs)) {
       const [wait, settingsAt] = [this.#waits.get(name), settingsAtOf(inventory, acme)];
@@ -86,7 +86,7 @@ export class AcmeOrders {
       if (nowMs < untilMs) return { requeueAfterMs: untilMs - nowMs };
     } else if (!isRepaired) {
       this.#waits.delete(name);
-      return { requeueAfterMs: Math.min(nextMs - steadyNowMs, hasZones ? DNS_POLL_MS : Infinity) };
+      return { requeueAfterMs: Math.min(nextMs - steadyNowMs, hasDnsZones ? DNS_POLL_MS : Infinity) };
     }
     await this.#attempt(nextAttempt(inventory, name, acme), acme, challenges, target, signal);
   }
@@ -136,7 +136,7 @@ export class AcmeOrders {
     await using published = new AsyncDisposableStack();
     let problem: Message | undefined;
     const publishTxt = async (value: string, timeout: AbortSignal): Promise<void> => {
-      const challenge = published.use(await this.#deps.zones().publish(target, value, timeout));
+      const challenge = published.use(await this.#deps.dnsZones().publish(target, value, timeout));
       problem = target.problems[0] ?? challenge.problem;
     };
     const outcome = await this.#deps.acme.order({ ...request, publishTxt }, signal);

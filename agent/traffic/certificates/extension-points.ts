@@ -1,8 +1,8 @@
 import { definePoint } from '../../foundation/lib/extensions.ts';
-import type { ChallengeZones } from './challenge-zones.ts';
+import type { ChallengeDnsZones } from './challenge-dns-zones.ts';
 
-export const challengeZones = definePoint<ChallengeZones>({
-  name: 'certificates.challengeZones',
+export const challengeDnsZones = definePoint<ChallengeDnsZones>({
+  name: 'certificates.challengeDnsZones',
   description: 'Publishes the DNS records with which ACME validates a name',
   isExclusive: true,
 });

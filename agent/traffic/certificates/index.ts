@@ -21,7 +21,7 @@ import { listCertificates } from './core/certificate-list.ts';
 import { type Inventory, keyPurposes, readInventory } from './core/inventory.ts';
 import { isServerName, isWildcard } from './core/names.ts';
 import { warningOf } from './core/warnings.ts';
-import { challengeZones } from './extension-points.ts';
+import { challengeDnsZones } from './extension-points.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import { HostCertificates } from './host-certificates.ts';
 import { MeshCa } from './mesh-ca.ts';
@@ -71,18 +71,18 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
   let domain: string | undefined;
   let names: ReadonlySet<string> = new Set();
   const consoleNames = () => [catalog.get(consoleRecord.key())?.value.name ?? []].flat();
-  const zones = () => deps.extensions.one(challengeZones);
-  const inventory = () => readInventory(catalogViewOf(catalog), names, clock.nowMs(), zones().list());
+  const dnsZones = () => deps.extensions.one(challengeDnsZones);
+  const inventory = () => readInventory(catalogViewOf(catalog), names, clock.nowMs(), dnsZones().list());
   const served = new ServedCertificates({ ...deps, inventory });
   const meshCa = new MeshCa({ ...deps, inventory });
-  const orders = new AcmeOrders({ ...deps, inventory, zones });
+  const orders = new AcmeOrders({ ...deps, inventory, dnsZones });
 
   const namesChanged = new Emitter<[names: ReadonlySet<string>]>();
-  const zonesChanged = new Emitter();
+  const dnsZonesChanged = new Emitter();
   const updateNames = (): void => {
     const before = names;
     const canShare =
-      domain !== undefined && catalog.get(acmeRecord.key())?.value.isEnabled && zones().list().length > 0;
+      domain !== undefined && catalog.get(acmeRecord.key())?.value.isEnabled && dnsZones().list().length > 0;
     names = new Set(
       [...routeNames, ...(canShare ? [`*.${domain}`] : [])].filter(isServerName).sort().concat(consoleNames()),
     );
@@ -95,7 +95,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
   catalog.onChange((keys) => {
     if (keys.some((key) => consoleRecord.owns(key) || acmeRecord.owns(key))) updateNames();
   });
-  zonesChanged.on(updateNames);
+  dnsZonesChanged.on(updateNames);
   // The state of a wildcard decides whether the names below it need orders of their own.
   const affectedBy = (changed: readonly string[]) => (changed.some(isWildcard) ? 'all' : changed);
 
@@ -103,7 +103,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
   const perName = {
     watches: [
       watch(namesChanged, (changed) => affectedBy([...changed])),
-      watch(zonesChanged),
+      watch(dnsZonesChanged),
       watchRecords(catalog, [issuedRecords, orderRecords], (key) => affectedBy([nameIn(key)])),
       watchRecords(catalog, [authorityRecords, uploadRecords, acmeRecord]),
       watch(deps.cipher.keyAdded),
@@ -134,7 +134,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
     watches: [
       watchRecords(catalog, certificatesModule.records),
       watch(namesChanged),
-      watch(zonesChanged),
+      watch(dnsZonesChanged),
       watch(deps.cipher.keyAdded),
     ],
     reconcile: () => served.refresh(),
@@ -165,7 +165,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
     });
 
   return {
-    services: { certificates, hostCertificates, meshCa, challengeZonesChanged: () => zonesChanged.emit() },
+    services: { certificates, hostCertificates, meshCa, challengeDnsZonesChanged: () => dnsZonesChanged.emit() },
     api: createApi(deps, inventory, meshCa),
     metrics: [expiryGauge(() => listCertificates(inventory()))],
     init: () => void served.refresh(),

@@ -9,12 +9,12 @@ import type { Clock } from '../../foundation/lib/clock.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { hlcMs } from '../../foundation/mesh/core/records/hlc.ts';
-import type { ChallengeTarget, ChallengeZones, PublishedChallenge } from '../certificates/challenge-zones.ts';
+import type { ChallengeDnsZones, ChallengeTarget, PublishedChallenge } from '../certificates/challenge-dns-zones.ts';
 import { baseNameOf } from '../certificates/core/names.ts';
 import { CHALLENGE_LABEL, challengeTargetAt } from './core/challenge-targets.ts';
 import { describeNameServers } from './core/delegation.ts';
 import type { DnsHost } from './core/wanted-addresses.ts';
-import { readZones } from './core/zones.ts';
+import { readDnsZones } from './core/zones.ts';
 import type { DnsClient } from './dns-client.ts';
 import { addressesOf, closestServersOf } from './observe-delegation.ts';
 import { challengeAtProvider } from './providers/core/challenge-at-provider.ts';
@@ -46,7 +46,7 @@ interface Server {
 }
 
 /** Publishes the TXT records of DNS-01 challenges as catalog records, which the name servers and the providers follow. */
-export class ChallengePublisher implements ChallengeZones {
+export class ChallengePublisher implements ChallengeDnsZones {
   readonly #deps: ChallengePublisherDeps;
 
   constructor(deps: ChallengePublisherDeps) {
@@ -68,7 +68,7 @@ export class ChallengePublisher implements ChallengeZones {
   }
 
   list(): readonly DnsZoneRecord[] {
-    return readZones(catalogViewOf(this.#deps.catalog));
+    return readDnsZones(catalogViewOf(this.#deps.catalog));
   }
 
   async locate(name: string): Promise<ChallengeTarget | undefined> {
@@ -81,7 +81,7 @@ export class ChallengePublisher implements ChallengeZones {
     const target = challengeTargetAt(catalogViewOf(catalog), alias);
     // The owner of an outside name chooses the target. Deeper in a zone, the record would be at a name of someone else, and would
     // stop any wildcard from covering that name (RFC 4592, section 2.2.2).
-    return target && alias === `${CHALLENGE_LABEL}.${target.zone}` ? target : undefined;
+    return target && alias === `${CHALLENGE_LABEL}.${target.dnsZone}` ? target : undefined;
   }
 
   async publish(target: ChallengeTarget, value: string, signal: AbortSignal): Promise<PublishedChallenge> {
@@ -91,7 +91,7 @@ export class ChallengePublisher implements ChallengeZones {
     const remove = () => this.#store(key, undefined).catch(() => {});
     try {
       await this.#store(key, challenge);
-      return { problem: await this.#propagated(target.zone, challenge, signal), [Symbol.asyncDispose]: remove };
+      return { problem: await this.#propagated(target.dnsZone, challenge, signal), [Symbol.asyncDispose]: remove };
     } catch (error) {
       await remove();
       throw error;
@@ -126,7 +126,7 @@ export class ChallengePublisher implements ChallengeZones {
       if (isPublished) return;
       if (clock.monotonicMs() >= (problem ? patientUntilMs : endMs)) {
         const reason = problem ?? msg('certificates.provider-not-updated');
-        throw new ShoalError('conflict', msg('certificates.provider-failed', { zone, reason }));
+        throw new ShoalError('conflict', msg('certificates.provider-failed', { dnsZone: zone, reason }));
       }
       await pause(clock, POLL_MS, signal);
       signal.throwIfAborted();

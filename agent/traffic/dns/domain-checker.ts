@@ -7,7 +7,7 @@ import { Limiter } from '../../foundation/lib/limiter.ts';
 import { nameOf, type RouteTable } from '../ingress/core/route-table.ts';
 import { checkDomain, type Lookup } from './core/domain-check.ts';
 import type { DnsHost } from './core/wanted-addresses.ts';
-import { lastCheckOf, readZones, zoneOf } from './core/zones.ts';
+import { dnsZoneOf, lastCheckOf, readDnsZones } from './core/zones.ts';
 import type { DnsClient } from './dns-client.ts';
 import { dnsSyncRecords } from './records.ts';
 
@@ -60,8 +60,8 @@ export function createDomainChecker(deps: DomainCheckerDeps): CheckRouteDomain {
     if (route === undefined || name === undefined)
       throw new ShoalError('not-found', msg('dns.route-without-name', { route: id }));
     const recordName = route.host ?? `*.${settings.domain}`;
-    const zones = readZones(catalog);
-    const zone = zoneOf(zones, name);
+    const zones = readDnsZones(catalog);
+    const zone = dnsZoneOf(zones, name);
     const synced = zone && catalog.get(dnsSyncRecords.key(zone.name));
     const conflict = synced?.problems.find((problem) => problem.name === recordName);
     const delegated = zones.find((each) => lastCheckOf(catalog, each)?.problems.every(({ isWarning }) => isWarning));

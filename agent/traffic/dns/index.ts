@@ -4,7 +4,7 @@ import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
-import { challengeZones } from '../certificates/extension-points.ts';
+import { challengeDnsZones } from '../certificates/extension-points.ts';
 import type { CertificatesServices } from '../certificates/index.ts';
 import type { FloatingServices } from '../ingress/floating/index.ts';
 import type { IngressServices } from '../ingress/index.ts';
@@ -14,7 +14,7 @@ import type { DnsApi } from './api.ts';
 import { ChallengePublisher } from './challenge-publisher.ts';
 import { dnsCommands } from './commands.ts';
 import { leaveDelayMs } from './core/leave-delay.ts';
-import { readZones } from './core/zones.ts';
+import { readDnsZones } from './core/zones.ts';
 import { checkDelegations } from './delegation-checker.ts';
 import type { DnsClient } from './dns-client.ts';
 import { dnsHosts } from './dns-hosts.ts';
@@ -34,7 +34,7 @@ export const dnsModule = {
   records: [dnsZoneRecords, dnsChallengeRecords, dnsCheckRecords, dnsSyncRecords],
   commands: dnsCommands,
   routes: [dnsRoutes],
-  adds: { publicDnsSource, challengeZones },
+  adds: { publicDnsSource, challengeDnsZones },
 };
 
 /** What the DNS module needs from outside. */
@@ -62,7 +62,7 @@ export function createDnsModule(deps: DnsModuleDeps) {
     name: 'dns-own-addresses',
     watches: [watchRecords(deps.catalog, [dnsZoneRecords], () => [''])],
     reconcile() {
-      if (readZones(catalog).length === 0) return;
+      if (readDnsZones(catalog).length === 0) return;
       deps.checkOwnAddresses();
       return { requeueAfterMs: ADDRESSES_EVERY_MS };
     },
@@ -70,7 +70,7 @@ export function createDnsModule(deps: DnsModuleDeps) {
   const check = checkDelegations({ ...deps, hosts });
   const challenges = new ChallengePublisher({ ...deps, hosts });
   deps.catalog.onChange((keys) => {
-    if (keys.some((key) => dnsZoneRecords.owns(key) || dnsCheckRecords.owns(key))) deps.challengeZonesChanged();
+    if (keys.some((key) => dnsZoneRecords.owns(key) || dnsCheckRecords.owns(key))) deps.challengeDnsZonesChanged();
   });
   const dnsProviders = createProviderZones(deps);
   const api: DnsApi = {
@@ -80,12 +80,12 @@ export function createDnsModule(deps: DnsModuleDeps) {
   };
   const adds: Implementations<typeof dnsModule.adds> = {
     publicDnsSource: servedZones,
-    challengeZones: challenges,
+    challengeDnsZones: challenges,
   };
   return {
     services: {
-      leaveDelayMsOf: (hostId: HostId) => leaveDelayMs(hostId, readZones(catalog), hosts()),
-      dnsZones: () => readZones(catalog),
+      leaveDelayMsOf: (hostId: HostId) => leaveDelayMs(hostId, readDnsZones(catalog), hosts()),
+      dnsZones: () => readDnsZones(catalog),
       dnsHosts: hosts,
     },
     api,

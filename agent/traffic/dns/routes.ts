@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { AppName, Name } from '../../../protocol/schemas/foundation/common.ts';
-import { ZoneName } from '../../../protocol/schemas/traffic/dns.ts';
+import { DnsZoneName } from '../../../protocol/schemas/traffic/dns.ts';
 import { DnsConnectRequest } from '../../../protocol/schemas/traffic/dns-sync.ts';
 import { DnsServeRequest, DnsZone } from '../../../protocol/schemas/traffic/dns-zone.ts';
 import { DomainCheck } from '../../../protocol/schemas/traffic/domain-check.ts';
@@ -15,7 +15,7 @@ import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
 import type { DnsPlatform } from './api.ts';
 
 const path = '/v1/ingress/dns';
-const params = Type.Object({ zone: ZoneName });
+const params = Type.Object({ zone: DnsZoneName });
 const tags = ['ingress'];
 const PROVIDER_MS = 120_000;
 const limited = (request: FastifyRequest) => AbortSignal.any([request.signal, deadlineAfter(PROVIDER_MS)]);
@@ -29,7 +29,7 @@ export const dnsRoutes: Routes<DnsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'listDnsZones',
         summary: 'List the DNS zones',
-        description: 'Each zone has the result of its last check.',
+        description: 'Each DNS zone has the result of its last check.',
         tags,
         querystring: query(pageQuery),
         response: responses({ 200: pageOf(DnsZone) }),
@@ -77,7 +77,7 @@ export const dnsRoutes: Routes<DnsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'serveDnsZone',
         summary: 'Serve a DNS zone',
-        description: 'Makes hosts answer for a zone, and returns the records to create in its parent zone.',
+        description: 'Makes hosts answer for a DNS zone, and returns the records to create in its parent zone.',
         tags,
         params,
         body: ref(DnsServeRequest),

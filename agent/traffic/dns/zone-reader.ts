@@ -11,7 +11,7 @@ import { chooseNameServers } from './core/choose-name-servers.ts';
 import { delegationRecords, describeNameServers, nameServerProblems, warning } from './core/delegation.ts';
 import { type DnsHost, wantedAddresses } from './core/wanted-addresses.ts';
 import { routeNamesOf } from './core/zone-decisions.ts';
-import { lastCheckOf, nameServersOf, readZones } from './core/zones.ts';
+import { lastCheckOf, nameServersOf, readDnsZones } from './core/zones.ts';
 import type { ProviderZones } from './providers/provider-zones.ts';
 import { dnsZoneRecords } from './records.ts';
 
@@ -81,7 +81,7 @@ export function createZoneReader({
   }
 
   return {
-    list: () => readZones(catalog).map((zone) => describe(zone)),
+    list: () => readDnsZones(catalog).map((zone) => describe(zone)),
     get: (name) => describe(find(name)),
     async check(name) {
       const zone = find(name);
@@ -103,7 +103,7 @@ export function createZoneReader({
       throw new ShoalError(chosen.code, chosen.codedDetail, { fieldErrors: chosen.fieldErrors });
     },
     failures: () =>
-      readZones(catalog).flatMap((record): DnsFailure[] => {
+      readDnsZones(catalog).flatMap((record): DnsFailure[] => {
         const [zone, hostIds] = [record.name, nameServersOf(record).map(({ hostId }) => hostId)];
         const ofHosts = nameServerProblems(record, hosts()).find(isFailure);
         const ofRecords = lastCheckOf(catalog, record)?.problems.find(isFailure);

@@ -22,7 +22,7 @@ export interface DataplaneStatus {
   readonly problem?: Message;
   /** Why a side task keeps failing, such as the monitor of the firewall. Traffic still flows. */
   readonly warning?: Message;
-  /** Absent unless the state has public zones. */
+  /** Absent unless the state has public DNS zones. */
   readonly publicDns?: PublicDnsStatus;
 }
 

@@ -49,10 +49,11 @@ export const RestoreReport = Type.Object(
     unfinished: Type.Array(UnfinishedItem),
     dns: Type.Array(Type.Object({ name: Type.String(), addresses: Type.Array(Type.String()) }), {
       description:
-        'The DNS names that the mesh serves outside its own zones, and the addresses that they must point to.',
+        'The DNS names that the mesh serves outside its own DNS zones, and the addresses that they must point to.',
     }),
     delegation: Type.Array(DnsRecord, {
-      description: "The records that must replace those of the old name servers, in the parents of the mesh's zones.",
+      description:
+        "The records that must replace those of the old name servers, in the parents of the mesh's DNS zones.",
     }),
   },
   { $id: 'RestoreReport' },

@@ -8,9 +8,9 @@ export const dnsSyncLimits = { problems: 20, challenges: 256, detailLength: 512 
 
 const detail = { detail: Type.String({ maxLength: dnsSyncLimits.detailLength }), codedDetail };
 
-/** The result of the last attempt to update a zone at its provider. It is only written when it changes. */
+/** The result of the last attempt to update a DNS zone at its provider. It is only written when it changes. */
 export const DnsSyncRecord = Type.Object({
-  /** The `updatedAt` of the zone whose settings were used. */
+  /** The `updatedAt` of the DNS zone whose settings were used. */
   settingsAt: Timestamp,
   /** Why the provider could not be read or changed at all. */
   error: Type.Optional(Type.Object(detail)),

@@ -2,17 +2,17 @@ import Type from 'typebox';
 import { Timestamp } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
-import { dnsLimits, ExternalProviderRecord, NameServerRecord, Rfc2136Settings, ZoneName } from './dns.ts';
+import { DnsZoneName, dnsLimits, ExternalProviderRecord, NameServerRecord, Rfc2136Settings } from './dns.ts';
 
 export const DnsProblem = Type.Object({
   ...detailOf(512).properties,
-  isWarning: Type.Optional(Type.Boolean({ description: 'The zone works, or a part of it could not be checked.' })),
+  isWarning: Type.Optional(Type.Boolean({ description: 'The DNS zone works, or a part of it could not be checked.' })),
 });
 export type DnsProblem = Type.Static<typeof DnsProblem>;
 
 /** The result of the last check of a delegation. It is only written when it changes. */
 export const DnsCheckRecord = Type.Object({
-  /** The `updatedAt` of the zone that was checked. */
+  /** The `updatedAt` of the DNS zone that was checked. */
   settingsAt: Timestamp,
   /** Whether the parent zone names one of the mesh's name servers. Absent if its servers did not respond. */
   isDelegated: Type.Optional(Type.Boolean()),
@@ -34,10 +34,10 @@ export const DnsRecord = Type.Object({
 });
 export type DnsRecord = Type.Static<typeof DnsRecord>;
 
-/** A zone as returned by the API. */
+/** A DNS zone as returned by the API. */
 export const DnsZone = Type.Object(
   {
-    name: ZoneName,
+    name: DnsZoneName,
     provider: Type.Enum(['mesh', 'rfc2136', 'cloudflare'], { description: 'Who answers the queries.' }),
     rfc2136: Type.Optional(Rfc2136Settings),
     state: Type.Enum(['unchecked', 'ok', 'warning', 'failing']),
@@ -51,7 +51,7 @@ export const DnsZone = Type.Object(
 export type DnsZone = Type.Static<typeof DnsZone>;
 
 const keepDomain = Type.Optional(
-  Type.Boolean({ description: 'Without this, a new zone becomes the ingress domain if there is none.' }),
+  Type.Boolean({ description: 'Without this, a new DNS zone becomes the ingress domain if there is none.' }),
 );
 
 export const DnsServeRequest = requestBody('DnsServeRequest', {
@@ -66,7 +66,8 @@ export const DnsServeRequest = requestBody('DnsServeRequest', {
       ),
       {
         maxItems: dnsLimits.nameServers,
-        description: 'Default: up to three hosts. An existing zone keeps its name servers, and replaces removed hosts.',
+        description:
+          'Default: up to three hosts. An existing DNS zone keeps its name servers, and replaces removed hosts.',
       },
     ),
   ),
@@ -75,7 +76,7 @@ export const DnsServeRequest = requestBody('DnsServeRequest', {
 export type DnsServeRequest = Type.Static<typeof DnsServeRequest>;
 
 const zoneCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
-  command(kind, { zone: ZoneName, ...properties });
+  command(kind, { zone: DnsZoneName, ...properties });
 
 export const dnsZoneCommands = [
   /** The receiving member chooses the name servers, because that needs the state of the hosts. */

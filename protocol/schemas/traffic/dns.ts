@@ -5,16 +5,16 @@ import { EncryptedSecret, HostIdSchema, Name, Timestamp } from '../foundation/co
 export const dnsLimits = {
   /** Zones in one mesh. */
   zones: 16,
-  /** Name servers of one zone. */
+  /** Name servers of one DNS zone. */
   nameServers: 8,
-  /** The problems that one check of a zone reports. */
+  /** The problems that one check of a DNS zone reports. */
   problems: 16,
 } as const;
 
-/** A lowercase DNS name without a trailing dot. Every zone can be the ingress domain, which has the same maximum length. */
-export const ZoneName = Type.String({ pattern: '^[a-z0-9][a-z0-9.-]*$', maxLength: 189 });
+/** A lowercase DNS name without a trailing dot. Every DNS zone can be the ingress domain, which has the same maximum length. */
+export const DnsZoneName = Type.String({ pattern: '^[a-z0-9][a-z0-9.-]*$', maxLength: 189 });
 
-/** A host that answers for a zone under `name`. Only a user changes these, because the registrar's records must follow. */
+/** A host that answers for a DNS zone under `name`. Only a user changes these, because the registrar's records must follow. */
 export const NameServerRecord = Type.Object({
   name: Type.String({ maxLength: 253 }),
   hostId: HostIdSchema,
@@ -45,7 +45,7 @@ export const ExternalProviderRecord = Type.Union([
 ]);
 export type ExternalProviderRecord = Type.Static<typeof ExternalProviderRecord>;
 
-/** Who answers the queries for a zone. */
+/** Who answers the queries for a DNS zone. */
 export const DnsProviderRecord = Type.Union([
   Type.Object({
     type: Type.Literal('mesh'),
@@ -55,8 +55,8 @@ export const DnsProviderRecord = Type.Union([
 ]);
 export type DnsProviderRecord = Type.Static<typeof DnsProviderRecord>;
 
-/** A zone whose names lead to the ingress hosts. */
-export const DnsZoneRecord = Type.Object({ name: ZoneName, provider: DnsProviderRecord, updatedAt: Timestamp });
+/** A DNS zone whose names lead to the ingress hosts. */
+export const DnsZoneRecord = Type.Object({ name: DnsZoneName, provider: DnsProviderRecord, updatedAt: Timestamp });
 export type DnsZoneRecord = Type.Static<typeof DnsZoneRecord>;
 
 /** The TXT record of one DNS-01 challenge (RFC 8555, section 8.4). One name can have several at once. */

@@ -11,7 +11,7 @@ it('connects a zone by RFC 2136, and removes it with its records', async () => {
   await page.goto(`${served.url}/#/settings?tab=domains`);
   const [dialog, provider] = [page.getByRole('dialog'), served.mesh.dnsProvider];
   await page.getByRole('button', { name: 'Connect a provider' }).click();
-  await dialog.getByLabel('Zone', { exact: true }).fill('example.com');
+  await dialog.getByLabel('DNS zone', { exact: true }).fill('example.com');
   await dialog.getByLabel('Provider', { exact: true }).selectOption('rfc2136');
   await dialog.getByLabel('Primary server').fill('ns.example.com');
   await dialog.getByLabel('Key name').fill('shoal');

@@ -46,8 +46,8 @@ it('adds a domain with its DNS record and a policy, and serves, checks, changes 
 
   served.mesh.dnsClient.records = [];
   await page.goto(`${served.url}/#/settings?tab=domains`);
-  await click(panel, 'Serve a zone');
-  await dialog.getByLabel('Zone', { exact: true }).fill('apps.example.com');
+  await click(panel, 'Serve a DNS zone');
+  await dialog.getByLabel('DNS zone', { exact: true }).fill('apps.example.com');
   await click(dialog, 'Save');
   await dialog.getByRole('row', { name: /ns3\.apps\.example\.com\. A 203\.0\.113\.3/ }).waitFor();
   await click(dialog, 'Check now');

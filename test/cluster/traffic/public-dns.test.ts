@@ -1,11 +1,11 @@
 /** @module-tag long */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { DelegatedZone, RESOLVER, SITE } from '../../framework/delegated-zone.ts';
+import { DelegatedDnsZone, RESOLVER, SITE } from '../../framework/delegated-dns-zone.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 
 let cluster: RealCluster;
-let zone: DelegatedZone;
+let zone: DelegatedDnsZone;
 let h1: RealHost;
 let h2: RealHost;
 let h3: RealHost;
@@ -21,7 +21,7 @@ beforeAll(async () => {
   [h1, h2, h3] = [cluster.host(1), cluster.host(2), cluster.host(3)];
   // Only the name server's own rules let queries through.
   await h1.exec('iptables', '-A', 'INPUT', '-p', 'udp', '--dport', '53', '-j', 'DROP');
-  zone = await DelegatedZone.create(cluster);
+  zone = await DelegatedDnsZone.create(cluster);
 }, 600_000);
 
 afterAll(async () => {

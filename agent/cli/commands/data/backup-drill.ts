@@ -32,7 +32,7 @@ export function addDrillCommand(backup: Command, handle: Handle): void {
     .description("Prove a stack's latest backup: restore it as a fork, wait for its health checks, and remove it")
     .argument('[stack]', 'Without it, list the drills of all stacks')
     .option('--schedule <expression>', 'Run drills on this schedule, such as @weekly, instead of one now')
-    .option('--time-zone <zone>', 'Time zone of the schedule (default: UTC)')
+    .option('--time-zone <time-zone>', 'Time zone of the schedule (default: UTC)')
     .addOption(repeatable('--secret <name>', 'Give the copy this secret, instead of a random value'))
     .addOption(healthyDeadlineOption())
     .option('--allow-missing', 'Replace NFS volumes, plugin volumes and host paths with empty volumes')

@@ -37,7 +37,7 @@ export function addOffsiteBackups(backup: Command, handle: Handle): void {
     .description('Show, change or remove the schedule of off-site backups, and list what they leave out')
     .argument('[expression]', "New schedule, such as '0 3 * * *' or @daily")
     .option('--target <name>', 'Target to back up to (at first: the only one)')
-    .option('--time-zone <zone>', 'Time zone of the schedule, such as Europe/Berlin (at first: UTC)')
+    .option('--time-zone <time-zone>', 'Time zone of the schedule, such as Europe/Berlin (at first: UTC)')
     .addOption(keep('last', 'Number of the newest backups to keep'))
     .addOption(keep('daily', 'Number of days for which to keep one backup'))
     .addOption(keep('weekly', 'Number of weeks for which to keep one backup'))

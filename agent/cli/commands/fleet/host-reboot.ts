@@ -83,7 +83,7 @@ export function addReboot(host: Command, handle: Handle): void {
     .description('Set the window; omitted settings return to their defaults')
     .addOption(new Option('--day <day>', 'Day on which it opens').choices(weekdays).makeOptionMandatory())
     .addOption(option('--time <HH:MM>', 'Time at which it opens', parseTime).makeOptionMandatory())
-    .option('--time-zone <zone>', 'Time zone, such as Europe/Berlin (default: UTC)')
+    .option('--time-zone <time-zone>', 'Time zone, such as Europe/Berlin (default: UTC)')
     .addOption(option('--duration <duration>', 'Start no further host after this time (default: 4h)', parseDuration));
   handle(withRunFlags(set), setWindow);
   handle(window.command('show').description('Show the window, and when it opens'), async (session) =>

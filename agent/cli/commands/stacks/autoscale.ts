@@ -59,7 +59,7 @@ function addAutoscale(parent: Command, handle: Handle): void {
     .addOption(
       repeatable(
         '--schedule <schedule>',
-        "Raise the minimum for a period: CRON,duration=12h,min=5[,timezone=ZONE], or 'none'; replaces all schedules",
+        "Raise the minimum for a period: CRON,duration=12h,min=5[,timezone=TIME_ZONE], or 'none'; replaces all schedules",
       ),
     )
     .option('--scale-up-window <duration>', 'Time that the load must stay high before scaling up (default: 0s)')

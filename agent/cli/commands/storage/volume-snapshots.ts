@@ -77,7 +77,7 @@ export function addSnapshotCommands(volume: Command, handle: Handle): void {
         wholeNumber('number', 1, limits.scheduledSnapshots),
       ),
     )
-    .option('--time-zone <zone>', 'Time zone of the schedule, such as Europe/Berlin (default: UTC)')
+    .option('--time-zone <time-zone>', 'Time zone of the schedule, such as Europe/Berlin (default: UTC)')
     .option('--off', 'Remove the schedule and keep its snapshots');
   handle(withPreparationFlags(schedule), scheduleSnapshots);
   const save = subcommand('export', 'Save a snapshot as an unencrypted .tar.gz file').argument('[snapshot]', LATEST);

@@ -8,7 +8,7 @@ import type { Session } from '../../session.ts';
 
 const CONNECT_HELP = `
 Shoal changes only the records that it has created. Run the command again to replace the token or key.
-A Cloudflare token needs Zone Read and DNS Edit. A TSIG key must be allowed to transfer and update the zone.
+A Cloudflare token needs Zone Read and DNS Edit. A TSIG key must be allowed to transfer and update the DNS zone.
 
 Examples:
   shoal dns connect example.com --cloudflare

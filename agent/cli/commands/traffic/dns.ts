@@ -28,22 +28,22 @@ function addDns(program: Command, handle: Handle): void {
   handle(
     dns
       .command('serve')
-      .description('Make hosts the name servers of a zone, and show the records to create at your registrar')
+      .description('Make hosts the name servers of a DNS zone, and show the records to create at your registrar')
       .argument('<zone>')
       .addOption(
         repeatable('--name-server <host[=name]>', 'Use this host, at least two (default: up to three, as nsN.ZONE)'),
       )
-      .option('--keep-domain', 'Do not make the zone the ingress domain, even if there is none')
+      .option('--keep-domain', 'Do not make the DNS zone the ingress domain, even if there is none')
       .addHelpText('after', SERVE_HELP),
     serveZone,
   );
   handle(connectCommand(dns), connectZone);
-  handle(dns.command('ls').description('List the zones, with the result of their last check'), listZones);
+  handle(dns.command('ls').description('List the DNS zones, with the result of their last check'), listZones);
   handle(
-    dns.command('check').alias('show').description("Show a zone's records, and check them now").argument('<zone>'),
+    dns.command('check').alias('show').description("Show a DNS zone's records, and check them now").argument('<zone>'),
     checkZone,
   );
-  const remove = dns.command('rm').description('Remove a zone').argument('<zone>');
+  const remove = dns.command('rm').description('Remove a DNS zone').argument('<zone>');
   remove.option('--delete-records', 'Also delete the records that Shoal has created at the provider');
   handle(withConfirmFlags(remove), removeZone);
 }
@@ -58,7 +58,7 @@ function zoneIn(args: readonly string[]): string {
 function printZone(session: Session, zone: DnsZone): void {
   const { name, provider, nameServers, addresses, records } = zone;
   const fields = [
-    ['zone', name],
+    ['DNS zone', name],
     ['served by', zone.rfc2136 ? `${zone.rfc2136.server} (rfc2136, key ${zone.rfc2136.keyName})` : provider],
     ...nameServers.map((each) => ['name server', `${each.name} on ${each.hostName} (${each.state})`] as const),
     ['addresses', addresses.join(', ')],
@@ -70,7 +70,7 @@ function printZone(session: Session, zone: DnsZone): void {
     'These records must exist in the parent zone, at your registrar or DNS provider:',
     ...tableLines(recordColumns, records, session.paint),
     '',
-    `For a name outside the zone, create a CNAME record with the target ${name}.`,
+    `For a name outside the DNS zone, create a CNAME record with the target ${name}.`,
     'A bare domain such as example.com cannot have a CNAME. Let Shoal update its records with: shoal dns connect ZONE',
     '',
   ]);
@@ -108,7 +108,9 @@ async function serveZone(
   if (domain !== undefined && `.${domain}`.endsWith(`.${zone}`))
     session.info(`routes without a name are served as APP-STACK.${domain}`);
   else if (domain !== undefined)
-    session.info(`the ingress domain ${domain} is outside the zone; create the record: *.${domain}. CNAME ${zone}.`);
+    session.info(
+      `the ingress domain ${domain} is outside the DNS zone; create the record: *.${domain}. CNAME ${zone}.`,
+    );
   if (checked.state === 'failing') session.suggest(`when the records exist: shoal dns check ${zone}`);
 }
 
@@ -136,7 +138,7 @@ async function listZones(session: Session): Promise<void> {
   const zones = await (await session.api()).list('listDnsZones');
   session.table<DnsZone>(
     [
-      { title: 'ZONE', cell: ({ name }) => name },
+      { title: 'DNS ZONE', cell: ({ name }) => name },
       {
         title: 'SERVED BY',
         cell: (zone) => zone.nameServers.map(({ hostName }) => hostName).join(', ') || zone.provider,
@@ -162,7 +164,7 @@ async function removeZone(
   const found = (await api.list('listDnsZones')).find(({ name }) => name === zone);
   const { deleteRecords } = flags;
   if (deleteRecords && found?.provider === 'mesh')
-    throw usageError('--delete-records is only for a zone at a provider');
+    throw usageError('--delete-records is only for a DNS zone at a provider');
   const atProvider = deleteRecords
     ? `The records that Shoal has created in ${zone} are deleted, so their names stop resolving.`
     : `The records of ${zone} stay at the provider, and no longer follow the hosts. --delete-records deletes them.`;
@@ -177,6 +179,6 @@ async function removeZone(
     isTransfer: true,
   });
   session.done(
-    `zone ${zone} removed${found?.provider === 'mesh' ? '; delete its records in the parent zone' : deleteRecords ? ', with its records' : '; its records stay at the provider'}`,
+    `DNS zone ${zone} removed${found?.provider === 'mesh' ? '; delete its records in the parent zone' : deleteRecords ? ', with its records' : '; its records stay at the provider'}`,
   );
 }

@@ -123,7 +123,7 @@ async function setIngress(session: Session, flags: IngressFlags): Promise<void> 
   session.done('ingress updated', ingress);
   warnIfUnserved(session, ingress);
   if (typeof domain !== 'string') return;
-  const zones = (await api.list('listDnsZones').catch(ignoreRefusal)) ?? [];
-  if (zones.some(({ name }) => `.${ingress.domain}`.endsWith(`.${name}`))) return;
+  const dnsZones = (await api.list('listDnsZones').catch(ignoreRefusal)) ?? [];
+  if (dnsZones.some(({ name }) => `.${ingress.domain}`.endsWith(`.${name}`))) return;
   session.suggest(`point *.${ingress.domain} at the ingress hosts, or run: shoal dns serve ${ingress.domain}`);
 }

@@ -16,7 +16,7 @@ import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts'
 import { isCurrent, readVolume, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
 import { isLeftBehind } from '../../../storage/volumes/core/left-behind.ts';
 import { consoleRecord } from '../../../traffic/certificates/records.ts';
-import { zoneOf } from '../../../traffic/dns/core/zones.ts';
+import { dnsZoneOf } from '../../../traffic/dns/core/zones.ts';
 import { displacingReplicas } from '../../../workloads/apps/core/deploy/displacing.ts';
 import { refusalMessage } from '../../../workloads/apps/core/messages.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
@@ -64,7 +64,7 @@ export async function buildReport(
   if (selected.length === 0)
     unfinished.push(itemOf('ingress', 'ingress', blocked(msg('offsite-restore.no-ingress-host'))));
   const addresses = selected.flatMap(({ address }) => address ?? []);
-  const zones = platform.dnsZones.list().filter(({ provider }) => provider === 'mesh');
+  const dnsZones = platform.dnsZones.list().filter(({ provider }) => provider === 'mesh');
   const awaited = offsiteRestore.units().flatMap((unit) => unit.filter((copy) => copy.awaited?.source));
   return {
     backupId,
@@ -74,8 +74,8 @@ export async function buildReport(
     isPaused: outsidePauseOf(records) !== undefined,
     notes,
     unfinished,
-    dns: [...names].sort().flatMap((name) => (zoneOf(zones, name) ? [] : { name, addresses })),
-    delegation: zones.flatMap((zone) => zone.records),
+    dns: [...names].sort().flatMap((name) => (dnsZoneOf(dnsZones, name) ? [] : { name, addresses })),
+    delegation: dnsZones.flatMap((dnsZone) => dnsZone.records),
   };
 }
 

@@ -61,7 +61,7 @@ function dependentsOf(outages: ReadonlyMap<string, Outage>, { dependents }: Mesh
 }
 
 function nameFindings(route: PublicName, outages: ReadonlyMap<string, Outage>, scenario: Scenario): Finding[] {
-  const { name, stack, apps, fallbackApp, targets, needsIngress, zone } = route;
+  const { name, stack, apps, fallbackApp, targets, needsIngress, dnsZone } = route;
   const { lost, survivors, losesIngress } = scenario;
   const findings: Finding[] = [];
   const base = { kind: 'name', stack, subject: name } as const;
@@ -76,14 +76,14 @@ function nameFindings(route: PublicName, outages: ReadonlyMap<string, Outage>, s
   const dark = { ...base, severity: 'critical', until: 'host-returns' } as const;
   if (needsIngress && losesIngress)
     findings.push({ ...dark, message: msg('whatif.name-no-ingress', { name }), remedy: remedies.allIngressHosts });
-  if (zone !== undefined && zone.nameServers.length > 0) {
-    if (survivors.some(({ id }) => zone.nameServers.includes(id))) return findings;
-    const message = msg('whatif.name-no-name-server', { name, zone: zone.name });
-    return [...findings, { ...dark, message, remedy: remedies.addNameServer(zone.name) }];
+  if (dnsZone !== undefined && dnsZone.nameServers.length > 0) {
+    if (survivors.some(({ id }) => dnsZone.nameServers.includes(id))) return findings;
+    const message = msg('whatif.name-no-name-server', { name, zone: dnsZone.name });
+    return [...findings, { ...dark, message, remedy: remedies.addNameServer(dnsZone.name) }];
   }
   // The records at a provider change only while the mesh has a majority.
-  if (zone !== undefined && scenario.hasMajority) return findings;
-  const remedy = zone === undefined ? remedies.dnsRemedy(route) : remedies.addMembers;
+  if (dnsZone !== undefined && scenario.hasMajority) return findings;
+  const remedy = dnsZone === undefined ? remedies.dnsRemedy(route) : remedies.addMembers;
   const count = targets.filter((hostIds) => hostIds.length > 0 && hostIds.every((hostId) => lost.has(hostId))).length;
   if (count === 0) return findings;
   const isServing = (hostId: HostId) =>

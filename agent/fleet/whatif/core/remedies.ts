@@ -40,9 +40,9 @@ export const uncordon = ({ name, drainedBy }: LiveHost): Remedy => ({
 export const updateStandby = (volume: string): Remedy => ({ text: msg('whatif.update-standby', { volume }) });
 
 /** The remedy for every name whose DNS records lead to a lost host. */
-export function dnsRemedy({ name: route, suggestedZone }: PublicName): Remedy {
-  if (suggestedZone === undefined) return { text: msg('whatif.dns-provider') };
-  const [{ name: zone, isServed }, [name = route]] = [suggestedZone, route.split('/')];
+export function dnsRemedy({ name: route, suggestedDnsZone }: PublicName): Remedy {
+  if (suggestedDnsZone === undefined) return { text: msg('whatif.dns-provider') };
+  const [{ name: zone, isServed }, [name = route]] = [suggestedDnsZone, route.split('/')];
   if (isWithin(name, zone)) return { text: msg('whatif.dns-delegate', { zone }), command: `shoal dns serve ${zone}` };
   return isServed
     ? { text: msg('whatif.dns-cname', { name, zone }) }

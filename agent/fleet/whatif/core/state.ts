@@ -97,10 +97,10 @@ export interface PublicName {
   readonly needsIngress: boolean;
   /** For each of its addresses in DNS, the hosts that are up and can have it. Only a floating address has several. */
   readonly targets: readonly (readonly HostId[])[];
-  /** The zone that keeps lost hosts out of its answers, directly or through a CNAME. Without name servers, a provider answers. */
-  readonly zone?: { readonly name: string; readonly nameServers: readonly HostId[] } | undefined;
-  /** The zone that could do so. `isServed` says whether the mesh already serves it. A bare domain has none. */
-  readonly suggestedZone?: { readonly name: string; readonly isServed: boolean } | undefined;
+  /** The DNS zone that keeps lost hosts out of its answers, directly or through a CNAME. Without name servers, a provider answers. */
+  readonly dnsZone?: { readonly name: string; readonly nameServers: readonly HostId[] } | undefined;
+  /** The DNS zone that could do so. `isServed` says whether the mesh already serves it. A bare domain has none. */
+  readonly suggestedDnsZone?: { readonly name: string; readonly isServed: boolean } | undefined;
 }
 
 /** A copy of everything that decides what the loss of hosts would do. */

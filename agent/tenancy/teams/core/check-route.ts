@@ -4,7 +4,7 @@ import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
 import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 import { wildcardOf } from '../../../traffic/certificates/core/names.ts';
-import { refuseNameInZone } from '../../../traffic/dns/core/name-claims.ts';
+import { refuseNameInDnsZone } from '../../../traffic/dns/core/name-claims.ts';
 import { routeIdOf } from '../../../traffic/ingress/core/route-decisions.ts';
 import { assignAddress, hostPortOf, nameOf, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
 import { isPortForward, normalizeAddress, validateRoute } from '../../../traffic/ingress/core/route-validation.ts';
@@ -48,5 +48,7 @@ export function refuseRoute(view: CatalogView, command: CommandOf<'route.put'>, 
     .some(({ value }) => value.team !== team && [value.name, wildcardOf(value.name)].includes(name));
   const foreignNames = foreign.flatMap((each) => nameOf(each, domain) ?? []);
   if (coversForeignDomain || foreignNames.includes(name)) return taken('/host', name);
-  return owned && refuseNameInZone(view, { name, team, ownedDomain: owned.name, ingressDomain: domain, foreignNames });
+  return (
+    owned && refuseNameInDnsZone(view, { name, team, ownedDomain: owned.name, ingressDomain: domain, foreignNames })
+  );
 }

@@ -21,7 +21,7 @@ export const keyPurposes = {
 } as const;
 
 /** A DNS zone in which the mesh can publish challenges. */
-export interface ChallengeZone {
+export interface ChallengeDnsZone {
   readonly name: string;
   readonly updatedAt: string;
 }
@@ -30,9 +30,9 @@ export interface ChallengeZone {
 export interface Inventory {
   readonly view: CatalogView;
   readonly nowMs: number;
-  /** The names that routes serve, the console's name, and the wildcard of the ingress domain if the mesh has a zone. */
+  /** The names that routes serve, the console's name, and the wildcard of the ingress domain if the mesh has a DNS zone. */
   readonly names: ReadonlySet<string>;
-  readonly zones: readonly ChallengeZone[];
+  readonly dnsZones: readonly ChallengeDnsZone[];
   readonly authority: AuthorityRecord | undefined;
   /** Undefined unless ACME is enabled. */
   readonly acme: AcmeRecord | undefined;
@@ -46,7 +46,7 @@ export function readInventory(
   view: CatalogView,
   names: ReadonlySet<string>,
   nowMs: number,
-  zones: readonly ChallengeZone[] = [],
+  dnsZones: readonly ChallengeDnsZone[] = [],
 ): Inventory {
   const acme = view.get(acmeRecord.key());
   const uploads = view
@@ -58,7 +58,7 @@ export function readInventory(
     view,
     nowMs,
     names,
-    zones,
+    dnsZones,
     authority: authoritiesOf(view)[0],
     acme: acme?.isEnabled ? acme : undefined,
     uploads,
@@ -97,7 +97,7 @@ export function automaticFor(inventory: Inventory, name: string): IssuedRecord |
   const own = issuedFor(inventory, name);
   const wildcard = inventory.view.get(issuedRecords.key('acme', wildcardOf(name)));
   if (wildcard === undefined || isExpired(wildcard, inventory.nowMs)) return own;
-  const isRenewed = inventory.names.has(wildcard.name) && inventory.zones.length > 0;
+  const isRenewed = inventory.names.has(wildcard.name) && inventory.dnsZones.length > 0;
   return isRenewed || own?.source !== 'acme' || isExpired(own, inventory.nowMs) ? wildcard : own;
 }
 

@@ -6,7 +6,7 @@ import type {
 } from '../../../../protocol/schemas/traffic/certificate.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import { issuedRecords, orderRecords } from '../records.ts';
-import { type ChallengeZone, type Inventory, isExpired, uploadFor } from './inventory.ts';
+import { type ChallengeDnsZone, type Inventory, isExpired, uploadFor } from './inventory.ts';
 import { baseNameOf, isPublicName, isWildcard, wildcardOf } from './names.ts';
 
 const HOUR_MS = 3_600_000;
@@ -35,9 +35,9 @@ const isCurrent = (issued: IssuedRecord | undefined, issuedBy: string | undefine
 export const needsMeshCertificate = ({ view, names, authority, nowMs }: Inventory, name: string): boolean =>
   names.has(name) && !isCurrent(view.get(issuedRecords.key('mesh-ca', name)), authority?.id, nowMs);
 
-/** Returns a zone that contains a name. */
-export const zoneOf = ({ zones }: Inventory, name: string): ChallengeZone | undefined =>
-  zones.find((zone) => `.${baseNameOf(name)}`.endsWith(`.${zone.name}`));
+/** Returns a DNS zone that contains a name. */
+export const dnsZoneOf = ({ dnsZones }: Inventory, name: string): ChallengeDnsZone | undefined =>
+  dnsZones.find((dnsZone) => `.${baseNameOf(name)}`.endsWith(`.${dnsZone.name}`));
 
 /** Checks whether a name needs no order of its own, because a wildcard covers it or is about to. */
 export function sharesWildcard(inventory: Inventory, name: string): boolean {
@@ -48,14 +48,14 @@ export function sharesWildcard(inventory: Inventory, name: string): boolean {
   if (isIssued && inventory.nowMs < Math.max(renewAtMs(issued), Date.parse(issued.notAfter) - HANDOVER_MS)) return true;
   const order = orderOf(inventory, wildcard);
   const hasFailed = order !== undefined && (order.detail !== '' || order.attempts > 1);
-  // Outside a zone, the wildcard waits for a CNAME that may never come.
-  return !hasFailed && zoneOf(inventory, wildcard) !== undefined;
+  // Outside a DNS zone, the wildcard waits for a CNAME that may never come.
+  return !hasFailed && dnsZoneOf(inventory, wildcard) !== undefined;
 }
 
 /**
  * Returns the challenges of one attempt. The second is tried if the first fails. A name keeps the challenge that worked last time.
  *
- * @param dns whether the name has a zone to write to, and whether that zone looks reachable for the CA
+ * @param dns whether the name has a DNS zone to write to, and whether that DNS zone looks reachable for the CA
  */
 export function challengesFor(inventory: Inventory, name: string, dns: 'none' | 'doubtful' | 'ready'): ChallengeType[] {
   if (isWildcard(name)) return dns === 'none' ? [] : ['dns-01'];
@@ -70,7 +70,7 @@ export function challengesFor(inventory: Inventory, name: string, dns: 'none' | 
 export function usesAcme(inventory: Inventory, name: string): boolean {
   const { acme, names, nowMs } = inventory;
   if (acme === undefined || !names.has(name) || !isPublicName(name, acme.directory)) return false;
-  if (isWildcard(name) ? inventory.zones.length === 0 : sharesWildcard(inventory, name)) return false;
+  if (isWildcard(name) ? inventory.dnsZones.length === 0 : sharesWildcard(inventory, name)) return false;
   const upload = uploadFor(inventory, name);
   return upload === undefined || isExpired(upload, nowMs + HANDOVER_MS);
 }
@@ -80,9 +80,9 @@ export const needsAcmeCertificate = (inventory: Inventory, name: string): boolea
   usesAcme(inventory, name) &&
   !isCurrent(inventory.view.get(issuedRecords.key('acme', name)), inventory.acme?.directory, inventory.nowMs);
 
-/** Returns when the ACME settings or a zone last changed. Any zone counts, because a CNAME may lead to it. */
-export const settingsAtOf = ({ zones }: Inventory, acme: AcmeRecord): string =>
-  new Date(Math.max(...[acme, ...zones].map(({ updatedAt }) => Date.parse(updatedAt)))).toISOString();
+/** Returns when the ACME settings or a DNS zone last changed. Any DNS zone counts, because a CNAME may lead to it. */
+export const settingsAtOf = ({ dnsZones }: Inventory, acme: AcmeRecord): string =>
+  new Date(Math.max(...[acme, ...dnsZones].map(({ updatedAt }) => Date.parse(updatedAt)))).toISOString();
 
 /** Returns the earlier attempts for a name. Attempts with older settings do not count. */
 export function orderOf(inventory: Inventory, name: string): OrderRecord | undefined {

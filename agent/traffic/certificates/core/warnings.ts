@@ -2,7 +2,7 @@ import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/me
 import { type CertificateWarning, certificateLimits } from '../../../../protocol/schemas/traffic/certificate.ts';
 import { automaticFor, type Inventory, isExpired, uploadFor } from './inventory.ts';
 import { baseNameOf, isPublicName, isWildcard, wildcardOf } from './names.ts';
-import { orderOf, renewAtMs, sharesWildcard, zoneOf } from './renewal.ts';
+import { dnsZoneOf, orderOf, renewAtMs, sharesWildcard } from './renewal.ts';
 
 /** A renewal that is due has started by then. */
 const OVERDUE_MS = 3_600_000;
@@ -10,10 +10,10 @@ const OVERDUE_MS = 3_600_000;
 /** Returns why ACME does not order a name, although it is enabled. */
 export function whyNotOrdered(inventory: Inventory, name: string): Message | undefined {
   if (!isPublicName(name, inventory.acme?.directory)) return msg('certificates.private-name');
-  if (!isWildcard(name) || zoneOf(inventory, name) || orderOf(inventory, name)) return undefined;
-  const [domain, zone] = [baseNameOf(name), inventory.zones[0]?.name];
-  if (zone === undefined) return msg('certificates.wildcard-needs-zone', { domain });
-  return msg('certificates.wildcard-needs-cname', { domain, zone });
+  if (!isWildcard(name) || dnsZoneOf(inventory, name) || orderOf(inventory, name)) return undefined;
+  const [domain, dnsZone] = [baseNameOf(name), inventory.dnsZones[0]?.name];
+  if (dnsZone === undefined) return msg('certificates.wildcard-needs-dns-zone', { domain });
+  return msg('certificates.wildcard-needs-cname', { domain, dnsZone });
 }
 
 /** Returns why a name has no trusted certificate, or is about to lose it. The name does not need to have a route yet. */
@@ -28,7 +28,7 @@ export function warningOf(inventory: Inventory, name: string): CertificateWarnin
   const order = orderOf(inventory, sharesWildcard(inventory, name) ? wildcardOf(name) : name);
   const reason = order?.detail ? fromDetail(order) : undefined;
   if (served?.source === 'acme' && !isExpired(served, inventory.nowMs)) {
-    // A wildcard that has lost its zone or its CNAME makes no attempt, so no order has the reason.
+    // A wildcard that has lost its DNS zone or its CNAME makes no attempt, so no order has the reason.
     const isOverdue = isWildcard(name) && inventory.acme && inventory.nowMs > renewAtMs(served) + OVERDUE_MS;
     const cause = reason ?? (isOverdue ? whyNotOrdered(inventory, name) : undefined);
     const { notAfter } = served;

@@ -10,7 +10,7 @@ const DEFAULT_COUNT = 3;
 export interface Candidate extends DnsHost {
   readonly hasPublicAddress: boolean;
   readonly hasNetworkService: boolean;
-  /** Whether a container publishes port 53. Its team would answer for the zone, and could get certificates for all names. */
+  /** Whether a container publishes port 53. Its team would answer for the DNS zone, and could get certificates for all names. */
   readonly isPortTaken: boolean;
 }
 
@@ -36,7 +36,7 @@ function whyUnsuitable({
   return addresses.length > 0 && hasNetworkService ? undefined : msg('dns.host-unsuitable', { host });
 }
 
-/** Keeps the current hosts, also those that are down, and fills each vacancy from the least used failure zone. */
+/** Keeps the current hosts, also those that are down, and fills each vacancy from the least used zone. */
 function chooseHosts({ hosts, current }: Input): Choice[] | Refused {
   const chosen = current.flatMap(({ hostId }) => hosts.filter((host) => host.hostId === hostId && !host.isBehindNat));
   const usable = hosts.filter(
@@ -71,7 +71,7 @@ function findHosts({ hosts, current, nameServers = [] }: Input): Choice[] | Refu
 }
 
 /**
- * Returns the name servers of a zone, sorted by name. A host keeps its name, and a replacement takes over a vacant one, so that few
+ * Returns the name servers of a DNS zone, sorted by name. A host keeps its name, and a replacement takes over a vacant one, so that few
  * records change at the registrar.
  */
 export function chooseNameServers(input: Input): NameServerRecord[] | Refused {

@@ -3,7 +3,7 @@ import type { DnsChallengeRecord, DnsZoneRecord } from '../../../../protocol/sch
 import type { PublicDns } from '../../network/core/public-dns.ts';
 import { describeNameServers } from './delegation.ts';
 import { type DnsHost, offeredHosts } from './wanted-addresses.ts';
-import { zoneOf } from './zones.ts';
+import { dnsZoneOf } from './zones.ts';
 
 interface Input {
   readonly self: HostId;
@@ -28,7 +28,7 @@ export function desiredPublicDns({ self, zones, hosts, challenges, served, unrep
         return state === 'removed' ? [] : (known ?? { name, addresses });
       }),
       names: [zone.name, `*.${zone.name}`],
-      texts: challenges.filter(({ name }) => zoneOf(zones, name) === zone),
+      texts: challenges.filter(({ name }) => dnsZoneOf(zones, name) === zone),
     })),
     ingressHosts: hosts.flatMap(({ hostId, isLeaving }) => {
       if (served !== undefined && unreported.has(hostId))

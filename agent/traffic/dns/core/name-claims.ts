@@ -2,13 +2,13 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 import { wildcardOf } from '../../certificates/core/names.ts';
 import { normalizeName } from '../../ingress/core/route-validation.ts';
-import { isWithin, nameServersOf, readZones, zoneOf } from './zones.ts';
+import { dnsZoneOf, isWithin, nameServersOf, readDnsZones } from './zones.ts';
 
 /** Refuses a route for the name of a name server, which leads to one host only. This also binds mesh admins. */
 export function refuseReservedName(view: CatalogView, host: string | undefined): Refused | undefined {
   if (host === undefined) return undefined;
   const name = normalizeName(host);
-  const isReserved = readZones(view).some((zone) => nameServersOf(zone).some((server) => server.name === name));
+  const isReserved = readDnsZones(view).some((zone) => nameServersOf(zone).some((server) => server.name === name));
   return isReserved ? refuseField('conflict', '/host', msg('dns.name-reserved', { name })) : undefined;
 }
 
@@ -26,9 +26,9 @@ interface NameClaim {
  * Refuses a team's name in a zone. Every name there resolves and can get a trusted certificate, so a domain above the zone does not
  * reach into it, and a wildcard must not cover the present or generated names of others.
  */
-export function refuseNameInZone(view: CatalogView, claim: NameClaim): Refused | undefined {
+export function refuseNameInDnsZone(view: CatalogView, claim: NameClaim): Refused | undefined {
   const { name, team, ownedDomain, ingressDomain, foreignNames } = claim;
-  const zone = zoneOf(readZones(view), name)?.name;
+  const zone = dnsZoneOf(readDnsZones(view), name)?.name;
   if (zone === undefined) return undefined;
   if (name === `*.${ingressDomain}` || foreignNames.some((other) => wildcardOf(other) === name))
     return refuseField('forbidden', '/host', msg('dns.wildcard-shared', { name }));

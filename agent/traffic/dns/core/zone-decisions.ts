@@ -16,7 +16,7 @@ import type { Context } from '../../../foundation/lib/core/context.ts';
 import { setIngress } from '../../ingress/core/route-decisions.ts';
 import { nameOf, type RouteTable, readRouteTable } from '../../ingress/core/route-table.ts';
 import { dnsZoneRecords } from '../records.ts';
-import { isWithin, nameServersOf, readZones } from './zones.ts';
+import { isWithin, nameServersOf, readDnsZones } from './zones.ts';
 
 type Serve = CommandOf<'dns-zone.serve'>;
 
@@ -60,7 +60,7 @@ export function serveZone(command: Serve, view: CatalogView, context: Context): 
     provider.type === 'mesh'
       ? other !== name && (isWithin(other, name) || isWithin(name, other))
       : isWithin(other, name);
-  const refused = refuseZone(name, readZones(view), overlaps) ?? refuseServers(command, table);
+  const refused = refuseZone(name, readDnsZones(view), overlaps) ?? refuseServers(command, table);
   if (refused !== undefined) return refused;
   const key = dnsZoneRecords.key(name);
   const before = view.get(key);

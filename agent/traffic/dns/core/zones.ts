@@ -5,7 +5,7 @@ import { nameOf, type RouteTable } from '../../ingress/core/route-table.ts';
 import { dnsCheckRecords, dnsZoneRecords } from '../records.ts';
 
 /** Returns all zones, sorted by name. */
-export const readZones = (view: CatalogView): DnsZoneRecord[] =>
+export const readDnsZones = (view: CatalogView): DnsZoneRecord[] =>
   view.list(dnsZoneRecords.prefix()).map(({ value }) => value);
 
 /** Returns the name servers of a zone, or none unless the mesh answers for it. */
@@ -22,7 +22,7 @@ export function lastCheckOf(view: CatalogView, { name, updatedAt }: DnsZoneRecor
 export const isWithin = (name: string, domain: string): boolean => name === domain || name.endsWith(`.${domain}`);
 
 /** Returns the most specific zone that contains a name. The name may be a wildcard. */
-export const zoneOf = <Zone extends { readonly name: string }>(
+export const dnsZoneOf = <Zone extends { readonly name: string }>(
   zones: readonly Zone[],
   name: string,
 ): Zone | undefined =>
@@ -36,6 +36,6 @@ export function wantedNames(
 ): string[] {
   const names = served.flatMap((route) => (route.host === undefined ? [] : (nameOf(route, domain) ?? [])));
   return [...new Set([...(domain === undefined ? [] : [`*.${domain}`]), ...names])]
-    .filter((name) => zoneOf(zones, name)?.name === zone)
+    .filter((name) => dnsZoneOf(zones, name)?.name === zone)
     .sort();
 }

@@ -9,7 +9,7 @@ import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts'
 import type { HostsServices } from '../../../foundation/hosts/index.ts';
 import { pause } from '../../../foundation/lib/pause.ts';
 import { warning } from '../core/delegation.ts';
-import { readZones, zoneOf } from '../core/zones.ts';
+import { dnsZoneOf, readDnsZones } from '../core/zones.ts';
 import { dnsSyncRecords, dnsZoneRecords } from '../records.ts';
 import { applyChanges } from './apply-changes.ts';
 import { refuseConnection, refuseRequest } from './core/connect-zone.ts';
@@ -57,7 +57,7 @@ export function createProviderZones({ cipher, clock, dnsProvider, meshId, view, 
       request: DnsConnectRequest,
       signal: AbortSignal,
     ): Promise<CommandOf<'dns-zone.connect'>> {
-      const refused = refuseConnection(zone, readZones(catalog)) ?? refuseRequest(request);
+      const refused = refuseConnection(zone, readDnsZones(catalog)) ?? refuseRequest(request);
       if (refused) throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors: refused.fieldErrors });
       const { type, server = '', keyName = '', algorithm = 'hmac-sha256', secret, takeOverFrom } = request;
       const settings = type === 'rfc2136' ? { type, server, keyName, algorithm } : { type };
@@ -80,11 +80,11 @@ export function createProviderZones({ cipher, clock, dnsProvider, meshId, view, 
 
     /** Deletes the records that this mesh has created in a zone. */
     async deleteRecords(zone: string, signal: AbortSignal): Promise<void> {
-      const zones = readZones(catalog);
+      const zones = readDnsZones(catalog);
       const provider = zones.find(({ name }) => name === zone)?.provider;
       if (provider === undefined || provider.type === 'mesh') return;
       if (!view.conditions().majority) throw new ShoalError('not-ready', msg('dns-sync.no-majority'));
-      const isInZone = (name: string) => zoneOf(zones, name)?.name === zone;
+      const isInZone = (name: string) => dnsZoneOf(zones, name)?.name === zone;
       await write(accessOf(cipher, zone, provider), { zone, challenges: [] }, isInZone, signal);
     },
 

@@ -12,7 +12,7 @@ import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import type { IngressServices } from '../../ingress/index.ts';
 import { type DnsHost, wantedAddresses } from '../core/wanted-addresses.ts';
-import { readZones, zoneOf } from '../core/zones.ts';
+import { dnsZoneOf, readDnsZones } from '../core/zones.ts';
 import { dnsChallengeRecords, dnsSyncRecords, dnsZoneRecords } from '../records.ts';
 import { applyChanges } from './apply-changes.ts';
 import { type NameChange, type NameProblem, planChanges, type WantedZone } from './core/plan-changes.ts';
@@ -58,7 +58,7 @@ export class ZoneSyncer {
     this.#deps = deps;
     const { catalog } = deps;
     const keys = () => [
-      ...readZones(catalogViewOf(catalog)).flatMap(({ name, provider }) => (provider.type === 'mesh' ? [] : name)),
+      ...readDnsZones(catalogViewOf(catalog)).flatMap(({ name, provider }) => (provider.type === 'mesh' ? [] : name)),
       ...catalog.keys(dnsSyncRecords.prefix()).map((key) => key.slice(dnsSyncRecords.prefix().length)),
     ];
     deps.controllers.define({
@@ -101,10 +101,10 @@ export class ZoneSyncer {
 
   #wantedOf(zone: string, { takeOverFrom }: ExternalProviderRecord): WantedZone {
     const { catalog, meshId, routeTable, hosts } = this.#deps;
-    const zones = readZones(catalogViewOf(catalog));
+    const zones = readDnsZones(catalogViewOf(catalog));
     const challenges = catalog
       .list(dnsChallengeRecords.prefix())
-      .flatMap(({ value }) => (zoneOf(zones, value.name)?.name === zone ? value : []))
+      .flatMap(({ value }) => (dnsZoneOf(zones, value.name)?.name === zone ? value : []))
       .slice(0, dnsSyncLimits.challenges);
     const names = publishedNames(zone, zones, routeTable(), challenges);
     return { zone, meshId, takeOverFrom, names, addresses: wantedAddresses(hosts()), challenges };
@@ -151,10 +151,10 @@ export class ZoneSyncer {
 
   /** Returns the unused names that are due for deletion, and since when each has been unused. */
   #unusedOf(zone: string, unused: readonly NameChange[], last: Attempt | undefined) {
-    const [zones, nowMs] = [readZones(catalogViewOf(this.#deps.catalog)), this.#deps.clock.monotonicMs()];
+    const [zones, nowMs] = [readDnsZones(catalogViewOf(this.#deps.catalog)), this.#deps.clock.monotonicMs()];
     // A late attempt means that this member has been without a majority, so the time starts again.
     const known = last !== undefined && nowMs < last.untilMs + RECHECK_MS / 2 ? last.unusedSinceMs : undefined;
-    const own = unused.filter(({ name }) => zoneOf(zones, name)?.name === zone);
+    const own = unused.filter(({ name }) => dnsZoneOf(zones, name)?.name === zone);
     const sinceMsOf = (name: string) => known?.get(name) ?? nowMs;
     return {
       due: own.filter(({ name }) => nowMs - sinceMsOf(name) >= UNUSED_MS),

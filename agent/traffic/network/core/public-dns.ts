@@ -3,12 +3,12 @@ import type { Message } from '../../../../protocol/messages/message.ts';
 
 /** What a name server of the mesh answers to the internet. Names are absolute, in lower case and without a final dot. */
 export interface PublicDns {
-  readonly zones: readonly PublicZone[];
+  readonly zones: readonly PublicDnsZone[];
   /** All ingress hosts, also those whose agent is down. The name server probes their proxies, and answers with those that serve. */
   readonly ingressHosts: readonly PublicIngressHost[];
 }
 
-export interface PublicZone {
+export interface PublicDnsZone {
   readonly name: string;
   /** The NS records. The first is also in the SOA record. The addresses are served if the name is inside a zone. */
   readonly nameServers: readonly { readonly name: string; readonly addresses: readonly string[] }[];

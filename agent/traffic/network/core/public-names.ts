@@ -1,5 +1,5 @@
 import { DNS_TTL_SECONDS } from '../../../../protocol/dns-ttl.ts';
-import type { PublicZone } from './public-dns.ts';
+import type { PublicDnsZone } from './public-dns.ts';
 
 /** How long resolvers may remember that a record is missing, and keep a challenge. A new route or challenge is then seen quickly. */
 const SHORT_TTL_S = 5;
@@ -14,10 +14,10 @@ export type PublicAnswer =
   | { readonly kind: 'refused' }
   | { readonly kind: 'records'; readonly records: readonly PublicRecord[] }
   /** `no-data` means that the name exists, or has names below it. Resolvers take `no-name` to cover those too (RFC 8020). */
-  | { readonly kind: 'no-data' | 'no-name'; readonly zone: string; readonly soa: PublicRecord };
+  | { readonly kind: 'no-data' | 'no-name'; readonly dnsZone: string; readonly soa: PublicRecord };
 
 /** There are no secondary servers, so only `minimum` has an effect. */
-const startOfAuthority = ({ name, nameServers }: PublicZone) => ({
+const startOfAuthority = ({ name, nameServers }: PublicDnsZone) => ({
   mname: nameServers[0]?.name ?? name,
   rname: `hostmaster.${name}`,
   serial: 1,
@@ -36,7 +36,7 @@ const addressRecord = (data: string, ttl: number): PublicRecord => ({
 /** Returns a name and all names above it, longest first. */
 const ancestry = (name: string): string[] => name.split('.').map((_, index, labels) => labels.slice(index).join('.'));
 
-/** The names of the public zones, indexed for queries. It knows nothing about containers. */
+/** The names of the public DNS zones, indexed for queries. It knows nothing about containers. */
 export class PublicNames {
   readonly #soas = new Map<string, PublicRecord>();
   readonly #records = new Map<string, PublicRecord[]>();
@@ -44,23 +44,23 @@ export class PublicNames {
   /** The names that have a record, or a name below them. */
   readonly #existing = new Set<string>();
 
-  constructor(zones: readonly PublicZone[]) {
+  constructor(dnsZones: readonly PublicDnsZone[]) {
     const add = (name: string, record: PublicRecord): void => {
       const known = this.#records.get(name) ?? [];
       if (!known.some(({ data }) => data === record.data)) this.#records.set(name, [...known, record]);
     };
-    for (const zone of zones) {
-      const soa = { type: 'SOA', ttl: SHORT_TTL_S, data: startOfAuthority(zone) } as const;
-      this.#soas.set(zone.name, soa);
-      add(zone.name, soa);
-      for (const { name, addresses } of zone.nameServers) {
-        add(zone.name, { type: 'NS', ttl: NAME_SERVER_TTL_S, data: name });
+    for (const dnsZone of dnsZones) {
+      const soa = { type: 'SOA', ttl: SHORT_TTL_S, data: startOfAuthority(dnsZone) } as const;
+      this.#soas.set(dnsZone.name, soa);
+      add(dnsZone.name, soa);
+      for (const { name, addresses } of dnsZone.nameServers) {
+        add(dnsZone.name, { type: 'NS', ttl: NAME_SERVER_TTL_S, data: name });
         for (const address of addresses) add(name, addressRecord(address, NAME_SERVER_TTL_S));
         // Neither a route nor a wildcard may add the ingress hosts to a name server's addresses.
         this.#records.set(name, this.#records.get(name) ?? []);
       }
-      for (const { name, value } of zone.texts) add(name, { type: 'TXT', ttl: SHORT_TTL_S, data: value });
-      for (const name of zone.names) this.#ingressNames.add(name);
+      for (const { name, value } of dnsZone.texts) add(name, { type: 'TXT', ttl: SHORT_TTL_S, data: value });
+      for (const name of dnsZone.names) this.#ingressNames.add(name);
     }
     for (const name of [...this.#records.keys(), ...this.#ingressNames].flatMap(ancestry)) this.#existing.add(name);
   }
@@ -74,8 +74,8 @@ export class PublicNames {
   answer(name: string, type: string, ingressAddresses: readonly string[]): PublicAnswer {
     const names = ancestry(name);
     const depth = names.findIndex((each) => this.#soas.has(each));
-    const zone = names[depth] ?? '';
-    const soa = this.#soas.get(zone);
+    const dnsZone = names[depth] ?? '';
+    const soa = this.#soas.get(dnsZone);
     if (soa === undefined || type === 'AXFR' || type === 'IXFR') return { kind: 'refused' };
     const own = this.#records.get(name);
     const isReserved = depth > 0 && own !== undefined;
@@ -90,6 +90,6 @@ export class PublicNames {
     const wanted = type === 'ANY' ? all[0]?.type : type;
     const records = all.filter((record) => record.type === wanted);
     if (records.length > 0) return { kind: 'records', records };
-    return { kind: isIngress || this.#existing.has(name) ? 'no-data' : 'no-name', zone, soa };
+    return { kind: isIngress || this.#existing.has(name) ? 'no-data' : 'no-name', dnsZone, soa };
   }
 }

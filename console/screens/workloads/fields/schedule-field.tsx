@@ -113,7 +113,7 @@ function PresetFields({ preset: { every, time, on }, onChange }: PresetProps) {
   );
 }
 
-export const timeZones = ['UTC', ...Intl.supportedValuesOf('timeZone').filter((zone) => zone !== 'UTC')];
+export const timeZones = ['UTC', ...Intl.supportedValuesOf('timeZone').filter((name) => name !== 'UTC')];
 
 export const TimeZoneField = (props: Omit<LinesProps, 'label'>) => (
   <TextField label={t('cron.timeZone')} placeholder="UTC" suggestions={timeZones} {...props} />

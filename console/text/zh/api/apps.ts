@@ -237,7 +237,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.field-duplicate-host-port': '主机端口 {port} 重复使用',
   'apps.field-duplicate-mount': '{path} 重复挂载',
   'apps.field-volume-at-root': '卷不能挂载到 /',
-  'apps.field-near-required': '不能用于 near，它只是偏好。如需限定区域，请使用约束',
+  'apps.field-near-required': '不能用于 near，它只是偏好。如需限定可用区，请使用约束',
   'apps.field-max-per-host-fixed-port': '必须为 1 或留空，因为固定的主机端口 {port} 只允许每台主机运行一个副本',
   'apps.field-networks-with-mode': '不能与网络模式 {mode} 同时使用；请删除其中之一',
   'apps.field-ports-with-mode': '网络模式 {mode} 下不能发布端口；请删除端口或该模式',

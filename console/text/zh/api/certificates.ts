@@ -40,9 +40,9 @@ export const certificates: Record<keyof typeof english, string> = {
   'certificates.challenge-not-offered': 'ACME 服务器不提供 {challengeType} 验证。',
   'certificates.caa-forbids': 'CAA 记录禁止此 CA 为 {name} 签发证书。请在该记录中允许此 CA。服务器报告：{reason}',
   'certificates.dns-challenge-failed':
-    'ACME 服务器无法验证 {name} 的 TXT 记录。请检查其区域是否已委派，以及名称服务器的 53 端口是否开放。服务器报告：{reason}',
-  'certificates.provider-failed': 'DNS 提供商未在 {zone} 中发布验证记录。{reason}',
-  'certificates.provider-not-updated': '没有成员更新该区域。更新需要多数主机在线。',
+    'ACME 服务器无法验证 {name} 的 TXT 记录。请检查其 DNS 区域是否已委派，以及名称服务器的 53 端口是否开放。服务器报告：{reason}',
+  'certificates.provider-failed': 'DNS 提供商未在 {dnsZone} 中发布验证记录。{reason}',
+  'certificates.provider-not-updated': '没有成员更新该 DNS 区域。更新需要多数主机在线。',
   'certificates.not-propagated': '以下名称服务器未返回 TXT 记录 {record}：{servers}。',
   'certificates.two-reasons': '{first} 另外：{second}',
   'certificates.challenge-failed':
@@ -54,8 +54,8 @@ export const certificates: Record<keyof typeof english, string> = {
   'certificates.acme-needed': '如需受信任的证书，请运行 `shoal cert acme enable --email ADDRESS`。',
   'certificates.private-name':
     '公共 CA 不为私有或保留域名签发证书。请使用公网域名，或让客户端信任 `shoal cert ca export` 的输出。',
-  'certificates.wildcard-needs-zone':
+  'certificates.wildcard-needs-dns-zone':
     '受信任的通配符证书需要一个 Shoal 可写入的 DNS 区域。请用 `shoal dns serve {domain}` 添加。',
   'certificates.wildcard-needs-cname':
-    '受信任的通配符证书需要一个 Shoal 可写入的 DNS 区域。请为 {domain} 添加区域，或确认 _acme-challenge.{domain} 是指向 _acme-challenge.{zone} 的 CNAME。',
+    '受信任的通配符证书需要一个 Shoal 可写入的 DNS 区域。请为 {domain} 添加 DNS 区域，或确认 _acme-challenge.{domain} 是指向 _acme-challenge.{dnsZone} 的 CNAME。',
 };

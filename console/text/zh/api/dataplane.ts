@@ -20,5 +20,5 @@ export const dataplane: Record<keyof typeof english, string> = {
   'dataplane.dns-down':
     '容器的 DNS 服务器无法监听 {address}:53（{reason}）。如果另一个 DNS 服务器监听了此主机的所有地址，请将其限制在所需的地址上。',
   'dataplane.public-dns-down':
-    '公共区域的域名服务器无法监听 {address} 的 53 端口（{reason}）。请停止另一个 DNS 服务器，或将其限制在其他地址上。可用以下命令查找：ss -lntup sport = :53',
+    '公共 DNS 区域的域名服务器无法监听 {address} 的 53 端口（{reason}）。请停止另一个 DNS 服务器，或将其限制在其他地址上。可用以下命令查找：ss -lntup sport = :53',
 };

@@ -6,7 +6,7 @@ export const dns: Record<keyof typeof english, string> = {
   'dns.domain-private': '{name} 已解析到本网格的私有地址，只有该网络内的客户端可以访问。',
   'dns.domain-missing': '{name} 还没有 DNS 记录。新记录通常几分钟内生效，但解析器可能需要一小时。',
   'dns.domain-managed':
-    'Shoal 在区域 {zone} 中管理 {name}，无需创建记录。该域名尚未解析到本网格。如果持续如此，请运行：shoal dns check {zone}',
+    'Shoal 在 DNS 区域 {zone} 中管理 {name}，无需创建记录。该域名尚未解析到本网格。如果持续如此，请运行：shoal dns check {zone}',
   'dns.domain-elsewhere': '{name} 解析到 {addresses}，而不是本网格。请在 DNS 服务商处替换其记录。',
   'dns.domain-stale': '{name} 还解析到 {addresses}，因此部分访客无法到达本网格。请删除这些记录。',
   'dns.domain-stale-ipv6':
@@ -21,19 +21,19 @@ export const dns: Record<keyof typeof english, string> = {
   'dns.zone-served': '设置 DNS 区域 {zone} 的名称服务器：{hosts}',
   'dns.zone-deleted': '删除 DNS 区域 {zone}',
   'dns.zone-problem': 'DNS 区域 {zone}：{problem}',
-  'dns.zone-not-found': 'DNS 区域 {zone} 不存在。列出所有区域：shoal dns ls',
+  'dns.zone-not-found': 'DNS 区域 {zone} 不存在。列出所有 DNS 区域：shoal dns ls',
   'dns.name-invalid': '“{name}”不是域名。请使用 apps.example.com 这样的名称，且不含通配符。',
   'dns.too-many-zones': '一个网格最多有 {max} 个 DNS 区域。请删除一个：shoal dns rm ZONE',
-  'dns.zone-overlaps': '{zone} 与网格已有的 DNS 区域 {other} 重叠。请使用该区域，或将其删除：shoal dns rm {other}',
+  'dns.zone-overlaps': '{zone} 与网格已有的 DNS 区域 {other} 重叠。请使用该 DNS 区域，或将其删除：shoal dns rm {other}',
   'dns.too-few-hosts':
-    '一个区域需要两台名称服务器，而合适的主机只有 {count} 台。名称服务器必须在线、未排空、不在 NAT 之后，且没有容器发布 53 端口。添加主机：shoal host add',
-  'dns.too-few-named': '一个区域至少需要两台名称服务器。请指定两台不同的主机。',
+    '一个 DNS 区域需要两台名称服务器，而合适的主机只有 {count} 台。名称服务器必须在线、未排空、不在 NAT 之后，且没有容器发布 53 端口。添加主机：shoal host add',
+  'dns.too-few-named': '一个 DNS 区域至少需要两台名称服务器。请指定两台不同的主机。',
   'dns.host-not-found': '没有唯一匹配“{host}”的主机。列出主机：shoal host ls',
   'dns.host-behind-nat': '{host} 位于 NAT 之后，解析器无法访问它。请选择其他主机。',
   'dns.host-port-taken': '{host} 上有容器发布了 53 端口，查询会被它接收。请选择其他主机。',
   'dns.host-unsuitable': '{host} 没有 IP 地址或其网络服务未运行，不能作为名称服务器。请选择其他主机。',
   'dns.server-repeated': '{name} 出现了两次。每台名称服务器都需要各自的主机和名称。',
-  'dns.server-name-used': '{name} 是某条路由或某个区域的名称。请为名称服务器指定其他名称。',
+  'dns.server-name-used': '{name} 是某条路由或某个 DNS 区域的名称。请为名称服务器指定其他名称。',
   'dns.name-reserved': '{name} 是名称服务器的名称。请选择其他名称。',
   'dns.zone-not-owned':
     '{name} 位于所有团队共用的 DNS 区域 {zone} 中。网格管理员可以将此名称分配给该团队：shoal team transfer domain {name} {team}',
@@ -45,7 +45,7 @@ export const dns: Record<keyof typeof english, string> = {
   'dns.record-missing': '{servers} 上缺少记录“{record}”。请创建它。',
   'dns.record-stale': '{servers} 上的记录“{record}”已过时。请删除它。',
   'dns.foreign-servers':
-    '{zone} 委派给了 {names}，而不是网格。替换这些 NS 记录会使该区域的其他记录（如 MX）全部失效。如果有这类记录，请改用子域名。',
+    '{zone} 委派给了 {names}，而不是网格。替换这些 NS 记录会使该 DNS 区域的其他记录（如 MX）全部失效。如果有这类记录，请改用子域名。',
   'dns.no-response':
     '名称服务器 {name}（{host}）在 {address} 上不响应 {from}。请在其防火墙中允许 UDP 和 TCP 53 端口，并确认其上的 shoal-network 服务正在运行。',
   'dns.not-authoritative':

@@ -1,6 +1,6 @@
 export const whatif = {
-  'whatif.host-or-zone': '请指定主机或区域，不能同时指定。',
-  'whatif.not-found': '没有主机匹配“{subject}”。列出主机及其区域：shoal host ls',
+  'whatif.host-or-zone': '请指定主机或可用区，不能同时指定。',
+  'whatif.not-found': '没有主机匹配“{subject}”。列出主机及其可用区：shoal host ls',
   'whatif.already-down': '{subject} 已经离线。查看受影响的内容：shoal status',
   'whatif.for-about': '约 {time}',
   'whatif.until-return': '直到主机恢复',
@@ -63,8 +63,8 @@ export const whatif = {
   'whatif.all-ingress': '让更多主机提供路由服务。',
   'whatif.name-no-name-server': '{name} 将无法访问，因为 {zone} 没有剩余的名称服务器',
   'whatif.dns-delegate': '将 {zone} 委派给网格，其名称服务器只返回正在提供服务的主机。',
-  'whatif.dns-serve': '让网格托管 {zone} 这样的区域，并将 {name} 设为指向它的 CNAME。',
-  'whatif.dns-cname': '将 {name} 的地址记录替换为指向 {zone} 的 CNAME，该区域由网格托管。',
+  'whatif.dns-serve': '让网格托管 {zone} 这样的 DNS 区域，并将 {name} 设为指向它的 CNAME。',
+  'whatif.dns-cname': '将 {name} 的地址记录替换为指向 {zone} 的 CNAME，该 DNS 区域由网格托管。',
   'whatif.dns-provider': '根域名不能使用 CNAME。请让 Shoal 通过 RFC 2136 或 Cloudflare 更新其记录，或使用负载均衡器。',
   'whatif.dns-name-servers': '请选择不会同时故障的名称服务器：shoal dns serve {zone} --name-server HOST',
 };

@@ -1,11 +1,11 @@
-import type { DelegatedZone } from '../../../../test/framework/delegated-zone.ts';
+import type { DelegatedDnsZone } from '../../../../test/framework/delegated-dns-zone.ts';
 import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import { runs, spread, table } from '../results.ts';
 
 // h3 loses power. The time runs from just before that until both other name servers answer without it, so it includes the power cut
 // itself and up to 0.2 s of polling. Resolvers may keep the address for another 30 s.
 
-export async function measureDnsPowerLoss(cluster: RealCluster, zone: DelegatedZone) {
+export async function measureDnsPowerLoss(cluster: RealCluster, zone: DelegatedDnsZone) {
   const all = cluster.hosts.map(({ ip }) => ip);
   const others = all.slice(0, 2);
   const timesS: number[] = [];

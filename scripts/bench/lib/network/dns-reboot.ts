@@ -1,11 +1,11 @@
-import type { DelegatedZone } from '../../../../test/framework/delegated-zone.ts';
+import type { DelegatedDnsZone } from '../../../../test/framework/delegated-dns-zone.ts';
 import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import { round, runs, table } from '../results.ts';
 
 // A visitor resolves through Unbound for every request, and never retries. Each host in turn is drained, loses power as soon as the
 // drain has ended, boots and is uncordoned. All are name servers too. A run ends when the host serves the visitor again.
 
-export async function measureDnsReboot(cluster: RealCluster, zone: DelegatedZone) {
+export async function measureDnsReboot(cluster: RealCluster, zone: DelegatedDnsZone) {
   using visitor = zone.visit();
   let drainMs = 0;
   const hosts = cluster.hosts.toReversed().slice(0, runs(3));

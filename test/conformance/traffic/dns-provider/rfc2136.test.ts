@@ -78,7 +78,7 @@ it('does not add to a name that was taken after the zone was read', async () => 
 
 it('explains a wrong key and a server that is down, without the secret', async () => {
   const wrong = { ...access, secret: Buffer.alloc(32).toString('base64') };
-  await expect(sync(rfc2136, wrong, {})).rejects.toThrow('refused to transfer the zone example.com');
+  await expect(sync(rfc2136, wrong, {})).rejects.toThrow('refused to transfer the DNS zone example.com');
   await expect(sync(rfc2136, { ...access, server: '127.0.0.1:1' }, {})).rejects.toThrow('cannot be reached');
   const broken = await sync(rfc2136, { ...access, secret: 'hid=den' }, {}).catch(String);
   expect(broken).toMatch(/^ShoalError/);

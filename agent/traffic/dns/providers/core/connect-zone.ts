@@ -12,7 +12,7 @@ import {
 } from '../../../../foundation/catalog/core/verdict.ts';
 import type { Context } from '../../../../foundation/lib/core/context.ts';
 import { refuseZone } from '../../core/zone-decisions.ts';
-import { isWithin, readZones } from '../../core/zones.ts';
+import { isWithin, readDnsZones } from '../../core/zones.ts';
 import { dnsZoneRecords } from '../../records.ts';
 import { splitServer } from './zone-text.ts';
 
@@ -41,5 +41,5 @@ export const refuseConnection = (zone: string, zones: readonly DnsZoneRecord[]):
 export function connectZone(command: CommandOf<'dns-zone.connect'>, view: CatalogView, context: Context): Verdict {
   const { zone: name, provider } = command;
   const value: DnsZoneRecord = { name, provider, updatedAt: timestamp(context) };
-  return refuseConnection(name, readZones(view)) ?? accept({}, { key: dnsZoneRecords.key(name), value });
+  return refuseConnection(name, readDnsZones(view)) ?? accept({}, { key: dnsZoneRecords.key(name), value });
 }

@@ -1,5 +1,5 @@
 import { nameOf, type RouteTable } from '../../../ingress/core/route-table.ts';
-import { wantedNames, zoneOf } from '../../core/zones.ts';
+import { dnsZoneOf, wantedNames } from '../../core/zones.ts';
 import { withParents } from './plan-changes.ts';
 
 /**
@@ -16,6 +16,6 @@ export function publishedNames(
   const parents = new Set([...names, ...challenges.map(({ name }) => name)].flatMap(withParents));
   const uncovered = table.served
     .flatMap((route) => nameOf(route, table.settings.domain) ?? [])
-    .filter((name) => parents.has(name) && zoneOf(zones, name)?.name === zone);
+    .filter((name) => parents.has(name) && dnsZoneOf(zones, name)?.name === zone);
   return [...new Set([...names, ...uncovered])];
 }

@@ -34,7 +34,7 @@ interface NameServerDeps {
   readonly controllers: Controllers;
 }
 
-/** The authoritative server of the public zones. It has no timer or socket while the state has none. */
+/** The authoritative server of the public DNS zones. It has no timer or socket while the state has none. */
 export class NameServer {
   readonly #deps: NameServerDeps;
   readonly #probes: Controller;
@@ -67,7 +67,7 @@ export class NameServer {
     };
   }
 
-  /** Serves the zones of these settings from now on. */
+  /** Serves the DNS zones of these settings from now on. */
   update(settings: HostSettings): void {
     const before = this.#settings?.publicDns;
     this.#settings = settings;
@@ -92,7 +92,7 @@ export class NameServer {
     const [failure] = (await this.#listeners?.sync(isOn ? outerAddresses(settings) : [])) ?? [];
     const problem =
       failure && msg('dataplane.public-dns-down', { address: failure[0], reason: messageOfError(failure[1]) });
-    if (problem && !this.#problem) log.warn({ problem: formatMessage(problem) }, 'cannot serve the public zones');
+    if (problem && !this.#problem) log.warn({ problem: formatMessage(problem) }, 'cannot serve the public DNS zones');
     this.#problem = problem;
     return { requeueAfterMs: isOn ? ADDRESSES_EVERY_MS : undefined };
   }

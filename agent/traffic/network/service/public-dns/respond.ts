@@ -89,7 +89,7 @@ export function respond(
           flags,
           chosen(answer.records).map((record) => encodeAt(HEADER_BYTES, record)),
         )
-      : encode(flags, [], [encodeAt(question.endOffset - answer.zone.length - 2, answer.soa)]);
+      : encode(flags, [], [encodeAt(question.endOffset - answer.dnsZone.length - 2, answer.soa)]);
   const limitBytes = Math.min(Math.max(edns?.udpPayloadSize ?? 0, UDP_BYTES), EDNS_BYTES);
   return channel === 'udp' && full.length > limitBytes ? encode(flags | dnsPacket.TRUNCATED_RESPONSE) : full;
 }

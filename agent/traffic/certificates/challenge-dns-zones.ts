@@ -1,9 +1,9 @@
 import type { Message } from '../../../protocol/messages/message.ts';
-import type { ChallengeZone } from './core/inventory.ts';
+import type { ChallengeDnsZone } from './core/inventory.ts';
 
 /** Where the TXT record of a DNS-01 challenge is written. */
 export interface ChallengeTarget {
-  readonly zone: string;
+  readonly dnsZone: string;
   /** The name of the TXT record, which starts with `_acme-challenge`. */
   readonly recordName: string;
   /** Why validation may fail. They never prevent an attempt, because the mesh may see another DNS than the CA does. */
@@ -17,9 +17,9 @@ export interface PublishedChallenge extends AsyncDisposable {
 }
 
 /** What the certificates module needs from the DNS zones of the mesh. */
-export interface ChallengeZones {
-  list(): readonly ChallengeZone[];
-  /** Returns undefined if the name is in no zone, and its `_acme-challenge` is not a CNAME into one. */
+export interface ChallengeDnsZones {
+  list(): readonly ChallengeDnsZone[];
+  /** Returns undefined if the name is in no DNS zone, and its `_acme-challenge` is not a CNAME into one. */
   locate(name: string): Promise<ChallengeTarget | undefined>;
   /**
    * Adds a TXT value next to any others, and waits up to 90 seconds for every live name server to answer with it.

@@ -16,7 +16,7 @@ export const RESOLVER = '127.0.0.1';
 const REGISTRAR = '127.0.0.2';
 
 /** A zone that a mesh serves, and a machine outside the mesh with Knot as the parent zone and Unbound as the visitors' resolver. */
-export class DelegatedZone implements Disposable {
+export class DelegatedDnsZone implements Disposable {
   readonly #enter: readonly string[];
   readonly #folder = mkdtempSync(join(tmpdir(), 'shoal-zone-'));
   readonly #children: ChildProcess[] = [];
@@ -26,14 +26,14 @@ export class DelegatedZone implements Disposable {
   }
 
   /** Makes all hosts name servers, so the cluster can have at most three. */
-  static async create(cluster: RealCluster): Promise<DelegatedZone> {
+  static async create(cluster: RealCluster): Promise<DelegatedDnsZone> {
     const h1 = cluster.host(1);
     await cluster.script('registry');
     await h1.api('PUT', '/v1/stack-records/site', { body: {} });
     await deployed(h1, 'site/web', { replicas: 2, spec: { health: { tcp: { port: 80 } } } });
     await h1.api('POST', `${pathOf('site/web')}/routes`, { body: { host: SITE, targetPort: 80 } });
     const { out, err } = await runInCluster(cluster, h1.name, ['shoal', 'dns', 'serve', ZONE]);
-    const zone = new DelegatedZone((await cluster.script('pid', 'registry')).trim());
+    const zone = new DelegatedDnsZone((await cluster.script('pid', 'registry')).trim());
     try {
       const all = cluster.hosts.map(({ ip }) => ip);
       for (const server of all) await zone.waitForAnswer(server, all);

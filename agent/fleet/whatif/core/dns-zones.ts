@@ -1,26 +1,30 @@
 import type { DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { isWithin, lastCheckOf, nameServersOf, zoneOf } from '../../../traffic/dns/core/zones.ts';
+import { dnsZoneOf, isWithin, lastCheckOf, nameServersOf } from '../../../traffic/dns/core/zones.ts';
 import type { PublicName } from './state.ts';
 
 /** Matches names such as example.com and example.co.uk. A wrong guess only changes the advice. */
 const BARE_DOMAIN = /^([^.]+\.)?((ac|co|com|edu|gov|net|org)\.[a-z]{2}|[^.]+)$/;
 
-/** Returns the zone that answers for a name, unless its last check found that it is not delegated. */
-export function coveringZone(view: CatalogView, zones: readonly DnsZoneRecord[], name: string): PublicName['zone'] {
-  const zone = zoneOf(zones, name);
-  if (zone === undefined || lastCheckOf(view, zone)?.isDelegated === false) return undefined;
-  return { name: zone.name, nameServers: nameServersOf(zone).map(({ hostId }) => hostId) };
+/** Returns the DNS zone that answers for a name, unless its last check found that it is not delegated. */
+export function coveringDnsZone(
+  view: CatalogView,
+  dnsZones: readonly DnsZoneRecord[],
+  name: string,
+): PublicName['dnsZone'] {
+  const dnsZone = dnsZoneOf(dnsZones, name);
+  if (dnsZone === undefined || lastCheckOf(view, dnsZone)?.isDelegated === false) return undefined;
+  return { name: dnsZone.name, nameServers: nameServersOf(dnsZone).map(({ hostId }) => hostId) };
 }
 
-/** Suggests a zone for a name: one that the mesh serves, else the ingress domain, else a new one beside the name. */
-export function suggestZone(
+/** Suggests a DNS zone for a name: one that the mesh serves, else the ingress domain, else a new one beside the name. */
+export function suggestDnsZone(
   name: string,
-  zones: readonly DnsZoneRecord[],
+  dnsZones: readonly DnsZoneRecord[],
   domain: string | undefined,
-): PublicName['suggestedZone'] {
-  const served = zones.filter(({ provider }) => provider.type === 'mesh');
-  const own = zoneOf(served, name);
+): PublicName['suggestedDnsZone'] {
+  const served = dnsZones.filter(({ provider }) => provider.type === 'mesh');
+  const own = dnsZoneOf(served, name);
   if (own !== undefined) return { name: own.name, isServed: true };
   if (BARE_DOMAIN.test(name)) return undefined;
   // Serving a bare domain would end its mail records.
