@@ -9,7 +9,7 @@ type Fields = Readonly<Record<string, unknown>>;
 const TRIES_MAX = 5;
 
 /** The route that reads what each editable route writes. */
-const readRoutes = { putApp: 'getApp', putCluster: 'getCluster', putStack: 'getStackRecord' } as const;
+const readRoutes = { putApp: 'getApp', putCluster: 'getCluster', setStack: 'getStack' } as const;
 
 /** Returns the fields of `after` that differ from `before`. */
 export const changesOf = <T extends object>(before: Fields, after: T): Partial<T> =>

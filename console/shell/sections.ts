@@ -58,7 +58,6 @@ const sections: readonly Section[] = [
       page('apps', 'nav.apps'),
       page('stacks', 'nav.stacks'),
       page('apps/secrets', 'secret.many', meshRoleOr('secret.set')),
-      page('apps/stacks', 'stack.many'),
     ],
     others: ['deploy', 'deploy-stack', 'templates', 'containers'],
   },

@@ -36,13 +36,12 @@ export const useFailingRoutes = () =>
 
 const stackTopics: readonly Topic[] = ['apps', 'operations', ...containerTopics];
 
+/** Loads all stacks, also those without a source. */
 export const useStacks = () => useList('listStacks', { topics: stackTopics, keyOf: nameOf });
 
 export const useStack = (stack: string) => useItem('getStack', { params: { stack }, topics: stackTopics });
 
 export const useAlerts = () => useList('listAlerts', { topics: ['apps'], pollMs: 10_000, keyOf: ({ id }) => id });
-
-export const useStackRecords = () => useList('listStackRecords', { topics: ['apps'], keyOf: nameOf });
 
 export const useStackDefaults = () => useItem('getStackDefaults', { topics: ['apps'] });
 

@@ -69,6 +69,7 @@ const en = {
   unlinkHint: '{target} loses {env} and the access that the link gives. The database keeps its data.',
   linkChanged: 'The link was changed',
   kept: 'These databases are kept with their data, and stay linked: {names}',
+  keptUnlinked: 'These databases are kept with their data, but are unlinked: {names}',
 };
 
 const zh: typeof en = {
@@ -136,6 +137,7 @@ const zh: typeof en = {
   unlinkHint: '{target} 将失去 {env} 以及关联所提供的访问权限。数据库会保留其数据。',
   linkChanged: '关联已更改',
   kept: '以下数据库及其数据会保留，并保持关联：{names}',
+  keptUnlinked: '以下数据库及其数据会保留，但会取消关联：{names}',
 };
 
 /** Works like `t`, for the screens of databases, which are not part of the first load. */

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { Stack, StackPart } from '../../../../protocol/schemas/stacks/stack.ts';
+import { isDeployedFromSource, othersToConfirm } from '../../../../protocol/stack-parts.ts';
 import { type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
@@ -34,7 +35,7 @@ async function removeStack(session: Session, flags: RemoveFlags, args: readonly 
   // Variables can be saved, and deleted, before the stack exists.
   const { item: found } = await api.find('getStack', { params: { stack } });
   const isCopy = (found?.fork ?? found?.preview) !== undefined;
-  const others = isCopy || sourceOnly ? [] : (found?.others ?? []).filter(({ kind }) => volumes || kind !== 'volume');
+  const others = found === undefined || sourceOnly ? [] : othersToConfirm(found, volumes === true);
   const losses = [...(await lossesOf(session, flags, stack, found)), ...othersLines(found, others)];
   if (losses.length > 0 || flags.confirm !== undefined) await confirm(session, flags, stack, losses.join('\n'));
   const links = isCopy ? [] : await fetchLinks(session, stack);
@@ -79,7 +80,7 @@ async function lossesOf(
 function othersLines(stack: Stack | undefined, others: readonly StackPart[]): string[] {
   if (stack === undefined || others.length === 0) return [];
   const list = others.map(({ kind, name }) => `  ${kind} ${stack.name}/${name}`);
-  if ((stack.operationId ?? stack.git) === undefined) return [`This removes what is in stack ${stack.name}:`, ...list];
+  if (!isDeployedFromSource(stack)) return [`This removes what is in stack ${stack.name}:`, ...list];
   return [
     `This also removes what the source of stack ${stack.name} did not create:`,
     ...list,

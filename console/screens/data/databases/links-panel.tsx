@@ -108,8 +108,9 @@ function LinkedDatabases({
   );
 }
 
-/** Says which databases outlive a stack. */
-export function KeptDatabases({ stack }: { readonly stack: string }) {
-  const names = [...new Set(useLinks(stack).value?.map(({ database }) => nameOf(database)))].join(', ');
-  return names === '' ? null : <p class="note">{databaseText('kept', { names })}</p>;
+/** Says which linked databases outlive a stack. With `removesOthers`, its own databases and all its links are removed. */
+export function KeptDatabases({ stack, removesOthers }: { readonly stack: string; readonly removesOthers: boolean }) {
+  const kept = useLinks(stack).value?.filter(({ database }) => !removesOthers || database.stack !== stack);
+  const names = [...new Set(kept?.map(({ database }) => nameOf(database)))].join(', ');
+  return names === '' ? null : <p class="note">{databaseText(removesOthers ? 'keptUnlinked' : 'kept', { names })}</p>;
 }

@@ -53,6 +53,7 @@ export function ProgressView({ children, ...props }: Props & { readonly children
   const { stack, push, operation } = props;
   const ofApp = operation && isAppOperation(operation) ? operation : undefined;
   const apps = operation && isStackOperation(operation) ? operation.apps : [];
+  const kept = operation && isStackOperation(operation) ? operation.kept : undefined;
   const isDeploy = operation === undefined || DEPLOYS.includes(operation.kind);
   const { notices = push?.notices ?? [], retryLink, linking } = startedDeploys.find(linkTo(route.value.parts)) ?? {};
   const state = push?.state ?? operation?.state;
@@ -74,6 +75,7 @@ export function ProgressView({ children, ...props }: Props & { readonly children
       {isDeploy && state === 'succeeded' && <DeployResult stack={stack} app={ofApp?.app} linking={linking} />}
       {linking && state === 'running' && <p class="note">{newText('willLink')}</p>}
       <Failure {...props} retryLink={retryLink} />
+      {kept && <p class="note wrap">{stackText('kept', { reason: detailText(kept) })}</p>}
       {operation && <DeployWarnings operation={operation} />}
       <PlanNotices title={newText('warnings')} of={notices.filter(({ level }) => level !== 'note')} />
       {ofApp?.rollout && (

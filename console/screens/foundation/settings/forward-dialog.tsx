@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import type { LogForward } from '../../../../protocol/schemas/inspection/log-forward.ts';
 import { call } from '../../../api/client.ts';
 import { changesOf } from '../../../api/edit.ts';
-import { useApps, useStackRecords } from '../../../store/lists.ts';
+import { useApps, useStacks } from '../../../store/lists.ts';
 import { refresh } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
@@ -95,7 +95,7 @@ export function ForwardDialog({ forward }: { readonly forward?: LogForward }) {
 
 /** Selects all apps, a stack or one app. A deleted stack or app stays selected until the user changes it. */
 function ScopeField({ scope, onScope }: { readonly scope: string; readonly onScope: (scope: string) => void }) {
-  const { value: stacks = [] } = useStackRecords();
+  const { value: stacks = [] } = useStacks();
   const { value: apps = [] } = useApps();
   const known = [...stacks.map(({ name }) => name), ...apps.map(({ stack, name }) => `${stack}/${name}`)].sort();
   const all = scope === '' || known.includes(scope) ? known : [scope, ...known];

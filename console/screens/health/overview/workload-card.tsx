@@ -2,6 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { RecentTraffic } from '../../../../protocol/schemas/traffic/traffic.ts';
+import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
 import { formatImage } from '../../../format/image.ts';
 import { linkTo } from '../../../store/link.ts';
 import { homeText } from '../../../text/home-text.ts';
@@ -42,7 +43,9 @@ export function MainUrl({ urls: [url, ...others] }: { readonly urls: readonly st
 }
 
 /** Shows the commit that a stack runs, or where else its files came from. */
-export function StackSource({ stack: { git, fork, revisions } }: { readonly stack: Stack }) {
+export function StackSource({ stack }: { readonly stack: Stack }) {
+  if (!isDeployedFromSource(stack)) return <span class="truncate muted">{stackText('noSource')}</span>;
+  const { git, fork, revisions } = stack;
   const commit = revisions.at(-1)?.commit;
   const other = git?.branch ?? (fork ? homeText('forkOf', { source: fork.source }) : stackText('compose'));
   if (commit === undefined) return <span class="truncate muted">{other}</span>;

@@ -3,6 +3,7 @@ import type { Database } from '../../../../protocol/schemas/data/database.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { isDeployedFromSource, sourceAppsOf } from '../../../../protocol/stack-parts.ts';
 import type { appState } from '../../../format/state.ts';
 import { severityOf } from '../../../format/tone.ts';
 
@@ -58,10 +59,13 @@ export const stackWorkload = (stack: Stack, previews: readonly Stack[] = []): Wo
 });
 
 /**
- * Returns the stacks, the apps outside stacks and the databases, failing ones first. A preview is part of its parent's card, and
- * so are its databases.
+ * Returns the stacks that have a source, the apps that no source has created, and the databases, failing ones first. A preview is
+ * part of its parent's card, and so are its databases.
  */
-export function workloadsOf({ stacks, apps, databases, routes }: Inventory, stateOf: (app: App) => AppState) {
+export function workloadsOf({ stacks: all, apps, databases, routes }: Inventory, stateOf: (app: App) => AppState) {
+  const stacks = all
+    .filter((stack) => isDeployedFromSource(stack) && stack.status !== 'empty')
+    .map((stack) => ({ ...stack, apps: sourceAppsOf(stack) }));
   const names = new Set(stacks.map(({ name }) => name));
   const byParent = Map.groupBy(stacks, ({ preview }) => (preview && names.has(preview.parent) ? preview.parent : ''));
   const previews = new Set(stacks.flatMap(({ name, preview }) => (preview ? name : [])));

@@ -1,6 +1,6 @@
 import { SETTING_EXAMPLES, specOf } from '../../../../protocol/build-settings.ts';
 import { call } from '../../../api/client.ts';
-import { useApps, useClusters, useStackRecords } from '../../../store/lists.ts';
+import { useApps, useClusters, useStacks } from '../../../store/lists.ts';
 import { useList } from '../../../store/resource.ts';
 import { buildText } from '../../../text/build-text.ts';
 import { t } from '../../../text/text.ts';
@@ -36,7 +36,7 @@ const namesIn = (stack: string, items: readonly { readonly stack: string; readon
 
 export function SourceFields({ form, isNew }: Props & { readonly isNew: boolean }) {
   const { draft, onChange } = form;
-  const stacks = useStackRecords().value ?? [];
+  const stacks = useStacks().value ?? [];
   return (
     <Panel title={buildText('source')}>
       <div class="form-grid">

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
 import { useStacks } from '../../../store/lists.ts';
 import { useItem } from '../../../store/resource.ts';
 import { stackText } from '../../../text/stack-text.ts';
@@ -11,7 +12,10 @@ import { ChangesByApp } from './field-changes.tsx';
 /** Compares a stack with another one. */
 export function CompareDialog({ name }: { readonly name: string }) {
   const stacks = useStacks();
-  const others = (stacks.value ?? []).map((stack) => stack.name).filter((each) => each !== name);
+  const others = (stacks.value ?? [])
+    .filter(isDeployedFromSource)
+    .map((stack) => stack.name)
+    .filter((each) => each !== name);
   const [to = others[0], setTo] = useState<string>();
   return (
     <form>

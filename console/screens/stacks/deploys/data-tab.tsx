@@ -1,4 +1,5 @@
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
 import { formatDateTime } from '../../../format/time.ts';
 import { linkTo } from '../../../store/link.ts';
 import { can } from '../../../store/permissions.ts';
@@ -22,10 +23,11 @@ import { DialogButton } from '../builds/dialog-button.tsx';
 import { DrillsPanel } from './drills-panel.tsx';
 import { StackSnapshotsPanel } from './snapshots-panel.tsx';
 
-type StackRecord = { readonly stack: string };
+type StackName = { readonly stack: string };
 
 /** Shows where a stack keeps its data, and how that data is protected. */
-export function DataTab({ stack: { name: stack, preview } }: { readonly stack: Stack }) {
+export function DataTab({ stack: whole }: { readonly stack: Stack }) {
+  const { name: stack, preview } = whole;
   const hasNoLinks = useLinks(stack).value?.length === 0;
   return (
     <>
@@ -48,14 +50,18 @@ export function DataTab({ stack: { name: stack, preview } }: { readonly stack: S
           </a>
         </p>
       )}
-      <BackupsPanel stack={stack} />
-      <StackSnapshotsPanel stack={stack} />
-      <DrillsPanel stack={stack} />
+      {isDeployedFromSource(whole) && (
+        <>
+          <BackupsPanel stack={stack} />
+          <StackSnapshotsPanel stack={stack} />
+          <DrillsPanel stack={stack} />
+        </>
+      )}
     </>
   );
 }
 
-function BackupsPanel({ stack }: StackRecord) {
+function BackupsPanel({ stack }: StackName) {
   const result = useItem('listStackBackups', { params: { stack }, query: { limit: 1 }, topics: ['volumes'] });
   const [last] = result.value?.items ?? [];
   const canSchedule = can('backup.schedule');
@@ -91,7 +97,7 @@ function BackupsPanel({ stack }: StackRecord) {
 }
 
 /** The mesh has one schedule, which only its admins can read. It covers all data that it does not list as left out. */
-const Schedule = ({ stack }: StackRecord) => (
+const Schedule = ({ stack }: StackName) => (
   <ResourceView of={useItem('getBackupSchedule', { topics: ['volumes'] })}>
     {({ nextAt, leftOut, problems }) => (
       <div class="column-tight">

@@ -11,6 +11,7 @@ export const stackTones: Readonly<Record<Stack['status'], Tone>> = {
   running: 'ok',
   degraded: 'warn',
   failed: 'bad',
+  empty: 'idle',
 };
 
 /** Formats the time at which a stack is removed automatically. */

@@ -1,4 +1,6 @@
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
+import { formatBytes } from '../../../../protocol/units.ts';
 import { can } from '../../../store/permissions.ts';
 import { forkText } from '../../../text/fork-text.ts';
 import { sourceText } from '../../../text/source-text.ts';
@@ -8,8 +10,10 @@ import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { openDialog } from '../../../ui/dialog.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
+import { DialogButton } from '../builds/dialog-button.tsx';
 import { CompareDialog } from './compare-dialog.tsx';
 import { formatExpiry } from './display.ts';
+import { EditStackDialog } from './edit-stack-dialog.tsx';
 import { ForkDialog } from './forks/fork-dialog.tsx';
 import { ForkPanel } from './forks/fork-panel.tsx';
 import { RepositoryPanels } from './git/repository-panels.tsx';
@@ -20,18 +24,28 @@ import { TemplatePanel } from './templates/template-panel.tsx';
 
 type Props = { readonly stack: Stack };
 
-/** Shows where a stack comes from, its overrides, and the actions that are rarely needed. */
+const formatSize = (bytes: number | undefined): string => (bytes === undefined ? '–' : formatBytes(bytes));
+
+/** Shows where a stack comes from, its overrides, its defaults, and the actions that are rarely needed. */
 export function SettingsTab({ stack }: Props) {
   const { name, git, preview, fork, hasSource } = stack;
+  const edit = (
+    <DialogButton permission="stack.put" label={t('action.edit')}>
+      <EditStackDialog stack={stack} />
+    </DialogButton>
+  );
   return (
     <>
       {fork && <ForkPanel name={name} fork={fork} />}
       {git && !preview && <RepositoryPanels name={name} />}
       {hasSource && !git && <TemplatePanel stack={name} />}
       <OverridesPanel stack={stack} />
-      <Panel title={stackText('one')}>
+      <Panel title={stackText('one')} actions={edit}>
         <Facts
           facts={[
+            [t('column.description'), stack.description || '–'],
+            [t('stack.memory'), formatSize(stack.defaultMemoryBytes)],
+            [t('stack.reservation'), formatSize(stack.defaultMemoryReservationBytes)],
             [t('column.created'), <Age key="created" at={stack.createdAt} />],
             [stackText('expires'), formatExpiry(stack)],
           ]}
@@ -44,7 +58,7 @@ export function SettingsTab({ stack }: Props) {
 
 function Actions({ stack }: Props) {
   const { name, preview, hasSource, revisions } = stack;
-  const canDeploy = !preview && can('stack.deploy');
+  const canDeploy = !preview && isDeployedFromSource(stack) && can('stack.deploy');
   const actions = [
     {
       isShown: canDeploy && can('config.read'),

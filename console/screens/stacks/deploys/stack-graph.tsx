@@ -3,6 +3,7 @@ import { isJob } from '../../../../protocol/run-state.ts';
 import type { DatabaseLink } from '../../../../protocol/schemas/data/database-link.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
+import { isDeployedFromSource, sourceAppsOf } from '../../../../protocol/stack-parts.ts';
 import { linkTo } from '../../../store/link.ts';
 import { can } from '../../../store/permissions.ts';
 import { useList } from '../../../store/resource.ts';
@@ -43,7 +44,7 @@ const GRAPH_WIDTH_MIN = 600;
 /** This matches `.graph-links`. */
 const LINKS_HEIGHT = 32;
 
-/** Draws the apps of a stack and its linked databases, with the boxes and the layout of the topology. */
+/** Draws the apps of a stack, its databases and those that are linked to it, with the boxes and the layout of the topology. */
 export function StackGraph({ stack, trees }: { readonly stack: Stack; readonly trees: readonly AppNode[] }) {
   const { name: stackName } = stack;
   const routes = useList('listRoutes', {
@@ -62,13 +63,16 @@ export function StackGraph({ stack, trees }: { readonly stack: Stack; readonly t
     return () => window.removeEventListener('resize', measure);
   }, []);
 
-  const cards = cardsOf(trees, routes.value ?? [], [stack]).sort((a, b) => b.routes.length - a.routes.length);
+  const cards = cardsOf(trees, routes.value ?? [], [stack])
+    .map((card) => ({ ...card, isInStack: true }))
+    .sort((a, b) => b.routes.length - a.routes.length);
   const volumesOf = ({ tree }: Card) =>
     volumes.value?.filter(({ users }) => users.some(({ app }) => app === tree.app.name)) ?? [];
-  const databases = [...Map.groupBy(links.value ?? [], ({ database }) => nameOf(database)).values()];
+  const databases = databasesOf(stack, links.value ?? []);
+  const rowsOf = (card: Card) => volumesOf(card).length + Number(isBesideSource(stack, card));
   const sizes = [
-    ...cards.map((card) => boxSizeOf(card).height + ROW_HEIGHT * volumesOf(card).length + LINKS_HEIGHT),
-    ...databases.map(({ length }) => EMPTY_BOX_HEIGHT + ROW_HEIGHT * length),
+    ...cards.map((card) => boxSizeOf(card).height + ROW_HEIGHT * rowsOf(card) + LINKS_HEIGHT),
+    ...databases.map((each) => EMPTY_BOX_HEIGHT + ROW_HEIGHT * each.links.length),
   ].map((height) => ({ width: BOX_WIDTH, height }));
   const layout = arrange(sizes, edgesOf(cards, databases), width);
   const isList = width < GRAPH_WIDTH_MIN;
@@ -86,9 +90,9 @@ export function StackGraph({ stack, trees }: { readonly stack: Stack; readonly t
               <AppCard stack={stack} card={card} volumes={volumesOf(card)} onStarted={setOperationId} />
             </section>
           ))}
-          {databases.map((own, index) => (
+          {databases.map((database, index) => (
             <div key={index} class="graph-node graph-app" style={place(cards.length + index)}>
-              <LinkedDatabase links={own} />
+              <DatabaseCard {...database} />
             </div>
           ))}
         </div>
@@ -97,12 +101,27 @@ export function StackGraph({ stack, trees }: { readonly stack: Stack; readonly t
   );
 }
 
+interface DatabaseNode {
+  readonly id: DatabaseLink['database'];
+  readonly links: readonly DatabaseLink[];
+}
+
+function databasesOf({ name: stack, others = [] }: Stack, links: readonly DatabaseLink[]): DatabaseNode[] {
+  const own = others.flatMap(({ kind, name }) => (kind === 'database' ? { stack, name } : []));
+  const ids = new Map([...links.map(({ database }) => database), ...own].map((id) => [nameOf(id), id]));
+  return [...ids].map(([name, id]) => ({ id, links: links.filter(({ database }) => nameOf(database) === name) }));
+}
+
+/** Checks whether the stack has a source that did not create the app. */
+const isBesideSource = (stack: Stack, { tree }: Card): boolean =>
+  isDeployedFromSource(stack) && sourceAppsOf(stack).every(({ name }) => name !== tree.app.name);
+
 /** A link of the whole stack gets arrows only from the apps that no other one depends on, which keeps the graph readable. */
-function edgesOf(cards: readonly Card[], databases: readonly (readonly DatabaseLink[])[]): Edge[] {
+function edgesOf(cards: readonly Card[], databases: readonly DatabaseNode[]): Edge[] {
   const edges = dependencyEdges(cards);
   const uses = (from: number, { app }: DatabaseLink) =>
     app === undefined ? edges.every(([, to]) => to !== from) : app === cards[from]?.tree.app.name;
-  const toDatabases = databases.flatMap((links, index) =>
+  const toDatabases = databases.flatMap(({ links }, index) =>
     cards.flatMap((_, from): Edge[] => (links.some((link) => uses(from, link)) ? [[from, cards.length + index]] : [])),
   );
   return [...edges, ...toDatabases];
@@ -115,12 +134,14 @@ interface AppCardProps {
   readonly onStarted: (operationId: string) => void;
 }
 
-function AppCard({ stack: { name: stack, apps, revisions }, card, volumes, onStarted }: AppCardProps) {
+function AppCard({ stack: whole, card, volumes, onStarted }: AppCardProps) {
+  const { name: stack, apps, revisions } = whole;
   const { app, containers } = card.tree;
   const { name } = app;
   const described = apps.find((each) => each.name === name);
-  const { image = '' } = described ?? {};
-  const commit = image.startsWith(`${stack}/`) && image.includes('@') ? revisions.at(-1)?.commit : undefined;
+  const { image = '', isFromSource } = described ?? {};
+  const isBuilt = isFromSource && image.startsWith(`${stack}/`) && image.includes('@');
+  const commit = isBuilt ? revisions.at(-1)?.commit : undefined;
   const running = containers.find(({ phase, hostStatus }) => phase === 'running' && hostStatus === 'alive');
   const origin = (
     <code class="muted" title={image}>
@@ -134,6 +155,11 @@ function AppCard({ stack: { name: stack, apps, revisions }, card, volumes, onSta
       detail={origin}
       onStarted={onStarted}
     >
+      {isBesideSource(whole, card) && (
+        <div class="graph-row muted" title={text('notInSourceHint')}>
+          <span>{text('notInSource')}</span>
+        </div>
+      )}
       {volumes.map((volume) => (
         <a key={volume.name} class="graph-row graph-volume" href={linkTo(['volumes', stack, volume.name])}>
           <Icon name={volumeTones[volume.status] === 'bad' ? 'warning' : 'volumes'} size={14} />
@@ -170,10 +196,8 @@ function AppCard({ stack: { name: stack, apps, revisions }, card, volumes, onSta
   );
 }
 
-function LinkedDatabase({ links }: { readonly links: readonly DatabaseLink[] }) {
+function DatabaseCard({ id, links }: DatabaseNode) {
   const { value: all = [] } = useDatabases();
-  const id = links[0]?.database;
-  if (id === undefined) return null;
   const database = all.find((each) => nameOf(each) === nameOf(id));
   return (
     <>

@@ -1,4 +1,5 @@
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { isDeployedFromSource, sourceAppsOf } from '../../../../protocol/stack-parts.ts';
 import { linkTo } from '../../../store/link.ts';
 import { forkText } from '../../../text/fork-text.ts';
 import { sourceText } from '../../../text/source-text.ts';
@@ -21,7 +22,8 @@ const hasPath = (url: string): boolean => /\/\/[^/]+\/./.test(url);
 
 /** Shows a stack's state, its main URL, the revision that runs, and its one primary action. */
 export function StackHead({ stack }: Props) {
-  const { name, status, git, preview, fork, apps, revisions, expiresAt } = stack;
+  const { name, status, git, preview, fork, revisions, expiresAt, description } = stack;
+  const apps = isDeployedFromSource(stack) ? sourceAppsOf(stack) : stack.apps;
   // A whole site comes before a path of it, such as that of an API.
   const urls = apps
     .flatMap((app) => app.urls)
@@ -63,6 +65,8 @@ export function StackHead({ stack }: Props) {
             </span>
           )}
           {expiresAt && <span>{`${stackText('expires')} ${formatExpiry(stack)}`}</span>}
+          {!isDeployedFromSource(stack) && <span>{stackText('noSource')}</span>}
+          {!preview && description && <p class="wrap">{description}</p>}
         </div>
       }
       actions={preview ? undefined : <PrimaryAction stack={stack} />}
@@ -70,13 +74,20 @@ export function StackHead({ stack }: Props) {
   );
 }
 
-const PrimaryAction = ({ stack: { name, git } }: Props) =>
-  git ? (
-    <DeployHeadButton name={name} push={git.push} />
-  ) : (
+function PrimaryAction({ stack }: Props) {
+  const { name, git } = stack;
+  if (git) return <DeployHeadButton name={name} push={git.push} />;
+  return isDeployedFromSource(stack) ? (
     <IfAllowed permission="stack.deploy">
       <a class="button primary" href={linkTo(['deploy-stack', name])}>
         {stackText('redeploy')}
       </a>
     </IfAllowed>
+  ) : (
+    <IfAllowed permission="app.deploy">
+      <a class="button primary" href={linkTo(['deploy'], { stack: name })}>
+        {stackPageText('deployApp')}
+      </a>
+    </IfAllowed>
   );
+}

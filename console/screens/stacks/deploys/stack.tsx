@@ -1,4 +1,5 @@
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useStack } from '../../../store/lists.ts';
 import { route } from '../../../store/router.ts';
@@ -34,9 +35,18 @@ const tabs = [
   'settings',
 ] as const;
 
-/** A preview takes its variables from its parent's settings. */
-const tabsOf = ({ git, preview }: Stack) =>
-  tabs.filter((id) => (id === 'previews' ? git && !preview : id !== 'variables' || !preview));
+function tabsOf(stack: Stack) {
+  const { git, preview } = stack;
+  const hasSource = isDeployedFromSource(stack);
+  const isShown: Partial<Record<(typeof tabs)[number], boolean>> = {
+    deploys: hasSource,
+    source: hasSource,
+    // A preview takes its variables from its parent's settings.
+    variables: hasSource && !preview,
+    previews: git !== undefined && !preview,
+  };
+  return tabs.filter((id) => isShown[id] ?? true);
+}
 
 /** Shows `#/stacks/NAME`, one of its tabs, or `/pushes/ID`. */
 export function StackScreen({ name }: { readonly name: string }) {

@@ -15,8 +15,11 @@ import { SearchField } from '../../../ui/search-field.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { MainUrl, StackSource, StackStatus } from '../../health/overview/workload-card.tsx';
 import { matches, stackSeverity, stackWorkload, urlsOfStack } from '../../health/overview/workloads.ts';
+import { DialogButton } from '../builds/dialog-button.tsx';
 import { formatExpiry, pushLink } from './display.ts';
+import { EditStackDialog } from './edit-stack-dialog.tsx';
 import { PushStatus } from './git/push-status.tsx';
+import { StackDefaultsPanel } from './stack-defaults-panel.tsx';
 import '../../../style/stacks.css';
 
 const familyOf = ({ name, preview }: Stack): string => preview?.parent ?? name;
@@ -48,7 +51,7 @@ function State({ stack }: { readonly stack: Stack }) {
   );
 }
 
-/** Lists all stacks. */
+/** Lists all stacks, and shows the mesh-wide defaults. */
 export function StacksScreen() {
   const result = useStacks();
   const search = route.value.query.get('q') ?? '';
@@ -56,10 +59,11 @@ export function StacksScreen() {
   const columns: readonly Column<Stack>[] = [
     {
       label: t('form.name'),
-      cell: ({ name, preview }) => (
+      cell: ({ name, preview, description }) => (
         <div class={preview ? 'two-lines preview-name' : 'two-lines'}>
           <a href={linkTo(['stacks', name])}>{name}</a>
           {preview && <div class="muted small">{sourceText('previewOf', preview)}</div>}
+          {!preview && description && <div class="muted small wrap">{description}</div>}
         </div>
       ),
     },
@@ -83,6 +87,11 @@ export function StacksScreen() {
     },
     ...(result.value?.some(({ expiresAt }) => expiresAt) ? [{ label: stackText('expires'), cell: formatExpiry }] : []),
   ];
+  const create = (
+    <DialogButton permission="stack.put" label={t('stack.create')}>
+      <EditStackDialog />
+    </DialogButton>
+  );
   return (
     <>
       <SectionHead
@@ -90,27 +99,30 @@ export function StacksScreen() {
       />
       <ResourceView of={result}>
         {(stacks) => (
-          <Panel title={stackText('all')} isFlush>
-            {stacks.length === 0 ? (
-              <Empty
-                icon="stacks"
-                title={stackText('none')}
-                action={
-                  canCreate() && (
-                    <a class="button" href="#/new">
-                      {t('nav.new')}
-                    </a>
-                  )
-                }
-              >
-                {stackText('noneDescription')}
-              </Empty>
-            ) : found.length === 0 ? (
-              <Empty title={t('filter.noResults')} />
-            ) : (
-              <Table caption={t('nav.stacks')} columns={columns} items={found} keyOf={({ name }) => name} />
-            )}
-          </Panel>
+          <div class="column">
+            <Panel title={stackText('all')} actions={create} isFlush>
+              {stacks.length === 0 ? (
+                <Empty
+                  icon="stacks"
+                  title={stackText('none')}
+                  action={
+                    canCreate() && (
+                      <a class="button" href="#/new">
+                        {t('nav.new')}
+                      </a>
+                    )
+                  }
+                >
+                  {stackText('noneDescription')}
+                </Empty>
+              ) : found.length === 0 ? (
+                <Empty title={t('filter.noResults')} />
+              ) : (
+                <Table caption={t('nav.stacks')} columns={columns} items={found} keyOf={({ name }) => name} />
+              )}
+            </Panel>
+            <StackDefaultsPanel />
+          </div>
         )}
       </ResourceView>
     </>

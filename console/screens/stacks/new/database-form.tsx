@@ -2,6 +2,7 @@ import { databaseEngines, findEngine } from '../../../../protocol/database-engin
 import { LINK_VARIABLE_PATTERN, linkVariables } from '../../../../protocol/link-variables.ts';
 import { isName } from '../../../../protocol/names.ts';
 import type { DatabaseEngine } from '../../../../protocol/schemas/data/database.ts';
+import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
 import { call } from '../../../api/client.ts';
 import { DraftStore } from '../../../store/draft-store.ts';
 import { linkTo } from '../../../store/link.ts';
@@ -57,7 +58,8 @@ function Form({ suggest }: { readonly suggest: Suggest }) {
     env: '',
   });
   const { engine, target, version, image, env } = draft;
-  const [stacks, apps, databases] = [useStacks().value ?? [], useApps().value ?? [], useDatabases().value ?? []];
+  const stacks = useStacks().value?.filter(isDeployedFromSource) ?? [];
+  const [apps, databases] = [useApps().value ?? [], useDatabases().value ?? []];
   const [targetStack = '', app] = target.split('/');
   const { stack = targetStack || suggest(engine) } = draft;
   const taken = [...apps, ...databases].flatMap((each) => (each.stack === stack ? each.name : []));

@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { isName } from '../../../../protocol/names.ts';
+import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
 import { listAll } from '../../../api/pages.ts';
 import type { DraftStore } from '../../../store/draft-store.ts';
 import { linkTo } from '../../../store/link.ts';
@@ -36,7 +37,7 @@ export type Suggest = (text: string) => string;
 
 /** Loads the names in use once, so that a suggested name does not change while the user types. */
 export function WithNames({ children }: { readonly children: (suggest: Suggest) => ComponentChildren }) {
-  const result = useAsync('stacks', (signal) => listAll('listStackRecords', {}, signal));
+  const result = useAsync('stacks', (signal) => listAll('listStacks', {}, signal));
   // Names are unique in the mesh, and a team cannot see those of the others.
   const [team, other] = ownTeams();
   const withTeam = (text: string) => (text && team && !other && !text.startsWith(team) ? `${team}-${text}` : text);
@@ -101,7 +102,7 @@ interface StackNameProps {
 
 /** Edits the name and the team of a new stack. */
 export function StackNameField({ name, isNew, onText }: StackNameProps) {
-  const isTaken = useStacks().value?.some((stack) => stack.name === name);
+  const isTaken = useStacks().value?.some((stack) => stack.name === name && isDeployedFromSource(stack));
   return (
     <>
       <TextField label={t('form.name')} error={nameError(name)} isReadOnly={!isNew} value={name} onText={onText} />

@@ -1,6 +1,7 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
+import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
 import { call } from '../../../api/client.ts';
 import { nameTaken, problemOf, unlessMissing } from '../../../api/problem.ts';
 import { useStacks } from '../../../store/lists.ts';
@@ -19,7 +20,7 @@ import { usePlanConfirmation } from '../deploys/use-plan-confirmation.tsx';
 interface LaunchOptions {
   /** The form's values. A plan is outdated once they are replaced. */
   readonly input: unknown;
-  /** The name of the stack, if it must not exist yet. */
+  /** The name of the stack, if it must not have a source yet. */
   readonly newName: string | undefined;
   /** A first deploy starts without a review, unless its plan needs a decision. */
   readonly isFirst: boolean;
@@ -45,7 +46,7 @@ const needsReview = (review: Review): boolean =>
 export function useLaunch({ input, newName, isFirst, isValid, action, load, onStart }: LaunchOptions) {
   const [result, setResult] = useState<{ input: unknown; review?: Review | undefined; problem?: Problem }>();
   const [busy, setBusy] = useState<'planning' | 'starting'>();
-  const isTaken = useStacks().value?.some(({ name }) => name === newName) ?? false;
+  const isTaken = useStacks().value?.some((stack) => stack.name === newName && isDeployedFromSource(stack)) ?? false;
   const { review, problem } = result ?? {};
   // An outdated plan stays visible, so that the user can work through its errors.
   const isOutdated = result?.input !== input;
@@ -58,7 +59,9 @@ export function useLaunch({ input, newName, isFirst, isValid, action, load, onSt
 
   // The list of stacks can be behind, and a repository can take minutes to read.
   const checkName = async (): Promise<void> => {
-    if (newName && (await unlessMissing(call('getStack', { params: { stack: newName } })))) throw nameTaken(newName);
+    if (!newName) return;
+    const found = await unlessMissing(call('getStack', { params: { stack: newName } }));
+    if (found && isDeployedFromSource(found)) throw nameTaken(newName);
   };
   const start = async (planned: Review, accepted: string[]): Promise<void> => {
     setBusy('starting');

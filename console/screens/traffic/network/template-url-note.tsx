@@ -1,5 +1,6 @@
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
 import { useStacks } from '../../../store/lists.ts';
 import { can } from '../../../store/permissions.ts';
 import { domainText } from '../../../text/domain-text.ts';
@@ -13,9 +14,10 @@ import { useSource } from '../../stacks/deploys/source/use-stack-edits.ts';
  * redirect to it.
  */
 export function TemplateUrlNote({ route }: { readonly route: Route }) {
-  const isOfStack = useStacks().value?.some(({ name, git }) => name === route.stack && git === undefined);
+  const stack = useStacks().value?.find(({ name }) => name === route.stack);
+  const hasOwnFiles = stack !== undefined && isDeployedFromSource(stack) && stack.git === undefined;
   const isSite = route.protocol === 'http' && route.host?.startsWith('*') === false && route.path === undefined;
-  return isOfStack && isSite && can('stack.deploy') ? <Note route={route} /> : null;
+  return hasOwnFiles && isSite && can('stack.deploy') ? <Note route={route} /> : null;
 }
 
 function Note({ route }: { readonly route: Route }) {

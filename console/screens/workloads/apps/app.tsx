@@ -27,7 +27,6 @@ import { AppProblem, FailedFirstDeploy } from './app-problem.tsx';
 import { DeployedVersions } from './deployed-versions.tsx';
 import { appChanges, pageOf } from './edit/app-changes.ts';
 import { OverviewTab } from './overview-tab.tsx';
-import { useStackOf } from './use-app-data.ts';
 import '../../../style/app.css';
 
 const AppNetwork = lazy(async () => (await import('../../traffic/network/app-network.tsx')).AppNetwork);
@@ -82,15 +81,14 @@ function AppView({ app, containers, section }: AppViewProps) {
   const wantedView = section ?? route.value.query.get('tab');
   const tab = views.find((one) => one === wantedView && (one !== 'shell' || can('shell.open'))) ?? 'overview';
   const isHistory = history.some((one) => one === tab);
-  const stack = useStackOf(app);
   const hasEdits = (appChanges.find(pageOf(app)) ?? appChanges.submitted.find(pageOf(app))) !== undefined;
   return (
     <>
       <PageHead
         crumbs={
           <>
-            <a href={linkTo(['apps'])}>{t('nav.apps')}</a> {stack && '/ '}
-            {stack && <a href={linkTo(['stacks', stack])}>{appText('stack', { stack })}</a>}
+            <a href={linkTo(['apps'])}>{t('nav.apps')}</a> /{' '}
+            <a href={linkTo(['stacks', app.stack])}>{appText('stack', name)}</a>
           </>
         }
         subtitle={

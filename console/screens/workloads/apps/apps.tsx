@@ -25,12 +25,11 @@ import { MainUrl } from '../../health/overview/workload-card.tsx';
 import { BulkActions, LabelFilter } from './bulk-actions.tsx';
 
 const DatabasesTab = lazy(async () => (await import('../../data/databases/databases-tab.tsx')).DatabasesTab);
-const StacksTab = lazy(async () => (await import('./stacks-tab.tsx')).StacksTab);
 const SecretsTab = lazy(async () => (await import('./secrets-tab.tsx')).SecretsTab);
 
-const names = ['apps', 'databases', 'stacks', 'secrets'] as const;
+const names = ['apps', 'databases', 'secrets'] as const;
 
-/** Lists the apps, with tabs for databases, stacks and secrets. */
+/** Lists the apps, with tabs for databases and secrets. */
 export function AppsScreen() {
   const { query } = route.value;
   const tab = names.find((name) => name === query.get('tab')) ?? 'apps';
@@ -55,7 +54,6 @@ export function AppsScreen() {
           <Empty title={bulkText('syntax')} />
         ))}
       {tab === 'databases' && <DatabasesTab />}
-      {tab === 'stacks' && <StacksTab />}
       {tab === 'secrets' && <SecretsTab />}
     </>
   );

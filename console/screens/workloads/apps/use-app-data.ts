@@ -17,8 +17,8 @@ export function useCurrentVersions({ stack, name, deployments, latestVersion }: 
   return value.filter(({ number }) => numbers.includes(number));
 }
 
-/** Returns the name of the stack whose source has the app, if there is one. */
-export function useStackOf({ stack, name }: App): string | undefined {
+/** Checks whether the source of the app's stack has created the app. */
+export function useIsFromSource({ stack, name }: App): boolean {
   const found = useStacks().value?.find((each) => each.name === stack);
-  return found?.apps.some((app) => app.name === name) ? stack : undefined;
+  return found?.apps.some((app) => app.name === name && app.isFromSource) ?? false;
 }

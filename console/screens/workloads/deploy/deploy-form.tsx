@@ -4,7 +4,7 @@ import type { VersionSpec } from '../../../../protocol/schemas/workloads/version
 import { call } from '../../../api/client.ts';
 import { problemOf } from '../../../api/problem.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useApps, useStackRecords } from '../../../store/lists.ts';
+import { useApps, useStacks } from '../../../store/lists.ts';
 import { goTo } from '../../../store/router.ts';
 import { detailText, t } from '../../../text/text.ts';
 import { CodeEditor } from '../../../ui/code-editor.tsx';
@@ -55,7 +55,7 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
     if (failedSubmits > 0) element.current?.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus();
   }, [failedSubmits]);
   const { value: apps = [] } = useApps();
-  const { value: stacks } = useStackRecords();
+  const { value: stacks } = useStacks();
   const isNewStack = stacks !== undefined && !stacks.some(({ name }) => name === stack);
   const { routes: entries, ...body } = bodyOf(request, given, version, hasOwnReplicas);
   const routeBody = { routes: isValid ? routeRequestsOf(entries) : [], spec: request.spec };

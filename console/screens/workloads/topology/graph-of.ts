@@ -2,6 +2,7 @@ import { staleReason } from '../../../../protocol/container-status.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import { sourceAppsOf } from '../../../../protocol/stack-parts.ts';
 import { trafficShares } from '../../../../protocol/traffic-shares.ts';
 import { arrange, type Edge, type Layout, layOut, type Size } from './layout.ts';
 import type { AppNode, ClusterNode, VersionNode } from './tree-of.ts';
@@ -54,7 +55,7 @@ export interface CardSet extends Size {
   readonly frame?: Layout;
 }
 
-/** Lays out each app, and the apps of a stack together in rows of at most this width. */
+/** Lays out each app, and the apps of a stack's source together in rows of at most this width. */
 export function graphOf(
   trees: readonly AppNode[],
   routes: readonly Route[],
@@ -83,10 +84,10 @@ export function graphOf(
 export function cardsOf(trees: readonly AppNode[], routes: readonly Route[], stacks: readonly Stack[]): Card[] {
   const routesByApp = Map.groupBy(routes, ({ stack, app }) => `${stack}/${app}`);
   const dependencies = new Map<string, readonly string[]>();
-  for (const { name: stack, apps } of stacks)
-    for (const { name, dependsOn = [], releaseCommandJob } of apps) {
-      dependencies.set(`${stack}/${name}`, dependsOn);
-      if (releaseCommandJob) dependencies.set(`${stack}/${releaseCommandJob}`, []);
+  for (const stack of stacks)
+    for (const { name, dependsOn = [], releaseCommandJob } of sourceAppsOf(stack)) {
+      dependencies.set(`${stack.name}/${name}`, dependsOn);
+      if (releaseCommandJob) dependencies.set(`${stack.name}/${releaseCommandJob}`, []);
     }
   return trees.map((tree) => {
     const name = `${tree.app.stack}/${tree.app.name}`;

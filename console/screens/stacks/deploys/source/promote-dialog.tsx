@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { isName } from '../../../../../protocol/names.ts';
 import type { Stack, StackRequest } from '../../../../../protocol/schemas/stacks/stack.ts';
+import { isDeployedFromSource, sourceAppsOf } from '../../../../../protocol/stack-parts.ts';
 import { lines } from '../../../../format/rules.ts';
 import { useStacks } from '../../../../store/lists.ts';
 import { sourceText } from '../../../../text/source-text.ts';
@@ -46,7 +47,8 @@ export function PromoteDialog({ stack, initial = EMPTY }: { readonly stack: Stac
   const [draft, setDraft] = useState(initial);
   const { to, revision, variables, routes } = draft;
   const set = (key: keyof typeof TEXTS) => (text: string) => setDraft((before) => ({ ...before, [key]: text }));
-  const targets = useStacks().value?.flatMap(({ name, git }) => (name === from || git ? [] : name)) ?? [];
+  const stacks = useStacks().value?.filter(isDeployedFromSource) ?? [];
+  const targets = stacks.flatMap(({ name, git }) => (name === from || git ? [] : name));
   let { missing } = draft;
   const load = async () => {
     const planned = await reviewSource(to, requestOf(from, draft));
@@ -107,7 +109,7 @@ export function PromoteDialog({ stack, initial = EMPTY }: { readonly stack: Stac
         onText={set('variables')}
       />
       <RouteRows
-        apps={stack.apps.map(({ name }) => name)}
+        apps={sourceAppsOf(stack).map(({ name }) => name)}
         label={sourceText('targetRoutes')}
         value={routes}
         onText={set('routes')}

@@ -2,7 +2,7 @@ import { linkTo } from '../../../../store/link.ts';
 import { setQuery } from '../../../../store/router.ts';
 import { editText } from '../../../../text/edit-text.ts';
 import { t } from '../../../../text/text.ts';
-import { useStackOf } from '../use-app-data.ts';
+import { useIsFromSource } from '../use-app-data.ts';
 import type { AppEditor } from './use-app-edits.ts';
 
 /** Says that the edit of an app from a stack's source is an override, and links to the stack's own source. */
@@ -13,8 +13,8 @@ export function OverrideNote({
   readonly editor: AppEditor;
   readonly tab: 'source' | 'variables';
 }) {
-  const stack = useStackOf(app);
-  if (stack === undefined) return null;
+  const { stack } = app;
+  if (!useIsFromSource(app)) return null;
   return (
     <p class="note wrap">
       {editText('override', { stack })} <a href={linkTo(['stacks', stack, tab])}>{editText('editStack')}</a>

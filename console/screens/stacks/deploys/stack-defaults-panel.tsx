@@ -9,7 +9,7 @@ import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
-import { QuantityField } from '../fields/quantity-field.tsx';
+import { QuantityField } from '../../workloads/fields/quantity-field.tsx';
 
 /** Shows the mesh-wide defaults, which apply to stacks that set none. */
 export function StackDefaultsPanel() {
