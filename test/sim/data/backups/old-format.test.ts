@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { writeManifest } from '../../../../agent/data/backups/offsite/manifests.ts';
-import { readOffsiteBackup } from '../../../../agent/data/backups/recovery/read-offsite-backup.ts';
+import { readOffsiteBackup } from '../../../../agent/data/backups/offsite-restore/read-offsite-backup.ts';
 import { context } from '../../stacks/deploys/stack-scenario.ts';
 import { repository, withTarget } from './offsite-scenario.ts';
 
@@ -15,7 +15,7 @@ it('refuses an off-site backup of 0.3.0 for a mesh, a volume and a new target, a
     const volume = { stack: 'shop', volume: 'one', backup: manifest.id };
     const attempts: (() => Promise<unknown>)[] = [
       () => readOffsiteBackup({ restic, repository, signal }, undefined),
-      () => platform.recovery.sourceOf(volume, 'shop', actor, signal),
+      () => platform.offsiteRestore.sourceOf(volume, 'shop', actor, signal),
       // A stack is restored only from a target of the mesh.
       () => platform.offsite.prepareTarget('old', { ...repository, isPassphraseStored: true }, signal),
     ];

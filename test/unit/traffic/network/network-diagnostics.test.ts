@@ -30,7 +30,7 @@ async function diagnose(peers: readonly Peer[], probePeer: () => Promise<ProbeRe
       probe: async (subnet) => (subnet === state.subnet ? healthy : probePeer()),
     },
     controller: {
-      applied: { state, services: new Map(), status: await dataplane.status() },
+      applied: { state, apps: new Map(), status: await dataplane.status() },
       problem: msg('network.starting'),
       isFailing: false,
     },
