@@ -112,3 +112,10 @@ export const drain = (mesh: MemoryMesh, via: number, number: number, deadlineMs?
   const deadline = deadlineMs === undefined ? {} : { deadlineMs };
   return begin(mesh, via, { kind: 'host.drain', hostId, moves: movesOff(mesh, hostId), ...deadline });
 };
+
+/** Removes a stack's source, and returns why the stack still exists, if it does. */
+export async function keptBy(mesh: MemoryMesh, via: number, stack: string): Promise<string | undefined> {
+  const operation = await mesh.finished(via, await begin(mesh, via, { kind: 'stack.delete', stack, others: 'keep' }));
+  if (operation.problem !== undefined) throw new Error(operation.problem.detail);
+  return 'kept' in operation ? operation.kept?.detail : undefined;
+}

@@ -5,7 +5,7 @@ import { subnetRecords } from '../../../../agent/foundation/hosts/records.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { lossOf } from '../../fleet/whatif/scenario.ts';
-import { begin, deployed, deployOf, MiB, onEngines, onMesh } from '../../framework/agent-scenario.ts';
+import { begin, deployed, deployOf, keptBy, MiB, onEngines, onMesh } from '../../framework/agent-scenario.ts';
 import { push, testImage } from '../../images/registry/image-scenario.ts';
 import { data, onData, onlyReplica, replicasOf, volumesOf } from '../../storage/volumes/scenario.ts';
 import { backUp, join, onRestored, restoredAgent, signal } from './offsite-restore-scenario.ts';
@@ -118,7 +118,7 @@ describe('the restore of one volume', () => {
 
       await mesh.run(1, { kind: 'volume.delete', ...shop });
       await mesh.advance(5_000);
-      await mesh.run(1, { kind: 'stack.discard', stack: 'shop' });
+      expect(await keptBy(mesh, 1, 'shop')).toBeUndefined();
       await mesh.run(1, { kind: 'stack.put', stack: 'shop' });
       await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'blue', from: 'red' });
       const unknown = await refusalOf(shop, { ...shop, backup: 'op_none' });

@@ -23,7 +23,7 @@ function backupsOf(shop: Shop) {
     /** Returns the problem of the restore. */
     restore: async (request: StackBackupRequest = {}, sender: PlanContext = context) =>
       shop.problemOf(await shop.begin(await site.command(request, sender), sender)),
-    removeStack: (volumes = true) => shop.succeeds({ kind: 'stack.delete', stack: 'shop', volumes }),
+    removeStack: (volumes = true) => shop.succeeds({ kind: 'stack.delete', stack: 'shop', volumes, others: 'keep' }),
     async removeDatabase(): Promise<void> {
       await shop.db.unlink('team/db', 'shop');
       await shop.succeeds({ kind: 'database.delete', stack: 'team', database: 'db', volumes: true });
@@ -37,7 +37,7 @@ function backupsOf(shop: Shop) {
       await mesh.until('the drill to end', () => site.status().drills[0]?.phase === 'done', 900_000);
       const { copy } = site.latest();
       const { catalog } = mesh.host(shop.via).services;
-      const prefixes = ['stacks/', 'stacks/', 'apps/', 'volumes/', 'databases/', 'dblinks/'];
+      const prefixes = ['stacks/', 'apps/', 'volumes/', 'databases/', 'dblinks/'];
       expect(
         prefixes.flatMap((prefix) => catalog.keys(prefix as never)).filter((key) => key.includes(`/${copy}`)),
       ).toEqual([]);

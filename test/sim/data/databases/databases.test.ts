@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { begin, deployed, deployOf, scaleOf } from '../../framework/agent-scenario.ts';
+import { begin, deployed, deployOf, keptBy, scaleOf } from '../../framework/agent-scenario.ts';
 import { testImage } from '../../images/registry/image-scenario.ts';
 import { context, gzipped, onDb, pullable, withDatabase } from './scenario.ts';
 
@@ -44,7 +44,7 @@ describe('a database', () => {
 
       await deployed(mesh, db.other, { kind: 'database.delete', ...onDb, volumes: true });
       await mesh.advance(500);
-      await mesh.run(1, { kind: 'stack.discard', stack: 'team' });
+      expect(await keptBy(mesh, 1, 'team')).toBeUndefined();
       expect(db.record).toBeUndefined();
       await db.create({ engine: 'redis' });
       expect((await connection()).password).not.toBe(before.password);

@@ -175,7 +175,8 @@ describe('a database', () => {
   it(
     'outlives a prune, a removal with volumes and a time to live, even with the name of a former service',
     scenario(async (db, stack, mesh) => {
-      const remove = () => deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop', volumes: true });
+      const remove = () => deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop', volumes: true, others: 'keep' });
+      const hasSource = () => db.platform().stacks.get('shop')?.item.operationId !== undefined;
       const takeOver = async (name: string) => {
         await stack.up({ web: '', [name]: '' });
         await deployed(mesh, 1, { kind: 'app.delete', stack: 'shop', app: name });
@@ -187,9 +188,9 @@ describe('a database', () => {
       await stack.up({ web: '' });
       await takeOver('second');
       await remove();
-      expect(db.platform().stacks.list()).toEqual([]);
+      expect(hasSource()).toBe(false);
       await stack.up({ web: 'volumes: ["one:/data"]' }, { ttlMs: 10_000 });
-      await mesh.until('the stack to expire', () => db.platform().stacks.list().length === 0);
+      await mesh.until('the stack to expire', () => !hasSource());
       expect(
         db
           .platform()
@@ -244,8 +245,10 @@ describe('a database', () => {
 
       await db.link('shop/db', 'team/web');
       const deletion = { kind: 'database.delete', stack: 'shop', database: 'db', volumes: true } as const;
-      for (const command of [deletion, { kind: 'stack.discard', stack: 'team' } as const])
-        await expect(mesh.run(1, command)).rejects.toThrow('shoal db unlink shop/db team/web');
+      await expect(mesh.run(1, deletion)).rejects.toThrow('shoal db unlink shop/db team/web');
+      await expect(mesh.run(1, { kind: 'stack.delete', stack: 'shop', others: 'remove' })).rejects.toThrow(
+        'Stack "team" is linked',
+      );
       expect(db.running('shop/db')).toEqual(server);
       await db.unlink('shop/db', 'team/web');
       await deployed(mesh, 1, { ...deletion, volumes: false });

@@ -40,7 +40,7 @@ export async function createThings(
   const team = { team: VICTIM };
   await create('PUT', 'teams/other');
   await create('PUT', 'teams/*');
-  await create('PUT', 'stacks/*');
+  await create('PATCH', 'stacks/*');
   await create('POST', 'networks', { name: VICTIM });
   await create('PUT', 'clusters/*', { selector: [] });
   for (const thing of ['network/*', 'cluster/*', 'domain/*.test']) await create('PUT', `owners/${thing}`, team);

@@ -75,7 +75,7 @@ describe('a Compose service that exits with 0', () => {
       expect(await starts(mesh)).toBe(1);
       expect(await up(mesh, { task: sh('exit 0') })).toBeUndefined();
       expect(await starts(mesh)).toBe(1);
-      expect(stacksOf(mesh).list()).toMatchObject([{ status: 'running', apps: [{ ready: 0, finished: 1 }] }]);
+      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'running', apps: [{ ready: 0, finished: 1 }] });
       expect(await up(mesh, { task: sh('sleep 2') })).toBeUndefined();
       expect(await starts(mesh)).toBe(2);
     })(),
@@ -135,7 +135,7 @@ describe('a restart policy', () => {
       await mesh.restart(host);
       await mesh.advance(60_000);
       expect(await starts(mesh)).toBe(10);
-      expect(stacksOf(mesh).list()).toMatchObject([{ status: 'degraded' }]);
+      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'degraded' });
       await up(mesh, apps);
       expect(await starts(mesh)).toBeGreaterThan(10);
     }),
@@ -161,9 +161,9 @@ describe('an unhealthy Compose service', () => {
       mesh.kill(host);
       await mesh.restart(host);
       expect(await starts(mesh)).toBe(1);
-      expect(stacksOf(mesh).list()).toMatchObject([{ status: 'degraded' }]);
+      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'degraded' });
       engine.setHealth(engineId, 'healthy');
-      await mesh.until('it is ready', () => stacksOf(mesh).list()[0]?.status === 'running');
+      await mesh.until('it is ready', () => stacksOf(mesh).get('shop')?.item.status === 'running');
     }),
   );
 
@@ -218,7 +218,7 @@ describe('a slow first start', () => {
       engine.setHealth(engineId, 'healthy');
       expect(await mesh.finished(1, second)).toMatchObject({ state: 'succeeded' });
       expect(await starts(mesh)).toBe(3);
-      expect(stacksOf(mesh).list()).toMatchObject([{ status: 'running' }]);
+      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'running' });
     }),
   );
 

@@ -169,7 +169,7 @@ it('keeps the job of a failed first deploy until the stack is removed', () =>
     expect((await up(shop(1, 'exit 1', { depends_on: [], secrets: ['key'] }))).problem).toContain(
       'add that to depends_on',
     );
-    expect([runs(), platform().stacks.list()]).toMatchObject([['failed'], [{ status: 'failed' }]]);
+    expect([runs(), platform().stacks.get('shop')?.item.status]).toEqual([['failed'], 'failed']);
     await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop' });
     expect(platform().stack('shop')).toBeUndefined();
   }));

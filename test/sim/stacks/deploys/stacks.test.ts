@@ -101,7 +101,7 @@ describe('a stack', () => {
         apps: Array(4).fill({ change: 'unchanged' }),
       });
       expect(ids(mesh)).toEqual(before);
-      expect(stacksOf(mesh).list()).toMatchObject([{ status: 'running', revisions: [{ number: 1 }] }]);
+      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'running', revisions: [{ number: 1 }] });
     }),
   );
 
@@ -143,11 +143,7 @@ describe('a stack', () => {
       await mesh.advance(2_000);
       await mesh.run(1, { kind: 'stack-operation.cancel', stack: 'shop', operationId: id as OperationId });
       expect(await mesh.finished(1, id)).toMatchObject({ state: 'cancelled' });
-      expect([images(mesh), stacksOf(mesh).list(), mesh.host(1).platform.stacks.get('shop')]).toEqual([
-        [],
-        [],
-        undefined,
-      ]);
+      expect([images(mesh), stacksOf(mesh).get('shop')]).toEqual([[], undefined]);
     }),
   );
 
@@ -286,7 +282,7 @@ describe('a stack', () => {
         prune: true,
         ttlMs: 20_000,
       });
-      await mesh.until('the expiry', () => stacksOf(mesh).list().length === 0);
+      await mesh.until('the expiry', () => stacksOf(mesh).get('shop')?.item.status === 'empty');
       expect([
         images(mesh),
         mesh

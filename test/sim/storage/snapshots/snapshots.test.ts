@@ -3,7 +3,7 @@ import { stewardKeyOf } from '../../../../agent/storage/volumes/records.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { begin, deployed, deployOf, drain, onMesh, settledAt } from '../../framework/agent-scenario.ts';
+import { begin, deployed, deployOf, drain, keptBy, onMesh, settledAt } from '../../framework/agent-scenario.ts';
 import { descriptorOf, MANIFEST_TYPE, namedBy, push } from '../../images/registry/image-scenario.ts';
 import { data, onData, onlyReplica, otherThan, powerOff, replicasOf, three, volumesOf } from '../volumes/scenario.ts';
 
@@ -144,7 +144,7 @@ it('a snapshot outlives its volume, and frees its space when it is deleted', () 
     const snapshot = listed(mesh)[0]?.id ?? '';
     await deployed(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'db' });
     await mesh.run(1, { kind: 'volume.delete', ...onData });
-    await expect(mesh.run(1, { kind: 'stack.discard', stack: 'team' })).rejects.toThrow('1 snapshot');
+    expect(await keptBy(mesh, 1, 'team')).toContain('1 snapshot');
     const target = otherThan(mesh, host);
     await deployed(mesh, 1, restoreOn(target));
     await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));

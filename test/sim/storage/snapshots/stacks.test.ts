@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { linksOn } from '../../data/links/link-scenario.ts';
-import { deployed, deployOf, seeds } from '../../framework/agent-scenario.ts';
+import { deployed, deployOf, keptBy, seeds } from '../../framework/agent-scenario.ts';
 import { context, stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { data, dockerVolumes, onlyReplica, powerOff } from '../volumes/scenario.ts';
 import { type Shop, services, take, withShop, withSnapshot } from './stack-scenario.ts';
@@ -56,7 +56,7 @@ it('restores all volumes as one, keeps the replaced copies, and says what differ
     expect([shop.list().length, shop.members().length]).toEqual([1, 2]);
 
     await shop.succeeds({ kind: 'stack.delete', stack: 'shop', volumes: true });
-    await expect(mesh.run(1, { kind: 'stack.discard', stack: 'shop' })).rejects.toThrow('snapshot');
+    expect(await keptBy(mesh, 1, 'shop')).toContain('snapshot');
     await shop.succeeds(await shop.restoreOf());
     await stack.up(services);
     await shop.runs('saved');

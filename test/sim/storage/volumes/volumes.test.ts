@@ -1,6 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { begin, deployed, deployOf, drain, onMesh, scaleOf, settledAt } from '../../framework/agent-scenario.ts';
+import {
+  begin,
+  deployed,
+  deployOf,
+  drain,
+  keptBy,
+  onMesh,
+  scaleOf,
+  settledAt,
+} from '../../framework/agent-scenario.ts';
 import {
   data,
   db,
@@ -32,7 +41,7 @@ describe('a volume', () => {
       await deployed(mesh, 2, upgrade);
       checkRows();
       await deployed(mesh, 1, deleteDb);
-      await expect(mesh.run(1, { kind: 'stack.discard', stack: 'team' })).rejects.toThrow('1 volume');
+      expect(await keptBy(mesh, 1, 'team')).toContain('1 volume');
       await mesh.run(1, { kind: 'volume.delete', ...onData });
       await mesh.until('the data is gone', () => dockerVolumes(mesh).length === 0);
     }),

@@ -2,7 +2,17 @@ import { describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { begin, deployed, deployOf, MiB, onMesh, scaleOf, seeds, settledAt } from '../../framework/agent-scenario.ts';
+import {
+  begin,
+  deployed,
+  deployOf,
+  keptBy,
+  MiB,
+  onMesh,
+  scaleOf,
+  seeds,
+  settledAt,
+} from '../../framework/agent-scenario.ts';
 import { intBetween, makeRng, sample } from '../../framework/rng.ts';
 import { pulling, push, testImage } from '../../images/registry/image-scenario.ts';
 import {
@@ -22,7 +32,6 @@ const attached = { networks: [{ name: 'lan' }], secrets: [{ name: 'key' }] };
 const deletions: readonly Command[] = [
   { kind: 'network.delete', network: 'lan' },
   { kind: 'secret.delete', stack: 'team', secret: 'key' },
-  { kind: 'stack.discard', stack: 'team' },
 ];
 const sidesOf = (mesh: MemoryMesh) =>
   mesh
@@ -65,6 +74,7 @@ describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
       await cut(mesh);
       await deployed(mesh, 3, { kind: 'app.delete', ...web });
       for (const command of deletions) await mesh.run(3, command);
+      expect(await keptBy(mesh, 3, 'team')).toBeUndefined();
       await mesh.run(3, { kind: 'image.delete', repository: 'team/app', digest: image.digest });
       await deployed(mesh, 1, scaleOf('web', 3));
       await heal(mesh);
@@ -99,6 +109,7 @@ describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
       await deployed(mesh, 1, deployOf('web', 2, withFile('second')));
       await deployed(mesh, 3, { kind: 'app.delete', ...web });
       for (const command of deletions) await mesh.run(3, command);
+      expect(await keptBy(mesh, 3, 'team')).toBeUndefined();
       await heal(mesh);
       expect(sidesOf(mesh)).toEqual([]);
       expect(mesh.host(1).platform.stacks.list()).toEqual([]);

@@ -8,7 +8,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { deployed, deployOf, onEngines, onMesh, settledAt } from '../../framework/agent-scenario.ts';
+import { deployed, deployOf, keptBy, onEngines, onMesh, settledAt } from '../../framework/agent-scenario.ts';
 import { putUpstream, testImage } from '../../images/registry/image-scenario.ts';
 
 const { signal } = new AbortController();
@@ -60,7 +60,7 @@ it(
     await mesh.run(1, stack('old'), { actor: { ...actor, chosenTeam: 'red' } });
     await mesh.run(1, { kind: 'owner.delete', type: 'stack', name: 'old' });
     for (const name of ['old', 'team']) {
-      await mesh.run(1, { kind: 'stack.discard', stack: name });
+      expect(await keptBy(mesh, 1, name)).toBeUndefined();
       await refused(mesh.run(1, stack(name), eve), 'not-found');
     }
   }),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { stewardKeyOf } from '../../../../agent/workloads/secrets/records.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { begin, deployed, deployOf, onMesh, settledAt } from '../../framework/agent-scenario.ts';
+import { begin, deployed, deployOf, keptBy, onMesh, settledAt } from '../../framework/agent-scenario.ts';
 
 const three = { hosts: 3, latencyMs: 2 };
 const web = { stack: 'team', app: 'web', cluster: 'default' } as const;
@@ -112,7 +112,10 @@ describe('secrets', () => {
 
       await deployed(mesh, 1, deployOf('file', 1, { secrets: [{ name: 'db' }] }));
       await expect(mesh.run(2, remove)).rejects.toThrow('is used by 1 app: file');
-      await expect(mesh.run(2, { kind: 'stack.discard', stack: 'team' })).rejects.toThrow('still has 1 secret: db');
+      for (const app of ['file', 'web'])
+        await mesh.run(1, { kind: 'app.delete', stack: 'team', app }).catch(() => undefined);
+      await mesh.until('the apps are gone', () => mesh.host(2).platform.stacks.get('team')?.item.status === 'empty');
+      expect(await keptBy(mesh, 2, 'team')).toContain('still has 1 secret: db');
     });
   });
 

@@ -1,0 +1,121 @@
+import { describe, expect, it } from 'vitest';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import { databaseImages } from '../../../framework/linked-containers.ts';
+import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { linksOn } from '../../data/links/link-scenario.ts';
+import { deployed, deployOf, onEngines, onMesh } from '../../framework/agent-scenario.ts';
+import { context, stackOn } from './stack-scenario.ts';
+
+const options = { hosts: 3, latencyMs: 2, localImages: databaseImages, memoryBytes: 2 ** 33 };
+const shown = (mesh: MemoryMesh, via = 1) => mesh.host(via).platform.stacks.get('shop')?.item;
+const deployTool = (mesh: MemoryMesh, via = 1) =>
+  deployed(mesh, via, { ...deployOf('tool', 1, { volumes: [{ name: 'notes', target: '/notes' }] }), stack: 'shop' });
+const remove = (fields: Partial<CommandOf<'stack.delete'>> = {}) =>
+  ({ kind: 'stack.delete', stack: 'shop', ...fields }) as const;
+
+describe('a stack without a source', () => {
+  it('is created by the deploy of an app, and stays while it keeps a volume', () =>
+    onMesh(options, async (mesh) => {
+      await deployTool(mesh);
+      await mesh.advance(1_000);
+      expect(shown(mesh, 2)).toMatchObject({
+        status: 'running',
+        apps: [{ name: 'tool', isFromSource: false, ready: 1 }],
+      });
+      await expect(mesh.run(2, remove())).rejects.toThrow('its source did not create: tool');
+      await deployed(mesh, 2, remove({ others: 'remove' }));
+      expect(onEngines(mesh, 'tool')).toEqual([]);
+      expect(shown(mesh, 2)).toMatchObject({ status: 'empty', others: [{ kind: 'volume', name: 'notes' }] });
+      await deployed(mesh, 2, remove({ volumes: true }));
+      expect(shown(mesh, 2)?.others).toEqual([{ kind: 'volume', name: 'notes' }]);
+      await deployed(mesh, 2, remove({ others: 'remove', volumes: true }));
+      expect(shown(mesh, 2)).toBeUndefined();
+    }));
+
+  it('keeps its settings when it gets a source, and when the first deploy of that source fails', () =>
+    onMesh(options, async (mesh) => {
+      const stack = stackOn(mesh);
+      await mesh.run(1, { kind: 'stack.put', stack: 'shop', description: 'Ours' });
+      await expect(stack.up({ web: 'command: ["sh", "-c", "exit 1"], restart: always' })).rejects.toThrow('failed');
+      await stack.up({ web: '' });
+      await mesh.run(1, { kind: 'stack.put', stack: 'shop', description: 'Still ours' });
+      expect(shown(mesh)).toMatchObject({ description: 'Still ours', hasSource: true, revisions: [{ number: 1 }] });
+      await deployed(mesh, 1, remove());
+      expect(shown(mesh)).toBeUndefined();
+    }));
+});
+
+describe('what the source of a stack did not create', () => {
+  const withOthers = (play: (mesh: MemoryMesh) => Promise<void>) => () =>
+    onMesh(options, async (mesh) => {
+      const db = linksOn(mesh);
+      await stackOn(mesh).up({ web: '', old: '' });
+      await deployTool(mesh);
+      await db.create('shop/db');
+      await db.link('shop/db', 'shop');
+      const encrypted = mesh.host(1).platform.secrets.encrypt('shop', 'key', Buffer.from('value'));
+      await mesh.run(1, { kind: 'secret.set', stack: 'shop', secret: 'key', encrypted });
+      await play(mesh);
+    });
+  const running = (mesh: MemoryMesh) => ['web', 'old', 'tool', 'db'].filter((app) => onEngines(mesh, app).length > 0);
+
+  it(
+    'survives a prune, a rollback, and a removal of only the source',
+    withOthers(async (mesh) => {
+      await stackOn(mesh).up({ web: '' }, { prune: true });
+      expect(running(mesh)).toEqual(['web', 'tool', 'db']);
+      await stackOn(mesh).rollBack();
+      expect(running(mesh)).toEqual(['web', 'old', 'tool', 'db']);
+      await deployed(mesh, 2, remove({ others: 'keep', volumes: true }));
+      expect(running(mesh)).toEqual(['tool', 'db']);
+      expect(shown(mesh, 2)?.others?.map(({ kind, name }) => `${kind} ${name}`)).toEqual([
+        'app tool',
+        'database db',
+        'secret key',
+        'volume notes',
+      ]);
+    }),
+  );
+
+  it(
+    'is removed only on request, and its data only with the volumes',
+    withOthers(async (mesh) => {
+      await expect(mesh.run(3, remove({ volumes: true }))).rejects.toThrow('did not create: tool, db');
+      await deployed(mesh, 3, remove({ others: 'remove' }));
+      expect(running(mesh)).toEqual([]);
+      expect(shown(mesh, 3)?.others?.map(({ name }) => name)).toEqual(['db', 'notes']);
+      await deployed(mesh, 3, remove({ others: 'remove', volumes: true }));
+      await mesh.until('the data is gone', () => mesh.hosts.every(({ engine }) => engine.volumes.size === 0));
+      expect(shown(mesh, 3)).toBeUndefined();
+    }),
+  );
+});
+
+describe('a deploy on one side of a partition', () => {
+  it.each([
+    ['creates the stack too', false],
+    ['changes the description later', true],
+  ])('keeps its source if the other side %s', (_, exists) =>
+    onMesh(options, async (mesh) => {
+      const stack = stackOn(mesh);
+      if (exists) await stack.up({ web: '' });
+      await mesh.advance(1_000);
+      mesh.partition([1, 2], [3]);
+      await mesh.advance(60_000);
+      await stack.up({ web: '', api: '' });
+      await mesh.run(3, { kind: 'stack.put', stack: 'shop', description: 'Ours' });
+      mesh.heal();
+      const isMerged = (via: number) =>
+        shown(mesh, via)?.description === 'Ours' && shown(mesh, via)?.revisions.length === (exists ? 2 : 1);
+      await mesh.until('both changes are everywhere', () => [1, 2, 3].every(isMerged), 120_000);
+      const { files } = await mesh.settle(mesh.host(3).platform.stacks.source('shop', 'names'));
+      expect(files).not.toEqual([]);
+
+      // The record that lost the conflict is still in the history, and must not come back.
+      await deployed(mesh, 1, remove());
+      await mesh.run(1, { kind: 'stack.put', stack: 'shop' }, context);
+      await mesh.advance(10_000);
+      expect(shown(mesh)).toMatchObject({ status: 'empty', revisions: [] });
+    }),
+  );
+});
