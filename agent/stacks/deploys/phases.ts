@@ -98,7 +98,7 @@ async function deploy(run: Execution, changes: ChangeSet): Promise<void> {
   await advance(run, changes, finalize(), 'removing');
 }
 
-/** Deletes the apps of the apps to remove. With a stack's dependencies known, those that depend on others go first. */
+/** Deletes the apps to remove. With a stack's dependencies known, those that depend on others go first. */
 function removeApps(run: Execution, order?: ChangeSet): Promise<void> {
   const left = () =>
     pendingRemovals(run).filter(
