@@ -278,7 +278,15 @@ export class FakePlatform implements Platform {
   };
   templates: Platform['templates'] = fakeTemplates();
   stacks: Platform['stacks'] = {
-    list: () => this.allStacks,
+    list: () => {
+      const names = [...this.allStacks, ...this.stackRecords().map(({ item }) => item)].map(({ name }) => name);
+      return [...new Set(names)].flatMap((name) => this.#presentStack(name) ?? []);
+    },
+    get: (name) => {
+      const stack = this.#presentStack(name);
+      const others = stack?.apps.flatMap((app) => (app.isFromSource ? [] : { kind: 'app' as const, name: app.name }));
+      return stack && { item: { ...stack, others: others ?? [] }, revision: this.stack(name)?.revision ?? '' };
+    },
     plan: async () => ({ apps: [], seeds: [], notices: [] }),
     deployCommand: async (stack) => emptyStackDeploy(stack, false),
     source: async () => ({
@@ -451,6 +459,21 @@ export class FakePlatform implements Platform {
   withAutoscaleStatus: Platform['withAutoscaleStatus'] = async (autoscalers) => autoscalers;
   stackRecords = () => this.#list<StackRecord>('stacks/');
   stack = (name: string) => this.stackRecords().find(({ item }) => item.name === name);
+  /** Joins a stack's record and its apps with what `allStacks` says about its source. */
+  #presentStack(name: string): Stack | undefined {
+    const [record, source] = [this.stack(name)?.item, this.allStacks.find((stack) => stack.name === name)];
+    if (record === undefined) return source;
+    const own = source?.apps ?? [];
+    const others = this.apps(name)
+      .filter(({ item }) => own.every((app) => app.name !== item.name))
+      .map(({ item: { name: app, mode = 'replicated' as const, deployments } }) => {
+        const replicas = deployments[0]?.replicas ?? 0;
+        return { name: app, isFromSource: false, mode, image: '', replicas, ready: replicas, urls: [] };
+      });
+    const { deploys: _, ...fields } = record;
+    const status = others.length > 0 ? 'running' : 'empty';
+    return { ...fields, revisions: [], status, ...source, apps: [...own, ...others] };
+  }
   apps = (stack?: string) => this.#list<App>(stack === undefined ? 'apps/' : `apps/${stack}/`);
   app = (stack: string, name: string) => this.apps(stack).find(({ item }) => item.name === name);
   versions = (stack: string, app: string) => this.#list<Version>(`versions/${stack}/${app}/`).map(({ item }) => item);

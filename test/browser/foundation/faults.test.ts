@@ -19,7 +19,7 @@ beforeAll(async () => {
   proxy = await openApiProxy(cluster.host(1));
   browser = await openBrowser();
   ({ page, errors } = await openPage(browser));
-  await cluster.host(1).api('PUT', '/v1/stack-records/shop', { body: {} });
+  await cluster.host(1).api('PATCH', '/v1/stacks/shop', { body: {} });
   await deployed(cluster.host(1), 'shop/web', { replicas: 3 });
   await signIn(page, proxy.url, await cluster.host(1).token());
 });

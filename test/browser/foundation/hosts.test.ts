@@ -65,7 +65,7 @@ it('deploys an app with the form, showing validation errors, the plan and each s
   // A rejected deployment must not leave an empty stack behind.
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
   await page.getByRole('alert').nth(1).waitFor();
-  expect((await cluster.host(1).api('GET', '/v1/stack-records')).body).toMatchObject({ items: [] });
+  expect((await cluster.host(1).api('GET', '/v1/stacks')).body).toMatchObject({ items: [] });
   await page.getByLabel('Image').fill('shoal-test:1');
   await page.getByText('Replicas to place: 2. All of them fit.').waitFor();
   await page.getByRole('button', { name: 'YAML' }).click();
@@ -235,8 +235,8 @@ it('creates a guest token that can watch but not change anything, and signs the 
   await page.getByRole('button', { name: 'Scale' }).waitFor();
   await cluster.host(2).api('PATCH', '/v1/stacks/shop/apps/web/deployments/default', { body: { replicas: 3 } });
   await wall.getByRole('heading', { level: 1 }).getByText('healthy 3/3').waitFor();
-  const refused = await fetch(`${proxy.url}/v1/stack-records/mine`, {
-    method: 'PUT',
+  const refused = await fetch(`${proxy.url}/v1/stacks/mine`, {
+    method: 'PATCH',
     headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
     body: '{}',
   });

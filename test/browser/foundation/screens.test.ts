@@ -28,7 +28,8 @@ const screens = [
   'apps/shop/web/metrics',
   'apps/shop/web?tab=versions',
   'apps/shop/web?tab=operations',
-  'apps?tab=stacks',
+  'stacks',
+  'stacks/pay',
   'apps?tab=secrets',
   'settings?tab=forwarding',
   'deploy',
@@ -109,7 +110,7 @@ const opened: readonly { readonly at: string; readonly button: string | RegExp; 
   [
     { at: 'topology', button: /default/, opens: 'menu' },
     { at: 'topology', button: /#0/, opens: 'menu' },
-    { at: 'apps?tab=stacks', button: 'New stack', opens: 'dialog' },
+    { at: 'stacks', button: 'New stack', opens: 'dialog' },
     { at: 'settings?tab=forwarding', button: 'Forward logs', opens: 'dialog' },
     { at: 'settings?tab=forwarding', button: 'Edit', opens: 'dialog' },
     { at: 'apps/shop/web', button: 'Scale', opens: 'dialog' },
@@ -650,13 +651,13 @@ it("shows a tag's history, names the tags that deleting an image removes, and re
 it("removes a stack's default memory limit when the field is cleared", async () => {
   mesh.world.do({ kind: 'stack.put', stack: 'media', defaultMemoryBytes: 256 * 1024 ** 2 });
   const { page, visit } = await openSignedIn();
-  await visit('apps?tab=stacks');
-  const row = page.getByRole('row').filter({ hasText: 'media' });
-  await row.getByText('256 MiB').waitFor();
-  await row.getByRole('button', { name: 'Edit' }).click();
+  await visit('stacks/media/settings');
+  const panel = page.getByRole('region', { name: 'Stack', exact: true });
+  await panel.getByText('256 MiB').waitFor();
+  await panel.getByRole('button', { name: 'Edit' }).click();
   await page.getByLabel('Default memory limit').fill('');
   await page.getByRole('button', { name: 'Save' }).click();
-  await row.getByText('256 MiB').waitFor({ state: 'detached' });
+  await panel.getByText('256 MiB').waitFor({ state: 'detached' });
   expect(mesh.stack('media')?.item.defaultMemoryBytes).toBeUndefined();
   await page.close();
 });
@@ -732,11 +733,12 @@ it('creates a secret, changes it and deletes it', async () => {
 it('sets the default memory reservation of the mesh and of a stack', async () => {
   mesh.world.do({ kind: 'stack.put', stack: 'modest' });
   const { page, visit } = await openSignedIn();
-  await visit('apps?tab=stacks');
-  for (const [place, sizeMiB] of [
-    [page.getByRole('region', { name: 'Mesh-wide defaults' }), 96],
-    [page.getByRole('row').filter({ hasText: 'modest' }), 24],
+  for (const [screen, name, sizeMiB] of [
+    ['stacks', 'Mesh-wide defaults', 96],
+    ['stacks/modest/settings', 'Stack', 24],
   ] as const) {
+    await visit(screen);
+    const place = page.getByRole('region', { name, exact: true });
     await place.getByRole('button', { name: 'Edit' }).click();
     await page.getByLabel('Default memory reservation').fill(`${sizeMiB}m`);
     await page.getByRole('button', { name: 'Save' }).click();
@@ -962,7 +964,7 @@ it('reconnects and catches up after the browser slept for an hour', async () => 
   const { page, errors } = await openPage(browser);
   await page.clock.install();
   await signIn(page, url, ADMIN_TOKEN);
-  await page.goto(`${url}/#/apps?tab=stacks`);
+  await page.goto(`${url}/#/stacks`);
   await page.getByRole('row').filter({ hasText: 'shop' }).waitFor();
   await page.context().setOffline(true);
   mesh.world.do({ kind: 'stack.put', stack: 'overnight' });

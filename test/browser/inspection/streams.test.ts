@@ -26,7 +26,7 @@ const url = (host: number): string => proxies[host - 1]?.url ?? '';
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'v', hosts: 2, memory: '2g', cpu: '4' });
   const first = cluster.host(1);
-  await first.api('PUT', '/v1/stack-records/team', { body: {} });
+  await first.api('PATCH', '/v1/stacks/team', { body: {} });
   await deployed(first, 'team/talk', { replicas: 2, spec: sh(talk) });
   const found = (await containersOf(first, 'team/talk')).find(({ hostName }) => hostName === 'h2');
   if (found === undefined) throw new Error('no container runs on h2');

@@ -14,9 +14,10 @@ import { fillRows } from '../../framework/rows.ts';
 import { SyntheticMesh } from '../../framework/synthetic-mesh.ts';
 import { addSampleStack, stackOperationId } from '../../framework/synthetic-stacks.ts';
 
-/** Accepts every command and returns the same operation, because no agent is there to deploy stacks. */
+/** Accepts every command of a deploy and returns the same operation, because no agent is there to deploy stacks. */
 class StackMesh extends SyntheticMesh {
   override async run(...[command, context]: Parameters<SyntheticMesh['run']>) {
+    if (command.kind === 'stack.put') return super.run(command, context);
     this.commands.push({ command, context });
     return { body: {}, isNew: true, replayed: false, operationId: stackOperationId };
   }
@@ -232,6 +233,89 @@ it('explains that a stack that was deployed from a document has no stored source
   await page.goto(`${url}/#/stacks/shop/source`);
   await page.getByText('Shoal has no files of this stack').waitFor();
   expect(await button('Promote').or(button('Export')).count()).toBe(0);
+});
+
+/** Deploys an app by itself, as `shoal deploy` does. */
+function addApp(stack: string, app: string): void {
+  mesh.world.do({ kind: 'app.deploy', stack, app, cluster: 'default', spec: { image: 'nginx:alpine' } });
+  mesh.change('apps');
+}
+
+async function removeStack(name: string) {
+  await field(`Type ${name} to confirm`).fill(name);
+  await page.getByRole('dialog').getByRole('button', { name: 'Remove stack' }).click();
+  await page.getByRole('region', { name: 'Steps' }).waitFor();
+  return mesh.commands.at(-1)?.command;
+}
+
+it('creates a stack without a source, shows its app, edits its settings, and lists the app before removing it', async () => {
+  const [main, dialog] = [page.getByRole('main'), page.getByRole('dialog')];
+  await page.goto(`${url}/#/stacks`);
+  await button('New stack').click();
+  await field('Name').fill('shop');
+  await dialog.getByText('A stack with this name exists.').waitFor();
+  expect(await button('Save').isDisabled()).toBe(true);
+  await field('Name').fill('demo');
+  await button('Save').click();
+  await page.getByRole('row', { name: /^demo empty .*No source/ }).waitFor();
+  await link('demo').click();
+  await main.getByText('No apps').waitFor();
+  await link('Deploy an app').click();
+  expect(await page.locator('[name=stack]').inputValue()).toBe('demo');
+
+  addApp('demo', 'web');
+  await page.goto(`${url}/#/apps/demo/web`);
+  await link('Stack demo').click();
+  await page.getByRole('region', { name: 'demo/web' }).waitFor();
+  const tabs = await page.getByRole('navigation', { name: 'demo' }).getByRole('link').allTextContents();
+  expect(tabs).toEqual(['Overview', 'Domains', 'Logs', 'Metrics', 'Data', 'Settings']);
+  expect(await page.getByText('Not in the source').count()).toBe(0);
+  await expectAccessible('a stack without a source');
+
+  await main.getByRole('link', { name: 'Settings' }).click();
+  await button('Edit').click();
+  await field('Description').fill('Experiments');
+  await field('Default memory limit').fill('128m');
+  await button('Save').click();
+  await main.getByText('128 MiB').waitFor();
+  expect(mesh.stack('demo')?.item).toMatchObject({ description: 'Experiments', defaultMemoryBytes: 128 * 1024 ** 2 });
+  expect(await button('Compare').or(button('Promote')).or(button('Fork')).count()).toBe(0);
+
+  await button('Remove stack').click();
+  await dialog.getByRole('listitem').filter({ hasText: 'App demo/web' }).waitFor();
+  expect(await dialog.getByLabel('Keep these').count()).toBe(0);
+  await expectAccessible('the removal of a stack without a source');
+  report('done', { kind: 'stack-remove', stack: 'demo', state: 'succeeded', kept: { detail: 'It has a volume.' } });
+  expect(await removeStack('demo')).toEqual({ kind: 'stack.delete', stack: 'demo', volumes: false, others: 'remove' });
+  await page.getByText('The stack still exists. It has a volume.').waitFor();
+  report('done', { state: 'succeeded' });
+});
+
+it('deploys a Compose file into a stack that has no source', async () => {
+  mesh.world.do({ kind: 'stack.put', stack: 'plain' });
+  mesh.stacks.plan = async () => ({ seeds: [], apps: [], notices: [] });
+  const deploy = vi.spyOn(mesh.stacks, 'deployCommand').mockClear();
+  await page.goto(`${url}/#/new/compose`);
+  await page.reload();
+  await field('Upload a Compose file').setInputFiles(file('compose.yaml', 'services:\n  web:\n    image: nginx\n'));
+  await field('Name').fill('plain');
+  await button('Deploy').click();
+  await page.waitForURL(/operations/);
+  expect(deploy.mock.lastCall?.[0]).toBe('plain');
+});
+
+it("marks an app that a stack's source did not create, and can keep it when the stack is removed", async () => {
+  addApp('shop', 'tool');
+  await page.goto(`${url}/#/stacks/shop`);
+  await page.getByRole('region', { name: 'shop/tool' }).getByText('Not in the source').waitFor();
+  expect(await page.getByText('Not in the source').count()).toBe(1);
+  for (const others of ['remove', 'keep']) {
+    await page.goto(`${url}/#/stacks/shop/settings`);
+    await button('Remove stack').click();
+    await page.getByRole('dialog').getByText('shop/tool').waitFor();
+    await page.getByLabel('Keep these').setChecked(others === 'keep');
+    expect(await removeStack('shop')).toMatchObject({ kind: 'stack.delete', stack: 'shop', others });
+  }
 });
 
 it('leads from a search for a database in the templates to the database form', async () => {

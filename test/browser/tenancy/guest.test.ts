@@ -52,7 +52,6 @@ const buttons = (page: Page) => page.locator('main').locator('button, a.button')
 it.each([
   { place: 'overview', hides: [], keeps: [] },
   { place: 'apps', hides: [], keeps: [] },
-  { place: 'apps?tab=stacks', hides: ['New stack', 'Edit', 'Delete'], keeps: [] },
   { place: 'settings?tab=forwarding', hides: ['Forward logs', 'Edit', 'Delete'], keeps: [] },
   { place: 'apps/shop/web', hides: ['Add domain', 'Scale', 'Deploy a version'], keeps: [] },
   { place: 'apps/shop/web?tab=configuration', hides: ['Edit policies', 'Delete app'], keeps: [] },
@@ -70,7 +69,8 @@ it.each([
   },
   { place: 'settings?tab=domains', hides: ['Edit'], keeps: [] },
   { place: 'builds', hides: ['New build definition'], keeps: [] },
-  { place: 'stacks', hides: [], keeps: [] },
+  { place: 'stacks', hides: ['New stack', 'Edit'], keeps: [] },
+  { place: 'stacks/pay/settings', hides: ['Deploy an app', 'Edit', 'Remove stack'], keeps: [] },
   { place: 'stacks/shop/deploys', hides: ['Edit and deploy', 'Roll back', 'Changes'], keeps: [] },
   { place: 'stacks/shop/settings', hides: ['Compare', 'Fork', 'Remove stack'], keeps: [] },
   { place: 'volumes', hides: ['New volume'], keeps: [] },

@@ -23,7 +23,7 @@ beforeAll(async () => {
   proxy = await openApiProxy(cluster.host(1));
   browser = await openBrowser();
   ({ page, errors } = await openPage(browser));
-  await cluster.host(1).api('PUT', '/v1/stack-records/shop', { body: {} });
+  await cluster.host(1).api('PATCH', '/v1/stacks/shop', { body: {} });
   await deployed(cluster.host(1), 'shop/web', { replicas: 4 });
   await cluster.host(1).api('PUT', '/v1/stacks/shop/apps/web', { body: { rollout: { minHealthyMs: 300 } } });
   await signIn(page, proxy.url, await cluster.host(1).token());

@@ -63,8 +63,11 @@ const stack = (name: string, fields: object = {}) =>
   partial<Stack>({
     name,
     status: 'running',
+    operationId: 'op_1',
     revisions: [],
-    apps: [{ name: 'web', urls: [`https://${name}.test`], releaseCommandJob: 'web-release-command' }],
+    apps: [
+      { name: 'web', isFromSource: true, urls: [`https://${name}.test`], releaseCommandJob: 'web-release-command' },
+    ],
     ...fields,
   });
 const app = (stack: string, name: string, replicas = 0) => partial<App>({ stack, name, deployments: [{ replicas }] });
@@ -74,7 +77,12 @@ it('shows each thing on Home once, failing ones first, with previews under their
   const stacks = [
     stack('blog'),
     stack('orphan-pr-1', { preview: { parent: 'orphan', number: 1 } }),
-    stack('shop', { status: 'degraded' }),
+    stack('pay', { operationId: undefined, apps: [{ name: 'api', isFromSource: false, urls: [] }] }),
+    stack('removed', { operationId: undefined, status: 'empty', apps: [] }),
+    stack('shop', {
+      status: 'degraded',
+      apps: [...stack('shop').apps, { name: 'tool', isFromSource: false, urls: ['https://tool.test'] }],
+    }),
     stack('shop-pr-7', { preview: { parent: 'shop', number: 7 } }),
   ];
   const apps = [

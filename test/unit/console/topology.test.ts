@@ -27,9 +27,13 @@ it.each([
   expect(nodes?.flatMap((node) => (node.kind === 'version' ? node.percent : []))).toEqual(percents);
 });
 
-it('frames and connects the apps of a stack, and skips a dependency that is not shown', () => {
+it("frames and connects the apps of a stack's source, and skips a dependency that is not shown", () => {
   const apps = [web, { ...web, name: 'db' }, { ...web, name: 'mail' }, { ...web, stack: 'pay', name: 'db' }];
-  const sets = graphOf(treeOf(apps, [], ''), [], mesh.allStacks, 800);
+  const stacks = mesh.allStacks.map((stack) => ({
+    ...stack,
+    apps: [...stack.apps, ...stack.apps.slice(0, 1).map((app) => ({ ...app, name: 'mail', isFromSource: false }))],
+  }));
+  const sets = graphOf(treeOf(apps, [], ''), [], stacks, 800);
   expect(sets.map(({ cards, frame }) => [cards.map(({ name }) => name), frame?.paths.length])).toEqual([
     [['shop/db', 'shop/web'], 1],
     [['pay/db'], undefined],

@@ -28,6 +28,7 @@ type StackName = { readonly stack: string };
 /** Shows where a stack keeps its data, and how that data is protected. */
 export function DataTab({ stack: whole }: { readonly stack: Stack }) {
   const { name: stack, preview } = whole;
+  const hasSource = isDeployedFromSource(whole);
   const hasNoLinks = useLinks(stack).value?.length === 0;
   return (
     <>
@@ -50,13 +51,9 @@ export function DataTab({ stack: whole }: { readonly stack: Stack }) {
           </a>
         </p>
       )}
-      {isDeployedFromSource(whole) && (
-        <>
-          <BackupsPanel stack={stack} />
-          <StackSnapshotsPanel stack={stack} />
-          <DrillsPanel stack={stack} />
-        </>
-      )}
+      <BackupsPanel stack={stack} />
+      <StackSnapshotsPanel stack={stack} hasSource={hasSource} />
+      {hasSource && <DrillsPanel stack={stack} />}
     </>
   );
 }

@@ -27,8 +27,8 @@ const timeOf = ({ createdAt }: StackSnapshot) => new Date(createdAt).toLocaleStr
 const namesOf = (volumes: readonly { readonly stack: string; readonly volume: string }[]) =>
   volumes.map(({ stack, volume }) => `${stack}/${volume}`).join(', ');
 
-/** Lists the snapshots of a stack, and takes, restores and deletes them. */
-export function StackSnapshotsPanel({ stack }: { readonly stack: string }) {
+/** Lists the snapshots of a stack, and takes, restores and deletes them. A stack without a source can only have earlier ones. */
+export function StackSnapshotsPanel({ stack, hasSource }: { readonly stack: string; readonly hasSource: boolean }) {
   const snapshots = useList('listStackSnapshots', { params: { stack }, topics, keyOf });
   const columns: readonly Column<StackSnapshot>[] = [
     { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
@@ -54,7 +54,8 @@ export function StackSnapshotsPanel({ stack }: { readonly stack: string }) {
       ),
     },
   ];
-  const actions = (
+  if (!hasSource && !snapshots.value?.length) return null;
+  const actions = hasSource && (
     <DialogButton permission="snapshot.create" label={t('snapshot.create')}>
       <TakeDialog stack={stack} />
     </DialogButton>
