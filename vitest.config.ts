@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
+import { quickSet } from './test/quick-set.ts';
 
 /** Long enough that only a hanging test times out, even on a busy machine. */
 const TIMEOUTS = { testTimeout: 120_000, hookTimeout: 120_000, expect: { poll: { timeout: 30_000, interval: 20 } } };
@@ -20,9 +21,16 @@ const SHARED_WORKERS = { isolate: false };
 const NATIVE_IMPORTS = { experimental: { viteModuleRunner: false, nodeLoader: false } };
 
 /** Defines one project per test level. Those from `system` on need root. */
-const level = (name: string, extra: object = {}) => ({
-  test: { name, include: [`test/${name}/**/*.test.ts`], ...extra },
-});
+const level = (name: string, extra: object = {}) => ({ test: { name, ...filesOf(name), ...extra } });
+
+/** Selects the files of a level: the quick set or the rest if `SHOAL_TEST_SET` says so, and otherwise all. */
+function filesOf(level: string): { include: string[]; exclude?: string[] } {
+  const all = [`test/${level}/**/*.test.ts`];
+  const quick = quickSet[level]?.map((pattern) => `test/${level}/${pattern}.test.ts`);
+  if (quick && process.env.SHOAL_TEST_SET === 'quick') return { include: quick };
+  if (quick && process.env.SHOAL_TEST_SET === 'rest') return { include: all, exclude: quick };
+  return { include: all };
+}
 
 /** The week-two test runs only if `SHOAL_APPS` is `all` or names it. */
 function unselectedApps(): string[] {

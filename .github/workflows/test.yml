@@ -31,7 +31,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - run: scripts/test
+      - run: scripts/test --full
         if: github.event_name != 'schedule'
       - run: scripts/test --long
         if: github.event_name == 'schedule'

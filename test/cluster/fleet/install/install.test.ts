@@ -1,4 +1,3 @@
-/** @module-tag long */
 import { appendFile, copyFile, readFile, readlink, stat, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RealCluster } from '../../../framework/real-cluster.ts';
@@ -33,7 +32,7 @@ async function setReleaseId(machine: Machine, id: string): Promise<void> {
   await writeFile(file, JSON.stringify({ ...JSON.parse(await readFile(file, 'utf8')), id }, undefined, 2));
 }
 
-/** Covers two machines from install to purge. The tests run in order, and each depends on the previous one. */
+/** Covers two machines from install to purge. The tests run in order, and each depends on the previous ones. The main path is not tagged as long. */
 describe('install.sh', () => {
   let cluster: RealCluster;
   let first: Machine;
@@ -138,14 +137,14 @@ describe('install.sh', () => {
     expect(await first.running()).toEqual(before);
   });
 
-  it('restarts the agent after it is killed', async () => {
+  it('restarts the agent after it is killed', { tags: 'long' }, async () => {
     const { agents: killed, ...others } = await first.running();
     await first.sh(`kill -KILL ${killed.join(' ')}`);
     await waitFor('the agent to respond', async () => (await membersSeenBy(first)).includes('h1 alive'));
     expect(await first.running()).toEqual({ ...others, agents: [expect.not.stringMatching(`^${killed[0]}$`)] });
   });
 
-  it('restarts the network services after they are killed', async () => {
+  it('restarts the network services after they are killed', { tags: 'long' }, async () => {
     const { services: killed, ...others } = await first.running();
     await first.sh(`kill -KILL ${Object.values(killed).flat().join(' ')}`);
     await waitFor('new processes', async () => {
@@ -157,7 +156,7 @@ describe('install.sh', () => {
     expect(await first.running()).toMatchObject(others);
   });
 
-  it('saves a changed setting and restarts only the agent', async () => {
+  it('saves a changed setting and restarts only the agent', { tags: 'long' }, async () => {
     const { agents: before, ...others } = await first.running();
     // These proxies do not exist, so this also checks that local requests bypass them.
     await first.sh('SHOAL_ZONE=west https_proxy=http://proxy.corp:3128 http_proxy=http://127.0.0.1:9 ./install.sh');
@@ -169,7 +168,9 @@ describe('install.sh', () => {
     expect(environment.split('\0')).toContain('HTTPS_PROXY=http://proxy.corp:3128');
   });
 
-  it('upgrades to another release, and keeps containers, the ingress and the tunnel running', async () => {
+  it('upgrades to another release, and keeps containers, the ingress and the tunnel running', {
+    tags: 'long',
+  }, async () => {
     const { agents: before, ...others } = await first.running();
     const version = await readlink(first.path('/opt/shoal/current'));
     await setReleaseId(first, '9.0.0-new');
@@ -187,7 +188,7 @@ describe('install.sh', () => {
     expect(await first.run('./install.sh', 'upgrade')).toBe(NOTHING_TO_CHANGE);
   });
 
-  it('returns to the previous release if the new agent does not become healthy', async () => {
+  it('returns to the previous release if the new agent does not become healthy', { tags: 'long' }, async () => {
     const before = await first.running();
     await setReleaseId(first, '9.0.1-broken');
     await first.sh('mv dist/shoal.js /srv/ && touch dist/shoal.js');
@@ -199,7 +200,7 @@ describe('install.sh', () => {
     expect(await first.running()).toEqual({ ...before, agents: [expect.any(String)] });
   });
 
-  it('keeps containers and data on uninstall, and reuses them on reinstall', async () => {
+  it('keeps containers and data on uninstall, and reuses them on reinstall', { tags: 'long' }, async () => {
     const before = await first.running();
     const [self] = await first.hosts();
     const uninstall = printed(output, 'uninstall');
@@ -221,7 +222,7 @@ describe('install.sh', () => {
     });
   });
 
-  it('joins a second host, even if it is killed at each step', async () => {
+  it('joins a second host, even if it is killed at each step', { tags: 'long' }, async () => {
     await first.sh('shoal token create --out join.token');
     await copyFile(first.path('/srv/shoal/join.token'), second.path('/srv/shoal/join.token'));
     const last = await second.sh(
@@ -242,7 +243,7 @@ describe('install.sh', () => {
     expect(renamed.stderr).toContain("this host joined its mesh as 'h2' and cannot be renamed");
   });
 
-  it('lets a host that lost its data join again, even after an invalid token', async () => {
+  it('lets a host that lost its data join again, even after an invalid token', { tags: 'long' }, async () => {
     await first.sh('shoal host rm h2 --yes --reason test && shoal token create --out rejoin.token');
     await copyFile(first.path('/srv/shoal/rejoin.token'), second.path('/srv/shoal/rejoin.token'));
     await second.sh('./install.sh uninstall --yes && rm -r /var/lib/shoal');
@@ -255,7 +256,7 @@ describe('install.sh', () => {
     });
   });
 
-  it('stops the network services when the container network is turned off', async () => {
+  it('stops the network services when the container network is turned off', { tags: 'long' }, async () => {
     expect(await second.sh('SHOAL_NETWORK=off ./install.sh')).not.toContain('UDP');
     expect((await second.running()).services).toEqual(NO_SERVICES);
     expect(await second.run('./install.sh')).toBe(NOTHING_TO_CHANGE);
@@ -270,7 +271,9 @@ describe('install.sh', () => {
     expect(await first.run('./install.sh', 'uninstall', '--purge', '--yes')).toBe('nothing to remove\n');
   });
 
-  it('fails to join while the name is taken, and succeeds after the old member is evicted', async () => {
+  it('fails to join while the name is taken, and succeeds after the old member is evicted', {
+    tags: 'long',
+  }, async () => {
     await second.run('shoal', 'token', 'create', '--out', 'again.token');
     await copyFile(second.path('/srv/shoal/again.token'), first.path('/srv/shoal/again.token'));
     const join = './install.sh --join <again.token';
