@@ -44,7 +44,7 @@ export interface NetworkState {
   readonly dnsTeams?: Readonly<Record<string, string>>;
   /** The host's own DNS servers. No egress policy blocks their port 53. */
   readonly resolvers?: readonly string[];
-  /** Absent unless this host is a name server of a public zone. */
+  /** Absent unless this host is a name server of a public DNS zone. */
   readonly publicDns?: PublicDns;
   /** The addresses whose port 53 passes the host's firewall: those that the name server has bound. Absent if there are none. */
   readonly openDnsAddresses?: readonly string[];
