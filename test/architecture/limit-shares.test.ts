@@ -19,7 +19,7 @@ const inCode = (name: string) => (name.includes('.') ? name.replace('.', 'Limits
 
 async function allLimits(): Promise<string[]> {
   const found: string[] = [];
-  for (const path of globSync('protocol/**/*.ts')) {
+  for (const path of globSync('protocol/**/*.ts', { exclude: ['protocol/messages/**'] })) {
     for (const [, table = ''] of read(path).matchAll(/^export const (limits|[a-z]\w*Limits) = \{/gm))
       found.push(...Object.keys((await import(resolve(path)))[table]).map((name) => `${table}.${name}`));
   }

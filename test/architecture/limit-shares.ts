@@ -61,7 +61,7 @@ export const notShared = {
     activeRunsPerJob runHistory runHistoryMax attemptsPerRun manifestBytes layersPerManifest manifestsPerIndex tagHistory
     tagsPerRepository blobBytes pieces envEntries labels ports volumes volumesPerMove
     volumePlugins driverOptionsBytes pauseMs
-    seedEntries listedSeedEntries seedVersions stackServices stackItems stackRevisions stackVariables stackSourceEntries
+    seedEntries listedSeedEntries seedVersions stackApps stackItems stackRevisions stackVariables stackSourceEntries
     logSource.paths logSource.files logSource.directoryEntries logSource.bytesPerS logSource.linesPerS logSource.backlogBytes
     sidecars initContainers
     roles scratchVolumes constraints affinities spreads secrets files fileBytes fileCopyBytes changedFiles fileChunkBytes

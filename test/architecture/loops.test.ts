@@ -6,7 +6,7 @@ const PERIODIC = /clock\.every\(|setInterval\(|\b(while|for) \(.*await pause/;
 /** The files that may have a periodic timer, by the reason. Other background work is a controller: see agent/foundation/lib/controllers. */
 const allowed = {
   'the runtime and its clock': 'foundation/lib/controllers/controller-runtime foundation/lib/system-clock',
-  "membership, gossip, auctions, a container's lifecycle and piece transfer": `mesh/libp2p/transport foundation/mesh/mesh-service
+  "membership, gossip, auctions, a container's lifecycle and piece transfer": `foundation/mesh/libp2p/transport foundation/mesh/mesh-service
     workloads/placement/auctioneer workloads/runtime/bidder workloads/runtime/engine-watcher images/blobs/pieces/piece-download images/blobs/swarm/ticker`,
   'a watchdog, heartbeat or lease that ends with one request': `images/blobs/private-blobs images/blobs/replication/replication
     foundation/docker/brief-pauses inspection/logs/sources/container-relays

@@ -5,7 +5,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { NO_TEAM } from '../lib/calling-team.ts';
 import { shareOf } from '../lib/core/share.ts';
 
-const LIMIT = 'calls';
+const NAME = 'calls';
 /** Shoal can always run this many calls of each method, from the reserve. */
 const OWN_CALLS_MIN = 8;
 
@@ -28,7 +28,7 @@ export class CallSlots {
       if (team === undefined) throw new ShoalError('rate-limited', msg('mesh.too-many-calls'));
       const names = {
         team: team === NO_TEAM ? msg('host-limits.no-team') : msg('host-limits.team', { team }),
-        limit: msg(`host-limits.name-${LIMIT}`),
+        limit: msg(`host-limits.name-${NAME}`),
       };
       throw new ShoalError('rate-limited', msg('host-limits.team-work', { ...names, used, capacity, others }));
     }

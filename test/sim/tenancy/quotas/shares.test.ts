@@ -1,7 +1,7 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { retentionRules } from '../../../../agent/daemon/modules.ts';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
-import { sharedLimits } from '../../../../agent/tenancy/quotas/shares/core/shared-limits.ts';
+import { limitDefinitions } from '../../../../agent/tenancy/quotas/shares/core/shared-limits.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
@@ -22,7 +22,7 @@ beforeEach(() => {
   const sizes = { 'catalog-memory': 2_000_000, 'request-history': 600_000, 'deleted-values': 100_000 };
   const counts = { stacks: 20, events: 200, deletions: 100, 'job-runs': 200 };
   for (const [limit, capacity] of Object.entries({ ...sizes, ...counts }))
-    shrink(sharedLimits[limit as SharedLimitName], { capacity });
+    shrink(limitDefinitions[limit as SharedLimitName], { capacity });
   for (const rule of retentionRules) if (rule.prefix === 'events/') shrink(rule, { maxCount: counts.events });
   shrink(limits, { stacks: counts.stacks });
 });
@@ -230,7 +230,7 @@ it(
 
 it("deletes the oldest history of a team near its share after an hour, and no other team's", () =>
   onMesh({ hosts: 1 }, async (mesh) => {
-    shrink(sharedLimits['request-history'], { capacity: 40_000 });
+    shrink(limitDefinitions['request-history'], { capacity: 40_000 });
     for (const team of ['red', 'blue']) await addTeam(mesh, team);
     const deploy = async (stack: string, app: string, context = {}) =>
       (await mesh.run(1, { ...deployOf(app, 0), stack }, context)).operationId ?? '';

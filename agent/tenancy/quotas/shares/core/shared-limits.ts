@@ -33,7 +33,7 @@ const runsOfJob = ({ history, cron }: Fields): number =>
   ((cron as Fields | undefined)?.overlap === 'allow' ? limits.activeRunsPerJob : 0);
 
 /** The size of each limit, and the live records that use it. */
-export const sharedLimits: Readonly<Record<SharedLimitName, LimitDefinition>> = {
+export const limitDefinitions: Readonly<Record<SharedLimitName, LimitDefinition>> = {
   'catalog-memory': {
     capacity: limits.catalogMemoryBytes * BULK_SHARE,
     unit: 'bytes',
@@ -86,10 +86,10 @@ export const sharedLimits: Readonly<Record<SharedLimitName, LimitDefinition>> = 
   robots: { capacity: limits.accessTokens, kinds: ['accesstokens'], counts: (fields) => fields().type === 'robot' },
 };
 
-const allLimits = Object.entries(sharedLimits) as [SharedLimitName, LimitDefinition][];
+const allDefinitions = Object.entries(limitDefinitions) as [SharedLimitName, LimitDefinition][];
 
 export function capacityOf(view: CatalogView, limit: SharedLimitName): number {
-  const { capacity } = sharedLimits[limit];
+  const { capacity } = limitDefinitions[limit];
   return Math.floor(typeof capacity === 'number' ? capacity : capacity(view));
 }
 
@@ -122,7 +122,7 @@ export function chargesOf(record: Footprint | undefined, sign: 1 | -1 = 1): Char
   };
   const senderOf = ({ actor }: Fields) => (typeof actor === 'string' ? actor : senderIn(keysIn(fields())));
   const [kind, account] = [kindOf(record.key), accountOf(record.key, fields)];
-  return allLimits
+  return allDefinitions
     .filter(([, { kinds, counts }]) => (kinds?.includes(kind) ?? true) && (counts?.(fields, record) ?? true))
     .map(([limit, { unit, itemsOf }]) => ({
       limit,

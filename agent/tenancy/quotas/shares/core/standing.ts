@@ -6,7 +6,7 @@ import { addTo } from '../../../../foundation/lib/core/add-to.ts';
 import { shareOf, shareWithMinimum } from '../../../../foundation/lib/core/share.ts';
 import { type Holder, holderOf, partsOf } from './accounts.ts';
 import type { ShareLedger } from './share-ledger.ts';
-import { capacityOf, isRequestLimit, sharedLimits } from './shared-limits.ts';
+import { capacityOf, isRequestLimit, limitDefinitions } from './shared-limits.ts';
 
 /** What shares are computed from. */
 export interface ShareState {
@@ -43,7 +43,7 @@ const shareAt = (
   holder: Holder,
   usedByOthers: number,
 ): number =>
-  (sharedLimits[limit].canOverfill ? shareWithMinimum : shareOf)({
+  (limitDefinitions[limit].canOverfill ? shareWithMinimum : shareOf)({
     capacity: capacityOf(view, limit),
     usedByOthers,
     holder: partsOf(holder).type,
@@ -65,7 +65,7 @@ export function refuseOverShare(state: ShareState, demand: Demand): Refused | un
   const excess = excessOf(state, demand);
   if (excess === undefined) return undefined;
   const { limit, holder, amount } = demand;
-  const format = sharedLimits[limit].unit === 'bytes' ? formatBytes : String;
+  const format = limitDefinitions[limit].unit === 'bytes' ? formatBytes : String;
   const { type, name } = partsOf(holder);
   const message = msg('shares.exceeded', {
     holder: type === 'team' ? msg('shares.team', { name }) : msg('shares.user', { name }),
@@ -98,7 +98,7 @@ export function limitStatus(state: ShareState, limit: SharedLimitName): SharedLi
     .sort((a, b) => b.used - a.used);
   return {
     name: limit,
-    unit: sharedLimits[limit].unit ?? 'items',
+    unit: limitDefinitions[limit].unit ?? 'items',
     capacity: capacityOf(state.view, limit),
     used: total,
     holders,

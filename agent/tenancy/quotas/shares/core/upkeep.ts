@@ -13,7 +13,7 @@ const UPKEEP_COMMANDS = /^(app\.(deploy|scale|restart|rollback|rollout|traffic)|
 const UPKEEP_KINDS = new Set(['operations', 'idempotency', 'runs', 'stackchunks', 'secretversions']);
 /** A share is half of what is available, so this still leaves a quarter to the others. */
 const TOLERANCE = 1.5;
-const OVERDRAFT_OF_LIMIT = 0.02;
+const OVERDRAFT_RATIO = 0.02;
 
 /** Checks whether a command only operates what a team already has. A restart or a rollback may repeat a stored version. */
 export function isUpkeep(view: CatalogView, command: AnyCommand, writes: readonly Write[]): boolean {
@@ -45,7 +45,7 @@ export class UpkeepRoom {
       this.#ceilings.delete(id);
       return [widened];
     }
-    const ceiling = this.#ceilings.get(id) ?? excess.used + capacityOf(state.view, limit) * OVERDRAFT_OF_LIMIT;
+    const ceiling = this.#ceilings.get(id) ?? excess.used + capacityOf(state.view, limit) * OVERDRAFT_RATIO;
     this.#ceilings.set(id, ceiling);
     return [{ ...widened, ceiling }];
   }
