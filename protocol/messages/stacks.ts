@@ -3,6 +3,7 @@ export const stacks = {
   'stacks.not-found': 'Stack "{stack}" does not exist. List the stacks with: shoal stack ls',
   'stacks.has-others':
     'Stack "{stack}" has apps or databases that its source did not create: {names}. To review and remove them, run: shoal stack rm {stack}',
+  'stacks.keeps-pins': 'Stack "{stack}" remembers which hosts hold its data paths: {paths}.',
   'stacks.database-in-use':
     'Stack "{client}" is linked to the database {database}. Remove that link first. To list the links, run: shoal db show {database}',
   'stacks.one-source': 'Give either document, or one or both of compose and promote.',

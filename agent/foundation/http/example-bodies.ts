@@ -54,7 +54,7 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   upgradeMesh: { release: '0.2.1' },
 
   // Apps
-  putStack: { description: 'The online shop' },
+  setStack: { description: 'The online shop' },
   changeStackDefaults: { memoryReservationBytes: 128 * MiB },
   putApp: { description: 'The storefront', rollout: { batch: 2 } },
   createVersion: { spec },

@@ -278,6 +278,14 @@ function whatIsLeft({ deps, stack }: Execution): Message | undefined {
   }
 }
 
+/** Says that a removal without the volumes keeps the stack for the hosts of its data paths. */
+function keptPins({ deps, stack, operation }: Execution): Message | undefined {
+  const paths = Object.keys(inventoryOf(deps.records, stack).pins);
+  return paths.length > 0 && operation.volumesSince === undefined
+    ? msg('stacks.keeps-pins', { stack, paths })
+    : undefined;
+}
+
 interface Outcome {
   /** The stack's earlier apps, if a failure was fully undone. */
   readonly revertedTo?: string[];
@@ -300,7 +308,8 @@ async function finish(run: Execution, { revertedTo, notes: given = [], code }: O
     const isUndone = phase === 'reverting' && (kind === 'stack-fork' || !hasSettings(records, stack));
     const mayGo = (kind === 'stack-remove' || isUndone) && previewParentOf(records, stack) === undefined;
     const left = mayGo ? whatIsLeft(run) : undefined;
-    const kept = kind === 'stack-remove' && left && toDetail(left, KEPT_DETAIL_MAX);
+    const reason = kind === 'stack-remove' && mayGo && (left ?? keptPins(run));
+    const kept = reason && toDetail(reason, KEPT_DETAIL_MAX);
     const ended = { ...run.operation, ...(problem && { problem }), ...(kept && { kept }) };
     return finishWrites(records, ended, { revertedTo, isEmpty: mayGo && left === undefined }, clock.nowMs());
   });

@@ -2,6 +2,7 @@ export const stacks = {
   'stacks.not-found': '堆栈“{stack}”不存在。查看堆栈：shoal stack ls',
   'stacks.has-others':
     '堆栈“{stack}”中有不是由其来源创建的应用或数据库：{names}。要查看并删除它们，请运行：shoal stack rm {stack}',
+  'stacks.keeps-pins': '堆栈“{stack}”仍记录着其数据路径所在的主机：{paths}。',
   'stacks.database-in-use':
     '堆栈“{client}”关联了数据库 {database}。请先删除该关联。要列出关联，请运行：shoal db show {database}',
   'stacks.one-source': '请指定 document，或者指定 compose 和 promote 中的至少一个。',
