@@ -34,7 +34,8 @@ async function createTeams(): Promise<string> {
   await restartWith(cluster, pastTeams(Date.now(), TEAMS - 1));
   await waitUntilAllAlive(cluster.hosts);
   for (const path of ['teams/other0', 'stacks/other0/apps/web']) await call('GET', `/v1/${path}`, {});
-  for (const path of ['teams/t0', 'stacks/t0']) await call('PUT', `/v1/${path}`);
+  await call('PUT', '/v1/teams/t0');
+  await call('PATCH', '/v1/stacks/t0');
   for (let app = 0; app < OWN_APPS; app++) await call('PUT', `/v1/stacks/t0/apps/web${app}`);
   const { secret } = await call<{ secret: string }>('POST', '/v1/invitations', { body: { team: 't0' } });
   const body = { secret, user: 'ann', password: randomUUID() };
@@ -54,7 +55,7 @@ async function measureReads(token: string) {
   const [open, signedIn, listing]: [number[], number[], number[]] = [[], [], []];
   for (let request = 0; request < REQUESTS; request++) {
     open.push(await timeMs('/livez', ''));
-    signedIn.push(await timeMs('/v1/stack-records/t0', token));
+    signedIn.push(await timeMs('/v1/stacks/t0', token));
   }
   for (let request = 0; request < REQUESTS; request++) listing.push(await timeMs('/v1/apps', token));
   return {
@@ -74,7 +75,7 @@ async function measureFlood(token: string) {
   while ((await Promise.race([flood, delay(200)])) === undefined) {
     const hosts = await itemsOf<{ status: string }>(observer, '/v1/hosts');
     if (hosts.some(({ status }) => status !== 'alive')) seenNotAlive += 1;
-    reads.push(await timeMs('/v1/stack-records/t0', token));
+    reads.push(await timeMs('/v1/stacks/t0', token));
   }
   return {
     ...(JSON.parse(await flood) as Record<string, number>),

@@ -25,7 +25,7 @@ try {
   const [one] = cluster.hosts;
   if (one === undefined) throw new Error('there is no host');
   await waitUntilAllAlive(cluster.hosts);
-  await one.api('PUT', '/v1/stack-records/bench', { body: {} });
+  await one.api('PATCH', '/v1/stacks/bench', { body: {} });
   const command = ['sh', '-c', 'while :; do :; done'];
   const cpuMilli = Math.round((LOAD * cpus().length * 1_000) / HOSTS);
   await deployed(one, 'bench/busy', { replicas: HOSTS, spec: { command, cpuMilli } });

@@ -60,7 +60,7 @@ async function together(cluster: RealCluster): Promise<AppOperation[]> {
 async function measureReal() {
   const cluster = await RealCluster.up({ purpose: 'q', hosts: HOSTS, memory: '8g', cpu: '8' });
   try {
-    const made = await cluster.host(1).api('PUT', '/v1/stack-records/bench', { body: {} });
+    const made = await cluster.host(1).api('PATCH', '/v1/stacks/bench', { body: {} });
     if (made.status !== 201) throw new Error(`the stack returned ${made.status}`);
     await waitForIdle();
     const single = await oneByOne(cluster);

@@ -163,7 +163,7 @@ async function measureStreams(): Promise<void> {
   const cluster = await RealCluster.up({ purpose: 'b', hosts: 3 });
   try {
     await waitUntilAllAlive(cluster.hosts);
-    await cluster.host(1).api('PUT', '/v1/stack-records/bench', { body: {} });
+    await cluster.host(1).api('PATCH', '/v1/stacks/bench', { body: {} });
     const owner = [cluster.host(2)];
     const empty = await measureIdle(owner, IDLE_SECONDS);
     for (const name of ['h1', 'h3'])

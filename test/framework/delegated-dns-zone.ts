@@ -29,7 +29,7 @@ export class DelegatedDnsZone implements Disposable {
   static async create(cluster: RealCluster): Promise<DelegatedDnsZone> {
     const h1 = cluster.host(1);
     await cluster.script('registry');
-    await h1.api('PUT', '/v1/stack-records/site', { body: {} });
+    await h1.api('PATCH', '/v1/stacks/site', { body: {} });
     await deployed(h1, 'site/web', { replicas: 2, spec: { health: { tcp: { port: 80 } } } });
     await h1.api('POST', `${pathOf('site/web')}/routes`, { body: { host: SITE, targetPort: 80 } });
     const { out, err } = await runInCluster(cluster, h1.name, ['shoal', 'dns', 'serve', ZONE]);

@@ -14,7 +14,7 @@ export async function defineBuild(
   name: string,
   spec: BuildDefinitionSpec,
 ): Promise<BuildWebhook> {
-  const path = `/v1/stack-records/${name.replace('/', '/build-definitions/')}`;
+  const path = `/v1/stacks/${name.replace('/', '/build-definitions/')}`;
   const saved = await cluster.host(1).api('PUT', path, { body: spec });
   if (saved.status >= 400) throw new Error(`not saved: ${JSON.stringify(saved.body)}`);
   const { body } = await cluster.host(1).api<BuildWebhook>('PUT', `${path}/webhook`);

@@ -121,7 +121,7 @@ export async function measurePreview() {
       .join(''),
   });
   await host.exec('shoal', 'ingress', 'set', '--domain', 'apps.test');
-  await put(host, '/v1/stack-records/voting', {});
+  await host.api('PATCH', '/v1/stacks/voting', { body: {} });
   await put(host, '/v1/stacks/voting/secrets/git', { value: gitea.token });
   const auth = { type: 'token', secret: 'git' };
   await put(host, '/v1/stacks/voting/git', { url: repository.url, auth, pollIntervalMs: 0, buildLimits: limits });
@@ -139,7 +139,7 @@ export async function measurePreview() {
     await repository.setPullRequest(number, 'closed');
     await timeUntil(
       performance.now(),
-      async () => (await host.api('GET', `/v1/stack-records/voting-pr-${number}`)).status === 404,
+      async () => (await host.api('GET', `/v1/stacks/voting-pr-${number}`)).status === 404,
     );
   }
   const [coldMs] = servedMs.splice(0, 1);

@@ -80,7 +80,7 @@ export async function measureLogSearch(): Promise<void> {
   const cluster = await RealCluster.up({ purpose: 'b', hosts: 3 });
   try {
     await waitUntilAllAlive(cluster.hosts);
-    await cluster.host(1).api('PUT', '/v1/stack-records/bench', { body: {} });
+    await cluster.host(1).api('PATCH', '/v1/stacks/bench', { body: {} });
     const spec = { entrypoint: ['sh', '-c'], command: ['exec sleep 100000'], memoryBytes: 8 * 1024 ** 2 };
     await deployed(cluster.host(1), 'bench/search', { spec });
     const [container] = await containersOf(cluster.host(1), 'bench/search');

@@ -17,7 +17,7 @@ export class Shoal implements Contender {
   }
 
   async prepare(): Promise<void> {
-    await this.#send('PUT', '/v1/stack-records/bench', {});
+    await this.#send('PATCH', '/v1/stacks/bench', {});
   }
 
   /** Resumes the paused agents, which then reconnect and catch up on Docker events. */

@@ -84,11 +84,11 @@ export async function writeSeenMs(
   observers: readonly Observer[],
   stack: string,
 ): Promise<number> {
-  const path = `/v1/stack-records/${stack}`;
+  const path = `/v1/stacks/${stack}`;
   const seen = everywhere(observers, path, ({ status }) => status === 200);
-  const response = await writer?.api('PUT', path, { body: {} });
+  const response = await writer?.api('PATCH', path, { body: {} });
   const respondedMs = performance.now();
-  if (response?.status !== 201) throw new Error(`PUT ${path} returned ${response?.status}`);
+  if (response?.status !== 201) throw new Error(`PATCH ${path} returned ${response?.status}`);
   // The stack can be visible everywhere before the response arrives.
   return Math.max(0, (await seen) - respondedMs);
 }

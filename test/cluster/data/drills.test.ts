@@ -65,7 +65,7 @@ describe.runIf(minioProgram)('a stack with files and a linked PostgreSQL databas
     const output = await run('shoal backup drill shop');
     expect(output).toContain('drill passed');
     expect(output).toMatch(/proves little about them: site\./);
-    expect(await run('shoal stack ls; shoal volume ls; shoal db ls; shoal app stack ls')).not.toContain('drill');
+    expect(await run('shoal stack ls; shoal volume ls; shoal db ls')).not.toContain('drill');
     expect(await run('shoal backup show')).toMatch(/proven +shop/);
   });
 

@@ -95,7 +95,7 @@ describe('a linked PostgreSQL database', { tags: 'long' }, () => {
     await run('shoal db ls; shoal stack preview disable shop --yes');
     await waitFor(
       'the preview to go',
-      async () => !(await run('shoal app stack ls; shoal volume ls')).includes('pr-1'),
+      async () => !(await run('shoal stack ls; shoal volume ls')).includes('pr-1'),
       60_000,
     );
   });

@@ -61,7 +61,7 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
     const files = { 'compose.yaml': compose, 'web/Dockerfile': 'FROM team/base:1\nCOPY page /www/\n' };
     const commit = await repository.push('main', { ...files, 'web/page': 'production' });
     await shoal('ingress set --domain apps.test');
-    await send('PUT', '/v1/stack-records/shop', {});
+    await send('PATCH', '/v1/stacks/shop', {});
     await shoal('team create red');
     for (const name of ['stack shop', 'namespace team', 'domain shop.test']) await shoal(`team transfer ${name} red`);
     await shoal('team grant red host-access');

@@ -17,7 +17,7 @@ describe('an API token in a mesh of three hosts', () => {
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'x', hosts: 3 });
     hosts = cluster.hosts;
-    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
+    await cluster.host(1).api('PATCH', '/v1/stacks/team', { body: {} });
     const spec = { entrypoint: ['sleep'], command: ['1000'], memoryBytes: 32 * 1024 ** 2 };
     await deployed(cluster.host(1), 'team/still', { replicas: 3, spec });
   });
@@ -45,7 +45,7 @@ describe('an API token in a mesh of three hosts', () => {
       expect((await host.api('GET', APP, { token })).status).toBe(200);
       const [container] = await containersOf(host, 'team/still');
       for (const [method, path, body] of [
-        ['PUT', '/v1/stack-records/mine', {}],
+        ['PATCH', '/v1/stacks/mine', {}],
         ['DELETE', APP, undefined],
         ['POST', '/v1/credentials', { id: 'me-too', role: 'admin' }],
         ['POST', `/v1/containers/${container?.id}/shells`, {}],

@@ -34,7 +34,7 @@ export async function request<T>(
   return response.body;
 }
 
-export const makeStack = (host: RealHost) => request(host, 'PUT', `/v1/stack-records/${STACK}`, 201, {});
+export const makeStack = (host: RealHost) => request(host, 'PATCH', `/v1/stacks/${STACK}`, 201, {});
 
 /** Lists an app's containers directly from these hosts' Docker engines, independently of the agents. */
 export async function replicasOn(hosts: readonly RealHost[], app: string): Promise<readonly Replica[]> {

@@ -29,7 +29,7 @@ describe('alerts without a channel', () => {
     await two.stop('agent');
     await two.exec('mount', '-t', 'tmpfs', '-o', 'size=20m', 'tmpfs', volumes);
     await two.start('agent');
-    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
+    await cluster.host(1).api('PATCH', '/v1/stacks/team', { body: {} });
     await deployed(cluster.host(1), 'team/web', { replicas: 1, spec: sh(SERVER) });
     await cluster
       .host(1)

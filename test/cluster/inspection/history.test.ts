@@ -10,7 +10,7 @@ describe('the log history', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'h', hosts: 2, network: false });
-    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
+    await cluster.host(1).api('PATCH', '/v1/stacks/team', { body: {} });
     await cluster.host(1).api('PATCH', '/v1/hosts/h1', { body: { cordoned: true } });
   });
   afterAll(() => cluster?.down());

@@ -33,7 +33,7 @@ beforeAll(async () => {
   const collector = await host.spawnInNetwork(process.execPath, '-e', COLLECTOR);
   collector.stdout.on('data', (data) => (forwarded += data));
   stopCollector = () => collector.kill();
-  await host.api('PUT', '/v1/stack-records/team', { body: {} });
+  await host.api('PATCH', '/v1/stacks/team', { body: {} });
   await shoal('mesh', 'log-forward', 'set', 'siem', '--to', 'syslog+tcp://127.0.0.1:5514', '--all');
   const flags = '--dev-log --log-file /log/*.log --log-file /data/db.log -v data:/data --entrypoint sh';
   await shoal('deploy', 'team/web', '--image', 'shoal-test:1', ...flags.split(' '), '--', '-c', START);

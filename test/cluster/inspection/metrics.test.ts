@@ -28,7 +28,7 @@ describe('metrics', { tags: 'long' }, () => {
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'm', hosts: 2 });
     await cluster.pushImages('python');
-    await cluster.host(1).api('PUT', '/v1/stack-records/shop', { body: {} });
+    await cluster.host(1).api('PATCH', '/v1/stacks/shop', { body: {} });
     await deployed(cluster.host(1), 'shop/web', { replicas: 2, spec: server(1) });
   });
   afterAll(() => cluster?.down());

@@ -25,7 +25,7 @@ describe('shell sessions and log retention', () => {
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'k', hosts: 3 });
     proxy = await openApiProxy(cluster.host(1));
-    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
+    await cluster.host(1).api('PATCH', '/v1/stacks/team', { body: {} });
     await deployed(cluster.host(1), 'team/shell', { replicas: 3, spec: sh('exec sleep 1000') });
   });
   afterAll(async () => {

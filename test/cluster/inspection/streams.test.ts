@@ -19,7 +19,7 @@ describe('logs, shells and usage', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 's', hosts: 3 });
-    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
+    await cluster.host(1).api('PATCH', '/v1/stacks/team', { body: {} });
   });
   afterAll(() => cluster?.down());
 

@@ -56,7 +56,7 @@ async function build(host: RealHost, stack: string): Promise<void> {
     payload: randomBytes(PAYLOAD_BYTES / 2).toString('hex'),
   };
   const tar = await buffer(packContext(new Map(Object.entries(files).map(([path, text]) => [path, memoryFile(text)]))));
-  const path = `/v1/stack-records/${stack}`;
+  const path = `/v1/stacks/${stack}`;
   const { ticket } = await call<{ ticket: string }>(host, 'POST', `${path}/build-contexts`, gzipSync(tar));
   const contextHash = createHash('sha256').update(tar).digest('hex');
   const settings = { recipe: { type: 'dockerfile' }, repository: `cycles/${stack}`, tag: '1', limits };
@@ -86,7 +86,13 @@ async function cycle(number: number): Promise<void> {
   await deleteApp(host, app);
   await call(host, 'DELETE', `/v1/stacks/${stack}/volumes/data`);
   await call(host, 'DELETE', `/v1/repositories/cycles%2F${stack}`);
-  await waitFor(`${stack} to be empty`, () => call(host, 'DELETE', `/v1/stack-records/${stack}`).then(() => true));
+  // A removal leaves the stack in place while its steward still sees the volume.
+  await waitFor(`${stack} to be gone`, async () => {
+    const path = `/v1/stacks/${stack}`;
+    if ((await host.api('GET', path)).status === 404) return true;
+    await ended(host, await call<AppOperation>(host, 'DELETE', path));
+    return (await host.api('GET', path)).status === 404;
+  });
 }
 
 async function runCycles(first: number, count: number): Promise<void> {

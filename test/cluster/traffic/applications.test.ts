@@ -18,7 +18,7 @@ beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'n', hosts: 3 });
   [h1, h2, h3] = [cluster.host(1), cluster.host(2), cluster.host(3)];
   await cluster.pushImages('python', 'redis', 'postgres', 'nginx', 'musl');
-  for (const stack of ['shop', 'other']) await h1.api('PUT', `/v1/stack-records/${stack}`, { body: {} });
+  for (const stack of ['shop', 'other']) await h1.api('PATCH', `/v1/stacks/${stack}`, { body: {} });
 }, 600_000);
 afterAll(() => cluster?.down());
 
@@ -44,7 +44,8 @@ describe('examples/test-environment', { tags: 'long' }, () => {
 
   it('leaves nothing behind when it is removed with its volumes', async () => {
     await h1.exec('shoal', 'stack', 'rm', 'test-environment', '--volumes', '--yes');
-    for (const kind of ['stacks', 'containers', 'volumes', 'snapshots'])
+    await waitFor('no stack', async () => (await h1.api('GET', '/v1/stacks/test-environment')).status === 404);
+    for (const kind of ['containers', 'volumes', 'snapshots'])
       await waitFor(
         `no ${kind}`,
         async () => (await h1.api<{ items: unknown[] }>('GET', `/v1/${kind}`)).body.items.length === 0,
@@ -174,6 +175,7 @@ describe('traffic during changes', () => {
     await Promise.all(['musl', 'Front_end.v2', 'api'].map((app) => deleteApp(h1, `shop/${app}`)));
     await h1.exec('shoal', 'stack', 'rm', 'shop', '--volumes', '--yes');
     await deleteApp(h1, 'other/locked');
+    await h1.api('PATCH', '/v1/stacks/shop', { body: {} });
     await h1.api('PUT', pathOf('shop/echo'), { body: { rollout: { minHealthyMs: 0, batch: 2 } } });
     await deployed(h1, 'shop/echo', { replicas: 3, spec: echoServer('1') });
     const { assignedPort } = await addRoute(h1, 'shop/echo', { targetPort: 8_000 });

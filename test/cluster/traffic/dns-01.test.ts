@@ -60,7 +60,7 @@ beforeAll(async () => {
   await run('tee /etc/resolv.conf', `nameserver ${address}\n`);
   await run('tee /run/acme.pem', servers.caPem);
   await run(`curl -fsS --noproxy * --cacert /run/acme.pem -o ${ROOT} ${servers.rootUrl}`);
-  await h1.api('PUT', '/v1/stack-records/shop', { body: {} });
+  await h1.api('PATCH', '/v1/stacks/shop', { body: {} });
   await deployed(h1, 'shop/web');
 }, 600_000);
 

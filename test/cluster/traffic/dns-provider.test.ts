@@ -13,7 +13,7 @@ it('keeps a zone on Knot up to date while hosts fail and return', { tags: ['long
   const knot = await startKnot(h1.ip, 5_300, [], ['-t', (await cluster.script('pid', 'h1')).trim(), '-n']);
   onTestFinished(() => knot.stop());
   const addresses = () => expect.poll(() => knot.query(NAME), { timeout: 90_000, interval: 500 });
-  await h1.api('PUT', '/v1/stack-records/team', { body: {} });
+  await h1.api('PATCH', '/v1/stacks/team', { body: {} });
   await deployed(h1, 'team/web');
   await addRoute(h1, 'team/web', { host: NAME, targetPort: 80 });
 

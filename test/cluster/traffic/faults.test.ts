@@ -24,7 +24,7 @@ beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'w', hosts: 3, mtu: 1_400 });
   [h1, h2, h3] = [cluster.host(1), cluster.host(2), cluster.host(3)];
   await cluster.pushImages('python');
-  await h1.api('PUT', '/v1/stack-records/team', { body: {} });
+  await h1.api('PATCH', '/v1/stacks/team', { body: {} });
   for (const app of ['far', 'echo'])
     await h1.api('PUT', pathOf(`team/${app}`), { body: { onHostLoss: { replace: 'never', afterMs: 0 } } });
   await Promise.all([

@@ -39,7 +39,7 @@ beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'fl', hosts: 3 });
   const h1 = cluster.host(1);
   [ingress, service] = [h1.ip.replace(/\d+$/, '230'), h1.ip.replace(/\d+$/, '231')];
-  await h1.api('PUT', '/v1/stack-records/team', { body: {} });
+  await h1.api('PATCH', '/v1/stacks/team', { body: {} });
   await deployed(h1, 'team/web', { replicas: 3 });
   await addRoute(h1, 'team/web', { host: 'web.test', targetPort: 80 });
   await h1.exec('shoal', 'ingress', 'floating', 'range', `${ingress}-${service}`);

@@ -14,7 +14,7 @@ describe('HTTPS on real hosts', () => {
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'h', hosts: 2 });
     const h1 = cluster.host(1);
-    await h1.api('PUT', '/v1/stack-records/team', { body: {} });
+    await h1.api('PATCH', '/v1/stacks/team', { body: {} });
     await deployed(h1, 'team/web');
     const route = await h1.api('POST', '/v1/stacks/team/apps/web/routes', { body: { host: NAME, targetPort: 80 } });
     expect(route.status).toBe(201);

@@ -50,7 +50,7 @@ beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'p', hosts: 4, nat: { h3: 'preserve', h4: 'preserve' } });
   const h1 = cluster.host(1);
   await directPath();
-  await h1.api('PUT', '/v1/stack-records/team', { body: {} });
+  await h1.api('PATCH', '/v1/stacks/team', { body: {} });
   await h1.api('PUT', pathOf(APP), { body: { onHostLoss: { replace: 'never', afterMs: 0 } } });
   const constraints = [{ label: 'host', op: '==' as const, values: ['h3', 'h4'] }];
   await deployed(h1, APP, { replicas: 2, spec: { command: SERVER, constraints } });

@@ -35,7 +35,7 @@ const reachesWeb = (host: string) =>
 beforeAll(async () => {
   const nat = { h2: 'one-to-one', h3: 'preserve', h4: 'random' };
   cluster = await RealCluster.up({ purpose: 'n', hosts: 4, nat });
-  await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
+  await cluster.host(1).api('PATCH', '/v1/stacks/team', { body: {} });
 }, 600_000);
 
 afterAll(() => cluster?.down());

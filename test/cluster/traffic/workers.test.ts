@@ -49,7 +49,7 @@ beforeAll(async () => {
   const h1 = cluster.host(1);
   const hasRelay = async () => (await h1.api<Host>('GET', '/v1/hosts/h2')).body.natPaths?.[0]?.relayName === 'h1';
   await waitFor('a path between the workers', hasRelay, PATIENCE_MS);
-  for (const stack of ['team', 'other']) await h1.api('PUT', `/v1/stack-records/${stack}`, { body: {} });
+  for (const stack of ['team', 'other']) await h1.api('PATCH', `/v1/stacks/${stack}`, { body: {} });
   await Promise.all([
     deployed(h1, 'team/db', server('db', 'h1')),
     deployed(h1, 'team/web', server('web', 'h2')),

@@ -16,7 +16,7 @@ describe('two zones', { tags: 'long' }, () => {
     cluster = await RealCluster.up({ purpose: 'z', hosts: 2 });
     [h1, h2] = [cluster.host(1), cluster.host(2)];
     await cluster.pushImages('python');
-    await h1.api('PUT', '/v1/stack-records/shop', { body: {} });
+    await h1.api('PATCH', '/v1/stacks/shop', { body: {} });
     await h1.exec('shoal', 'host', 'label', 'h1', 'zone=a');
     await h1.exec('shoal', 'host', 'label', 'h2', 'zone=b');
     await deployed(h1, 'shop/client', { spec: onHost('h2') });

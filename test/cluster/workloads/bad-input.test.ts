@@ -109,7 +109,7 @@ const others: readonly BadRequest[] = [
   { name: 'a wrong token', token: 'wrong', body: { replicas: 1, spec }, code: 'unauthenticated' },
   {
     name: 'a stack with path traversal',
-    path: `/v1/stack-records/${encodeURIComponent('../../etc')}/apps/web/deployments`,
+    path: `/v1/stacks/${encodeURIComponent('../../etc')}/apps/web/deployments`,
     body: { replicas: 1, spec },
     code: 'invalid-request',
     pointer: '/stack',
@@ -152,8 +152,8 @@ const others: readonly BadRequest[] = [
   },
   {
     name: 'an If-Match without quotes',
-    method: 'PUT',
-    path: '/v1/stack-records/team',
+    method: 'PATCH',
+    path: '/v1/stacks/team',
     body: {},
     headers: { 'if-match': 'abc' },
     code: 'invalid-request',
@@ -161,8 +161,8 @@ const others: readonly BadRequest[] = [
   },
   {
     name: 'a stack with an unknown field',
-    method: 'PUT',
-    path: '/v1/stack-records/team2',
+    method: 'PATCH',
+    path: '/v1/stacks/team2',
     body: { memory: 1 },
     code: 'invalid-request',
     pointer: '/memory',
@@ -194,7 +194,7 @@ describe('bad input', () => {
   let turn = 0;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'i', hosts: 3 });
-    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
+    await cluster.host(1).api('PATCH', '/v1/stacks/team', { body: {} });
   });
   afterAll(() => cluster?.down());
 
@@ -212,7 +212,7 @@ describe('bad input', () => {
     const nothing = { engines: [], containers: [], apps: [], operations: 0, promisedBytes: 0, heldBytes: 0 };
     for (const traces of await tracesOf(cluster)) expect(traces).toEqual({ ...nothing, promisedCpuMilli: 0 });
     for (const host of cluster.hosts) {
-      expect(await itemsOf<{ name: string }>(host, '/v1/stack-records')).toMatchObject([{ name: 'team' }]);
+      expect(await itemsOf<{ name: string }>(host, '/v1/stacks')).toMatchObject([{ name: 'team' }]);
       expect((await host.api('GET', '/v1/stacks/team/apps/web/versions')).status).toBe(404);
     }
   });

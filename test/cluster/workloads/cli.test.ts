@@ -12,7 +12,7 @@ describe('the command line client on a host', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'k', hosts: 3, memory: '512m' });
-    expect(await shoal('app', 'stack', 'create', 'team')).toMatchObject({ exitCode: 0 });
+    expect(await shoal('stack', 'set', 'team')).toMatchObject({ exitCode: 0 });
   });
   afterAll(async () => {
     rmSync(home, { recursive: true, force: true });
@@ -139,12 +139,25 @@ describe('the command line client on a host', () => {
     expect(await shoal('app', 'rm', 'team/report', '--yes')).toMatchObject({ exitCode: 0 });
   });
 
+  it('creates a stack for an app, and lists the app before it removes the stack', async () => {
+    const stacks = async () => (await shoal('stack', 'ls')).out;
+    expect(await shoal('deploy', 'demo/web', ...image)).toMatchObject({ exitCode: 0 });
+    await waitFor('the stack to be running', async () => /^demo +running +1 /m.test(await stacks()));
+    const asked = await shoal('stack', 'rm', 'demo');
+    expect(asked).toMatchObject({ exitCode: 2, err: expect.stringContaining('app demo/web') });
+    expect(await shoal('app', 'show', 'demo/web')).toMatchObject({ exitCode: 0 });
+    expect(await shoal('stack', 'rm', 'demo', '--yes')).toMatchObject({ exitCode: 0 });
+    await waitFor('the stack to be gone', async () => !(await stacks()).includes('demo'));
+    expect(await shoal('app', 'show', 'demo/web')).toMatchObject({ exitCode: 3 });
+    expect((await shoal('ps')).out).not.toContain('demo');
+  });
+
   const wrong: readonly { name: string; args: readonly string[]; exitCode: number; err: RegExp }[] = [
     { name: 'a flag that does not exist', args: ['ps', '--hots', 'h1'], exitCode: 2, err: /--hots/ },
     { name: 'an invalid replica count', args: ['app', 'scale', 'team/web', 'many'], exitCode: 2, err: /many/ },
     { name: 'an app that does not exist', args: ['app', 'show', 'team/none'], exitCode: 3, err: /team\/none/ },
-    { name: 'a stack that does not exist', args: ['app', 'stack', 'show', 'none'], exitCode: 3, err: /none/ },
-    { name: 'a stack in use', args: ['app', 'stack', 'rm', 'team', '--yes'], exitCode: 4, err: /Conflict/ },
+    { name: 'a stack that does not exist', args: ['stack', 'show', 'none'], exitCode: 3, err: /none/ },
+    { name: 'a stack in use', args: ['stack', 'rm', 'team'], exitCode: 2, err: /app team\/web/ },
     { name: 'an unreachable agent', args: ['--api', 'http://127.0.0.1:1', 'ps'], exitCode: 5, err: /127\.0\.0\.1:1/ },
     {
       name: 'a token that is wrong',

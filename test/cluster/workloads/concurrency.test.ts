@@ -58,8 +58,8 @@ describe('deploys through several hosts at once', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'm', hosts: HOSTS, memory: '256m', cpu: '64' });
-    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
-    await shownByAll(cluster.hosts, '/v1/stack-records/team', ({ status }) => status === 200);
+    await cluster.host(1).api('PATCH', '/v1/stacks/team', { body: {} });
+    await shownByAll(cluster.hosts, '/v1/stacks/team', ({ status }) => status === 200);
   });
   afterAll(() => cluster?.down());
   afterEach(clear);

@@ -26,7 +26,7 @@ describe('a container', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'c', hosts: 3 });
-    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
+    await cluster.host(1).api('PATCH', '/v1/stacks/team', { body: {} });
   });
   afterAll(() => cluster?.down());
 
@@ -242,7 +242,7 @@ describe('a container', () => {
   });
 
   it('shares its volume with later containers on the host, but not with other stacks', async () => {
-    await cluster.host(1).api('PUT', '/v1/stack-records/others', { body: {} });
+    await cluster.host(1).api('PATCH', '/v1/stacks/others', { body: {} });
     const spec = {
       command: ['sh', '-c', 'echo started >>/www/data/log; exec serve'],
       volumes: [{ name: 'data', target: '/www/data' }],
@@ -363,7 +363,7 @@ describe('a container', () => {
     );
     await shoal('team create lab');
     await shoal('team grant lab path:/media/models path:/media/alias device:/dev/zero');
-    await host.api('PUT', '/v1/stack-records/lab', { body: {} });
+    await host.api('PATCH', '/v1/stacks/lab', { body: {} });
     const spec = { constraints: [onHost('h1')], binds: ['/media/models:/models:ro'], devices: ['/dev/zero:/dev/mine'] };
     const container = await one('lab/web', spec);
     const script = 'cat /models/file /models/link; touch /models/new; ls /dev/mine; echo $NVIDIA_VISIBLE_DEVICES';

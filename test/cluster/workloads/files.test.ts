@@ -19,7 +19,7 @@ describe('configuration files on real hosts', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'g', hosts: 3 });
-    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
+    await cluster.host(1).api('PATCH', '/v1/stacks/team', { body: {} });
   });
   afterAll(() => cluster?.down());
 

@@ -12,7 +12,7 @@ let two: RealHost;
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'e', hosts: 3 });
   [one, two] = [cluster.host(1), cluster.host(2)];
-  await one.api('PUT', '/v1/stack-records/team', { body: {} });
+  await one.api('PATCH', '/v1/stacks/team', { body: {} });
 });
 afterAll(() => cluster?.down());
 

@@ -4,7 +4,6 @@ import type { Event } from '../../../protocol/schemas/foundation/event.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import type { AppOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
-import type { StackRecord } from '../../../protocol/schemas/workloads/stack.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import {
   accepted,
@@ -34,7 +33,7 @@ describe('an app', () => {
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'l', hosts: 3, memory: '1g' });
     [h1, h2, h3] = [cluster.host(1), cluster.host(2), cluster.host(3)];
-    await h1.api('PUT', '/v1/stack-records/team', { body: {} });
+    await h1.api('PATCH', '/v1/stacks/team', { body: {} });
   });
   afterAll(() => cluster?.down());
 
@@ -267,22 +266,23 @@ describe('an app', () => {
   });
 
   it("uses the stack's default memory when its version sets none", async () => {
-    const stack = await h1.api<StackRecord>('PUT', '/v1/stack-records/modest', {
+    const stack = await h1.api('PATCH', '/v1/stacks/modest', {
       body: { defaultMemoryBytes: 24 * MiB },
     });
     expect(stack.status).toBe(201);
-    await shownByAll(cluster.hosts, '/v1/stack-records/modest', ({ status }) => status === 200);
+    await shownByAll(cluster.hosts, '/v1/stacks/modest', ({ status }) => status === 200);
     const name = 'modest/web';
     await deployed(h2, name, { spec: { memoryBytes: undefined } });
     const [container] = await settled(name, 1);
     if (container === undefined) throw new Error('no container');
     expect((await inspect(container)).HostConfig.Memory).toBe(24 * MiB);
-    expect((await h3.api('DELETE', '/v1/stack-records/modest')).status).toBe(409);
+    expect((await h3.api('DELETE', '/v1/stacks/modest')).status).toBe(409);
     await deleteApp(h1, name);
     await waitFor(
       'the stack to be empty for its steward',
-      async () => (await h3.api('DELETE', '/v1/stack-records/modest')).status === 204,
+      async () => (await h3.api('DELETE', '/v1/stacks/modest')).status === 202,
     );
+    await shownByAll(cluster.hosts, '/v1/stacks/modest', ({ status }) => status === 404);
   });
 
   it('runs only on the hosts of its cluster, and not on a cordoned one', async () => {

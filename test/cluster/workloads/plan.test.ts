@@ -13,7 +13,7 @@ describe('a deployment plan', () => {
   let cluster: RealCluster;
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'q', hosts: 3, memory: '512m' });
-    await cluster.host(1).api('PUT', '/v1/stack-records/team', { body: {} });
+    await cluster.host(1).api('PATCH', '/v1/stacks/team', { body: {} });
   });
   afterAll(() => cluster?.down());
 

@@ -18,7 +18,7 @@ let two: RealHost;
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'r', hosts: 4 });
   [one, two] = [cluster.host(1), cluster.host(2)];
-  await one.api('PUT', '/v1/stack-records/team', { body: {} });
+  await one.api('PATCH', '/v1/stacks/team', { body: {} });
 });
 afterAll(() => cluster?.down());
 

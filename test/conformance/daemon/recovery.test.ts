@@ -68,7 +68,7 @@ beforeAll(async () => {
   await joinMesh(configOf('b', 2), token);
   await cp(join(root, 'b'), join(root, 'clone'), { recursive: true });
   await start('b', 2);
-  await call(1, 'stacks/precious', 'PUT');
+  await call(1, 'stacks/precious', 'PATCH');
 }, TEST_MS);
 
 afterAll(async () => {
@@ -125,7 +125,7 @@ it('a clone is reported and does not start, even after the original stops', { ti
 
 it('a response warns if no second member could store the change', { timeout: TEST_MS }, async () => {
   await waitFor('the other host to be dead', async () => (await call(11, 'hosts')).includes('"dead"'), TEST_MS);
-  expect((await send(11, 'stacks/lonely', 'PUT')).headers.get('x-shoal-warning')).toBe('single-copy');
+  expect((await send(11, 'stacks/lonely', 'PATCH')).headers.get('x-shoal-warning')).toBe('single-copy');
 });
 
 it('without a reachable peer, a damaged database stops the agent and stays in place', async () => {

@@ -9,7 +9,7 @@ beforeEach(async () => {
   api = await FakeApi.start();
   const image = `docker.io/library/nginx:1.27@sha256:${'a'.repeat(64)}`;
   api
-    .list('GET /v1/stack-records', [{ name: 'shop' }])
+    .list('GET /v1/stacks', [{ name: 'shop' }])
     .list('GET /v1/hosts', [{ name: 'berlin' }])
     .list('GET /v1/apps', [{ uid: 'u', stack: 'shop', name: 'web', deployments: [], latestVersion: 1 }])
     .list('GET /v1/containers', [{ name: 'shop-web-0', appUid: 'u', image, ports: [], memoryBytes: 0 }])

@@ -163,7 +163,6 @@ describe('deploy', () => {
   test('sends the spec, prints progress line by line and exits with 0', async () => {
     const done = [step(0, 'healthy', { hostName: 'h1' }), step(1, 'healthy', { hostName: 'h2' })];
     api
-      .json('GET /v1/stack-records/shop', { name: 'shop' })
       .json(deployments, {}, 202, accepted)
       .operation(OP, [deployOf([step(0, 'auction'), step(1, 'auction')]), deployOf(done, { state: 'succeeded' })]);
     const args = [
@@ -389,8 +388,8 @@ describe('exit codes', () => {
     [500, 'internal', 1],
     [409, 'a-code-of-a-later-version', 4],
   ])('the response %d %s exits with %d', async (status, code, expected) => {
-    api.problem('GET /v1/stack-records', status, code, 'because');
-    const { exitCode, stderr } = await shoal(api.url, ['app', 'stack', 'ls']);
+    api.problem('GET /v1/stacks', status, code, 'because');
+    const { exitCode, stderr } = await shoal(api.url, ['stack', 'ls']);
     expect(exitCode).toBe(expected);
     expect(stderr).toContain('because');
   });
@@ -406,8 +405,8 @@ describe('exit codes', () => {
   });
 
   test('reports a response that is not from a Shoal API', async () => {
-    api.on('GET /v1/hosts', (response) => response.end('<h1>It works</h1>')).json('GET /v1/stack-records', {});
-    for (const noun of [['host'], ['app', 'stack']]) {
+    api.on('GET /v1/hosts', (response) => response.end('<h1>It works</h1>')).json('GET /v1/stacks', {});
+    for (const noun of [['host'], ['stack']]) {
       expect(await shoal(api.url, [...noun, 'ls'])).toMatchObject({
         exitCode: 1,
         stderr: expect.stringContaining('next: check that the address is a Shoal API'),
@@ -591,12 +590,12 @@ describe('requests', () => {
   });
 
   test('read all pages of a list', async () => {
-    api.on('GET /v1/stack-records', (response, { query }) => {
+    api.on('GET /v1/stacks', (response, { query }) => {
       const cursor = query.get('cursor');
       const page = cursor === null ? { items: [{ name: 'a' }], nextCursor: 'x' } : { items: [{ name: cursor }] };
       response.end(JSON.stringify(page));
     });
-    expect((await shoal(api.url, ['app', 'stack', 'ls', '-q'])).stdout).toBe('a\nx\n');
+    expect((await shoal(api.url, ['stack', 'ls', '-q'])).stdout).toBe('a\nx\n');
   });
 
   test('escape user input in paths', async () => {
@@ -612,16 +611,16 @@ describe('requests', () => {
 });
 
 describe('destructive commands', () => {
-  const path = 'DELETE /v1/stack-records/shop';
+  const path = 'DELETE /v1/clusters/shop';
   beforeEach(() => api.json(path, {}));
 
   test.each([[['--yes']], [['--confirm=shop']]])('are done with %j', async (flags) => {
-    expect((await shoal(api.url, ['app', 'stack', 'rm', 'shop', ...flags])).exitCode).toBe(0);
+    expect((await shoal(api.url, ['host', 'cluster', 'rm', 'shop', ...flags])).exitCode).toBe(0);
     expect(api.asked(path)).toHaveLength(1);
   });
 
   test.each([[[]], [['--confirm=other']]])('are not done with %j', async (flags) => {
-    expect((await shoal(api.url, ['app', 'stack', 'rm', 'shop', ...flags])).exitCode).toBe(2);
+    expect((await shoal(api.url, ['host', 'cluster', 'rm', 'shop', ...flags])).exitCode).toBe(2);
     expect(api.asked(path)).toHaveLength(0);
   });
 
@@ -629,14 +628,14 @@ describe('destructive commands', () => {
     ['shop\n', 0, 1],
     ['y\n', 2, 0],
   ])('ask the user to type the name: %j', async (input, expected, times) => {
-    const { exitCode } = await shoal(api.url, ['app', 'stack', 'rm', 'shop'], { input, isTty: true });
+    const { exitCode } = await shoal(api.url, ['host', 'cluster', 'rm', 'shop'], { input, isTty: true });
     expect(exitCode).toBe(expected);
     expect(api.asked(path)).toHaveLength(times);
   });
 });
 
 test.each([
-  [['app', 'stack', 'rm', 'shop'], 'DELETE /v1/stack-records/shop'],
+  [['host', 'cluster', 'rm', 'shop'], 'DELETE /v1/clusters/shop'],
   [['token', 'revoke', 'tk_1'], 'DELETE /v1/tokens/tk_1'],
 ])('%j prints JSON with --json', async (args, route) => {
   api.on(route, (response) => response.writeHead(204).end());
@@ -673,14 +672,6 @@ test('events can be filtered by name, or by the id of a removed resource', async
     [hostId, container],
   ]);
   expect(await shoal(api.url, ['event', 'ls', '--host', 'h9'])).toMatchObject({ exitCode: 3 });
-});
-
-test('the default memory of a stack can be set and removed', async () => {
-  api.json('PUT /v1/stack-records/shop', {});
-  for (const size of ['64m', 'none'])
-    await shoal(api.url, ['app', 'stack', 'create', 'shop', '--default-memory', size]);
-  const bodies = api.asked('PUT /v1/stack-records/shop').map(({ body }) => body);
-  expect(bodies).toEqual([{ defaultMemoryBytes: 64 * 1024 ** 2 }, { defaultMemoryBytes: null }]);
 });
 
 test('a new token is printed if its file cannot be written, with no suggestion to retry', async () => {

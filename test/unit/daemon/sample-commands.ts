@@ -15,7 +15,6 @@ const manifest = { digest, mediaType: 'x', sizeBytes: 1, layers: [], manifests: 
 /** At least one command of every kind. Optional fields that change a command's keys appear both set and unset. */
 export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'stack.put', stack: 'shop' },
-  { kind: 'stack.discard', stack: 'shop' },
   { kind: 'app.put', ...app },
   { kind: 'app.delete', ...app },
   { kind: 'version.create', ...app, spec },

@@ -6,7 +6,7 @@ import type { RealHost } from '../../../../test/framework/real-host.ts';
 import { waitFor } from '../../../../test/framework/wait.ts';
 
 const DEADLINE_MS = 180_000;
-const STACK = '/v1/stack-records/bench';
+const STACK = '/v1/stacks/bench';
 const DEFAULT_SPEC = { image: 'shoal-test:1', memoryBytes: 32 * 2 ** 20 };
 
 /** Manages the benchmark's apps through the API of h1. Each method waits for its operation to succeed. */
@@ -19,7 +19,7 @@ export class Apps {
 
   static async create(cluster: RealCluster): Promise<Apps> {
     const apps = new Apps(cluster.host(1));
-    await apps.#send('PUT', STACK, {});
+    await apps.#send('PATCH', STACK, {});
     return apps;
   }
 

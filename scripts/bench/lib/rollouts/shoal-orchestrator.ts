@@ -20,7 +20,7 @@ export class ShoalOrchestrator implements Orchestrator {
   }
 
   async prepare(): Promise<void> {
-    await this.#send('PUT', '/v1/stack-records/bench', {});
+    await this.#send('PATCH', '/v1/stacks/bench', {});
   }
 
   async resume(): Promise<void> {

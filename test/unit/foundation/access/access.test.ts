@@ -8,7 +8,7 @@ const admin = { id: 'admin', role: 'admin' } as const;
 const guest = { id: 'grafana', role: 'guest' } as const;
 
 describe('an admin', () => {
-  it.each<AccessAction>(['read', 'stack.discard', 'member.evict', 'token.create', 'container.power', 'shell.open'])(
+  it.each<AccessAction>(['read', 'stack.delete', 'member.evict', 'token.create', 'container.power', 'shell.open'])(
     'may %s, wherever',
     (action) => {
       expect(may(admin, action, { type: 'mesh' }, records)).toEqual({ ok: true });

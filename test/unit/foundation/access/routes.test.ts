@@ -54,12 +54,12 @@ describe('a guest', () => {
 
   it('can read but not write', async () => {
     const { app, platform } = await openApi();
-    for (const url of ['/v1', '/v1/stack-records', '/v1/hosts', '/v1/events', '/v1/credentials', '/metrics']) {
+    for (const url of ['/v1', '/v1/stacks', '/v1/hosts', '/v1/events', '/v1/credentials', '/metrics']) {
       expect((await app.inject({ url, headers: asGuest })).statusCode, url).toBe(200);
     }
     const before = platform.world.list('');
     for (const [method, url, payload] of [
-      ['PUT', '/v1/stack-records/web', {}],
+      ['PATCH', '/v1/stacks/web', {}],
       ['POST', '/v1/tokens', { expiresInMs: 60_000, maxUses: 1 }],
       ['POST', '/v1/credentials', { id: 'me', role: 'admin' }],
       ['DELETE', '/v1/credentials/admin', undefined],

@@ -35,7 +35,7 @@ afterAll(async () => {
 });
 
 const cli = (line: string) => shoal(address, line.split(' '), { env: { SHOAL_TOKEN_FILE: join(folder, 'token') } });
-async function ask(user: string, method: 'GET' | 'PUT' | 'POST' | 'DELETE', url: string, payload?: object) {
+async function ask(user: string, method: 'GET' | 'PUT' | 'PATCH' | 'POST' | 'DELETE', url: string, payload?: object) {
   await mesh.advance(1);
   return api.inject({ method, url, headers: { authorization: `Bearer shoal_${user}` }, ...(payload && { payload }) });
 }
@@ -43,16 +43,16 @@ const entries = async (query: string, user = 'root'): Promise<AuditEntry[]> =>
   (await ask(user, 'GET', `/v1/audit?${query}`)).json().items.reverse();
 
 it('records changes and denials, but no ordinary reads', async () => {
-  await ask('dev', 'PUT', '/v1/stack-records/shop');
+  await ask('dev', 'PATCH', '/v1/stacks/shop');
   await ask('dev', 'PUT', '/v1/stacks/%73hop/secrets/db', { value: 'hunter2' });
-  await ask('dev', 'GET', '/v1/stack-records/shop');
+  await ask('dev', 'GET', '/v1/stacks/shop');
   await ask('dev', 'GET', '/v1/stacks/shop/apps/none');
   await ask('dev', 'DELETE', '/v1/stacks/shop/apps/none');
   await ask('dev', 'DELETE', '/v1/teams/red');
-  await ask('bob', 'GET', '/v1/stack-records/shop');
+  await ask('bob', 'GET', '/v1/stacks/shop');
   await ask('hunter2', 'GET', '/v1/unknown?ticket=hunter2');
   expect(await entries('')).toMatchObject([
-    { actor: 'dev', source: '127.0.0.1', hostName: 'h1', action: 'putStack', result: 'succeeded', teams: ['red'] },
+    { actor: 'dev', source: '127.0.0.1', hostName: 'h1', action: 'setStack', result: 'succeeded', teams: ['red'] },
     { action: 'setSecret', target: '/v1/stacks/shop/secrets/db', details: ['value'] },
     { action: 'deleteApp', result: 'failed', code: 'not-found' },
     { action: 'deleteTeam', result: 'denied', code: 'forbidden' },

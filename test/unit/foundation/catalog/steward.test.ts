@@ -68,15 +68,16 @@ describe('Steward', () => {
 
   it('distinguishes creation from update, even if the sender has not seen the record', async () => {
     const { run } = world();
-    expect((await run(putStack)).result.isNew).toBe(true);
-    expect((await run({ ...putStack, description: 'us' }, { known: [] })).result.isNew).toBe(false);
-    await run({ kind: 'stack.discard', stack: 'team' });
-    expect((await run(putStack)).result.isNew).toBe(true);
+    const putCluster: Command = { kind: 'cluster.put', cluster: 'edge', selector: [] };
+    expect((await run(putCluster)).result.isNew).toBe(true);
+    expect((await run({ ...putCluster, description: 'us' }, { known: [] })).result.isNew).toBe(false);
+    await run({ kind: 'cluster.delete', cluster: 'edge' });
+    expect((await run(putCluster)).result.isNew).toBe(true);
   });
 
   it('changes nothing when it refuses', async () => {
     const { run, commits } = world();
-    await expect(run({ kind: 'stack.discard', stack: 'none' })).rejects.toMatchObject({ code: 'not-found' });
+    await expect(run({ kind: 'stack.delete', stack: 'none' })).rejects.toMatchObject({ code: 'not-found' });
     expect(commits).toEqual([]);
   });
 

@@ -8,7 +8,7 @@ import { ADMIN_TOKEN } from '../../../framework/platform-fake.ts';
 describe('without a valid token', () => {
   it.each([
     '/v1',
-    '/v1/stack-records',
+    '/v1/stacks',
     '/v1/openapi.json',
     '/metrics',
     '/v1/events/stream',
@@ -52,8 +52,8 @@ describe('without a valid token', () => {
   it('a write is refused before its body is parsed', async () => {
     const { app, platform } = await openApi();
     const response = await app.inject({
-      method: 'PUT',
-      url: '/v1/stack-records/x',
+      method: 'PATCH',
+      url: '/v1/stacks/x',
       payload: 'x'.repeat(limits.apiBodyBytes * 2),
     });
     expect(response.statusCode).toBe(401);
@@ -74,7 +74,7 @@ it('too many failures from one address give 429 with Retry-After, while a valid 
 
 it('every response names the serving member and its view', async () => {
   const { ask } = await openApi();
-  for (const url of ['/v1', '/v1/stack-records/none', '/nowhere']) {
+  for (const url of ['/v1', '/v1/stacks/none', '/nowhere']) {
     expect((await ask({ url })).headers).toMatchObject({ 'x-shoal-host': 'h1', 'x-shoal-view': '2/3' });
   }
   expect((await ask({ url: '/v1' })).json()).toMatchObject({ meshId: 'mesh-1', alive: 2, members: 3, isolated: false });

@@ -48,20 +48,20 @@ describe('bad input', () => {
     ['prototype pollution', { method: 'POST', url: deployments, headers: json, payload: '{"__proto__":{}}' }, 400],
     ['a form', { method: 'POST', url: deployments, headers: { 'content-type': 'text/plain' }, payload: 'a=1' }, 415],
     ['10 MiB', { method: 'POST', url: deployments, headers: json, payload: ' '.repeat(10 * 1024 * 1024) }, 413],
-    ['a stack named ../', { method: 'PUT', url: '/v1/stack-records/..%2F..%2Fetc', payload: {} }, 400, '/stack'],
-    ['a stack with capitals', { method: 'PUT', url: '/v1/stack-records/Web', payload: {} }, 400, '/stack'],
+    ['a stack named ../', { method: 'PATCH', url: '/v1/stacks/..%2F..%2Fetc', payload: {} }, 400, '/stack'],
+    ['a stack with capitals', { method: 'PATCH', url: '/v1/stacks/Web', payload: {} }, 400, '/stack'],
     ['path traversal', { url: '/v1/stacks/../../etc/passwd' }, 404],
-    ['an invalid percent-encoding', { url: '/v1/stack-records/%zz' }, 400],
-    ['a NUL in a name', { url: '/v1/stack-records/a%00b' }, 400, '/stack'],
-    ['a very long name', { url: `/v1/stack-records/${'a'.repeat(200)}` }, 400, '/stack'],
-    ['a very long URL', { url: `/v1/stack-records?cursor=${'a'.repeat(limits.apiUrlBytes)}` }, 413],
-    ['a name longer than the router allows', { url: `/v1/stack-records/${'a'.repeat(1_000)}` }, 400],
-    ['an unknown query parameter', { url: '/v1/stack-records?page=2' }, 400, '/page'],
-    ['a limit of 0', { url: '/v1/stack-records?limit=0' }, 400, '/limit'],
-    ['a limit above 500', { url: '/v1/stack-records?limit=501' }, 400, '/limit'],
-    ['a non-numeric limit', { url: '/v1/stack-records?limit=all' }, 400, '/limit'],
-    ['an invalid cursor', { url: '/v1/stack-records?cursor=-' }, 400, '/cursor'],
-    ['an unsupported method', { method: 'PUT', url: '/v1/stack-records' }, 404],
+    ['an invalid percent-encoding', { url: '/v1/stacks/%zz' }, 400],
+    ['a NUL in a name', { url: '/v1/stacks/a%00b' }, 400, '/stack'],
+    ['a very long name', { url: `/v1/stacks/${'a'.repeat(200)}` }, 400, '/stack'],
+    ['a very long URL', { url: `/v1/stacks?cursor=${'a'.repeat(limits.apiUrlBytes)}` }, 413],
+    ['a name longer than the router allows', { url: `/v1/stacks/${'a'.repeat(1_000)}` }, 400],
+    ['an unknown query parameter', { url: '/v1/stacks?page=2' }, 400, '/page'],
+    ['a limit of 0', { url: '/v1/stacks?limit=0' }, 400, '/limit'],
+    ['a limit above 500', { url: '/v1/stacks?limit=501' }, 400, '/limit'],
+    ['a non-numeric limit', { url: '/v1/stacks?limit=all' }, 400, '/limit'],
+    ['an invalid cursor', { url: '/v1/stacks?cursor=-' }, 400, '/cursor'],
+    ['an unsupported method', { method: 'PUT', url: '/v1/stacks' }, 404],
     ['an invalid operation id', { url: '/v1/operations/1' }, 400, '/operation'],
     [
       'a bad idempotency key',
@@ -69,12 +69,7 @@ describe('bad input', () => {
       400,
       '/idempotency-key',
     ],
-    [
-      'a bad If-Match',
-      { method: 'DELETE', url: '/v1/stack-records/web', headers: { 'if-match': 'W/"1"' } },
-      400,
-      '/if-match',
-    ],
+    ['a bad If-Match', { method: 'DELETE', url: '/v1/stacks/web', headers: { 'if-match': 'W/"1"' } }, 400, '/if-match'],
   ];
   it.each(rows)('%s', async (_name, request, status, pointer) => {
     const { ask, platform } = await openApi();
@@ -100,7 +95,7 @@ describe('bad input', () => {
     [deploy([]), 'The request body is not valid: it must be an object.', 'http.field-object'],
     [deploy({ spec: {} }), 'The request body is not valid: /spec/image is required.', 'http.field-required'],
     [
-      { url: '/v1/stack-records?limit=501' },
+      { url: '/v1/stacks?limit=501' },
       'The query string is not valid: /limit must be at most 500.',
       'http.field-maximum',
     ],
@@ -127,10 +122,10 @@ describe('bad input', () => {
 
   it('reveals only the request id of an unexpected error', async () => {
     const { ask, platform } = await openApi();
-    platform.stackRecords = () => {
+    platform.stacks.list = () => {
       throw new Error('secret inside');
     };
-    const response = await ask({ url: '/v1/stack-records' });
+    const response = await ask({ url: '/v1/stacks' });
     expect(response.statusCode).toBe(500);
     expect(response.body).not.toContain('secret');
     expect(response.json()).toMatchObject({ code: 'internal', instance: expect.stringMatching(/^req_/) });

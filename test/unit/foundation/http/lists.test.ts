@@ -27,13 +27,13 @@ describe('pages', () => {
   it('return every item once, in order, in pages of the requested size', async () => {
     const { ask } = await openApi();
     for (const name of ['e', 'c', 'a', 'd', 'b'])
-      await ask({ method: 'PUT', url: `/v1/stack-records/${name}`, payload: {} });
-    expect(await allPages(ask, '/v1/stack-records', 2)).toEqual([
+      await ask({ method: 'PATCH', url: `/v1/stacks/${name}`, payload: {} });
+    expect(await allPages(ask, '/v1/stacks', 2)).toEqual([
       ['a', 'b'],
       ['c', 'd'],
       ['e', 'web'],
     ]);
-    expect(await allPages(ask, '/v1/stack-records', 500)).toEqual([['a', 'b', 'c', 'd', 'e', 'web']]);
+    expect(await allPages(ask, '/v1/stacks', 500)).toEqual([['a', 'b', 'c', 'd', 'e', 'web']]);
   });
 
   it('continue at the cursor when items are added or removed between requests', () => {
@@ -51,9 +51,9 @@ describe('pages', () => {
 
   it('filter: apps of a stack, operations by state', async () => {
     const { ask } = await openApi();
-    await ask({ method: 'PUT', url: '/v1/stack-records/other', payload: {} });
+    await ask({ method: 'PATCH', url: '/v1/stacks/other', payload: {} });
     for (const path of ['web/apps/shop', 'other/apps/mail'])
-      await ask({ method: 'PUT', url: `/v1/stack-records/${path}`, payload: {} });
+      await ask({ method: 'PUT', url: `/v1/stacks/${path}`, payload: {} });
     const apps = (await ask({ url: '/v1/apps?stack=other' })).json().items;
     expect(apps.map(({ name }: { name: string }) => name)).toEqual(['mail']);
     expect((await ask({ url: '/v1/operations?state=running' })).json()).toEqual({ items: [] });

@@ -30,7 +30,7 @@ const streamUrl = `/v1/containers/ct_1/shells/sh_01K00000000000000000000000/stre
 
 async function opened() {
   const api = await openApi();
-  await api.ask({ method: 'PUT', url: '/v1/stack-records/web', payload: {} });
+  await api.ask({ method: 'PATCH', url: '/v1/stacks/web', payload: {} });
   await deploy(api.ask);
   api.platform.logEntries.push(line);
   return api;

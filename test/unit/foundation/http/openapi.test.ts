@@ -62,8 +62,8 @@ it('documents Idempotency-Key and If-Match on the routes that accept them', asyn
   const headers = (path: string, method: string) =>
     (paths[path]?.[method]?.parameters ?? []).filter((p) => p.in === 'header').map(({ name }) => name);
   expect(headers('/v1/tokens', 'post')).toEqual(['idempotency-key']);
-  expect(headers('/v1/stack-records/{stack}', 'put')).toEqual(['if-match']);
-  expect(headers('/v1/stack-records/{stack}', 'get')).toEqual([]);
+  expect(headers('/v1/stacks/{stack}', 'patch')).toEqual(['if-match']);
+  expect(headers('/v1/stacks/{stack}', 'get')).toEqual([]);
   expect(headers('/v1/containers/{container}/shells', 'post')).toEqual([]);
 });
 

@@ -19,29 +19,29 @@ const container = {
 describe('revisions', () => {
   it('an object has an ETag; a write with a stale one is 412 and changes nothing', async () => {
     const { ask } = await openApi();
-    const url = '/v1/stack-records/team';
-    expect((await ask({ method: 'PUT', url, payload: {} })).statusCode).toBe(201);
+    const url = '/v1/stacks/team';
+    expect((await ask({ method: 'PATCH', url, payload: {} })).statusCode).toBe(201);
     const { etag } = (await ask({ url })).headers;
     expect(etag).toMatch(/^"[^"]+"$/);
     const ifMatch = { 'if-match': String(etag) };
-    const changed = await ask({ method: 'PUT', url, headers: ifMatch, payload: { description: 'first' } });
+    const changed = await ask({ method: 'PATCH', url, headers: ifMatch, payload: { description: 'first' } });
     expect(changed.statusCode).toBe(200);
     expect(changed.headers.etag).not.toBe(etag);
-    const late = await ask({ method: 'PUT', url, headers: ifMatch, payload: { description: 'second' } });
+    const late = await ask({ method: 'PATCH', url, headers: ifMatch, payload: { description: 'second' } });
     expect(late.statusCode).toBe(412);
     expect(late.json()).toMatchObject({ code: 'precondition-failed' });
     expect((await ask({ method: 'DELETE', url, headers: ifMatch })).statusCode).toBe(412);
     expect((await ask({ url })).json()).toMatchObject({ description: 'first' });
-    expect((await ask({ method: 'DELETE', url })).statusCode).toBe(204);
-    expect((await ask({ url })).statusCode).toBe(404);
+    expect((await ask({ method: 'DELETE', url })).statusCode).toBe(202);
   });
 
   it('a conflict has its own error code', async () => {
     const { ask } = await openApi();
     await deploy(ask);
-    const response = await ask({ method: 'DELETE', url: '/v1/stack-records/web' });
+    const response = await ask({ method: 'DELETE', url: '/v1/stacks/web' });
     expect(response.statusCode).toBe(409);
     expect(response.json()).toMatchObject({ code: 'conflict', detail: expect.stringContaining('shop') });
+    expect((await ask({ method: 'DELETE', url: '/v1/stacks/web?others=remove' })).statusCode).toBe(202);
   });
 });
 
