@@ -96,11 +96,16 @@ it("links it before a stack's first deploy, and shows it on the stack's page", a
     await served.mesh.host(1).platform.stacks.deployCommand('shop', { compose: { files } }, context),
   );
   await expect.poll(() => containers.envOf('shop/web').DATABASE_URL).toContain('@db.shop.internal');
+  await open('stacks/shop');
+  await page.getByRole('link', { name: 'shop/db', exact: true }).waitFor();
   await open('stacks/shop/data');
   await page.getByRole('region', { name: 'Linked databases' }).getByText('PostgreSQL 17').waitFor();
   await check('stack');
   await open('stacks/shop/settings');
   await button('Remove stack').click();
+  await dialog().getByRole('listitem').filter({ hasText: 'Database shop/db' }).waitFor();
+  expect(await dialog().getByText('are kept with their data').count()).toBe(0);
+  await dialog().getByLabel('Keep these').check();
   await shows('are kept with their data, and stay linked: shop/db');
   await submit('Cancel');
   await open('apps?tab=databases');

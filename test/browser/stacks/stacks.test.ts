@@ -115,7 +115,7 @@ it('deploys a Compose file only after a current plan without errors, and shows t
   await button('Deploy').click({ trial: true });
   await fillRows(page, 'Profiles', { Profiles: 'debug' }, { Profiles: 'tools' });
   await button('Add route').click();
-  await field('Service').fill('web');
+  await field('App').fill('web');
   await field('Domain').fill('shop.example.com');
   await field('Container port').fill('80');
   await field('Remove after').fill('8');
@@ -197,7 +197,7 @@ it('resets an override once its removal is confirmed, and compares stacks', asyn
   const scaled = { app: 'web', field: 'replicas', from: '2', to: '3' };
   const detail = 'The route old.example.com:80 of web is removed.';
   const deploy = vi.spyOn(mesh.stacks, 'deployCommand');
-  vi.spyOn(mesh.stacks, 'overrides').mockReturnValue([override, scaled]);
+  vi.spyOn(mesh.stacks, 'overrides').mockImplementation((name) => (name === 'shop' ? [override, scaled] : []));
   vi.spyOn(mesh.stacks, 'compare').mockReturnValue([override, scaled]);
   vi.spyOn(mesh.stacks, 'plan').mockResolvedValue({
     apps: [{ name: 'web', change: 'update', mode: 'replicated', image: 'shop/web:1', replicas: 3, urls: [] }],
