@@ -6,7 +6,6 @@ import type { Handle } from './command-module.ts';
 import { commandModules } from './commands/index.ts';
 import { option } from './flags/option.ts';
 import { refuseRepeatedFlags } from './flags/repeated-flags.ts';
-import { addTeamFlags } from './flags/team.ts';
 import { commandList, shortHelp, subcommandTerm, visibleCommands } from './help.ts';
 import type { Io } from './io.ts';
 import { parseDuration } from './parse/values.ts';
@@ -38,6 +37,29 @@ export const EXIT_CODES: HelpTable = [
 
 const helpSection = (title: string, rows: HelpTable): string =>
   ['', `${title}:`, ...rows.map(([name, description]) => `  ${name.padEnd(22)}${description}`)].join('\n');
+
+/** The commands that can create a stack, cluster or network. */
+const acquiringCommands = new Set([
+  'deploy',
+  'up',
+  'build dir',
+  'run',
+  'stack deploy',
+  'stack set',
+  'host cluster create',
+  'network create',
+  'volume create',
+]);
+
+/** Adds --team to the commands that acquire names. It is not a global flag, because other commands have a --team of their own. */
+function addTeamFlags(parent: Command, prefix = ''): void {
+  for (const command of parent.commands) {
+    const path = `${prefix}${command.name()}`;
+    if (acquiringCommands.has(path))
+      command.option('--team <name>', 'Team that owns a new stack, cluster or network (default: your only team)');
+    addTeamFlags(command, `${path} `);
+  }
+}
 
 /** Builds the command tree. Help, shell completion and `docs/reference/cli.md` are all generated from it. */
 export function buildProgram(io: Pick<Io, 'out' | 'err'>, handle: Handle): Command {

@@ -1,3 +1,4 @@
+import { execFile } from 'node:child_process';
 import { hkdfSync } from 'node:crypto';
 import { readFile, statfs } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -12,25 +13,29 @@ import { ExecutableDriver } from '../fleet/machine-pools/executable-driver.ts';
 import { systemMaintainer } from '../fleet/reboots/system-maintainer.ts';
 import { openInstallation } from '../fleet/releases/disk-installation.ts';
 import { resolveName } from '../fleet/whatif/resolve-name.ts';
+import { replaceRootToken } from '../foundation/access/core/root-tokens.ts';
+import { catalogViewOf } from '../foundation/catalog/catalog.ts';
 import { MESH_KEY_BYTES } from '../foundation/catalog/secret-cipher.ts';
 import { DockerEngine } from '../foundation/docker/dockerode/docker-engine.ts';
 import { listenHttps } from '../foundation/http/https-listener.ts';
 import { listenSocket } from '../foundation/http/socket-listener.ts';
 import { DiskFolder } from '../foundation/lib/disk-folder.ts';
-import { makePrivateDirectory } from '../foundation/lib/local-files.ts';
+import { makePrivateDirectory, readIfPresent } from '../foundation/lib/local-files.ts';
 import type { Log } from '../foundation/lib/log.ts';
 import { createPinoLog } from '../foundation/lib/pino-log.ts';
 import { systemClock } from '../foundation/lib/system-clock.ts';
 import type { TlsSource } from '../foundation/lib/tls-source.ts';
 import * as gossipCodec from '../foundation/mesh/codec/gossip.ts';
-import { type HostIdentity, loadIdentity } from '../foundation/mesh/libp2p/identity.ts';
+import type { HostIdentity } from '../foundation/mesh/libp2p/identity.ts';
+import { loadIdentity } from '../foundation/mesh/libp2p/identity.ts';
 import { createLibp2pTransport } from '../foundation/mesh/libp2p/transport.ts';
 import { readServiceLog } from '../health/diagnostics/service-logs.ts';
 import { httpWebhooks } from '../health/notifications/post-webhook.ts';
 import { sendMail } from '../health/notifications/send-mail.ts';
 import { S3Buckets } from '../images/registry/bucket/s3-buckets.ts';
 import type { ListenAt } from '../images/registry/thread/image-thread-contract.ts';
-import { type ImageThread, startImageThread } from '../images/registry/thread/start-image-thread.ts';
+import type { ImageThread } from '../images/registry/thread/start-image-thread.ts';
+import { startImageThread } from '../images/registry/thread/start-image-thread.ts';
 import { NetCollectors } from '../inspection/logs/forwarding/net-collectors.ts';
 import { pooledZstd } from '../inspection/logs/history/compression.ts';
 import { ContainerRelays } from '../inspection/logs/sources/container-relays.ts';
@@ -58,16 +63,16 @@ import { createMachine, freeDiskBytes } from '../workloads/runtime/system-machin
 import { TmpfsSecretFiles } from '../workloads/secrets/tmpfs-secret-files.ts';
 import { createApi } from './api.ts';
 import { apiAddress, serverNames } from './api-address.ts';
+import type { Services } from './assemble.ts';
 import { assemble } from './assemble.ts';
-import { type AgentConfig, multiaddrOf } from './config.ts';
+import type { AgentConfig } from './config.ts';
+import { multiaddrOf } from './config.ts';
 import { readConsoleFiles } from './console-files.ts';
-import { dataFiles, readMeshFile, readMeshKey } from './data-dir.ts';
-import { isMachineStopping } from './is-machine-stopping.ts';
+import { dataFiles, readMeshFile, readMeshKey, writeAdminToken } from './data-dir.ts';
 import { maintainPeers } from './known-peers.ts';
 import { notifySystemd } from './notify-systemd.ts';
 import { openStore } from './open-store.ts';
 import { refuseDuplicate } from './refuse-duplicate.ts';
-import { ensureRootToken } from './root-token.ts';
 import { startWatchdog } from './watchdog.ts';
 import { createWorkerHealth } from './worker-health.ts';
 
@@ -79,6 +84,22 @@ export interface Agent {
   readonly hostId: HostId;
   /** Stops the agent's components in reverse order. Containers keep running, unless the machine is shutting down. */
   stop(): Promise<void>;
+}
+
+const TIMEOUT_MS = 15_000;
+
+/** Asks systemd whether the whole machine is shutting down, rather than only this service. Without systemd, it returns false. */
+function isMachineStopping({ NOTIFY_SOCKET, PATH }: NodeJS.ProcessEnv, log: Log): Promise<boolean> {
+  if (!NOTIFY_SOCKET) return Promise.resolve(false);
+  return new Promise((resolve) => {
+    // The exit code is not 0 for any state but `running`.
+    execFile('systemctl', ['is-system-running'], { env: { PATH }, timeout: TIMEOUT_MS }, (error, stdout) => {
+      const state = stdout.trim();
+      if (['', 'unknown', 'offline'].includes(state))
+        log.warn({ error, state }, 'cannot ask systemd whether the machine is shutting down. Containers keep running');
+      resolve(state === 'stopping');
+    });
+  });
 }
 
 /**
@@ -222,6 +243,22 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     await started.disposeAsync();
     throw error;
   }
+}
+
+/** Writes a new `admin.token` if the file is missing or was revoked. It needs no other member, so root is never locked out. */
+async function ensureRootToken(
+  dataDir: string,
+  { hostId, name }: { readonly hostId: HostId; readonly name: string },
+  { platform, catalog }: Services,
+): Promise<void> {
+  const stored = await readIfPresent(dataFiles.adminToken(dataDir));
+  if (stored !== undefined && (await platform.authenticate(stored.toString().trim())) !== undefined) return;
+  const fields = {
+    hostId,
+    createdAt: new Date(systemClock.nowMs()).toISOString(),
+    ...(await writeAdminToken(dataDir)),
+  };
+  await catalog.commit(catalog.draft(replaceRootToken(catalogViewOf(catalog), name, fields)));
 }
 
 /** These listeners use SO_REUSEPORT, so the kernel would spread connections over two that have the same address. */

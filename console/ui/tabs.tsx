@@ -1,4 +1,5 @@
-import { useScrollToCurrent } from './scroll-to-current.ts';
+import type { RefObject } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
 
 export interface Tab {
   readonly id: string;
@@ -26,4 +27,13 @@ export function Tabs({
       ))}
     </nav>
   );
+}
+
+/** Scrolls the current link into view in a row that overflows, as on a phone. Attach the returned ref to the row. */
+function useScrollToCurrent(current: string): RefObject<HTMLElement | null> {
+  const row = useRef<HTMLElement>(null);
+  useEffect(() => {
+    row.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
+  }, [current]);
+  return row;
 }

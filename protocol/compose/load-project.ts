@@ -8,9 +8,9 @@ import { LoadContext } from './loader/load-context.ts';
 import { LoadError } from './loader/load-error.ts';
 import { loadFiles } from './loader/load-files.ts';
 import { parseYaml } from './loader/parse-yaml.ts';
-import { toModel } from './loader/to-model.ts';
-import { child, entriesOf, itemsOf, type Node, textOf, withFields } from './loader/tree.ts';
-import type { Loaded, LoadOptions, Project } from './project.ts';
+import type { Node } from './loader/tree.ts';
+import { child, entriesOf, itemsOf, textOf, withFields } from './loader/tree.ts';
+import type { Json, Loaded, LoadOptions, Project } from './project.ts';
 
 /** Reads Compose files as Docker Compose does. Invalid or oversized input results in an error notice, never in an exception. */
 export function loadProject(options: LoadOptions): Loaded {
@@ -24,6 +24,26 @@ export function loadProject(options: LoadOptions): Loaded {
     if (!context.hasErrors) context.report('error', error.at, error.reason);
   }
   return { notices: context.notices, usage: context.usage };
+}
+
+/** Converts a mapping to a plain object. */
+function toModel(node: Node, context: LoadContext): Record<string, Json> {
+  const model: Record<string, Json> = {};
+  for (const [key, field] of entriesOf(node)) {
+    if (key === '__proto__') throw new LoadError(field.at, msg('loader.invalid-key'));
+    context.spend('characters', key.length, field.at);
+    if (!(field.isOmittedIfEmpty && isEmpty(field))) model[key] = toJson(field, context);
+  }
+  return model;
+}
+
+const isEmpty = ({ value }: Node): boolean =>
+  value instanceof Map ? value.size === 0 : Array.isArray(value) ? value.length === 0 : !value;
+
+function toJson(node: Node, context: LoadContext): Json {
+  context.spend('characters', textOf(node).length, node.at);
+  if (node.value instanceof Map) return toModel(node, context);
+  return Array.isArray(node.value) ? node.value.map((item) => toJson(item, context)) : node.value;
 }
 
 function load(options: LoadOptions, context: LoadContext): Project | undefined {

@@ -2,27 +2,31 @@ import { limits } from '../limits.ts';
 import { isLogFilePath } from '../log-sources.ts';
 import { msg } from '../messages/message.ts';
 import { priorities } from '../priority.ts';
+import { readRole } from '../role-settings.ts';
 import type { StackApp, StackDocument, StackNotice } from '../schemas/stacks/stack-document.ts';
+import type { RoleSpec } from '../schemas/workloads/version.ts';
 import { groupApps, isDisabled, mapDependencies, mapRestartRules, mapRetries } from './mapping/apps.ts';
 import { checkDifferences } from './mapping/check-differences.ts';
 import { checkKeys } from './mapping/check-keys.ts';
 import { compact, uniqueBy } from './mapping/compact.ts';
 import { HEALTH_DEFAULTS, mapContainer, mapHealth, mapHealthTiming } from './mapping/container.ts';
-import { type App, type Context, containersOf, isJob, type MapOptions } from './mapping/context.ts';
+import type { App, Context, MapOptions } from './mapping/context.ts';
+import { containersOf, isJob } from './mapping/context.ts';
 import { mapDeployment, mapPlacement } from './mapping/deployment.ts';
 import { checkDockerSocket } from './mapping/docker-socket.ts';
 import { Field, Notices } from './mapping/field.ts';
 import { checkFileTotal } from './mapping/files.ts';
 import { checkFixedAddresses } from './mapping/fixed-addresses.ts';
-import { type Build, mapBuild, mapImage } from './mapping/image.ts';
-import { type Mount, resolveMounts } from './mapping/mount-sources.ts';
+import type { Build } from './mapping/image.ts';
+import { mapBuild, mapImage } from './mapping/image.ts';
+import type { Mount } from './mapping/mount-sources.ts';
+import { resolveMounts } from './mapping/mount-sources.ts';
 import { mapMounts } from './mapping/mounts.ts';
 import { appNameOf, sidecarNameOf } from './mapping/names.ts';
 import { mapNetworks } from './mapping/networks.ts';
 import { checkDocument, originsOf } from './mapping/origins.ts';
 import { certificateLabelOf } from './mapping/own-proxy.ts';
 import { mapPorts } from './mapping/ports.ts';
-import { mapRoles } from './mapping/roles.ts';
 import { mapRoutes } from './mapping/routes.ts';
 import type { Route } from './mapping/traefik.ts';
 import { labelsOf } from './mapping/traefik-routers.ts';
@@ -188,4 +192,16 @@ function mapApp(context: Context, app: App, layout: Layout) {
     networks,
     secrets: [main, ...sidecars].flatMap(({ secrets }) => secrets),
   };
+}
+
+/** Maps `x-shoal.roles`. */
+function mapRoles(app: App): RoleSpec[] | undefined {
+  const field = app.main.get('x-shoal', 'roles');
+  if (isJob(app)) return field.isSet ? field.ignore(msg('mapping.job')) : undefined;
+  if (field.entries().length > limits.roles) return field.error(msg('mapping.too-many', { max: limits.roles }));
+  return field.entries().flatMap((entry) => {
+    const read = readRole(entry.key, entry.value);
+    if (read.ok) return read.role;
+    return (read.setting === undefined ? entry : entry.get(read.setting)).error(read.message) ?? [];
+  });
 }

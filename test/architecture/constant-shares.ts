@@ -51,7 +51,7 @@ export const notShared = {
     apps/tick-votes:GRANTS_MAX catalog/retry-slots:FREE_MAX hosts/mesh-view:STEWARD_CACHE_MAX http/auth:ADDRESSES_MAX
     http/list-changes:CHANGES_MAX http/list-changes:REMOVED_MAX registry/audited-gate:RECENT_LOGINS_MAX registry/auth-cache:CACHE_MAX
     blobs/blob-manager:MISMATCHES_MAX registry/image-metadata:SIZES_MAX blobs/blob-peers:CACHED_MAX registry/mesh-registry:SERVED_MAX
-    blobs/open-partials:OPEN_MAX registry/origin-fetcher:DOWN_MAX blobs/peer-connections:IDLE_MAX registry/pending-blobs:REMEMBERED_MAX
+    blobs/blob-manager:OPEN_MAX registry/origin-fetcher:DOWN_MAX blobs/peer-connections:IDLE_MAX registry/pending-blobs:REMEMBERED_MAX
     blobs/piece-signer:BLOBS_MAX registry/prefetch:IMAGES_MAX registry/registry-gate:SESSIONS_MAX registry/sent-blobs:REMEMBERED_MAX
     registry/upstream-images:RESOLVED_MAX ingress/traffic-monitor:SKIPPED_MAX mesh/stream-pool:IDLE_STREAMS_MAX runtime/record-feed:IMAGES_MAX
     logs/log-sources:VOLUME_POSITIONS_MAX
@@ -130,5 +130,5 @@ export const notShared = {
     metrics/paths:ROUTE_PATHS_MAX metrics/ring-file:UNWRITTEN_POINTS_MAX metrics/ring-file:WAITING_MAX
     standbys/copy-writes:RETIRED_MAX
     volumes/worker-calls:WRITES_PER_MINUTE_MAX
-    volumes/move-source:LIVE_PASSES_MAX volumes/splice:BUFFERED_BYTES_MAX volumes/transfer-client:ADDRESSES_MAX`,
+    volumes/move-source:LIVE_PASSES_MAX volumes/rsync-volume-files:BUFFERED_BYTES_MAX volumes/transfer-client:ADDRESSES_MAX`,
 };

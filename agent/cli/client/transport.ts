@@ -8,10 +8,10 @@ import { problemOf } from '../../../protocol/problem.ts';
 import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import { ApiError, CliError } from '../cli-error.ts';
 import type { Listing } from '../listing.ts';
-import { listHint } from './list-hint.ts';
 import type { LocalAgent } from './local-agent.ts';
 import { readProblem } from './read-problem.ts';
-import { NotConnectedError, readBody, sendRequest, type Upload } from './send-request.ts';
+import type { Upload } from './send-request.ts';
+import { NotConnectedError, readBody, sendRequest } from './send-request.ts';
 import type { Target } from './target.ts';
 
 export const BODY_MAX_BYTES = 64 * 1024 * 1024;
@@ -40,6 +40,31 @@ interface Request {
   /** True for a file transfer, whose duration depends on its size. Only --timeout limits it. */
   readonly isTransfer?: boolean;
   readonly headers: Readonly<Record<string, string>>;
+}
+
+/** The error codes for which a listing helps, with the advice that follows the command. */
+const ADVICE: Partial<Record<string, string>> = {
+  'not-found': '',
+  'already-exists': '   (then choose another name)',
+  conflict: '   (check the current state)',
+};
+
+/**
+ * Suggests the command that lists the resources an error is about. It prefers the kind that a field error points at,
+ * then the last collection in the request path.
+ */
+function listHint(problem: Problem, path: string, listings: readonly Listing[]): string | undefined {
+  const advice = ADVICE[problem.code];
+  if (advice === undefined) return undefined;
+  // The pointer '/cluster' refers to the collection 'clusters'.
+  const inFields = (problem.errors ?? []).map(({ pointer }) => (pointer.split('/')[1] ?? '').replace(/s?$/, 's'));
+  // In '/v1/stacks/shop/apps/web', every second segment is a collection.
+  const inPath = path.split(/[/?]/).filter((_, index) => index % 2 === 0);
+  // The field '/host' of an upstream or a route is a DNS name, not a host of the mesh.
+  const isHostAName = inPath.includes('upstreams') || inPath.includes('routes');
+  const candidates = [...(isHostAName ? [] : inFields), ...inPath.reverse()];
+  const [listing] = candidates.flatMap((name) => listings.filter(({ collections }) => collections?.includes(name)));
+  return listing && `shoal ${listing.command}${advice}`;
 }
 
 /** Sends HTTP requests to a mesh. Any member can serve any request, so a failed request moves on to the next address. */

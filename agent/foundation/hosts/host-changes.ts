@@ -1,10 +1,10 @@
+import { hash } from 'node:crypto';
 import type { HostId } from '../../../protocol/ids.ts';
-import type { HostRecord, Liveness } from '../../../protocol/schemas/foundation/host.ts';
+import type { ContainerState, HostRecord, Liveness } from '../../../protocol/schemas/foundation/host.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import { Emitter } from '../lib/emitter.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import type { Transport } from '../mesh/transport.ts';
-import { changedApps } from './changed-apps.ts';
 import type { MeshView } from './mesh-view.ts';
 import { evictionRecords, hostIntentRecords, memberRecords, reachabilityRecords } from './records.ts';
 import { WorkerRecords } from './worker-records.ts';
@@ -12,6 +12,24 @@ import { WorkerRecords } from './worker-records.ts';
 export interface HostChangesDeps extends MeshServices, Pick<CatalogServices, 'catalog' | 'watchers'> {
   readonly view: MeshView;
   readonly transport: Pick<Transport, 'drop'>;
+}
+
+/** Each list is compared twice: with the one before it, and with the one after it. */
+const cache = new WeakMap<readonly ContainerState[], ReadonlyMap<string, string>>();
+
+function hashesByApp(containers: readonly ContainerState[]): ReadonlyMap<string, string> {
+  const cached = cache.get(containers);
+  if (cached !== undefined) return cached;
+  const byApp = Map.groupBy(containers, ({ stack, app }) => `${stack}/${app}`);
+  const hashes = new Map([...byApp].map(([app, own]) => [app, hash('sha256', JSON.stringify(own), 'base64')]));
+  cache.set(containers, hashes);
+  return hashes;
+}
+
+/** Returns the `stack/app` of the containers that differ between two records of a host. */
+function changedApps(before: readonly ContainerState[], after: readonly ContainerState[]): string[] {
+  const [old, current] = [hashesByApp(before), hashesByApp(after)];
+  return [...old.keys(), ...current.keys()].filter((app) => old.get(app) !== current.get(app));
 }
 
 /** Applies what the mesh learns about hosts to the `MeshView`, and then notifies the modules above. */

@@ -1,5 +1,7 @@
 import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
-import { exampleRequest } from './example-request.ts';
+import type { RouteOptions } from 'fastify';
+import type { RouteName } from '../../../protocol/api-client.ts';
+import { exampleBodies } from './example-bodies.ts';
 
 /** Options for generating the OpenAPI document from the routes. Schemas keep their names instead of `def-0`. */
 export const openApiOptions: FastifyDynamicSwaggerOptions = {
@@ -33,6 +35,25 @@ export const openApiOptions: FastifyDynamicSwaggerOptions = {
       typeof json.$id === 'string' ? json.$id : `schema-${index}`,
   },
 };
+
+/** Returns a shell command that calls a route. Parameters are in capitals, for the user to replace. */
+function exampleRequest({ method, url, config, schema = {} }: RouteOptions): string {
+  const { required = [] } = (schema.querystring ?? {}) as { readonly required?: readonly string[] };
+  const query = required.map((name) => `${name}=:${name}`).join('&');
+  const path = `${url}${query && `?${query}`}`.replace(/:(\w+)/g, (_, name: string) => name.toUpperCase());
+  if (Object.hasOwn(schema.response ?? {}, 101)) {
+    const login = required.includes('ticket') ? '' : " -H='Authorization: Bearer TOKEN'";
+    return `websocat --binary${login} 'wss://ADDRESS:7443${path}'`;
+  }
+  const body = exampleBodies[schema.operationId as RouteName] ?? {};
+  return [
+    method === 'GET' ? 'curl' : `curl -X ${method}`,
+    ...(schema.security?.length === 0 ? [] : ['-H @auth-header.txt']),
+    `'https://ADDRESS:7443${path}'`,
+    ...(schema.body === undefined ? [] : [`--json '${JSON.stringify(body)}'`]),
+    ...(config?.isUpload === true ? ["-H 'Content-Type: application/gzip' -T archive.tar.gz"] : []),
+  ].join(' ');
+}
 
 /** Spells out an operation id for a route without its own summary: `listHosts` becomes "List hosts". */
 function defaultSummary(operationId = ''): string {

@@ -1,22 +1,25 @@
 import { randomUUID } from 'node:crypto';
 import swagger from '@fastify/swagger';
 import websocket from '@fastify/websocket';
-import Fastify, { type FastifyReply, type FastifyRequest } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import Fastify from 'fastify';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import { callAs } from '../lib/calling-team.ts';
 import type { Log } from '../lib/log.ts';
-import { type Authenticator, registerAuth } from './auth.ts';
+import type { Authenticator } from './auth.ts';
+import { registerAuth } from './auth.ts';
 import { changeRoutes } from './change-routes.ts';
-import { checkOrigin } from './check-origin.ts';
 import { onClientError } from './client-errors.ts';
-import { type ConsoleFiles, consoleRoutes } from './console-routes.ts';
+import type { ConsoleFiles } from './console-routes.ts';
+import { consoleRoutes } from './console-routes.ts';
 import { EventStreams } from './event-stream.ts';
 import { limitConnections } from './limit-connections.ts';
 import { openApiOptions } from './openapi.ts';
-import { type AccessPolicy, registerPermissions } from './permission.ts';
+import type { AccessPolicy } from './permission.ts';
+import { registerPermissions } from './permission.ts';
 import { errorHandler, sendProblem } from './problems.ts';
 import type { Routes, ServingMember } from './route-context.ts';
 import { namedSchemas } from './schemas.ts';
@@ -44,6 +47,19 @@ export interface ServerOptions<P> {
   readonly log: Log;
   /** The built console. If absent, only the API is served. */
   readonly console?: ConsoleFiles;
+}
+
+const LOCAL_HOST = /^(localhost|127(\.\d{1,3}){3}|\[::1\])(:\d{1,5})?$/i;
+
+/**
+ * Refuses requests that another site makes a browser send. Over plain HTTP, a foreign `Host` means DNS rebinding. Over TLS, the
+ * certificate prevents that. A request without these headers does not come from another site's script.
+ */
+function checkOrigin({ headers: { host, origin }, protocol }: FastifyRequest): void {
+  if (protocol !== 'https' && host !== undefined && !LOCAL_HOST.test(host))
+    throw new ShoalError('forbidden', msg('trust.host-not-local'));
+  if (origin !== undefined && origin !== URL.parse(`${protocol}://${host}`)?.origin)
+    throw new ShoalError('forbidden', msg('trust.cross-origin'));
 }
 
 /** Creates a member's HTTP server. Call `listen()` or `inject()` on it. `close()` ends all streams and connections. */

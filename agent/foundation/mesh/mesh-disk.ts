@@ -5,14 +5,16 @@ import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { BatchWriter } from './batch-writer.ts';
 import { START_STEP } from './core/membership/liveness.ts';
-import { type CatalogState, markStored, newCatalog } from './core/records/catalog.ts';
+import type { CatalogState } from './core/records/catalog.ts';
+import { markStored, newCatalog } from './core/records/catalog.ts';
 import { decodeRecord, encodeRecord, loadRecord } from './core/records/codec.ts';
-import { type DecodeHostRecord, HostRecordStore } from './core/records/host-records.ts';
+import type { DecodeHostRecord } from './core/records/host-records.ts';
+import { HostRecordStore } from './core/records/host-records.ts';
 import { EVICTION_PREFIX, MEMBER_PREFIX } from './core/records/keys.ts';
 import type { CatalogRecord } from './core/records/record.ts';
+import type { ReadRecord } from './core/records/record-table.ts';
 import type { RetentionRule } from './core/records/retention.ts';
 import { LastAddresses } from './last-addresses.ts';
-import { createRecordReader } from './record-reader.ts';
 import type { Store, StoreOp } from './store.ts';
 
 const CATALOG = 'catalog/';
@@ -74,6 +76,21 @@ export async function loadMesh(
   writer.add([{ type: 'put', key: INCARNATION, value: incarnation }]);
   await writer.flushed().catch(unlessFull);
   return disk;
+}
+
+/** Creates the function that reads offloaded records, which are stored under `prefix`. */
+function createRecordReader(store: Store, prefix: string, log: Log): ReadRecord {
+  return (key, hlc) => {
+    try {
+      const bytes = store.getSync(prefix + key) ?? new Uint8Array();
+      const decoded = decodeRecord(bytes);
+      return decoded.ok && decoded.record.hlc === hlc ? decoded.record : undefined;
+    } catch (error) {
+      if (!(error instanceof ShoalError)) throw error;
+      log.debug({ key, error }, 'could not read a record from the disk');
+      return undefined;
+    }
+  };
 }
 
 /** Loads one record at a time. Reading all at once needs several times the memory, which the process never releases. */

@@ -3,16 +3,25 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import type { LogPositions } from '../../../protocol/schemas/inspection/logs.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
+import { ownerRecords } from '../../foundation/access/records.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { OpenFolder } from '../../foundation/lib/folder.ts';
-import { counter, gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
+import type { MetricDefinition } from '../../foundation/lib/module.ts';
+import { counter, gauge } from '../../foundation/lib/module.ts';
 import type { IngressAdapters, IngressServices } from '../../traffic/ingress/index.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
 import { beforeContainerRemoval, containerLogs } from '../../workloads/runtime/extension-points.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
-import { createAccessLogs } from './access/access-logs.ts';
+import type { AccessReaderDeps } from './access/access-reader.ts';
+import { AccessReader } from './access/access-reader.ts';
+import type { AccessSourceDeps } from './access/access-source.ts';
+import { AccessSource } from './access/access-source.ts';
+import type { AccessWriterDeps } from './access/access-writer.ts';
+import { AccessWriter } from './access/access-writer.ts';
 import type { LogsApi, LogTarget, StackLogTarget } from './api.ts';
 import { logCommands } from './commands.ts';
 import type { Collectors } from './forwarding/collector.ts';
@@ -20,14 +29,17 @@ import { LogForwarding } from './forwarding/log-forwarding.ts';
 import { MeshForwards } from './forwarding/mesh-forwards.ts';
 import { createLogHistory } from './history/log-history.ts';
 import type { LogStorage } from './history/segment-store.ts';
-import { type LogOptions, LogReader } from './log-reader.ts';
+import { SegmentStore } from './history/segment-store.ts';
+import type { LogOptions } from './log-reader.ts';
+import { LogReader } from './log-reader.ts';
 import { LogSource } from './log-source.ts';
 import { asHistory, MergedLogs } from './merged-logs.ts';
 import { logForwardRecords } from './records.ts';
 import { accessLogRoutes } from './routes/access-logs.ts';
 import { logForwardRoutes } from './routes/log-forwards.ts';
 import { logRoutes } from './routes/logs.ts';
-import { type LogSourceAdapters, LogSources } from './sources/log-sources.ts';
+import type { LogSourceAdapters } from './sources/log-sources.ts';
+import { LogSources } from './sources/log-sources.ts';
 
 export const logsModule = {
   records: [logForwardRecords],
@@ -60,6 +72,23 @@ export type LogsModuleDeps = LogsAdapters &
   IngressAdapters &
   IngressServices &
   RuntimeServices & { readonly hostId: HostId };
+
+type AccessLogsDeps = Omit<AccessWriterDeps & AccessSourceDeps & AccessReaderDeps, 'files' | 'records' | 'source'> &
+  Pick<CatalogServices, 'catalog'> &
+  Pick<IngressServices, 'loggedRoutes'> & { readonly openFolder: OpenFolder };
+
+/** Creates the services that store this host's access log, and read those of all hosts. */
+function createAccessLogs(base: AccessLogsDeps, storage: LogStorage) {
+  const { catalog, loggedRoutes, openFolder } = base;
+  const files = new SegmentStore({ ...storage, folder: openFolder('access-logs'), clock: base.clock });
+  const deps = { ...base, files, records: catalogViewOf(catalog) };
+  const writer = new AccessWriter(deps);
+  loggedRoutes.on((routes) => writer.setRoutes(routes));
+  catalog.onChange((keys) => {
+    if (keys.some((key) => appRecords.owns(key) || ownerRecords.owns(key))) writer.appsChanged();
+  });
+  return { writer, reader: new AccessReader({ ...deps, source: new AccessSource(deps) }) };
+}
 
 /** Creates the services that read container logs and access logs from any host and forward this host's logs to collectors. */
 export function createLogsModule(deps: LogsModuleDeps) {

@@ -1,3 +1,4 @@
+import { Counter, Gauge, Registry } from 'prom-client';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
@@ -9,7 +10,8 @@ import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { OpenFolder } from '../../foundation/lib/folder.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
-import { counter, gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
+import type { MetricDefinition } from '../../foundation/lib/module.ts';
+import { counter, gauge } from '../../foundation/lib/module.ts';
 import type { IngressAdapters, IngressServices } from '../../traffic/ingress/index.ts';
 import type { NetworkServices } from '../../traffic/network/index.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
@@ -19,10 +21,10 @@ import { createAppEndpoints } from './app-endpoints.ts';
 import { usageFields } from './core/history.ts';
 import { HistoryStore } from './history-store.ts';
 import { createMeshTraffic } from './mesh-traffic.ts';
-import { MeshUsage, type MeshUsageDeps } from './mesh-usage.ts';
+import type { MeshUsageDeps } from './mesh-usage.ts';
+import { MeshUsage } from './mesh-usage.ts';
 import { processMetrics } from './process-metrics.ts';
 import { createRecentTraffic } from './recent-traffic.ts';
-import { createRegistry } from './registry.ts';
 import { discoveryRoutes } from './routes/discovery.ts';
 import { usageRoutes } from './routes/usage.ts';
 import type { Scraper } from './scraper.ts';
@@ -121,6 +123,28 @@ export function createMetricsModule(deps: MetricsModuleDeps) {
     init: () => store.flush(),
     stop: () => recorder.takePaths().then(() => store.flush()),
   };
+}
+
+/** Creates a Prometheus registry that reads the given metrics whenever it is scraped. */
+function createRegistry(definitions: readonly MetricDefinition[]): Registry {
+  const registry = new Registry();
+  for (const { name, help, type, labels, read } of definitions) {
+    const options = {
+      name,
+      help,
+      labelNames: labels,
+      registers: [registry],
+      async collect() {
+        const samples = await read();
+        metric.reset();
+        if (typeof samples === 'number') metric.inc({}, samples);
+        else for (const [labelValues, value] of samples) metric.inc(labelValues, value);
+      },
+    };
+    const metric: Pick<Counter, 'reset'> & { inc(labels: Record<string, string>, value: number): void } =
+      type === 'counter' ? new Counter(options) : new Gauge(options);
+  }
+  return registry;
 }
 
 const usageHelp: Record<(typeof usageFields)[number], string> = {

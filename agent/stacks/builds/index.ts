@@ -1,11 +1,14 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { DetectBuildRequest, Detection } from '../../../protocol/schemas/stacks/build-detection.ts';
 import { revisioned } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import { commandCheck, commandHandler } from '../../foundation/catalog/extension-points.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { keptBlobs } from '../../images/blobs/extension-points.ts';
+import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { BuildsApi } from './api.ts';
@@ -17,12 +20,13 @@ import { buildCommands } from './commands.ts';
 import { secretsOf } from './core/definitions.ts';
 import { parseGitUrl } from './core/git-url.ts';
 import type { BuildsDeps, BuildsModuleDeps } from './deps.ts';
-import { detectBuild } from './detect-build.ts';
-import { resolveRef } from './git-remote.ts';
-import { buildRecords, definitionRecords, type QueueId, queueIn, queueKey, queuePrefix } from './records.ts';
+import { remoteOf, resolveRef } from './git-remote.ts';
+import type { QueueId } from './records.ts';
+import { buildRecords, definitionRecords, queueIn, queueKey, queuePrefix } from './records.ts';
 import { buildRoutes } from './routes/builds.ts';
 import { definitionRoutes } from './routes/definitions.ts';
 import { uploadRoutes } from './routes/uploads.ts';
+import { selectSource } from './source/select-source.ts';
 import { UploadedContexts } from './source/uploaded-contexts.ts';
 import { serveWorkerBuilds } from './workers/serve-worker-builds.ts';
 
@@ -97,6 +101,26 @@ export function createBuildsModule(base: BuildsModuleDeps) {
   };
 
   return { api, stop: () => runner.stop(), adds };
+}
+
+/** Returns the Dockerfile that a build of a repository would generate. @throws ShoalError */
+async function detectBuild(
+  deps: BuildsDeps,
+  stack: string,
+  { git, recipe = { type: 'dockerfile' } }: DetectBuildRequest,
+  actor: Actor,
+  signal: AbortSignal,
+): Promise<Detection> {
+  // A stack that does not exist has no team, so no allow-list would apply.
+  if (actor.role !== 'admin' && readStack(deps.records, stack) === undefined)
+    throw new ShoalError('not-found', msg('detect.no-stack', { stack }));
+  const remote = await remoteOf(deps, stack, git, signal);
+  const head = await resolveRef(deps, { stack, spec: { git } }, undefined, signal);
+  const { detection } = await deps.git.readCommit(remote, { ...head, submodules: git.submodules }, signal, ({ tree }) =>
+    selectSource(tree, recipe),
+  );
+  if (detection === undefined) throw new ShoalError('conflict', msg('detect.not-needed'));
+  return detection;
 }
 
 /** Deletes the builds of deleted stacks, and those that were written during a partition for a deleted definition. */

@@ -1,5 +1,7 @@
+import { createHash } from 'node:crypto';
 import type { HostId } from '../../../protocol/ids.ts';
-import { type Certificate, LETS_ENCRYPT_DIRECTORY } from '../../../protocol/schemas/traffic/certificate.ts';
+import type { Certificate } from '../../../protocol/schemas/traffic/certificate.ts';
+import { LETS_ENCRYPT_DIRECTORY } from '../../../protocol/schemas/traffic/certificate.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -10,7 +12,8 @@ import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
 import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { Log } from '../../foundation/lib/log.ts';
-import { gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
+import type { MetricDefinition } from '../../foundation/lib/module.ts';
+import { gauge } from '../../foundation/lib/module.ts';
 import type { TlsSource } from '../../foundation/lib/tls-source.ts';
 import type { Acme } from './acme.ts';
 import { AcmeOrders } from './acme-orders.ts';
@@ -18,11 +21,11 @@ import type { CertificatesApi } from './api.ts';
 import type { CertificateSource } from './certificate-source.ts';
 import { certificateCommands } from './commands.ts';
 import { listCertificates } from './core/certificate-list.ts';
-import { type Inventory, keyPurposes, readInventory } from './core/inventory.ts';
+import type { Inventory } from './core/inventory.ts';
+import { keyPurposes, readInventory } from './core/inventory.ts';
 import { isServerName, isWildcard } from './core/names.ts';
 import { warningOf } from './core/warnings.ts';
 import { challengeDnsZones } from './extension-points.ts';
-import { fingerprintOf } from './fingerprint.ts';
 import { HostCertificates } from './host-certificates.ts';
 import { MeshCa } from './mesh-ca.ts';
 import { encryptKey, generateKey, parseCertificate } from './pem.ts';
@@ -174,6 +177,12 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
 }
 
 export type CertificatesServices = ReturnType<typeof createCertificatesModule>['services'];
+
+/** Returns the SHA-256 of one certificate in PEM, as `sha256:HEX`. Browsers and OpenSSL show the same digits. */
+const fingerprintOf = (certPem: string): string =>
+  `sha256:${createHash('sha256')
+    .update(certPem.replace(/-----[A-Z ]+-----|\s/g, ''), 'base64')
+    .digest('hex')}`;
 
 function createApi(deps: CertificatesModuleDeps, inventory: () => Inventory, meshCa: MeshCa): CertificatesApi {
   const { catalog, cipher, clock } = deps;

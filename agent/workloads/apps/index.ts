@@ -1,4 +1,7 @@
+import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { revisioned } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
@@ -6,19 +9,20 @@ import { commandCheck, commandHandler } from '../../foundation/catalog/extension
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
+import type { HostsApi } from '../../foundation/hosts/api.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
 import { operationPresenter } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
-import { Auctioneer, type AuctioneerDeps } from '../placement/auctioneer.ts';
+import type { AuctioneerDeps } from '../placement/auctioneer.ts';
+import { Auctioneer } from '../placement/auctioneer.ts';
 import { resolvedSpec } from '../placement/core/resolved-spec.ts';
 import type { Requirement } from '../placement/core/types.ts';
 import { containerFiles } from '../runtime/extension-points.ts';
 import type { RuntimeServices } from '../runtime/index.ts';
 import type { AppsApi } from './api.ts';
 import { capacityOf } from './capacity.ts';
-import { checkCanaries } from './check-canaries.ts';
 import { appCommands } from './commands.ts';
 import { AppController } from './controller/app-controller.ts';
 import { appOfKey, definePerApp } from './controller/define-per-app.ts';
@@ -31,7 +35,8 @@ import { CronScheduler } from './cron/cron-scheduler.ts';
 import { TickVotes } from './cron/tick-votes.ts';
 import { DeploymentPlanner } from './deployment-planner.ts';
 import { FileContents } from './file-contents.ts';
-import { FileCopies, type FileCopiesDeps } from './file-copies.ts';
+import type { FileCopiesDeps } from './file-copies.ts';
+import { FileCopies } from './file-copies.ts';
 import { MoveController } from './moves/move-controller.ts';
 import type { ObserveMovesDeps } from './moves/observe-moves.ts';
 import { rebalancePlan } from './moves/rebalance-plan.ts';
@@ -160,6 +165,27 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
     adds,
     stop: () => auctioneer.stop(),
   };
+}
+
+/**
+ * Checks that the replicas chosen as canaries exist. Replica numbers are only in host records, so the member that takes the request
+ * checks this, not the steward.
+ *
+ * @throws ShoalError invalid-request
+ */
+function checkCanaries(hosts: Pick<HostsApi, 'containers'>, command: CommandOf<'app.deploy'>): void {
+  const { stack, app, cluster, replicas = 0, canary } = command;
+  const running = hosts.containers({ stack, app }).filter((container) => container.cluster === cluster);
+  const numbers = new Set(running.map(({ replica }) => replica));
+  if (numbers.size === 0) return;
+  // Replicas that this deployment adds take the lowest free numbers, and can be canaries too.
+  for (let replica = 0; numbers.size < replicas; replica++) numbers.add(replica);
+  const unknown = (canary?.replicas ?? []).filter((replica) => !numbers.has(replica));
+  if (unknown.length === 0) return;
+  const known = [...numbers].sort((a, b) => a - b);
+  throw new ShoalError('invalid-request', msg('apps.canary-not-found', { stack, app, cluster, unknown, known }), {
+    fieldErrors: [{ pointer: '/canary/replicas', detail: msg('apps.field-no-replica') }],
+  });
 }
 
 export type AppsServices = ReturnType<typeof createAppsModule>['services'];

@@ -1,11 +1,12 @@
+import { createHash } from 'node:crypto';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StoredFile } from '../../../protocol/schemas/workloads/file.ts';
 import type { CreateContainer } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { ContainerIdentity } from './core/container.ts';
-import { fileMountsOf } from './file-mounts.ts';
 import type { MountFile, MountFiles } from './mount-files.ts';
+import { mountFileName } from './mount-files.ts';
 
 /** Timeout for fetching all of a container's files from other members. */
 const FETCH_MS = 30_000;
@@ -33,6 +34,28 @@ export interface ContainerFilesDeps {
     | undefined;
   /** Returns the files of each container on this host, including those not yet created. */
   readonly wanted: () => readonly (readonly StoredFile[])[];
+}
+
+/** One bind mount: a single configuration file, or a directory of them. */
+interface FileMount {
+  readonly target: string;
+  readonly files: readonly (StoredFile & MountFile)[];
+}
+
+/** Groups a container's files into mounts. A file below a directory joins the mount of the outermost one. */
+function fileMountsOf(files: readonly StoredFile[]): FileMount[] {
+  const directories = [...new Set(files.flatMap(({ directory }) => directory ?? []))].sort();
+  // The path becomes part of a path on this host, so it must not lead out of the directory.
+  const isInside = (path: string, directory: string) =>
+    path.startsWith(`${directory}/`) && !path.split('/').includes('..');
+  const byTarget = Map.groupBy(files, ({ path }) => directories.find((each) => isInside(path, each)) ?? path);
+  return [...byTarget].map(([target, members]) => {
+    if (members.some(({ path }) => path === target)) return { target, files: members.slice(0, 1) };
+    const relative = ({ path }: StoredFile) => path.slice(target.length);
+    const listing = JSON.stringify(members.map((file) => [relative(file), mountFileName(file)]));
+    const name = `directory-${createHash('sha256').update(listing).digest('hex')}`;
+    return { target, files: members.map((file) => ({ ...file, inDirectory: { name, path: relative(file) } })) };
+  });
 }
 
 /** Keeps configuration files on disk: verifies them before each create and start, and deletes those that no container uses. */

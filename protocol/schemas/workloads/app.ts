@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
+import { SLEEP_AFTER_MS } from '../../sleep.ts';
 import { keptPrivileges } from '../../team-values.ts';
 import {
   AppName,
@@ -17,7 +18,6 @@ import { AlertThresholds } from '../health/alert.ts';
 import { Platforms, ResolvedImageName } from '../images/image.ts';
 import { metricsEndpointChange, storedMetricsEndpoint } from '../inspection/metrics-endpoint.ts';
 import { AutoscalePolicy } from '../stacks/autoscale.ts';
-import { sleepAfterMsChange, sleepState, storedSleepAfterMs } from '../stacks/sleep.ts';
 import { AwaitedPorts } from '../traffic/route-health.ts';
 import { CronChange, CronPolicy } from './cron.ts';
 import { Canary, CanaryTraffic, Probation, Rollout, RolloutPolicy } from './rollout.ts';
@@ -113,6 +113,32 @@ const revokedGrants = Type.Optional(
     description:
       'The grants for which a mesh admin has stopped the app. Its existing settings are no longer exempt from them.',
   }),
+);
+
+const range = { minimum: SLEEP_AFTER_MS.min, maximum: SLEEP_AFTER_MS.max };
+
+const storedSleepAfterMs = Type.Optional(Type.Integer(range));
+
+const sleepAfterMsChange = Type.Optional(
+  Type.Union([Type.Integer(range), Type.Literal(0)], {
+    description: 'Remove the containers after this time without HTTP requests, until the next one. 0 turns that off.',
+  }),
+);
+
+const sleepState = Type.Optional(
+  Type.Object(
+    {
+      phase: Type.Union([Type.Literal('closing'), Type.Literal('asleep'), Type.Literal('waking')]),
+      since: Timestamp,
+      /** The ports that a waking container must open. They are copied from the routes, which a worker does not have. */
+      ports: Type.Optional(Type.Array(Type.Integer({ minimum: 1, maximum: 65_535 }), { maxItems: 1_024 })),
+    },
+    {
+      description:
+        'Absent while the app is awake. `closing`: the proxies hold new requests, and the containers still run. ' +
+        '`asleep`: it has no containers, and keeps its `replicas`. `waking`: its containers are starting.',
+    },
+  ),
 );
 
 export const App = Type.Object(

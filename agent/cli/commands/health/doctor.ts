@@ -1,4 +1,5 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, globSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import type { Command } from 'commander';
 import { apiPath } from '../../../../protocol/api-client.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
@@ -23,8 +24,8 @@ import { listWithPorts } from '../../deploy-routes.ts';
 import { dnsChecks } from '../../dns-checks.ts';
 import { configureEngine, readIfExists } from '../../engine/configure.ts';
 import { readEngineInfo } from '../../engine/engine-info.ts';
-import { type MeshRegistry, pullPathOf } from '../../engine/pull-path.ts';
-import { portChecks } from '../../port-checks.ts';
+import type { MeshRegistry } from '../../engine/pull-path.ts';
+import { pullPathOf } from '../../engine/pull-path.ts';
 import type { Session } from '../../session.ts';
 import { storageProblems } from '../../storage-problems.ts';
 import { formatBytes, printableLine } from '../../view/format.ts';
@@ -71,6 +72,14 @@ function addDoctor(program: Command, handle: Handle): void {
   );
   handle(doctor, runDoctor);
 }
+
+/** Returns a failed check for each address that bin/shoal-ports could not reserve. Only root on a host can see them. */
+const portChecks = () =>
+  globSync('*/error', { cwd: '/run/shoal-ports' }).map((file) => ({
+    ok: false,
+    what: `${dirname(file)} is not reserved for the agent, so a local account could capture tokens there`,
+    next: `read /run/shoal-ports/${file}, stop any program on that address (ss -tanp), then run: systemctl restart shoal`,
+  }));
 
 async function runDoctor(
   session: Session,

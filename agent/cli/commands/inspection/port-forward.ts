@@ -1,13 +1,18 @@
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
+import { createServer } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { addAbortSignal } from 'node:stream';
 import type { Command } from 'commander';
 import { buildRequest } from '../../../../protocol/api-client.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import { joinStreams } from '../../../../protocol/join-streams.ts';
+import { websocketDuplex } from '../../../../protocol/websocket-duplex.ts';
 import { CliError, usageError } from '../../cli-error.ts';
-import { openTunnel } from '../../client/open-tunnel.ts';
+import { readProblem } from '../../client/read-problem.ts';
 import { APP_OR_CONTAINER, runningContainers } from '../../client/resolve-container.ts';
+import type { Transport } from '../../client/transport.ts';
+import { BODY_MAX_BYTES } from '../../client/transport.ts';
 import type { CommandModule, Handle } from '../../command-module.ts';
 import { systemReason } from '../../local-file.ts';
 import { wholeNumber } from '../../parse/values.ts';
@@ -69,6 +74,26 @@ async function findContainer(session: Session, target: string): Promise<string> 
   const api = await session.api();
   if (target.includes('/')) return (await runningContainers(api, target))[0];
   return (await api.call('getContainer', { params: { container: target } })).id;
+}
+
+const HANDSHAKE_MS = 30_000;
+
+/** Opens a byte stream over a WebSocket to the member that responded last. @throws ApiError if the member refuses */
+async function openTunnel(transport: Transport, path: string): Promise<Duplex> {
+  const open = await transport.webSockets();
+  const socket = open(path, {
+    headers: { authorization: `Bearer ${transport.target.token}` },
+    handshakeTimeout: HANDSHAKE_MS,
+  });
+  return new Promise((resolve, reject) => {
+    socket.on('error', reject);
+    socket.once('open', () => resolve(websocketDuplex(socket)));
+    socket.once('unexpected-response', (request, response) => {
+      void readProblem(response, BODY_MAX_BYTES)
+        .then((problem) => reject(transport.errorOf(problem, path)), reject)
+        .finally(() => request.destroy());
+    });
+  });
 }
 
 async function forward(session: Session, socket: Socket, target: string, port: number): Promise<void> {

@@ -1,17 +1,22 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
+import { Option } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import type { DatabaseLink } from '../../../../protocol/schemas/data/database-link.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { CliError } from '../../cli-error.ts';
-import { type CommandModule, type Handle, type Handler, positionals } from '../../command-module.ts';
-import { type ConfigFlags, type StackDeployFlags, withComposeFlags, withStackDeployFlags } from '../../flags/stack.ts';
-import { GIT_FLAGS, GIT_HELP, type GitDeployFlags, withGitFlags } from '../../flags/stack-git.ts';
+import type { CommandModule, Handle, Handler } from '../../command-module.ts';
+import { positionals } from '../../command-module.ts';
+import type { ConfigFlags, StackDeployFlags } from '../../flags/stack.ts';
+import { readVariables, settingsOf, withComposeFlags, withStackDeployFlags } from '../../flags/stack.ts';
+import type { GitDeployFlags } from '../../flags/stack-git.ts';
+import { GIT_FLAGS, GIT_HELP, withGitFlags } from '../../flags/stack-git.ts';
 import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
-import { type ShortHelp, withShortHelp } from '../../short-help.ts';
-import { deployTemplate } from '../../stack/deploy-template.ts';
+import type { ShortHelp } from '../../short-help.ts';
+import { withShortHelp } from '../../short-help.ts';
+import { applyRequest } from '../../stack/apply-request.ts';
 import { fetchLinks } from '../../stack/fetch-links.ts';
-import { hasUpdate, installedTemplateOf } from '../../stack/fetch-template.ts';
+import { chooseTemplate, hasUpdate, installedTemplateOf } from '../../stack/fetch-template.ts';
 import { linkedDatabasesOf } from '../../view/database-links.ts';
 import { forkFields } from '../../view/forks.ts';
 import { formatAge } from '../../view/format.ts';
@@ -21,7 +26,8 @@ import { stackAppLines } from '../../view/stacks.ts';
 import { fieldLines, tableLines } from '../../view/table.ts';
 import { addForkCommands } from '../data/stack-forks.ts';
 import { addPreviewCommands } from '../data/stack-previews.ts';
-import { type LogFlags, printLogs, withLogFlags } from '../inspection/logs.ts';
+import type { LogFlags } from '../inspection/logs.ts';
+import { printLogs, withLogFlags } from '../inspection/logs.ts';
 import { containerTable } from '../workloads/container.ts';
 import { addGitCommands } from './stack-git.ts';
 import { addRemoveCommand } from './stack-remove.ts';
@@ -54,6 +60,17 @@ const deployNamed: Handler<GitDeployFlags & { readonly template?: string }> = as
   if (git === undefined && GIT_FLAGS.every((flag) => flags[flag] === undefined)) return deploy(session, flags, args);
   return (await import('../../stack/deploy-git.ts')).deployGit(session, flags, params.stack, git);
 };
+
+/** Runs `shoal stack deploy --template`. It sends no file or variable of this machine that a flag does not name. */
+async function deployTemplate(session: Session, flags: StackDeployFlags, stack: string, given: string) {
+  const compose = { ...settingsOf(flags, session.io.env), ...(await readVariables(session, flags.envFile)) };
+  const template = await chooseTemplate(session, given, (await installedTemplateOf(session, stack))?.id);
+  session.info(`using template ${template.id}`);
+  await applyRequest(session, flags, stack, { template, compose });
+  if (flags.dryRun || flags.detach || session.exitCode !== exitCodes.ok) return;
+  if ((await installedTemplateOf(session, stack))?.variables.some(({ kind }) => kind === 'generated'))
+    session.info(`to read the generated passwords: shoal stack env ls ${stack} --with-values`);
+}
 
 const UP_HELP: ShortHelp = {
   examples: ['shoal up', 'shoal up shop --route web=shop.example.com:8000'],

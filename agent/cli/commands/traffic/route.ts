@@ -4,21 +4,26 @@ import { routeNameOf } from '../../../../protocol/route-name.ts';
 import { policyPathOf, ruleNamesOf } from '../../../../protocol/route-policies.ts';
 import type { RouteSettings } from '../../../../protocol/route-settings.ts';
 import { formatRoute, parseRoute } from '../../../../protocol/route-syntax.ts';
+import type { DomainCheck } from '../../../../protocol/schemas/traffic/domain-check.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { noteCertificates } from '../../certificate-warnings.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
-import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
+import type { CommandModule, Handle } from '../../command-module.ts';
+import { positionals } from '../../command-module.ts';
 import { waitForIngress } from '../../deploy-routes.ts';
-import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
-import { changePolicies, hasPolicyFlags, type PolicyFlags, withPolicyFlags } from '../../flags/policy.ts';
+import type { ConfirmFlags } from '../../flags/confirm.ts';
+import { confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import type { PolicyFlags } from '../../flags/policy.ts';
+import { changePolicies, hasPolicyFlags, withPolicyFlags } from '../../flags/policy.ts';
 import { routeRequest } from '../../parse/route.ts';
 import { parseApp, parseName } from '../../parse/values.ts';
 import { warnOfBypasses } from '../../route-warnings.ts';
 import type { Session } from '../../session.ts';
-import { type ShortHelp, withShortHelp } from '../../short-help.ts';
-import { domainLines } from '../../view/domain-lines.ts';
+import type { ShortHelp } from '../../short-help.ts';
+import { withShortHelp } from '../../short-help.ts';
+import { printableLine } from '../../view/format.ts';
 import { routeColumns, routeLines, routeText } from '../../view/routes.ts';
 import { addRouteLogs } from './route-logs.ts';
 import { addRouteUsage } from './route-usage.ts';
@@ -201,6 +206,18 @@ async function findRoute(api: Api, args: readonly string[]): Promise<Route> {
 }
 
 const paramsOf = ({ stack, app, id }: Route) => ({ stack, app, route: id });
+
+/** Formats the state of a route's name. Unless it works, the records follow in the notation of a zone file. */
+const domainLines = ({ state, detail, records }: DomainCheck): string[] =>
+  [
+    `dns: ${detail}`,
+    ...(state === 'ready' || records.length === 0
+      ? []
+      : [
+          'records to have at your DNS provider:',
+          ...records.map(({ name, type, value }) => `  ${name}.  ${type}  ${value}${type === 'CNAME' ? '.' : ''}`),
+        ]),
+  ].map(printableLine);
 
 /** Prints whether the route's name resolves to the mesh, and the records to create if it does not. */
 async function noteDomain(session: Session, route: Route): Promise<void> {

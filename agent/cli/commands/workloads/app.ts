@@ -1,4 +1,6 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
+import { Option } from 'commander';
+import { alertSettings, alertValuesOf, readAlertSetting } from '../../../../protocol/alert-settings.ts';
 import { countReadyReplicas } from '../../../../protocol/container-status.ts';
 import { endedOf } from '../../../../protocol/ended-replicas.ts';
 import { limits } from '../../../../protocol/limits.ts';
@@ -6,27 +8,24 @@ import { mainUrl, namedFirst } from '../../../../protocol/main-url.ts';
 import { formatMetricsEndpoint, parseMetricsEndpoint } from '../../../../protocol/metrics-endpoint.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { AlertThresholds } from '../../../../protocol/schemas/health/alert.ts';
 import type { App, HostLossPolicy } from '../../../../protocol/schemas/workloads/app.ts';
 import { isAsleep, sleepStatusOf } from '../../../../protocol/sleep.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
 import { usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
-import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
-import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
-import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
+import type { CommandModule, Handle } from '../../command-module.ts';
+import { positionals } from '../../command-module.ts';
+import type { ConfirmFlags } from '../../flags/confirm.ts';
+import { confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import type { DetachFlag } from '../../flags/detach.ts';
+import { followOperation, withDetachFlag } from '../../flags/detach.ts';
 import { option, repeatable } from '../../flags/option.ts';
-import {
-  type ClusterFlag,
-  formatPolicy,
-  policyOf,
-  type RolloutFlags,
-  withClusterFlag,
-  withRolloutFlags,
-} from '../../flags/rollout.ts';
+import type { ClusterFlag, RolloutFlags } from '../../flags/rollout.ts';
+import { formatPolicy, policyOf, withClusterFlag, withRolloutFlags } from '../../flags/rollout.ts';
 import type { SelectorFlags } from '../../flags/selector.ts';
 import { sleepAfterOption } from '../../flags/sleep.ts';
 import { FIRST_COMMAND } from '../../help.ts';
-import { applyAlertFlag, formatThresholds } from '../../parse/alerts.ts';
 import { shortImage } from '../../parse/image.ts';
 import { parseApp, parseDuration, parseReplicas, wholeNumber } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
@@ -57,6 +56,22 @@ export const appCommands: CommandModule = {
   add: addApp,
   listings: [{ command: 'app ls', collections: ['apps'], completes: ['stack/app', 'app-or-container'] }],
 };
+
+/** Applies one `NAME=VALUE` of `--alert`. The value `default` removes the setting. */
+function applyAlertFlag(before: AlertThresholds, text: string): AlertThresholds {
+  const name = alertSettings.find((each) => text.startsWith(`${each}=`));
+  if (name === undefined) throw usageError(`expected NAME=VALUE, where NAME is one of: ${alertSettings.join(', ')}`);
+  const value = text.slice(name.length + 1);
+  const { [name]: _old, ...rest } = before;
+  const setting = value === 'default' ? {} : readAlertSetting(name, value);
+  if (setting === undefined) throw usageError(`${name} must be one of: ${alertValuesOf(name)}, default`);
+  return { ...rest, ...setting };
+}
+
+const formatThresholds = (alerts: AlertThresholds): string =>
+  Object.entries(alerts)
+    .map(([name, value]) => `${name}=${value}`)
+    .join(', ');
 
 function addApp(program: Command, handle: Handle): void {
   const app = program.command('app').description('Manage apps, their versions, autoscaling and stacks');

@@ -1,13 +1,17 @@
 import type { Command } from 'commander';
+import manifest from '../../../../package.json' with { type: 'json' };
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { usageError } from '../../cli-error.ts';
-import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
-import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
-import { findVersion, readVersionSource, type VersionSource, withSpecFlags } from '../../flags/spec.ts';
+import type { CommandModule, Handle } from '../../command-module.ts';
+import { positionals } from '../../command-module.ts';
+import type { ConfirmFlags } from '../../flags/confirm.ts';
+import { confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import type { VersionSource } from '../../flags/spec.ts';
+import { findVersion, readVersionSource, withSpecFlags } from '../../flags/spec.ts';
 import { parseApp, parseVersion } from '../../parse/values.ts';
-import { release } from '../../release.ts';
 import type { Session } from '../../session.ts';
-import { type ShortHelp, withShortHelp } from '../../short-help.ts';
+import type { ShortHelp } from '../../short-help.ts';
+import { withShortHelp } from '../../short-help.ts';
 import { formatAge, formatMemory, printable, shortHex } from '../../view/format.ts';
 import { addVersionFiles } from './version-files.ts';
 
@@ -44,6 +48,9 @@ function addVersion(parent: Command, handle: Handle): void {
   handle(withConfirmFlags(remove.argument('<stack/app>').argument('<number>')), removeVersion);
   addVersionFiles(version, handle);
 }
+
+/** The versions of this CLI and of its Node.js runtime. */
+const release = { version: manifest.version, node: process.versions.node } as const;
 
 async function showRelease(session: Session): Promise<void> {
   if (session.options.json === true) session.json(release);

@@ -2,13 +2,26 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
 import type { AnyCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
+import { appsRunBy } from '../../../foundation/hosts/core/worker-rules.ts';
+import { logForwardRecords } from '../../../inspection/logs/records.ts';
 import { appsPart } from './parts/apps.ts';
 import { hostPart } from './parts/host.ts';
-import { logsPart } from './parts/logs.ts';
 import { networkPart } from './parts/network.ts';
 import { volumesPart } from './parts/volumes.ts';
 import type { WorkerScope } from './scope.ts';
 import type { ViewPart, ViewRecord } from './view-part.ts';
+
+/** Tells a worker which logs to send to its uplinks. It never learns where those go. */
+const logsPart: ViewPart = {
+  records: ({ catalog, hostId }) =>
+    catalog
+      .list(logForwardRecords.prefix())
+      .filter(({ value }) => appsRunBy(catalog, hostId, value.scope).length > 0)
+      .map(({ key, value: { name, scope, updatedAt } }) => ({
+        key,
+        value: { name, scope, updatedAt, updatedBy: '', url: 'https://uplink.invalid', verify: true },
+      })),
+};
 
 /** If two parts give the same record, the earlier one wins. */
 const parts: readonly ViewPart[] = [hostPart, appsPart, logsPart, volumesPart, networkPart];

@@ -15,8 +15,8 @@ import type { Transport } from '../../../foundation/mesh/transport.ts';
 import type { RelayRoutes } from '../../../foundation/mesh/worker/relay.ts';
 import { notConnected } from '../../../foundation/mesh/worker/relay.ts';
 import { HEARTBEAT_MS, heartbeatCall, helloCall, recordCall, SILENCE_MS, WRITES_MAX } from '../uplink-calls.ts';
-import { Allowance } from './allowance.ts';
-import { ViewSender, type ViewSenderDeps, withPrefixes } from './view-sender.ts';
+import type { ViewSenderDeps } from './view-sender.ts';
+import { ViewSender, withPrefixes } from './view-sender.ts';
 
 export type WorkerSessionsDeps = ViewSenderDeps &
   MeshServices &
@@ -221,6 +221,31 @@ export class WorkerSessions {
 
 /** Returns the name under which a worker appears in the audit log and in what its commands write. */
 export const actorOf = (hostName: string): string => `worker:${hostName}`;
+
+/** A token bucket that refuses instead of waiting. It starts full. */
+class Allowance {
+  readonly #clock: Clock;
+  readonly #rate: { readonly burst: number; readonly perS: number };
+  #left: number;
+  #filledAtMs: number;
+
+  constructor(clock: Clock, rate: { readonly burst: number; readonly perS: number }) {
+    this.#clock = clock;
+    this.#rate = rate;
+    this.#left = rate.burst;
+    this.#filledAtMs = clock.monotonicMs();
+  }
+
+  /** Returns false, and takes nothing, if too little is left. */
+  take(amount = 1): boolean {
+    const nowMs = this.#clock.monotonicMs();
+    this.#left = Math.min(this.#rate.burst, this.#left + ((nowMs - this.#filledAtMs) * this.#rate.perS) / 1_000);
+    this.#filledAtMs = nowMs;
+    if (this.#left < amount) return false;
+    this.#left -= amount;
+    return true;
+  }
+}
 
 const newBudget = (clock: Clock) => ({
   sessions: new Allowance(clock, rates.sessions),

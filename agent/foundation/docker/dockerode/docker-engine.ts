@@ -9,35 +9,35 @@ import type { PluginState } from '../../../../protocol/schemas/storage/volume-pl
 import { compareText } from '../../lib/core/order.ts';
 import { readSlices } from '../../lib/read-slices.ts';
 import type { EngineUsage, ListedImage } from '../core/engine-usage.ts';
-import type { EngineEndpoint } from '../engine.ts';
-import {
-  type ContainerExport,
-  type CreateContainer,
-  type CreateVolume,
-  type DockerVolume,
-  type Engine,
-  type EngineAttachment,
-  type EngineContainer,
-  type EngineEvent,
-  type EngineImage,
-  type EngineLan,
-  type EngineNetwork,
-  type Exec,
-  type ExecRequest,
-  HELPER_PREFIX,
-  type HealthcheckState,
-  type LogMessage,
-  type LogRange,
-  type PullProgress,
-  type RegistryLogin,
-  SUBSCRIBED,
-  type VolumeUser,
+import type {
+  ContainerExport,
+  CreateContainer,
+  CreateVolume,
+  DockerVolume,
+  Engine,
+  EngineAttachment,
+  EngineContainer,
+  EngineEndpoint,
+  EngineEvent,
+  EngineImage,
+  EngineLan,
+  EngineNetwork,
+  Exec,
+  ExecRequest,
+  HealthcheckState,
+  LogMessage,
+  LogRange,
+  PullProgress,
+  RegistryLogin,
+  VolumeUser,
 } from '../engine.ts';
+import { HELPER_PREFIX, SUBSCRIBED } from '../engine.ts';
 import { canonical, canonicalFromList, hasHealthcheck, healthcheckStateOf } from './canonical.ts';
 import { isInit, networkOptions, seconds } from './create-options.ts';
 import { cancelled, withDeadline } from './deadline.ts';
 import { listedImageOf, pruneBuildCache, readDiskUsage } from './disk-usage.ts';
-import { type CallKind, isCorruptLayer, isDiskFull, isErrorResponse, translate } from './errors.ts';
+import type { CallKind } from './errors.ts';
+import { isCorruptLayer, isDiskFull, isErrorResponse, translate } from './errors.ts';
 import { engineEventOf, eventFilter } from './events.ts';
 import { DockerExec } from './exec.ts';
 import { endExec } from './exec-end.ts';
@@ -45,16 +45,11 @@ import { jsonLines } from './json-lines.ts';
 import { engineTime, printable, textOfLog } from './log-frames.ts';
 import { failureOf, PullMeter } from './pull-progress.ts';
 import { readLog } from './read-log.ts';
-import { relabelFiles } from './relabel-files.ts';
-import { type ContainerStorage, storageOf } from './storage.ts';
+import type { ContainerStorage } from './storage.ts';
+import { storageOf } from './storage.ts';
 import { createOptionsWithSubpaths } from './subpaths.ts';
-import {
-  addressOfManaged,
-  findDisconnectedPaths,
-  findUnmanaged,
-  type ManagedPlugin,
-  probeAddress,
-} from './volume-plugins.ts';
+import type { ManagedPlugin } from './volume-plugins.ts';
+import { addressOfManaged, findDisconnectedPaths, findUnmanaged, probeAddress } from './volume-plugins.ts';
 import { declaredPaths, isVolumeName, usersOf, volumeOf } from './volumes.ts';
 
 const READ_MS = 10_000;
@@ -645,6 +640,20 @@ export class DockerEngine implements Engine {
   ): Promise<T> {
     return withDeadline({ timeoutMs, callKind, signal }, call);
   }
+}
+
+/**
+ * Makes an engine with SELinux label the files that Shoal mounts, such as secrets and resolv.conf, so that the container may read them.
+ * Only `Binds` have that option. The label is the shared one, because several containers mount the same file.
+ */
+function relabelFiles(host: Docker.HostConfig): Docker.HostConfig {
+  // Such a container needs no labels. A volume helper mounts the host's own programs, which must keep theirs.
+  if (host.SecurityOpt?.includes('label=disable')) return host;
+  const { files = [], others = [] } = Object.groupBy(host.Mounts ?? [], ({ Type, Source, Target, BindOptions }) =>
+    Type === 'bind' && BindOptions === undefined && !`${Source}${Target}`.includes(':') ? 'files' : 'others',
+  );
+  const binds = files.map(({ Source, Target, ReadOnly }) => `${Source}:${Target}:${ReadOnly ? 'ro' : 'rw'},z`);
+  return { ...host, Mounts: others, Binds: [...(host.Binds ?? []), ...binds] };
 }
 
 /**

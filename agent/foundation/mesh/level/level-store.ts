@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
+import { rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { Level } from 'level';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Store, StoreOp } from '../store.ts';
-import { verified, withChecksum } from './checksum.ts';
-import { freeBytes, OPENING_BYTES, releaseReservedSpace, reserveSpace } from './reserved-space.ts';
 
 /** The sizes of LevelDB's write buffer and block cache, in bytes. The agent reads little after startup. */
 const MEMORY = { writeBufferSize: 1024 ** 2, cacheSize: 1024 ** 2 };
@@ -13,6 +13,52 @@ const MEMORY = { writeBufferSize: 1024 ** 2, cacheSize: 1024 ** 2 };
 const TABLES = { blockSize: 32 * 1024, maxOpenFiles: 74 };
 /** Each batch is a round trip to another thread. */
 const READ_BATCH = { entries: 100, bytes: 64 * 1024 };
+
+const CHECKSUM_BYTES = 4;
+
+/** Appends a CRC-32 of the key and the value. LevelDB has checksums of its own, but its Node.js binding never verifies them. */
+function withChecksum(key: string, value: Uint8Array): Uint8Array {
+  const stored = Buffer.concat([value], value.length + CHECKSUM_BYTES);
+  stored.writeUInt32BE(crc32(key, crc32(value)), value.length);
+  return stored;
+}
+
+/** Returns a stored value without its checksum. @throws ShoalError internal if the key or the value is corrupt */
+function verified(key: string, stored: Uint8Array): Uint8Array {
+  const value = stored.subarray(0, -CHECKSUM_BYTES);
+  const isIntact =
+    stored.length >= CHECKSUM_BYTES &&
+    new DataView(stored.buffer).getUint32(stored.byteOffset + value.length) === crc32(key, crc32(value));
+  if (!isIntact) throw new ShoalError('internal', msg('mesh.store-corrupt'));
+  return value;
+}
+
+/** The disk space that LevelDB may need to open: it converts its log to a table and creates new files. */
+const OPENING_BYTES = 8 * 1024 ** 2;
+
+const reserveFileIn = (directory: string): string => join(directory, 'spare');
+
+/** Returns the free disk space available to root, which the agent runs as. */
+async function freeBytes(directory: string): Promise<number> {
+  const { bfree, bsize } = await statfs(directory);
+  return bfree * bsize;
+}
+
+/**
+ * Reserves disk space in a file that can be deleted later, so that the database can still open on a full disk. The file
+ * takes at most half of the available space, because the agent needs to write too.
+ */
+async function reserveSpace(directory: string): Promise<void> {
+  const path = reserveFileIn(directory);
+  const sizeBytes = await stat(path).then(
+    ({ size }) => size,
+    () => 0,
+  );
+  const wantedBytes = Math.min(OPENING_BYTES, Math.floor((sizeBytes + (await freeBytes(directory))) / 2));
+  if (wantedBytes > sizeBytes) await writeFile(path, new Uint8Array(wantedBytes)).catch(() => undefined);
+}
+
+const releaseReservedSpace = (directory: string): Promise<void> => rm(reserveFileIn(directory), { force: true });
 
 /** Implements `Store` on LevelDB. One process owns the directory, and every batch is synced before it resolves. */
 export class LevelStore implements Store {

@@ -1,5 +1,6 @@
-import { ShoalError } from '../../../../protocol/errors.ts';
+import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import type { MeshId } from '../../../../protocol/ids.ts';
+import type { Message } from '../../../../protocol/messages/message.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { consoleUrlOf, isLoopbackAddress } from '../../../../protocol/public-origin.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
@@ -11,12 +12,14 @@ import type { InvitationMailer } from '../../../foundation/users/api.ts';
 import type { CertificateSource } from '../../../traffic/certificates/certificate-source.ts';
 import type { NotificationsApi } from '../api.ts';
 import { channelDeletion, channelView, isOrphan, smtpView } from '../core/channels.ts';
-import { headlineOf, type Origin } from '../core/layout.ts';
+import type { Origin } from '../core/layout.ts';
+import { headlineOf } from '../core/layout.ts';
 import { channelIdOf, channelRecords, heartbeatRecord, STEWARD_KEY, smtpRecord } from '../records.ts';
-import { channelPurpose, createSend, type SendDeps } from '../send.ts';
+import type { SendDeps } from '../send.ts';
+import { channelPurpose, createSend } from '../send.ts';
 import { defineHeartbeat, HEARTBEAT_PURPOSE } from './heartbeat.ts';
-import { invitationMailer } from './mail-invitation.ts';
-import { createMailer, type MailerDeps, SMTP_PURPOSE } from './mailer.ts';
+import type { Mailer, MailerDeps } from './mailer.ts';
+import { createMailer, SMTP_PURPOSE } from './mailer.ts';
 
 /** Lets the record of a new team arrive before its channel counts as an orphan. */
 const ORPHAN_DELAY_MS = 5_000;
@@ -33,6 +36,27 @@ export interface ChannelsDeps extends SendDeps, MailerDeps, Pick<CatalogServices
   readonly controllers: Controllers;
   readonly certificates: Pick<CertificateSource, 'consoleName'>;
 }
+
+/** The inviter chooses no text, so that a team cannot send its own content from the mesh's address. */
+const invitationMailer =
+  (mailer: Mailer, originOf: () => Origin): InvitationMailer['mailInvitation'] =>
+  async ({ path, team, createdBy, expiresAt }, { email, actor, ...chosen }) => {
+    const { mesh, consoleUrl: known } = originOf();
+    const consoleUrl = chosen.consoleUrl?.replace(/\/$/, '') ?? known;
+    const failed = (reason: Message) => msg('channels.invitation-not-sent', { email, reason });
+    if (consoleUrl === undefined) return failed(msg('channels.no-console-url'));
+    const text = [
+      `${createdBy} has invited you to ${team === undefined ? '' : `the team ${team} on `}Shoal (${mesh}).`,
+      `Open this link to create your user:\n${consoleUrl}${path}`,
+      `The link works once, until ${expiresAt}. If you did not expect it, you can ignore this e-mail.`,
+    ].join('\n\n');
+    const mail = { to: [email], subject: `[${mesh}] Your invitation to Shoal`, text };
+    // The invitation exists by now, and only the response can carry its link, so no error may end the request.
+    const failure = await mailer(mail, actor.role === 'admin' ? undefined : team).catch((error: unknown) => ({
+      reason: messageOfError(error),
+    }));
+    return failure && failed(failure.reason);
+  };
 
 /** Creates everything that decides how a message leaves the mesh. */
 export function createChannels(deps: ChannelsDeps) {

@@ -1,6 +1,8 @@
-import { type Digest, digestParts } from '../../../../protocol/digest.ts';
+import type { Digest } from '../../../../protocol/digest.ts';
+import { digestParts } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import type { Message } from '../../../../protocol/messages/message.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { dropOldest } from '../../../foundation/lib/core/drop-oldest.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
@@ -10,10 +12,8 @@ import { BlobIndex } from './blob-index.ts';
 import type { BlobStoreEvent } from './blob-store.ts';
 import { DiskBlob } from './disk-blob.ts';
 import { writing } from './disk-errors.ts';
-import { KeyedLock } from './keyed-lock.ts';
 import { LastUseTimes } from './last-use-times.ts';
 import type { Layout } from './layout.ts';
-import { OpenPartials } from './open-partials.ts';
 import { PartialFile, removePartial } from './partial-file.ts';
 
 /** A finished upload that is verified and synced, but not yet moved out of the uploads directory. */
@@ -26,6 +26,49 @@ export interface UploadedFile {
 
 /** How many digest mismatches to remember. The oldest is forgotten first. */
 const MISMATCHES_MAX = 64;
+
+/** Runs actions that have the same key one at a time. */
+class KeyedLock {
+  readonly #last = new Map<string, Promise<unknown>>();
+
+  isBusy(key: string): boolean {
+    return this.#last.has(key);
+  }
+
+  run<T>(key: string, action: () => Promise<T>): Promise<T> {
+    const before = this.#last.get(key);
+    const result = before === undefined ? action() : before.then(action);
+    const settled = result.then(ignore, ignore).then(() => {
+      if (this.#last.get(key) === settled) this.#last.delete(key);
+    });
+    this.#last.set(key, settled);
+    return result;
+  }
+}
+
+const ignore = () => undefined;
+
+/** How many partial blobs may keep their files open. Each uses two file descriptors. */
+const OPEN_MAX = 64;
+
+/** Closes the files of the least recently used partial blobs. */
+class OpenPartials {
+  readonly #recent = new Set<PartialFile>();
+
+  used(partial: PartialFile): void {
+    this.#recent.delete(partial);
+    this.#recent.add(partial);
+    for (const oldest of this.#recent) {
+      if (this.#recent.size <= OPEN_MAX) return;
+      this.#recent.delete(oldest);
+      void oldest.closeIfIdle().catch(() => undefined);
+    }
+  }
+
+  forget(partial: PartialFile): void {
+    this.#recent.delete(partial);
+  }
+}
 
 /**
  * Keeps the in-memory index and the files on disk consistent. Creating, completing, pinning and removing a blob all run

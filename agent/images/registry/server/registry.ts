@@ -1,5 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { upstreamOf } from '../../../../protocol/image-reference.ts';
+import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { assertNever } from '../../../foundation/lib/core/context.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
@@ -8,19 +10,20 @@ import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import type { RegistryAction, RegistryBackend, RegistryClient } from '../registry-backend.ts';
 import { serveBlob } from './blobs.ts';
 import type { HandlerDeps } from './handler-deps.ts';
-import { type Binding, CONNECTIONS_MAX, type ListenAddress, type Listener, openListener } from './listener.ts';
+import type { Binding, ListenAddress, Listener } from './listener.ts';
+import { CONNECTIONS_MAX, openListener } from './listener.ts';
 import { challenge, checkOrigin, isTls, serveToken, tokenOf } from './login.ts';
 import { serveManifest } from './manifests.ts';
-import { servePing } from './ping.ts';
+import { linkTo, pageOf } from './pages.ts';
 import { serveReferrers } from './referrers.ts';
 import { asRegistryError, notAllowed, RegistryError } from './registry-error.ts';
-import { serveRepositoryList } from './repository-list.ts';
 import { RequestContext } from './request-context.ts';
-import { type Name, parseTarget, type Role, type Route, type Target } from './route.ts';
+import type { Name, Role, Route, Target } from './route.ts';
+import { parseTarget, pathIn } from './route.ts';
 import { SentBlobs } from './sent-blobs.ts';
-import { serveTags } from './tags.ts';
 import { UploadSessions } from './upload-sessions.ts';
 import { serveUpload, serveUploads } from './uploads.ts';
+import { serveUpstreamList } from './upstream-lists.ts';
 
 /** The limit on concurrent requests across all listeners. With pipelining, one connection can have many. */
 const REQUESTS_MAX = 2_048;
@@ -118,6 +121,29 @@ async function serve(context: RequestContext, { route, query }: Target, role: Ro
   }
 }
 
+/** Handles `GET /v2/_catalog`, an extension of the Docker registry that is not in the OCI spec. */
+async function serveRepositoryList(
+  context: RequestContext,
+  query: URLSearchParams,
+  actor: Actor,
+  deps: HandlerDeps,
+): Promise<void> {
+  if (!context.isRead) throw notAllowed('GET, HEAD');
+  const page = pageOf(query);
+  const found = await deps.backend.repositories({ ...page, actor });
+  const repositories = found.repositories.slice(0, page.count);
+  const last = repositories.at(-1);
+  const next = new URLSearchParams({ n: String(page.count), last: last ?? '' });
+  const hasNext = found.hasMore && last !== undefined;
+  context.sendJson({ repositories }, hasNext ? linkTo(`/v2/_catalog?${next}`) : {});
+}
+
+/** Handles `GET /v2/`, which clients use to detect a registry and to check their credentials. */
+function servePing(context: RequestContext): void {
+  if (!context.isRead) throw notAllowed('GET, HEAD');
+  context.sendJson({});
+}
+
 function actionOf({ isRead, request }: RequestContext, { kind }: Route): RegistryAction {
   if (kind === 'uploads' || kind === 'upload') return 'image.push';
   if (isRead) return 'image.pull';
@@ -151,6 +177,27 @@ async function serveRepository(
     default:
       return assertNever(route);
   }
+}
+
+/** Handles `GET /v2/<name>/tags/list`. */
+async function serveTags(
+  context: RequestContext,
+  name: Name,
+  query: URLSearchParams,
+  deps: HandlerDeps,
+): Promise<void> {
+  if (!context.isRead) throw notAllowed('GET, HEAD');
+  if (upstreamOf(name.repository) !== undefined) {
+    return serveUpstreamList(context, { name, path: 'tags/list', mediaType: 'application/json' }, query, deps);
+  }
+  const page = pageOf(query);
+  const found = await deps.backend.tags(name.repository, page);
+  if (found === undefined) throw new RegistryError(404, 'NAME_UNKNOWN', 'Repository not found.');
+  const tags = found.tags.slice(0, page.count);
+  const last = tags.at(-1);
+  const next =
+    found.hasMore && last !== undefined ? pathIn(name, 'tags/list', { n: String(page.count), last }) : undefined;
+  context.sendJson({ name: name.requested, tags }, next === undefined ? {} : linkTo(next));
 }
 
 function sendError(context: RequestContext, thrown: unknown, routeKind: Route['kind'], log: Log): void {

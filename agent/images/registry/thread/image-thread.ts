@@ -1,5 +1,7 @@
 import { getPriority, setPriority } from 'node:os';
 import { workerData } from 'node:worker_threads';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import { systemClock } from '../../../foundation/lib/system-clock.ts';
 import type { TlsSource } from '../../../foundation/lib/tls-source.ts';
@@ -11,21 +13,20 @@ import { PieceClient } from '../../blobs/pieces/piece-client.ts';
 import { PieceServer } from '../../blobs/pieces/piece-server.ts';
 import { OutboundClient } from '../outbound/outbound-client.ts';
 import type { RegistryBackend } from '../registry-backend.ts';
-import { createRegistry, type Registry } from '../server/registry.ts';
+import type { Registry } from '../server/registry.ts';
+import { createRegistry } from '../server/registry.ts';
 import { OriginFetcher } from '../upstream/origin-fetcher.ts';
 import { UpstreamClient } from '../upstream/upstream-client.ts';
 import { blobMethods, outboundMethods, upstreamMethods } from './blob-calls.ts';
 import { callerOf } from './caller.ts';
-import {
-  backendMethods,
-  type ImageThreadAddresses,
-  type ImageThreadControl,
-  type ImageThreadData,
-  type ImageThreadSettings,
-  lastingBackendMethods,
-  threadMethods,
+import type {
+  ImageThreadAddresses,
+  ImageThreadControl,
+  ImageThreadData,
+  ImageThreadSettings,
+  ListenAt,
 } from './image-thread-contract.ts';
-import { listeningAs } from './listening.ts';
+import { backendMethods, lastingBackendMethods, threadMethods } from './image-thread-contract.ts';
 import { LocalBlobs } from './local-blobs.ts';
 import { serve } from './serve.ts';
 import { sendLog } from './thread-log.ts';
@@ -130,6 +131,27 @@ class ImageThread implements ImageThreadControl {
   /** Stops in reverse start order: the registry, then transfers, then the store. */
   stop(): Promise<void> {
     return this.#started.disposeAsync();
+  }
+}
+
+/**
+ * Calls `listen`, and adds the name of the setting to any error.
+ *
+ * @throws ShoalError conflict if the address is in use, invalid-request if it cannot be used
+ */
+async function listeningAs<T>(setting: string, at: ListenAt, listen: (at: ListenAt) => Promise<T>): Promise<T> {
+  try {
+    return await listen(at);
+  } catch (cause) {
+    const isSystemError = cause instanceof Error && 'syscall' in cause && 'code' in cause;
+    if (!(cause instanceof ShoalError) && !isSystemError) throw cause;
+    const isTaken = cause instanceof ShoalError ? cause.code === 'conflict' : cause.code === 'EADDRINUSE';
+    const problem =
+      cause instanceof ShoalError
+        ? cause.codedMessage
+        : msg('registry.listen-failed', { address: at.address, port: at.port, reason: cause.message });
+    const message = msg('registry.check-listen-setting', { problem, setting });
+    throw new ShoalError(isTaken ? 'conflict' : 'invalid-request', message, { cause });
   }
 }
 

@@ -1,25 +1,26 @@
 import { existsSync } from 'node:fs';
+import type { MessagePort } from 'node:worker_threads';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import type { TlsSource } from '../../../foundation/lib/tls-source.ts';
+import type { BlobStoreEvent } from '../../blobs/blob-store/blob-store.ts';
 import type { Blobs } from '../../blobs/blobs.ts';
 import type { Outbound } from '../outbound/outbound.ts';
 import type { RegistryBackend } from '../registry-backend.ts';
 import type { Upstream } from '../upstream/upstream.ts';
-import { outboundMethods, upstreamMethods } from './blob-calls.ts';
+import type { BlobCalls } from './blob-calls.ts';
+import { blobMethods, outboundMethods, upstreamMethods } from './blob-calls.ts';
 import { callerOf } from './caller.ts';
-import {
-  backendMethods,
-  type ImageThreadAddresses,
-  type ImageThreadControl,
-  type ImageThreadData,
-  type ImageThreadPorts,
-  type ImageThreadSettings,
-  threadMethods,
+import type {
+  ImageThreadAddresses,
+  ImageThreadControl,
+  ImageThreadData,
+  ImageThreadPorts,
+  ImageThreadSettings,
 } from './image-thread-contract.ts';
-import { remoteBlobs } from './remote-blobs.ts';
+import { backendMethods, threadMethods } from './image-thread-contract.ts';
 import { serve } from './serve.ts';
 import { receiveLog } from './thread-log.ts';
 
@@ -116,6 +117,26 @@ export async function startImageThread(options: ImageThreadOptions): Promise<Ima
         .catch((error) => log.warn({ error }, 'The image thread did not stop cleanly'))
         .then(end);
       return stopping;
+    },
+  };
+}
+
+/** Implements `Blobs` in the main thread by calling the image thread over these ports. */
+function remoteBlobs(ports: { readonly blobs: MessagePort; readonly piecePort: number }): Blobs {
+  const { watch, ...calls } = callerOf<BlobCalls>(ports.blobs, blobMethods);
+  const handlers = new Set<(event: BlobStoreEvent) => void>();
+  const never = new AbortController().signal;
+  const onEvent = (event: BlobStoreEvent) => {
+    for (const handler of handlers) handler(event);
+  };
+  // The watch fails only when the thread exits. Later calls report that.
+  watch(onEvent, never).catch(() => undefined);
+  return {
+    ...calls,
+    piecePort: ports.piecePort,
+    onEvent(handler) {
+      handlers.add(handler);
+      return () => handlers.delete(handler);
     },
   };
 }

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { parseResolvedImage, resolvedImage } from '../../../../protocol/image-reference.ts';
 import type { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import { tenantOfStack } from '../../../foundation/access/core/tenants.ts';
 import { RecordIndex } from '../../../foundation/catalog/record-index.ts';
@@ -6,19 +7,20 @@ import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import type { Controller, Result } from '../../../foundation/lib/controllers/controller.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
+import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import { tagRecords } from '../../../images/registry/records.ts';
 import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
 import { restoreRecord, stackRecords } from '../../../workloads/apps/records.ts';
 import { isDeploying } from '../core/progress.ts';
 import { buildRecords, definitionRecords, queueIn, queueKey } from '../records.ts';
+import type { GitBuild } from './core/build-history.ts';
 import { rebuildCandidate } from './core/build-history.ts';
 import { isPending } from './core/deliveries.ts';
 import { deployBuilds, hasDeployWork } from './deploy-builds.ts';
 import type { TriggersDeps } from './deps.ts';
 import { triggerRecords, webhookRecords } from './records.ts';
 import { TriggerTask } from './trigger-task.ts';
-import { basesOf, checkBases } from './watch-bases.ts';
 import { forgetPoll, handleDeliveries, poll } from './watch-refs.ts';
 
 /** Upstream registries do not report changes. A push to the mesh is noticed at once. */
@@ -43,6 +45,31 @@ interface Schedule {
 }
 
 type Work = (task: TriggerTask) => Promise<void>;
+
+/** Returns the images that a build used. Its own repository is left out, because every rebuild changes that. */
+const basesOf = ({ result, repository }: GitBuild) =>
+  (result?.baseImages ?? [])
+    .map((base) => ({ ...base, repository: parseResolvedImage(base.resolvedImage)?.repository ?? '' }))
+    .filter((base) => base.repository !== repository);
+
+/** Builds the last good commit again if the tag of one of its bases has moved. @throws ShoalError if it should be retried */
+async function checkBases(task: TriggerTask): Promise<void> {
+  const { deps, actor, signal } = task;
+  const candidate = () => rebuildCandidate(task.history, deps.clock.nowMs());
+  const build = candidate();
+  if (build?.source.url !== task.definition.spec.git.url) return;
+  const moved: string[] = [];
+  for (const base of basesOf(build)) {
+    const found = await deps.platform.images.resolve(base.image, { actor, stack: build.stack, signal });
+    const current = found && resolvedImage(found.repository, found.digest);
+    if (current !== undefined && current !== base.resolvedImage) moved.push(current);
+  }
+  const rebuiltFor = hashHex([build.id, ...moved].join());
+  // A push during the lookups uses the new bases anyway, and must not be superseded.
+  if (moved.length === 0 || task.state.rebuiltFor === rebuiltFor || candidate()?.id !== build.id) return;
+  await task.startBuild('base-change', build.source);
+  await task.update((state) => ({ ...state, rebuiltFor }));
+}
 
 /** Starts builds and deploys for the definitions that this member is the steward of. Its keys are those of the definitions. */
 export class TriggerController {

@@ -1,47 +1,49 @@
+import { isCrashLooping } from '../../../../protocol/crash-loop.ts';
+import { countFinished, endedOf } from '../../../../protocol/ended-replicas.ts';
 import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
+import type { Message } from '../../../../protocol/messages/message.ts';
+import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
+import { isJob } from '../../../../protocol/run-state.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
+import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { AppStep } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackReview } from '../../../../protocol/schemas/stacks/stack-review.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
+import { awaitedPortsField, portsToAwait, routesOfApp } from '../../../traffic/ingress/core/awaited-ports.ts';
+import { routeIdOf } from '../../../traffic/ingress/core/route-decisions.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
-import { type ChangeSet, declaredDocumentOf, type PinnedApp, type PinnedDocument } from './change-set.ts';
+import type { AppChanges, ChangeSet, PinnedApp, PinnedDocument } from './change-set.ts';
+import { declaredDocumentOf } from './change-set.ts';
 import { editableStateOf } from './concurrent-edits.ts';
 import { checkDatabaseNames } from './database-parts.ts';
 import { checkDependencies } from './dependencies.ts';
 import type { Draft } from './draft.ts';
-import { draftRoutes, type RoutesInput } from './draft-routes.ts';
+import type { RoutesInput } from './draft-routes.ts';
+import { draftRoutes } from './draft-routes.ts';
 import { firstStartOf, hasData } from './first-starts.ts';
 import { inventoryOf, union } from './inventory.ts';
 import { checkLinkedDocument } from './linked-variables.ts';
 import { STACK } from './overrides/baselines.ts';
 import { fieldNameOf } from './overrides/fields.ts';
-import { type Drifts, findOverrides } from './overrides/find-overrides.ts';
+import type { Drifts } from './overrides/find-overrides.ts';
+import { findOverrides } from './overrides/find-overrides.ts';
 import { draftAppSettings, mergeApp, secretsToSet } from './overrides/merge-app.ts';
-import {
-  type CopyInput,
-  type DraftedApp,
-  draftApp,
-  dropApp,
-  type FileReader,
-  recreation,
-  replacedRunsOf,
-  undoOf,
-  withoutKeptScaling,
-} from './plan-apps.ts';
-import { type DirectoriesInput, draftDirectories } from './plan-directories.ts';
-import { type Fleet, overlaps, planHosts } from './plan-hosts.ts';
-import { draftObjects, draftSecrets, draftVolumes, type PluginEncryptor } from './plan-objects.ts';
-import { withAwaitedPorts } from './plan-ports.ts';
-import { draftReleaseCommands, type ReleaseCommandsInput } from './plan-release-commands.ts';
-import { reportDifferences } from './report-differences.ts';
-import { reportFailing } from './report-failing.ts';
-import { type ReviewInput, reviewPlan } from './review/review-plan.ts';
+import type { CopyInput, DraftedApp, FileReader } from './plan-apps.ts';
+import { draftApp, dropApp, recreation, replacedRunsOf, undoOf, withoutKeptScaling } from './plan-apps.ts';
+import type { DirectoriesInput } from './plan-directories.ts';
+import { draftDirectories } from './plan-directories.ts';
+import type { Fleet } from './plan-hosts.ts';
+import { overlaps, planHosts } from './plan-hosts.ts';
+import type { PluginEncryptor } from './plan-objects.ts';
+import { draftObjects, draftSecrets, draftVolumes } from './plan-objects.ts';
+import type { ReleaseCommandsInput } from './plan-release-commands.ts';
+import { draftReleaseCommands } from './plan-release-commands.ts';
+import type { ReviewInput } from './review/review-plan.ts';
+import { reviewPlan } from './review/review-plan.ts';
 import { reportDiscardedWrites, writtenFilesOf } from './written-files.ts';
 
 export interface PlanInput
@@ -164,6 +166,54 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     seeds: [...volumes.seeds, ...directories.seeds],
     outdated: directories.outdated,
     hosts,
+  };
+}
+
+/** Warns of the unchanged apps that do not work, because a deploy succeeds without waiting for them. */
+function reportFailing(draft: Draft, apps: readonly DraftedApp[], { containers, nowMs }: Fleet): void {
+  const byApp = Map.groupBy(containers, ({ appUid }) => appUid);
+  for (const { app, deployment, definition, change } of apps) {
+    if (change !== 'unchanged' || isJob(app)) continue;
+    const own = byApp.get(app.uid) ?? [];
+    if (firstStartOf(draft.before, app.stack, app.name, own) !== undefined) continue;
+    const [reason] = own.flatMap((container) => failureOf(container, nowMs) ?? []);
+    if (endedOf(deployment).failed.length > 0) draft.report('warning', msg('stacks.started-again'), definition.at);
+    else if (reason)
+      draft.report('warning', msg('stacks.still-failing', { app: `${app.stack}/${app.name}`, reason }), definition.at);
+  }
+}
+
+function failureOf(container: Container, nowMs: number): Message | undefined {
+  const { phase, health, reason, lastCrash } = container;
+  if (reason && (health === 'unhealthy' || phase === 'backoff')) return fromDetail(reason);
+  return lastCrash && isCrashLooping(container, nowMs) ? fromDetail(lastCrash) : undefined;
+}
+
+/** Notes where a deploy differs from `docker compose up`. What applies to every app is said only when one is new. */
+function reportDifferences(draft: Draft, apps: readonly DraftedApp[]): void {
+  const fromCompose = apps.filter(({ definition }) => definition.spec.compose);
+  if (fromCompose.some(({ change }) => change === 'create')) draft.report('note', msg('stacks.differences'));
+  for (const { app, definition } of fromCompose.filter(({ change }) => change === 'unchanged')) {
+    const names = { stack: app.stack, name: app.name };
+    if (app.mode === 'job') draft.report('note', msg('stacks.job-not-repeated', names), definition.at);
+    else if (countFinished(app) > 0) draft.report('note', msg('stacks.finished-not-repeated', names), definition.at);
+  }
+}
+
+/**
+ * Makes the deploy of an app wait for the ports of the routes that it will have, because they are changed only afterwards. Its
+ * undo waits for none: the routes are still the new ones then.
+ */
+function withAwaitedPorts({ before, view }: Draft, definition: PinnedApp, changes: AppChanges): AppChanges {
+  const { stack, app } = changes.deploy;
+  const namedIds = (definition.routes ?? []).map((route) => routeIdOf({ stack, app }, route));
+  const ports = portsToAwait(routesOfApp(view, stack, app), namedIds);
+  const field = awaitedPortsField(routesOfApp(before, stack, app), ports);
+  if (!('awaitedPorts' in field)) return changes;
+  return {
+    ...changes,
+    deploy: { ...changes.deploy, ...field },
+    undo: changes.undo.map((command) => (command.kind === 'app.deploy' ? { ...command, awaitedPorts: [] } : command)),
   };
 }
 

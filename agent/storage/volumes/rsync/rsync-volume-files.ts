@@ -21,15 +21,44 @@ import type {
   VolumeFiles,
   VolumeUsage,
 } from '../volume-files.ts';
-import { type Helper, HelperContainers } from './helper-containers.ts';
+import type { Helper } from './helper-containers.ts';
+import { HelperContainers } from './helper-containers.ts';
 import { inspectDirectory } from './inspect-directory.ts';
 import { LocalClones, linesOf, whileSpaceLasts } from './local-clones.ts';
-import { splice } from './splice.ts';
 import { formatTicket, parseTicket } from './ticket.ts';
 import { TransferClient } from './transfer-client.ts';
-import { type TransferAddress, TransferServer } from './transfer-server.ts';
+import type { TransferAddress } from './transfer-server.ts';
+import { TransferServer } from './transfer-server.ts';
 
 const PORT_ERRORS = ['not-found', 'disk-full', 'host-unreachable', 'timeout', 'invalid-request', 'not-ready'];
+
+const BUFFERED_BYTES_MAX = 512 * 1024;
+
+/** Copies between two sockets in both directions, with backpressure. `onSent` reports the bytes that were read from `local`. */
+function splice(local: Duplex, remote: Duplex, onSent: (bytes: number) => void = () => {}): void {
+  copy(local, remote, onSent);
+  copy(remote, local, () => {});
+}
+
+/** Works like `pipe`, but joins small writes and frees each chunk at once. Otherwise a gigabyte causes dozens of full collections. */
+function copy(from: Duplex, to: Duplex, onRead: (bytes: number) => void): void {
+  if (from.destroyed) to.destroy();
+  from.on('data', (chunk: Buffer<ArrayBuffer>) => {
+    onRead(chunk.length);
+    if (to.writableCorked === 0) {
+      to.cork();
+      setImmediate(() => to.uncork());
+    }
+    to.write(chunk, (error) => {
+      if (!error && chunk.length === chunk.buffer.byteLength) chunk.buffer.transfer(0);
+    });
+    if (to.writableLength > BUFFERED_BYTES_MAX) from.pause();
+  });
+  to.on('drain', () => from.resume());
+  from
+    .on('end', () => to.end())
+    .on('close', () => (to.writableFinished ? to.destroy() : to.end().once('finish', () => to.destroy())));
+}
 
 /** Runs the host's rsync and GNU tar in helper containers, and carries their streams. See docs/decisions/0015-volume-helpers.md. */
 export class RsyncVolumeFiles implements VolumeFiles {

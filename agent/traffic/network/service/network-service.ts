@@ -1,19 +1,27 @@
+import { existsSync } from 'node:fs';
+import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import { gatewayOf } from '../../../../protocol/ipv4.ts';
-import { formatMessage, type Message, msg } from '../../../../protocol/messages/message.ts';
+import type { Message } from '../../../../protocol/messages/message.ts';
+import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { ControllerRuntime } from '../../../foundation/lib/controllers/controller-runtime.ts';
 import { KeyedQueue } from '../../../foundation/lib/keyed-queue.ts';
+import { readIfPresent } from '../../../foundation/lib/local-files.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import type { BridgePort, BuildGuard } from '../core/build-rules.ts';
 import type { FloatingStatus } from '../core/floating.ts';
 import type { KernelRules } from '../core/kernel-rules.ts';
 import { tunnelMtu } from '../core/link-changes.ts';
-import { cidr } from '../core/literals.ts';
+import { address, address as checkedAddress, cidr } from '../core/literals.ts';
 import { changedSettings, isEmptyUpdate, NetworkModel } from '../core/network-model.ts';
-import { type NetworkState, type NetworkUpdate, TUNNEL } from '../core/network-state.ts';
+import type { NetworkState, NetworkUpdate } from '../core/network-state.ts';
+import { TUNNEL } from '../core/network-state.ts';
+import { chain, replaceTable } from '../core/nft-syntax.ts';
 import type { ContainerLink } from '../core/port-rules.ts';
+import { ownResolvConfPath, renderResolvConf } from '../core/resolv-conf.ts';
+import { TABLE } from '../core/ruleset.ts';
 import { parseEndpoint } from '../core/tunnel-changes.ts';
 import type {
   Dataplane,
@@ -28,7 +36,6 @@ import { countConnections } from './connections.ts';
 import { ConntrackGuard } from './conntrack-guard.ts';
 import { DefaultBridge } from './default-bridge.ts';
 import { DnsServer } from './dns-server.ts';
-import { checkDockerRules } from './docker-rules.ts';
 import { EndpointResolver } from './endpoint-resolver.ts';
 import { syncIpv6Firewall } from './host-firewall.ts';
 import { Keepalived } from './keepalived.ts';
@@ -46,9 +53,7 @@ import { LoopbackRelays } from './loopback-relays.ts';
 import { PortFilter } from './port-filter.ts';
 import { isReachable, probeFully } from './probes.ts';
 import { NameServer } from './public-dns/name-server.ts';
-import { redirectResolver } from './redirect-resolver.ts';
 import { RepairSchedule } from './repair-schedule.ts';
-import { writeResolvConfs } from './resolv-conf-files.ts';
 import { run } from './run.ts';
 import { SavedState } from './saved-state.ts';
 import { TaskFailures } from './task-failures.ts';
@@ -67,6 +72,23 @@ export interface NetworkServiceDeps {
   readonly directory: string;
   readonly clock: Clock;
   readonly log: Log;
+}
+
+const DOCKER_RESOLVER = '127.0.0.11';
+
+/** See `Dataplane.redirectResolver`. */
+async function redirectResolver(redirect: ResolverRedirect): Promise<void> {
+  const namespace = `--net=${redirect.namespacePath}`;
+  // A packet from 127.0.0.1 could not leave the container. The kernel refuses this source in any other namespace.
+  const route = ['local', DOCKER_RESOLVER, 'dev', 'lo', 'src', address(redirect.address)];
+  await run('nsenter', [namespace, 'ip', 'route', 'replace', ...route]);
+  const rules = chain('resolver', [
+    // Docker's own rule, at priority -100, leads to a random port of the same address.
+    'type nat hook output priority -110;',
+    `ip daddr ${DOCKER_RESOLVER} meta l4proto { tcp, udp } th dport 53 dnat to ${address(redirect.gateway)}`,
+    `ip daddr ${DOCKER_RESOLVER} drop`,
+  ]);
+  await run('nsenter', [namespace, 'nft', '-f', '-'], replaceTable(`ip ${TABLE}_dns`, rules));
 }
 
 /** Keeps the kernel and the DNS server in line with the last state that the agent has sent. */
@@ -365,6 +387,32 @@ export class NetworkService implements Dataplane {
     if (after === undefined) this.#deps.log.info({}, 'the network is healthy again');
     else this.#deps.log.warn({ problem: after }, 'the network has a problem');
   }
+}
+
+/** Writes in place, because containers have mounted these very files. There is at most one for each address of the subnet. */
+async function writeResolvConfs(shared: string, { subnet, dnsClients = [] }: NetworkState): Promise<void> {
+  const host = (await readIfPresent('/etc/resolv.conf'))?.toString() ?? '';
+  for (const client of [undefined, ...dnsClients]) {
+    const path = client === undefined ? shared : ownResolvConfPath(shared, checkedAddress(client.address));
+    const wanted = renderResolvConf(gatewayOf(subnet), host, client);
+    if (wanted === (await readIfPresent(path))?.toString()) continue;
+    await writeFile(path, wanted);
+    await chmod(path, 0o644);
+  }
+}
+
+/**
+ * Checks that Docker's rules for published ports have not been flushed, which only a restart of Docker repairs. An engine may be set up
+ * without such rules, so they are expected only if they have been seen since the boot.
+ *
+ * @param directory the service's state directory
+ * @throws ShoalError not-ready if they are gone
+ */
+async function checkDockerRules(directory: string): Promise<void> {
+  const seenPath = join(directory, 'docker-rules-seen');
+  const rules = await run('iptables', ['--wait', '--table', 'nat', '--list-rules', 'PREROUTING']);
+  if (rules.includes(' -j DOCKER\n')) await writeFile(seenPath, '');
+  else if (existsSync(seenPath)) throw new ShoalError('not-ready', msg('dataplane.docker-rules-missing'));
 }
 
 /** Waits for all steps, so that one failure neither stops the others nor lets them overlap with the next round. */

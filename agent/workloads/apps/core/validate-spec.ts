@@ -1,3 +1,4 @@
+import { optionFormats, optionNames } from '../../../../protocol/container-options.ts';
 import type { CpuSpec } from '../../../../protocol/cpu.ts';
 import type { FieldError } from '../../../../protocol/errors.ts';
 import { extrasWithPointers } from '../../../../protocol/extra-containers.ts';
@@ -10,11 +11,10 @@ import type { PortSpec, VersionSpec } from '../../../../protocol/schemas/workloa
 import { writeCores } from '../../../../protocol/units.ts';
 import { HIDDEN } from '../../../foundation/access/core/hide-config.ts';
 import { validateConstraints } from '../../../foundation/hosts/core/constraints.ts';
-import { validateContainerOptions } from './container-options.ts';
+import { isCapability } from './capabilities.ts';
 import { atPointer, validateExtras } from './extra-containers.ts';
 import { mountPointsOf, pathParts, validateFilePaths } from './file-paths.ts';
 import { validateMemory } from './memory.ts';
-import { validateSecretRefs } from './secret-refs.ts';
 
 /** Docker labels with this prefix are reserved for the agent. */
 const RESERVED_LABELS = 'shoal.';
@@ -51,6 +51,36 @@ const validateContainer = (spec: VersionSpec): FieldError[] => [
   ...validateFilePaths(spec),
   ...validateSecretRefs(spec),
 ];
+
+/** Checks that each secret is either a file or a variable, and that no variable is set twice. `file-paths.ts` checks the paths. */
+function validateSecretRefs({ secrets = [], env = {} }: Pick<VersionSpec, 'secrets' | 'env'>): FieldError[] {
+  const variables = new Set(Object.keys(env));
+  return secrets.flatMap((ref, index): FieldError[] => {
+    if (ref.env === undefined) return [];
+    const pointer = `/spec/secrets/${index}/env`;
+    if ((ref.target ?? ref.mode ?? ref.uid ?? ref.gid) !== undefined)
+      return [{ pointer, detail: msg('apps.field-secret-env-or-file') }];
+    if (variables.has(ref.env)) return [{ pointer, detail: msg('apps.field-secret-env-twice', { name: ref.env }) }];
+    variables.add(ref.env);
+    return [];
+  });
+}
+
+/** Checks the notation of a spec's container options. The pointers start at the command's `spec` field. */
+function validateContainerOptions(spec: VersionSpec): FieldError[] {
+  return optionNames.flatMap((name) => {
+    const format = optionFormats[name];
+    if (!('pattern' in format)) return [];
+    return [spec[name] ?? []].flat().flatMap((value, index) => {
+      const pointer = format.kind === 'list' ? `/spec/${name}/${index}` : `/spec/${name}`;
+      const shown = String(value).slice(0, 80);
+      if ((name === 'capAdd' || name === 'capDrop') && !isCapability(String(value)))
+        return { pointer, detail: msg('apps.field-unknown-capability', { value: shown }) };
+      if (format.pattern.test(String(value))) return [];
+      return { pointer, detail: msg('apps.field-option-syntax', { value: shown, syntax: format.syntax }) };
+    });
+  });
+}
 
 function validateLogSources(spec: VersionSpec): FieldError[] {
   const { logFiles = [], devLog, binds = [] } = spec;

@@ -1,17 +1,11 @@
-import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import type { Message } from '../../../../protocol/messages/message.ts';
+import { msg, verbatim } from '../../../../protocol/messages/message.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';
 import { restartDelayMs } from './backoff.ts';
-import {
-  type Call,
-  FAILED_RETENTION_MS,
-  type ManagedContainer,
-  type Reason,
-  type Running,
-  runsOnce,
-} from './container.ts';
+import type { Call, ManagedContainer, Reason, Running } from './container.ts';
+import { FAILED_RETENTION_MS, runsOnce } from './container.ts';
 import { firstCheck } from './health-check.ts';
 import type { Effect, TimelineKind } from './messages.ts';
-import { removalReason } from './removal-reason.ts';
 import { startupEndMs } from './startup.ts';
 
 /** The default stop grace period, the same as Docker's. */
@@ -155,6 +149,30 @@ export function toRemoved(c: ManagedContainer, kind: TimelineKind, message: Mess
   c.lifecycle = { phase: 'removed' };
   return [...free(c), timelineEvent(kind, message)];
 }
+
+const reasons: ReadonlyMap<string, Message> = new Map([
+  ['on request', msg('runtime.removal-request')],
+  ['surplus', msg('runtime.removal-surplus')],
+  ['duplicate', msg('runtime.removal-duplicate')],
+  ['undeployed', msg('runtime.removal-undeployed')],
+  ['failed', msg('runtime.removal-failed')],
+  ['old-version', msg('runtime.removal-old-version')],
+  ['moved', msg('runtime.removal-moved')],
+  ['displaced', msg('priorities.removal')],
+  ['stop-first', msg('runtime.removal-stop-first')],
+  ['job finished', msg('runtime.removal-job-finished')],
+  ['run expired', msg('runtime.removal-run-expired')],
+  ['volume replaced', msg('volumes.removal-replaced')],
+  ['drained', msg('runtime.removal-drained')],
+  ['drain deadline', msg('runtime.removal-drain-deadline')],
+  ['address conflict', msg('runtime.removal-address-conflict')],
+  ['disconnected', msg('runtime.removal-disconnected')],
+  ['subnet changed', msg('runtime.removal-subnet-changed')],
+  ['the host was evicted from the mesh', msg('runtime.removal-evicted')],
+]);
+
+/** Returns the message for the `why` of a remove request. A value that this version does not know is shown as it is. */
+const removalReason = (why: string): Message => reasons.get(why) ?? verbatim(why);
 
 /** anything -> removed, after Shoal has removed the container. */
 export const toRemovedByShoal = (c: ManagedContainer, why: string): Effect[] =>

@@ -1,7 +1,8 @@
 import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import { useList } from '../../../store/resource.ts';
+import { detailText } from '../../../text/text.ts';
 import { Notices } from '../../../ui/notices.tsx';
-import { CertificateNotes } from '../../traffic/network/certificate-notes.tsx';
 
 const DEPLOYS: readonly Operation['kind'][] = ['deploy', 'upgrade', 'stack-deploy'];
 const POLL_MS = 5_000;
@@ -32,6 +33,22 @@ function ClosedPorts(query: { readonly stack: string; readonly app: string | und
     <>
       <Notices of={routes.flatMap(({ portWarning }) => portWarning ?? [])} />
       <CertificateNotes routes={routes} />
+    </>
+  );
+}
+
+/** Says why the names of routes have no trusted certificate. Only a failure is highlighted. */
+function CertificateNotes({ routes }: { readonly routes: readonly Route[] }) {
+  const warnings = new Map(
+    routes.flatMap(({ certificateWarning: each }) => (each ? [[each.name, each] as const] : [])),
+  );
+  return (
+    <>
+      {[...warnings.values()].map((warning) => (
+        <p key={warning.name} class={warning.kind.endsWith('failed') ? 'problem wrap' : 'muted wrap'}>
+          {warning.name}: {detailText(warning)}
+        </p>
+      ))}
     </>
   );
 }

@@ -15,13 +15,14 @@ import { formatBytes } from '../../../../protocol/units.ts';
 import { operationState } from '../../../format/state.ts';
 import type { Tone } from '../../../format/tone.ts';
 import { linkTo } from '../../../store/link.ts';
+import { databaseText } from '../../../text/database-text.ts';
+import { offsiteText as text } from '../../../text/offsite-text.ts';
 import { detailText, t } from '../../../text/text.ts';
 import { Progress } from '../../../ui/meter.tsx';
 import { Empty } from '../../../ui/panel.tsx';
 import { Status } from '../../../ui/status.tsx';
-import { type Column, Table } from '../../../ui/table.tsx';
-import { BackupStep } from '../../data/backups/backup-step.tsx';
-import { DatabaseStep } from '../../data/databases/database-step.tsx';
+import type { Column } from '../../../ui/table.tsx';
+import { Table } from '../../../ui/table.tsx';
 import { AppSteps } from '../../stacks/deploys/app-steps.tsx';
 import { RebootSteps } from './reboot-steps.tsx';
 import {
@@ -89,6 +90,24 @@ export function Steps({ operation }: { readonly operation: Operation }) {
         <Empty title={t(operation.state === 'running' ? 'operation.noSteps' : 'operation.hadNoSteps')} />
       )}
     </>
+  );
+}
+
+/** Says what an import, upgrade or removal of a database is doing, or what it has done. */
+function DatabaseStep({ operation: { state, phase, bytes, to } }: { readonly operation: DatabaseOperation }) {
+  if (state === 'running') return <Empty title={databaseText(`phase.${phase}`, { size: formatBytes(bytes) })} />;
+  return state === 'succeeded' && to ? (
+    <Empty title={databaseText('switched', { image: to.image, volume: to.volume })} />
+  ) : null;
+}
+
+/** Says what a running backup, prune or check is doing. */
+function BackupStep({ operation: { state, phase, active } }: { readonly operation: BackupOperation }) {
+  if (state !== 'running') return null;
+  return (
+    <Empty title={text(phase)}>
+      {active.map(({ name, hostName, bytes }) => `${name} (${hostName}, ${formatBytes(bytes)})`).join(' · ')}
+    </Empty>
   );
 }
 

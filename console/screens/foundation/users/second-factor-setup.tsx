@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
+import qrcode from 'qrcode-generator';
 import type { TotpSecret } from '../../../../protocol/schemas/foundation/second-factor.ts';
 import { call } from '../../../api/client.ts';
 import { endSession } from '../../../api/sign-in.ts';
@@ -8,11 +9,38 @@ import { ActionDialog } from '../../../ui/dialog.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import { showSecret } from '../access/show-secret.tsx';
-import { QrCode } from './qr-code.tsx';
 
 /** Replaces the open dialog with new recovery codes. */
 export const showRecoveryCodes = ({ recoveryCodes }: { readonly recoveryCodes: readonly string[] }): void =>
   showSecret(userText('recoveryCodes'), userText('recoveryCodesDescription'), recoveryCodes.join('\n'));
+
+/** The empty border that scanners need, in modules (ISO/IEC 18004). */
+const MARGIN = 4;
+
+/** Draws a text as a QR code. It is black on white in both themes, because some scanners cannot read an inverted one. */
+function QrCode({ text, label }: { readonly text: string; readonly label: string }) {
+  const code = qrcode(0, 'L');
+  code.addData(text);
+  code.make();
+  const indexes = [...Array(code.getModuleCount()).keys()];
+  const squares = indexes.flatMap((y) =>
+    indexes.filter((x) => code.isDark(y, x)).map((x) => `M${x + MARGIN} ${y + MARGIN}h1v1h-1z`),
+  );
+  const size = indexes.length + 2 * MARGIN;
+  return (
+    <svg
+      role="img"
+      aria-label={label}
+      width="100%"
+      height={4 * size}
+      viewBox={`0 0 ${size} ${size}`}
+      shape-rendering="crispEdges"
+    >
+      <rect width={size} height={size} fill="white" />
+      <path d={squares.join('')} fill="black" />
+    </svg>
+  );
+}
 
 /** Gets a new secret, and asks for the password and the first code. */
 function useSetup() {

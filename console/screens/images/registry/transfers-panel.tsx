@@ -1,12 +1,17 @@
+import { useSignal } from '@preact/signals';
+import { useEffect } from 'preact/hooks';
 import type { Transfer } from '../../../../protocol/schemas/images/image.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
+import { followStream } from '../../../store/follow-stream.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useTransfers } from '../../../store/transfers.ts';
+import type { ResourceState } from '../../../store/resource.ts';
+import { whileActive } from '../../../store/while-active.ts';
 import { t } from '../../../text/text.ts';
 import { Meter } from '../../../ui/meter.tsx';
 import { Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
-import { type Column, Table } from '../../../ui/table.tsx';
+import type { Column } from '../../../ui/table.tsx';
+import { Table } from '../../../ui/table.tsx';
 
 /** Lists the layer transfers in progress, with their destination, sources and speed. */
 export function TransfersPanel() {
@@ -27,6 +32,27 @@ export function TransfersPanel() {
       }
     </ResourceView>
   );
+}
+
+/** Streams the layer transfers in progress, updated about once per second, while the component is mounted. */
+function useTransfers(): ResourceState<readonly Transfer[]> {
+  const result = useSignal<ResourceState<readonly Transfer[]>>({ value: undefined, problem: undefined });
+  useEffect(
+    () =>
+      whileActive((abortSignal) => {
+        void followStream('watchTransfers', abortSignal, {
+          onEvent: ({ event, data }) => {
+            if (event !== 'transfers') return;
+            result.value = { value: data.items, problem: undefined };
+          },
+          onDisconnect: (problem) => {
+            result.value = { ...result.peek(), problem };
+          },
+        });
+      }),
+    [result],
+  );
+  return result.value;
 }
 
 const columns = (): readonly Column<Transfer>[] => [

@@ -1,9 +1,9 @@
 import { FitAddon } from '@xterm/addon-fit';
 import { Terminal as XTerm } from '@xterm/xterm';
 import '@xterm/xterm/css/xterm.css';
+import type { ITheme } from '@xterm/xterm';
 import type { ShellDisplay } from '../../../store/shell-attachment.ts';
-import { onThemeChange } from '../../../ui/colour-of.ts';
-import { terminalColours } from './colours.ts';
+import { colourOf, onThemeChange } from '../../../ui/colour-of.ts';
 import { StrictStyles } from './strict-styles.ts';
 
 export interface TerminalEvents {
@@ -17,6 +17,24 @@ export interface TerminalEvents {
 const SCROLLBACK_ROWS = 5_000;
 /** A replay is considered finished after this long without output. */
 const QUIET_MS = 400;
+
+const names = ['black', 'red', 'green', 'yellow', 'blue', 'magenta', 'cyan', 'white'] as const;
+const bright = ['Red', 'Green', 'Yellow', 'Blue', 'Magenta', 'Cyan', 'White'] as const;
+
+/** Builds an xterm.js theme from the current colours. xterm.js does not accept CSS variables. */
+function terminalColours(): ITheme {
+  const ansi = (index: number): string => colourOf(`--ansi-${index}`);
+  return {
+    background: colourOf('--surface'),
+    foreground: colourOf('--text'),
+    cursor: colourOf('--accent'),
+    cursorAccent: colourOf('--surface'),
+    selectionBackground: colourOf('--accent-soft'),
+    ...Object.fromEntries(names.map((name, index) => [name, ansi(index)])),
+    ...Object.fromEntries(bright.map((name, index) => [`bright${name}`, ansi(index + 1)])),
+    brightBlack: ansi(8),
+  };
+}
 
 /** Wraps an xterm.js terminal in an element of the page. */
 export class TerminalView implements ShellDisplay {

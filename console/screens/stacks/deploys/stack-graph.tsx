@@ -8,10 +8,12 @@ import { linkTo } from '../../../store/link.ts';
 import { can } from '../../../store/permissions.ts';
 import { useList } from '../../../store/resource.ts';
 import '../../../style/topology.css';
+import { runTones } from '../../../format/run-tones.ts';
 import { stackPageText as text } from '../../../text/stack-page-text.ts';
 import { t } from '../../../text/text.ts';
 import { Icon } from '../../../ui/icon.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
+import { Status } from '../../../ui/status.tsx';
 import {
   DatabaseStatus,
   databaseHref,
@@ -24,20 +26,20 @@ import { useVolumes } from '../../storage/volumes/use-volumes.ts';
 import { sizeOf, volumeTones } from '../../storage/volumes/volume-table.tsx';
 import { AppBox } from '../../workloads/topology/app-box.tsx';
 import { Dependencies } from '../../workloads/topology/dependencies.tsx';
+import type { Card } from '../../workloads/topology/graph-of.ts';
 import {
   BOX_WIDTH,
   boxSizeOf,
-  type Card,
   cardsOf,
   dependencyEdges,
   EMPTY_BOX_HEIGHT,
   ROW_HEIGHT,
 } from '../../workloads/topology/graph-of.ts';
-import { arrange, type Edge } from '../../workloads/topology/layout.ts';
+import type { Edge } from '../../workloads/topology/layout.ts';
+import { arrange } from '../../workloads/topology/layout.ts';
 import { StartedOperation } from '../../workloads/topology/started-operation.tsx';
 import type { AppNode } from '../../workloads/topology/tree-of.ts';
 import { boxStyle } from '../../workloads/topology/viewport.tsx';
-import { JobState } from './job-state.tsx';
 
 /** In a narrower space, the boxes form a list. */
 const GRAPH_WIDTH_MIN = 600;
@@ -132,6 +134,14 @@ interface AppCardProps {
   readonly card: Card;
   readonly volumes: readonly Volume[];
   readonly onStarted: (operationId: string) => void;
+}
+
+const isRunState = (state: string): state is keyof typeof runTones => Object.hasOwn(runTones, state);
+
+/** Shows the state of a job's latest run. */
+function JobState({ runState = '' }: { readonly runState: string | undefined }) {
+  if (isRunState(runState)) return <Status tone={runTones[runState]}>{t(`run.state.${runState}`)}</Status>;
+  return <Status tone="idle">{t('run.none')}</Status>;
 }
 
 function AppCard({ stack: whole, card, volumes, onStarted }: AppCardProps) {

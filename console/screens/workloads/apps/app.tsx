@@ -24,10 +24,13 @@ import { AddRouteButton } from '../../traffic/network/add-route-button.tsx';
 import { AppUrls } from '../../traffic/network/app-urls.tsx';
 import { ContainerChoice } from '../containers/extra-containers.tsx';
 import { AppProblem, FailedFirstDeploy } from './app-problem.tsx';
-import { DeployedVersions } from './deployed-versions.tsx';
 import { appChanges, pageOf } from './edit/app-changes.ts';
 import { OverviewTab } from './overview-tab.tsx';
 import '../../../style/app.css';
+import { formatImage } from '../../../format/image.ts';
+import { Age } from '../../../ui/age.tsx';
+import { ProvenanceLine } from '../../stacks/builds/provenance-panel.tsx';
+import { useCurrentVersions } from './use-app-data.ts';
 
 const AppNetwork = lazy(async () => (await import('../../traffic/network/app-network.tsx')).AppNetwork);
 const AppChangesBar = lazy(async () => (await import('./edit/app-changes-bar.tsx')).AppChangesBar);
@@ -157,6 +160,28 @@ function AppView({ app, containers, section }: AppViewProps) {
       {tab === 'operations' && <AppOperations name={name} />}
       {tab === 'events' && <AppEvents name={name} />}
       {hasEdits && <AppChangesBar app={app} />}
+    </>
+  );
+}
+
+/** Shows the commit or the image of each deployed version. */
+function DeployedVersions({ app }: { readonly app: App }) {
+  return (
+    <>
+      {useCurrentVersions(app).map(({ number, spec, resolvedImage, createdAt, createdBy }) => (
+        <p key={number} class="deployed-version">
+          {resolvedImage === undefined ? (
+            <code>{formatImage(spec.image)}</code>
+          ) : (
+            <ProvenanceLine image={resolvedImage}>
+              <code title={resolvedImage}>{formatImage(spec.image)}</code>
+            </ProvenanceLine>
+          )}
+          <span title={createdBy}>
+            v{number} · <Age at={createdAt} />
+          </span>
+        </p>
+      ))}
     </>
   );
 }

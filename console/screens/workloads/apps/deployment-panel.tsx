@@ -2,6 +2,7 @@ import type { Container } from '../../../../protocol/schemas/foundation/host.ts'
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
+import type { AppName } from '../../../store/lists.ts';
 import { useOperation } from '../../../store/lists.ts';
 import { goTo } from '../../../store/router.ts';
 import { t } from '../../../text/text.ts';
@@ -13,7 +14,6 @@ import { RolloutPanel } from '../../foundation/operations/rollout-panel.tsx';
 import { Steps } from '../../foundation/operations/steps.tsx';
 import { isAppOperation } from '../../foundation/operations/subject.tsx';
 import { ContainerTable } from './container-table.tsx';
-import { RestartDialog } from './restart-dialog.tsx';
 import { ScaleDialog } from './scale-dialog.tsx';
 import { SkippedHosts } from './skipped-hosts.tsx';
 
@@ -110,6 +110,19 @@ export function DeploymentPanel({ name, deployment, isGlobal, isAsleep, containe
       {autoscale !== undefined && <AutoscalePanel params={{ ...name, cluster }} policy={autoscale} />}
       <SkippedHosts skipped={deployment.skipped} />
     </>
+  );
+}
+
+/** Confirms a rolling restart of an app in one cluster. */
+function RestartDialog({ name, cluster }: { readonly name: AppName; readonly cluster: string }) {
+  const onSubmit = async (): Promise<void> => {
+    const operation = await call('restartApp', { params: name, body: { cluster } });
+    goTo(linkTo(['operations', operation.id]));
+  };
+  return (
+    <ActionDialog title={t('restart.title', { app: name.app })} action={t('restart.action')} onSubmit={onSubmit}>
+      <p>{t('restart.description', { cluster })}</p>
+    </ActionDialog>
   );
 }
 

@@ -1,6 +1,7 @@
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import { writePublished } from '../../../format/rules.ts';
-import { containerState, type StatusDisplay } from '../../../format/state.ts';
+import type { StatusDisplay } from '../../../format/state.ts';
+import { containerState } from '../../../format/state.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useEvents } from '../../../store/lists.ts';
 import { can } from '../../../store/permissions.ts';
@@ -9,6 +10,7 @@ import { detailText, t } from '../../../text/text.ts';
 import { Copyable } from '../../../ui/copy-button.tsx';
 import { EventList } from '../../../ui/event-list.tsx';
 import { Icon } from '../../../ui/icon.tsx';
+import { lazy } from '../../../ui/lazy.tsx';
 import { openMenu } from '../../../ui/menu.tsx';
 import { Facts, PageHead, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
@@ -16,7 +18,6 @@ import { Badge } from '../../../ui/status.tsx';
 import { Tabs } from '../../../ui/tabs.tsx';
 import { LazyLogs } from '../../inspection/logs/lazy-logs.tsx';
 import { LazyContainerMetrics } from '../../inspection/metrics/lazy-metrics.tsx';
-import { LazyShell } from '../../inspection/terminal/lazy-shell.tsx';
 import { containerMenu } from '../topology/menus.tsx';
 import { ContainerAddress } from './container-address.tsx';
 import { ContainerChoice, ExtrasPanel } from './extra-containers.tsx';
@@ -47,6 +48,9 @@ interface ContainerViewProps {
   /** The container was removed while it was displayed. Its last loaded data stays visible. */
   readonly isRemoved: boolean;
 }
+
+/** The terminal is loaded on first use, because it is the largest part of the console. */
+const LazyShell = lazy(async () => (await import('../../inspection/terminal/shell.tsx')).ShellView);
 
 function ContainerView({ container, section, isRemoved }: ContainerViewProps) {
   const { id, name, stack, app, hostId, hostName, version } = container;

@@ -1,5 +1,6 @@
 import type Type from 'typebox';
-import { optionNames } from '../../../../protocol/container-options.ts';
+import type { OptionName } from '../../../../protocol/container-options.ts';
+import { optionFormats, optionNames } from '../../../../protocol/container-options.ts';
 import { isLogFilePath } from '../../../../protocol/log-sources.ts';
 import { parseAffinity } from '../../../../protocol/parse-affinity.ts';
 import type { RouteEntry } from '../../../../protocol/route-settings.ts';
@@ -33,17 +34,43 @@ import {
 } from '../../../format/rules.ts';
 import { parseMatch, parsePercent, writeMatch } from '../../../format/traffic.ts';
 import { NO_EDITS } from '../../stacks/deploys/source/variable-edits.ts';
-import { type EnvDraft, envOf } from './env-draft.ts';
-import { type ExtraDraft, extraDraftsOf, extraListsOf, extraOf } from './extra-draft.ts';
-import { type FileDraft, fileDraftOf, fileOf } from './file-draft.ts';
-import { type OptionDraft, optionDraftOf, parseOption } from './option-draft.ts';
-import { type RoleDraft, roleDraftOf, roleOf } from './role-draft.ts';
+import type { EnvDraft } from './env-draft.ts';
+import { envOf } from './env-draft.ts';
+import type { ExtraDraft } from './extra-draft.ts';
+import { extraDraftsOf, extraListsOf, extraOf } from './extra-draft.ts';
+import type { FileDraft } from './file-draft.ts';
+import { fileDraftOf, fileOf } from './file-draft.ts';
+import type { RoleDraft } from './role-draft.ts';
+import { roleDraftOf, roleOf } from './role-draft.ts';
 import { parseRouteLines, writeRouteLines } from './route-entries.ts';
-import { type ScheduleDraft, scheduleDraftOf, withSchedule } from './schedule-draft.ts';
+import type { ScheduleDraft } from './schedule-draft.ts';
+import { scheduleDraftOf, withSchedule } from './schedule-draft.ts';
 
 /** The body of a deployment request, possibly incomplete, and the routes to add. Properties that have no form field are preserved. */
 export type Request = Type.Static<typeof DeployRequest> & { readonly routes?: readonly RouteEntry[] };
 type Policy = NonNullable<Request['rollout']>;
+
+/** The text of each container option's field. A list has one entry per line, and a toggle that is on is `true`. */
+type OptionDraft = Readonly<Record<OptionName, string>>;
+
+const optionDraftOf = (options: ContainerOptions = {}): OptionDraft =>
+  Object.fromEntries(optionNames.map((name) => [name, writeOption(name, options[name])])) as OptionDraft;
+
+function writeOption(name: OptionName, value: ContainerOptions[OptionName]): string {
+  if (value === undefined || value === false) return '';
+  return optionFormats[name].kind === 'size' ? writeBytes(Number(value)) : [value].flat().join('\n');
+}
+
+const parsers = {
+  toggle: () => true,
+  size: parseBytes,
+  number: parseInteger,
+  text: (text: string) => text.trim(),
+  list: lines,
+};
+
+/** Parses the text of a field that is not empty. Returns undefined if it is invalid. */
+const parseOption = (name: OptionName, text: string): unknown => parsers[optionFormats[name].kind](text);
 
 /** The raw values of the form's fields. */
 export interface Form extends ScheduleDraft, OptionDraft {

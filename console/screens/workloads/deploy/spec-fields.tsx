@@ -3,11 +3,13 @@ import { useClusters } from '../../../store/lists.ts';
 import { t } from '../../../text/text.ts';
 import { Collapsible } from '../../../ui/collapsible.tsx';
 import { Panel } from '../../../ui/panel.tsx';
+import { ScheduleField, TimeZoneField } from '../fields/schedule-field.tsx';
 import { hasReplicas } from './draft.ts';
 import { EnvFields } from './env-fields.tsx';
 import { ExtraFields } from './extra-fields.tsx';
 import { FilesFields } from './files-fields.tsx';
-import { errorAt, type FieldsProps, fieldsOf } from './form-fields.tsx';
+import type { FieldsProps } from './form-fields.tsx';
+import { errorAt, fieldsOf } from './form-fields.tsx';
 import { HealthFields } from './health-fields.tsx';
 import { LogFields } from './log-fields.tsx';
 import { ScratchRows, SecretRows, VolumeRows } from './mount-rows.tsx';
@@ -16,7 +18,7 @@ import { OptionFields } from './option-fields.tsx';
 import { PlacementFields } from './placement-fields.tsx';
 import { RoleFields } from './role-fields.tsx';
 import { RolloutFields } from './rollout-fields.tsx';
-import { ScheduleFields } from './schedule-fields.tsx';
+import { overlaps } from './schedule-draft.ts';
 
 const modes = ['replicated', 'global', 'job', 'cron'] as const;
 
@@ -105,5 +107,27 @@ export function SpecFields({ app, isEmbedded, ...props }: SpecFieldsProps) {
       <PlacementFields {...props} stack={app.stack} />
       <RolloutFields {...props} />
     </>
+  );
+}
+
+/** Edits the schedule, which makes a new app a cron job. */
+function ScheduleFields(props: FieldsProps) {
+  const { schedule, timeZone } = props.form;
+  const { bind, choice, hasError } = fieldsOf(props);
+  return (
+    <Collapsible
+      title={t('cron.schedule')}
+      summary={schedule.trim() === '' ? t('cron.none') : `${schedule} · ${timeZone || 'UTC'}`}
+      hasError={hasError('schedule', 'timeZone', 'overlap')}
+    >
+      <div class="form-grid">
+        <ScheduleField {...bind('schedule', 'cron.schedule')} isOptional />
+        <TimeZoneField {...bind('timeZone', 'cron.timeZone')} />
+        {choice('overlap', 'cron.overlap', 'cron.overlapHint', [
+          { value: '', label: t('cron.overlap.default') },
+          ...overlaps.map((value) => ({ value, label: t(`cron.overlap.${value}`) })),
+        ])}
+      </div>
+    </Collapsible>
   );
 }

@@ -171,7 +171,7 @@ it('keeps the job of a failed first deploy until the stack is removed', () =>
     );
     expect([runs(), platform().stacks.get('shop')?.item.status]).toEqual([['failed'], 'failed']);
     await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop' });
-    expect(platform().stack('shop')).toBeUndefined();
+    expect(platform().stacks.get('shop')).toBeUndefined();
   }));
 
 it.for([true, false])('is stopped by a cancel (rollback: %s)', (rollback) =>

@@ -14,11 +14,12 @@ import { ActionDialog } from '../../../../ui/dialog.tsx';
 import { Empty, Facts, Panel } from '../../../../ui/panel.tsx';
 import { ResourceView } from '../../../../ui/resource-view.tsx';
 import { Status } from '../../../../ui/status.tsx';
-import { type Column, Table } from '../../../../ui/table.tsx';
+import type { Column } from '../../../../ui/table.tsx';
+import { Table } from '../../../../ui/table.tsx';
+import { canOpen } from '../../../traffic/network/display.ts';
 import { DialogButton } from '../../builds/dialog-button.tsx';
 import { formatExpiry } from '../display.ts';
 import { CommitId } from '../git/push-status.tsx';
-import { StackUrls } from '../stack-urls.tsx';
 import { ForgePanel } from './forge-panel.tsx';
 import { PreviewsDialog } from './previews-dialog.tsx';
 
@@ -86,6 +87,26 @@ function PullRequestsPanel({ stack, previews }: Props) {
     </Panel>
   );
 }
+
+/** Lists URLs, as links if a browser can open them. */
+const StackUrls = ({ urls }: { readonly urls: readonly string[] }) =>
+  urls.length === 0 ? (
+    <span class="muted">–</span>
+  ) : (
+    <ul class="wrap">
+      {[...new Set(urls)].map((url) => (
+        <li key={url}>
+          {canOpen({}, url) ? (
+            <a href={url} target="_blank" rel="noreferrer">
+              {url}
+            </a>
+          ) : (
+            url
+          )}
+        </li>
+      ))}
+    </ul>
+  );
 
 const columns = (stack: string): readonly Column<Preview>[] => [
   {

@@ -20,10 +20,12 @@ import { DialogButton } from '../../builds/dialog-button.tsx';
 import { ChangeMark } from '../../changes/change-mark.tsx';
 import { StackPlanView } from '../stack-plan-view.tsx';
 import { AddFileDialog } from './add-file-dialog.tsx';
-import { ExportDialog } from './export-dialog.tsx';
 import { composeFilesOf, requestOf, textsOf, withFile } from './stack-edits.ts';
 import { useSource, useStackEdits } from './use-stack-edits.ts';
 import '../../../../style/changes.css';
+import { saveFile } from '../../../../api/files.ts';
+import { CheckField } from '../../../../ui/check-field.tsx';
+import { ActionDialog } from '../../../../ui/dialog.tsx';
 
 /** The pause in typing after which the agent checks the files. */
 const PAUSE_MS = 700;
@@ -125,6 +127,22 @@ function Files({ stack: { name, git, preview }, source }: { readonly stack: Stac
         </div>
       </div>
     </Panel>
+  );
+}
+
+/** Downloads the files that `shoal stack export --output` writes. */
+function ExportDialog({ name }: { readonly name: string }) {
+  const [hasValues, setValues] = useState(false);
+  const download = async (): Promise<void> => {
+    const { zipSource } = await import('./zip-source.ts');
+    const source = await call(hasValues ? 'getStackValues' : 'getStackSource', { params: { stack: name } });
+    saveFile(zipSource(name, source), `${name}.zip`);
+  };
+  return (
+    <ActionDialog title={sourceText('exportTitle', { name })} action={sourceText('export')} onSubmit={download}>
+      <p>{sourceText('exportHint')}</p>
+      <CheckField label={sourceText('exportValues')} isChecked={hasValues} onCheck={setValues} />
+    </ActionDialog>
   );
 }
 
