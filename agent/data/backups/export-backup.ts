@@ -69,7 +69,8 @@ async function* writeArchive(deps: ExportDeps, firstKey: string, options: Backup
   yield encodeEntry({ type: 'end', ...summary });
 }
 
-function blobsOf({ catalog }: ExportDeps, key: string, { images, snapshots }: BackupOptions) {
+function blobsOf({ catalog }: ExportDeps, storedKey: string, { images, snapshots }: BackupOptions) {
+  const key = catalog.stackNames.keyByName(storedKey) ?? '';
   const snapshot = snapshots && snapshotRecords.owns(key) ? catalog.get(key)?.value : undefined;
   if (snapshot !== undefined) return [{ digest: snapshot.digest, sizeBytes: snapshot.storedBytes }];
   const manifest = images && manifestRecords.owns(key) ? catalog.get(key)?.value : undefined;

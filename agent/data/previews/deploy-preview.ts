@@ -2,6 +2,7 @@ import { errors, ShoalError } from '../../../protocol/errors.ts';
 import { toDetail } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { PreviewsRecord, TrackedPullRequest } from '../../../protocol/schemas/data/preview.ts';
+import { type StackId, stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import { hashHex } from '../../foundation/lib/core/hash.ts';
@@ -20,7 +21,7 @@ import { copyParentData } from './preview-data.ts';
 import { linkDatabases } from './preview-databases.ts';
 import { CONTROLLER, changePullRequests } from './steward.ts';
 
-export const variablePurposeOf = (stack: string): string => `preview variable ${stack}`;
+export const variablePurposeOf = (stackId: StackId): string => `preview variable ${stackId}`;
 
 interface Deploy {
   readonly parent: GitStackRecord;
@@ -47,7 +48,8 @@ export function inputsOf(deps: PreviewsDeps, { stack, settings }: GitStackRecord
 /** Returns the commands that give a preview its variables, secrets and profiles. No value comes from the parent. */
 async function setupOf(deps: PreviewsDeps, { record, entry }: Deploy, stack: string): Promise<Command[]> {
   const { records, cipher, secretValues } = deps;
-  const decrypt = (name: string) => cipher.decrypt(record.variables[name] ?? '', variablePurposeOf(record.stack));
+  const purpose = variablePurposeOf(stackIdOf(records, record.stack));
+  const decrypt = (name: string) => cipher.decrypt(record.variables[name] ?? '', purpose);
   const [own, saved] = [currentSource(deps, stack), savedSettings(deps, stack).settings];
   const { profiles } = currentSource(deps, record.stack);
   // Copied data accepts only the passwords that came with it.

@@ -1,5 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
+import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { checkResumed } from '../../foundation/hosts/core/outside-pause.ts';
 import { connectedStack } from '../../stacks/builds/git-stacks/repository.ts';
 import { webhookPurposeOf } from '../../stacks/builds/git-stacks/webhooks.ts';
@@ -23,7 +24,7 @@ export function createPreviews(deps: PreviewsDeps): PreviewsApi['previews'] {
     get: (stack) => presentPreviews(records, parentOf(stack).stack),
 
     setCommand(stack, { variables = {}, ...settings }) {
-      const purpose = variablePurposeOf(parentOf(stack).stack);
+      const purpose = variablePurposeOf(stackIdOf(records, parentOf(stack).stack));
       const entries = Object.entries(variables).map(([name, value]) => [
         name,
         value === null ? null : cipher.encrypt(value, purpose),
@@ -48,7 +49,7 @@ export function createPreviews(deps: PreviewsDeps): PreviewsApi['previews'] {
       // GitHub sends a ping at once.
       await runner.run({ kind: 'git-stack.set-webhook', stack, encrypted }, context);
       const url = `${origin.replace(/\/$/, '')}${platform.stackWebhooks.get(stack).path}`;
-      const secret = cipher.decrypt(encrypted, webhookPurposeOf(stack));
+      const secret = cipher.decrypt(encrypted, webhookPurposeOf(stackIdOf(records, stack)));
       const { signal } = context;
       await new ForgeConnections(deps).use(gitStack, signal, (repository) =>
         forges.addWebhook(repository, { url, secret }, signal),

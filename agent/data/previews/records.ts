@@ -6,6 +6,7 @@ import { GitCommit } from '../../../protocol/schemas/stacks/build.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
 const perStack = {
+  isPerStack: true,
   path: (stack: string) => stack,
   idOf: ({ stack }: { readonly stack: string }) => [stack] as const,
   topics: ['apps'],

@@ -1,5 +1,6 @@
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { KeyPrefix, RecordKey } from './core/record-kind.ts';
+import type { StackNames } from './core/stack-names.ts';
 import type { CatalogView, Write } from './core/verdict.ts';
 
 /** A parsed and validated catalog record. */
@@ -19,7 +20,9 @@ export interface Catalog {
   keys(prefix: KeyPrefix<unknown>): readonly string[];
   /** Returns how full the catalog is. From 1 on, it refuses new images, versions, files and secrets. */
   fullness(): number;
-  /** Returns the raw record as it is replicated, which may be a tombstone. */
+  /** Translates raw records, which have the IDs of stacks. Everything else here takes and returns their names. */
+  readonly stackNames: StackNames;
+  /** Returns the raw record as it is replicated, which may be a tombstone. Read its key and value through `stackNames`. */
   record(key: string): CatalogRecord | undefined;
   /** Validates writes and turns them into timestamped records. Nothing changes until they are committed. */
   draft(writes: readonly Write[]): readonly CatalogRecord[];

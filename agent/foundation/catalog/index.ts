@@ -109,8 +109,8 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
     watch: (onChange) => watchers.watch(onChange),
   };
 
-  meshEvents.catalogChanged.on((keys) => {
-    catalog.changed(keys);
+  meshEvents.catalogChanged.on((storedKeys) => {
+    const keys = catalog.changed(storedKeys);
     const changedKinds = deps.recordKinds.filter((kind) => keys.some((key) => kind.owns(key)));
     for (const topic of changedKinds.flatMap(({ topics }) => topics)) watchers.touch(topic);
   });

@@ -1,18 +1,22 @@
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { formatMessage, type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
+import { isName } from '../../../protocol/names.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';
 import type { Log } from '../lib/log.ts';
 import { fullness } from '../mesh/core/records/capacity.ts';
 import { type CatalogState, getRecord, observeFootprints } from '../mesh/core/records/catalog.ts';
 import { draft } from '../mesh/core/records/draft.ts';
-import { type FootprintChange, footprintChange } from '../mesh/core/records/footprint.ts';
+import { type Footprint, type FootprintChange, footprintChange } from '../mesh/core/records/footprint.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { MeshService } from '../mesh/mesh-service.ts';
 import type { Catalog, Stored } from './catalog.ts';
 import { deletedKey } from './core/deleted-records.ts';
 import type { AnyRecordKind, KeyPrefix, RecordKey } from './core/record-kind.ts';
+import { stackFieldsOf } from './core/stack-fields.ts';
+import { STACK_PREFIX } from './core/stack-id.ts';
+import { StackNames } from './core/stack-names.ts';
 import type { Write } from './core/verdict.ts';
 import { createRecordValidator, type RecordValidator } from './record-validator.ts';
 
@@ -32,7 +36,9 @@ export interface LocalCatalogDeps {
 const KEEP_DELETED_BELOW = 0.8;
 
 /** Caches the parsed value of each record version, so it is validated only once. `undefined` marks an invalid value. */
-const values = new WeakMap<CatalogRecord, Stored<unknown> | undefined>();
+type Values = WeakMap<CatalogRecord, Stored<unknown> | undefined>;
+/** The cache for as long as no stack has been renamed. The members of a simulation share it. */
+const plainValues: Values = new WeakMap();
 
 /**
  * This member's catalog. It reads locally and commits through the mesh. Any member, running any agent version, may have written
@@ -46,11 +52,21 @@ export class LocalCatalog implements Catalog {
   readonly #deletedValues = new WeakMap<CatalogRecord, readonly CatalogRecord[]>();
   /** The timestamps of the invalid records that were reported, by key. */
   readonly #invalid = new Map<string, string>();
+  /** The name in each stack's record, by ID. */
+  readonly #stacks = new Map<string, string>();
+  #stackNames: StackNames;
+  #values = plainValues;
   #unreadable = 0;
 
   constructor(deps: LocalCatalogDeps) {
     this.#deps = deps;
     this.#validate = createRecordValidator(deps.recordKinds);
+    this.#stackNames = new StackNames(deps.recordKinds);
+    this.#readStacks(this.#state.index.scan(STACK_PREFIX));
+  }
+
+  get stackNames(): StackNames {
+    return this.#stackNames;
   }
 
   /** The number of invalid record versions read since the agent started. */
@@ -64,7 +80,7 @@ export class LocalCatalog implements Catalog {
   }
 
   get<T>(key: RecordKey<T>): Stored<T> | undefined {
-    const record = getRecord(this.#state, key) ?? this.record(key);
+    const record = getRecord(this.#state, this.#stackNames.keyById(key)) ?? this.record(key);
     return record === undefined || record.deleted ? undefined : this.#stored(record);
   }
 
@@ -73,15 +89,21 @@ export class LocalCatalog implements Catalog {
   }
 
   keys(prefix: KeyPrefix<unknown>): readonly string[] {
-    return this.#state.index.scan(prefix);
+    const names = this.#stackNames;
+    const keys = this.#state.index.scan(names.keyById(prefix));
+    return names.isEmpty ? keys : keys.flatMap((key) => names.keyByName(key) ?? []).sort();
   }
 
   fullness(): number {
     return fullness(this.#state);
   }
 
-  /** A record that the disk cannot deliver is an error. If it counted as absent, garbage collection would delete its blobs. */
   record(key: string): CatalogRecord | undefined {
+    return this.#recordAt(this.#stackNames.keyById(key));
+  }
+
+  /** A record that the disk cannot deliver is an error. If it counted as absent, garbage collection would delete its blobs. */
+  #recordAt(key: string): CatalogRecord | undefined {
     const { records } = this.#state;
     if (!records.has(key)) return undefined;
     const record = records.get(key);
@@ -89,14 +111,38 @@ export class LocalCatalog implements Catalog {
     return record;
   }
 
-  /** Reports the space that every record takes, and from then on every change. */
+  /** Reports the space that every record takes, and from then on every change. Call it again when `stackNames` changes. */
   observeFootprints(observer: (change: FootprintChange) => void): void {
-    observeFootprints(this.#state, observer);
+    observeFootprints(this.#state, (change) => observer(this.#byName(change)));
   }
 
   /** Returns how a write would change the space that its key takes. */
-  changeOf({ key, value }: Write): FootprintChange {
-    return footprintChange(this.#state, key, value && JSON.stringify(value));
+  changeOf(write: Write): FootprintChange {
+    const { key, value } = this.#textOf(write);
+    return this.#byName(footprintChange(this.#state, key, value));
+  }
+
+  #byName(change: FootprintChange): FootprintChange {
+    const names = this.#stackNames;
+    if (names.isEmpty) return change;
+    const key = names.keyByName(change.key) ?? change.key;
+    const named = (side: Footprint | undefined) =>
+      side && { ...side, key, value: side.value && JSON.stringify(names.valueOf({ ...side, value: side.value })) };
+    return { ...change, key, before: named(change.before), after: named(change.after) };
+  }
+
+  /** Returns a write as it is stored. */
+  #textOf({ key, value, isFollowUp = false }: Write) {
+    const names = this.#stackNames;
+    const stored = names.isEmpty ? value : names.byId(names.schemaOf(key), value);
+    return { key: names.keyById(key), isFollowUp, value: stored && JSON.stringify(stored) };
+  }
+
+  /** A stack's record must keep its ID. It may have a new name, which renames the stack. */
+  #violationOf(key: string, value: { readonly id?: unknown; readonly name?: unknown }): Message | undefined {
+    if (!key.startsWith(STACK_PREFIX)) return this.#validate(key, value);
+    const hasOwnId = this.#stackNames.keyById(key) === `${STACK_PREFIX}${value.id}`;
+    return this.#validate(`${STACK_PREFIX}${value.name}`, value) ?? (hasOwnId ? undefined : msg('catalog.wrong-key'));
   }
 
   draft(requested: readonly Write[]): readonly CatalogRecord[] {
@@ -104,21 +150,19 @@ export class LocalCatalog implements Catalog {
     for (const { key, value } of writes) {
       // This throws if the previous version, which becomes an ancestor, cannot be read.
       this.record(key);
-      const violation = value === undefined ? undefined : this.#validate(key, value);
+      const violation = value === undefined ? undefined : this.#violationOf(key, value);
       if (violation !== undefined) throw unstorable('invalid-request', key, violation);
     }
-    const texts = writes.map(({ key, value, isFollowUp = false }) => ({
-      key,
-      isFollowUp,
-      value: value === undefined ? undefined : JSON.stringify(value),
-    }));
+    const texts = writes.map((write) => this.#textOf(write));
     const drafted = draft(this.#state, texts, this.#deps.mesh.state.self, this.#deps.clock.nowMs());
     if (!drafted.ok) {
       if (drafted.reason === 'full') throw new ShoalError('catalog-full', msg('catalog.full'));
       if (drafted.reason === 'too-large') throw unstorable('too-large', drafted.key, msg('catalog.record-too-large'));
       throw unstorable('invalid-request', drafted.key, verbatim(drafted.reason));
     }
-    const final = new Set(writes.flatMap(({ key, isFinal }) => (isFinal === true ? key : [])));
+    const final = new Set(
+      writes.flatMap(({ key, isFinal }) => (isFinal === true ? this.#stackNames.keyById(key) : [])),
+    );
     this.#keepDeleted(drafted.records.filter(({ key, deleted }) => deleted && !final.has(key)));
     return drafted.records;
   }
@@ -127,15 +171,15 @@ export class LocalCatalog implements Catalog {
   #keepDeleted(tombstones: readonly CatalogRecord[]): void {
     const { recordKinds, mesh, clock, canKeepDeleted } = this.#deps;
     const copies = tombstones.flatMap((tombstone) => {
-      const key = deletedKey(tombstone);
-      const stored = recordKinds.some((kind) => kind.owns(key))
-        ? this.get(tombstone.key as RecordKey<object>)
-        : undefined;
+      const { hlc } = tombstone;
+      const original = this.#stackNames.keyByName(tombstone.key) ?? tombstone.key;
+      const key = deletedKey({ key: original, hlc });
+      const stored = recordKinds.some((kind) => kind.owns(key)) ? this.get(original as RecordKey<object>) : undefined;
       return stored === undefined ? [] : { tombstone, key, value: stored.value };
     });
     if (copies.length === 0 || this.fullness() >= KEEP_DELETED_BELOW || canKeepDeleted?.(copies) === false) return;
-    for (const { tombstone, key, value } of copies) {
-      const drafted = draft(this.#state, [{ key, value: JSON.stringify(value) }], mesh.state.self, clock.nowMs());
+    for (const { tombstone, ...copy } of copies) {
+      const drafted = draft(this.#state, [this.#textOf(copy)], mesh.state.self, clock.nowMs());
       if (drafted.ok) this.#deletedValues.set(tombstone, drafted.records);
     }
   }
@@ -145,7 +189,7 @@ export class LocalCatalog implements Catalog {
     if (this.#deps.isWorkerHost) return this.#deps.mesh.commit(records);
     await this.#deps.mesh.commit([...records, ...records.flatMap((record) => this.#deletedValues.get(record) ?? [])]);
     const refused = records.find(({ key, hlc, deleted }) => {
-      const held = this.record(key);
+      const held = this.#recordAt(key);
       // A tombstone may be absent because it has already been garbage-collected here.
       return held === undefined ? !deleted : held.hlc < hlc;
     });
@@ -157,9 +201,45 @@ export class LocalCatalog implements Catalog {
     return this.#changes.on(handler);
   }
 
-  /** Notifies the change handlers that the mesh merged new versions of these keys. */
-  changed(keys: readonly string[]): void {
+  /** Notifies the change handlers that the mesh merged new versions of these raw keys. Returns the keys that they were given. */
+  changed(storedKeys: readonly string[]): readonly string[] {
+    const before = this.#stackNames;
+    this.#readStacks(storedKeys);
+    const after = this.#stackNames;
+    const keys = before === after && after.isEmpty ? storedKeys : this.#affectedKeys(storedKeys, before, after);
     this.#changes.emit(keys);
+    return keys;
+  }
+
+  /** A rename also affects each record that has the stack in its key or value, under the old and the new key. */
+  #affectedKeys(storedKeys: readonly string[], before: StackNames, after: StackNames): string[] {
+    const ids = before === after ? [] : after.differencesTo(before);
+    const isAffected = (key: string) => {
+      if (before.keyByName(key) !== after.keyByName(key)) return true;
+      const schema = after.schemaOf(key);
+      const json = schema && stackFieldsOf(schema).length > 0 ? getRecord(this.#state, key)?.value : undefined;
+      return ids.some((id) => json?.includes(`"${id}"`));
+    };
+    const all = [...storedKeys, ...(ids.length > 0 ? this.#state.index.all().filter(isAffected) : [])];
+    return [...new Set(all.flatMap((key) => [before, after].flatMap((names) => names.keyByName(key) ?? [])))];
+  }
+
+  /** Follows the stacks' records among these raw keys. A worker translates nothing, because its view has names. */
+  #readStacks(storedKeys: readonly string[]): void {
+    let hasChanged = false;
+    for (const key of storedKeys) {
+      if (!key.startsWith(STACK_PREFIX) || this.#deps.isWorkerHost) continue;
+      const id = key.slice(STACK_PREFIX.length);
+      const stack = JSON.parse(getRecord(this.#state, key)?.value ?? '{}');
+      const name = stack.id === id && typeof stack.name === 'string' && isName(stack.name) ? stack.name : undefined;
+      hasChanged ||= name !== this.#stacks.get(id);
+      if (name === undefined) this.#stacks.delete(id);
+      else this.#stacks.set(id, name);
+    }
+    const names = hasChanged ? new StackNames(this.#deps.recordKinds, this.#stacks) : undefined;
+    if (names === undefined || names.differencesTo(this.#stackNames).length === 0) return;
+    this.#stackNames = names;
+    this.#values = names.isEmpty ? plainValues : new WeakMap();
   }
 
   get #state(): CatalogState {
@@ -167,9 +247,11 @@ export class LocalCatalog implements Catalog {
   }
 
   #stored<T>(record: CatalogRecord): Stored<T> | undefined {
+    const values = this.#values;
     if (values.has(record)) return values.get(record) as Stored<T> | undefined;
-    const value = this.#read(record);
-    const stored = value && { key: record.key as RecordKey<T>, value: value as T, revision: record.hlc };
+    const key = this.#stackNames.keyByName(record.key);
+    const value = key === undefined ? undefined : this.#read(key, record);
+    const stored = value && { key: key as RecordKey<T>, value: value as T, revision: record.hlc };
     // A record from the disk is a new object on every read, so caching it would only delay its garbage collection.
     if (!this.#state.records.isInMemory(record.key)) return stored;
     // A copy, for the reason given in `loadRecord`.
@@ -177,9 +259,9 @@ export class LocalCatalog implements Catalog {
     return this.#stored(record);
   }
 
-  #read(record: CatalogRecord): object | undefined {
-    const value = JSON.parse(record.value) as object;
-    const violation = this.#validate(record.key, value);
+  #read(key: string, record: CatalogRecord): object | undefined {
+    const value = this.#stackNames.valueOf(record);
+    const violation = this.#validate(key, value);
     if (violation !== undefined && this.#invalid.get(record.key) !== record.hlc) {
       if (this.#invalid.size >= limits.catalogRecords) this.#invalid.clear();
       this.#invalid.set(record.key, record.hlc);

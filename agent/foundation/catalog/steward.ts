@@ -146,7 +146,8 @@ export class Steward {
       throw new ShoalError('precondition-failed', msg('catalog.revision-mismatch'));
     }
     const drafts = catalog.draft(verdict.writes);
-    const written = new Set(drafts.map(({ key }) => key));
+    const keyOf = ({ key }: CatalogRecord) => catalog.stackNames.keyByName(key) ?? key;
+    const written = new Set(drafts.map(keyOf));
     // Records that the response mentions but the command did not write, such as a joined operation, must be replicated too.
     const mentioned = [
       verdict.primaryKey,
@@ -154,7 +155,7 @@ export class Steward {
       ...(commandTable.rulesOf(request.command).responseKeys?.(verdict) ?? []),
     ];
     const others = this.#recordsAt(mentioned.filter((key) => !written.has(key)));
-    const revision = drafts.find((record) => record.key === verdict.primaryKey)?.hlc ?? before?.revision;
+    const revision = drafts.find((record) => keyOf(record) === verdict.primaryKey)?.hlc ?? before?.revision;
     const result: CommandOutcome['result'] = {
       body: verdict.body,
       isNew: before === undefined,
@@ -165,7 +166,7 @@ export class Steward {
     const response: IdempotencyRecord = {
       requestHash: request.requestHash,
       result,
-      keys: [...written, ...others.map(({ key }) => key), senderKey(request.actor.id)],
+      keys: [...written, ...others.map(keyOf), senderKey(request.actor.id)],
     };
     const stored = { key: responseKeyOf(request), value: response };
     const { canStoreResponse = true } =

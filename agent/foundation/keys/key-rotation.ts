@@ -104,7 +104,7 @@ export class KeyRotation {
     const before = catalog.record(key)?.value ?? '';
     const after = cipher.rewrap(before);
     if (after === before || catalog.get(key as RecordKey<unknown>) === undefined) return [];
-    return [{ key, value: JSON.parse(after) }];
+    return [{ key, value: catalog.stackNames.valueOf({ key: catalog.stackNames.keyById(key), value: after }) }];
   }
 
   #evicted(): string[] {

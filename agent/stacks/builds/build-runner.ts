@@ -68,9 +68,10 @@ export class BuildRunner {
   }
 
   async #follow({ record, reservationId }: RequestOf<typeof followCall>, signal: AbortSignal): Promise<AttemptStatus> {
-    const { steward, records, hostId, clock, claimReservation } = this.#deps;
+    const { steward, catalog, records, hostId, clock, claimReservation } = this.#deps;
     await steward.merge([record]);
-    const build = buildRecords.owns(record.key) ? records.get(record.key) : undefined;
+    const key = catalog.stackNames.keyByName(record.key) ?? '';
+    const build = buildRecords.owns(key) ? records.get(key) : undefined;
     const attempt = currentAttempt(build);
     if (!build || !attempt || runnerOf(attempt) !== hostId || this.#isStopped) return { state: 'lost' };
     let local = this.#attempts.get(attempt.claimId);

@@ -6,6 +6,7 @@ import type { Detection } from '../../../protocol/schemas/stacks/build-detection
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { allowListOf } from '../../foundation/access/core/allow-lists.ts';
 import { TEAMLESS_PUSH } from '../../foundation/access/core/push-actors.ts';
+import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { anonymous } from '../../images/registry/core/image-access.ts';
 import { previewParentOf } from '../../workloads/apps/core/stacks.ts';
@@ -81,7 +82,7 @@ export async function executeBuild(
     resolveBase: baseResolver(deps.images, { actor, stack, signal }),
     resolveFrontend: baseResolver(deps.images, { actor: anonymous, signal }),
     worker,
-    cacheScope: `${team ?? ''}/${stack}`,
+    cacheScope: `${team ?? ''}/${stackIdOf(records, stack)}`,
     allowList: () => allowListOf(records, 'team', team),
     cacheDigest: cacheSourceOf(records, build)?.result?.digest,
     isUnconfined: isUnconfined(deps, build),

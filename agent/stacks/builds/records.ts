@@ -14,6 +14,7 @@ const UPLOADS = '_';
 export const definitionRecords = defineRecordKind({
   name: 'builddefs',
   schema: BuildDefinition,
+  isPerStack: true,
   path: (stack: string, name: string) => `${stack}/${name}`,
   idOf: ({ stack, name }) => [stack, name] as const,
   topics: ['builds'],
@@ -23,6 +24,7 @@ export const definitionRecords = defineRecordKind({
 export const buildRecords = defineRecordKind({
   name: 'builds',
   schema: Build,
+  isPerStack: true,
   path: ({ stack, definition = UPLOADS, id }: QueueId & { readonly id: string }) => `${stack}/${definition}/${id}`,
   idOf: (build) => [build] as const,
   topics: ['builds'],

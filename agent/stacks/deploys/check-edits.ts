@@ -24,9 +24,9 @@ export function checkNotDeploying(deps: StacksDeps, command: Command, { isAutoma
   if (isAutomatic || !('stack' in command) || command.stack === undefined) return;
   const { stack } = command;
   const running = runningOperationOf(deps.records, stack);
-  if (running === undefined || running.kind === 'stack-remove' || targetsOf(command).length === 0) return;
+  if (running === undefined || running.kind === 'stack-remove' || targetsOf(deps.records, command).length === 0) return;
   const { id, phase } = running;
-  if (!mayOverwrite(running, readChanges(deps, stack, id), command)) return;
+  if (!mayOverwrite(deps.records, running, readChanges(deps, stack, id), command)) return;
   const code = phase === 'removing' ? 'overrides.being-removed' : 'overrides.being-deployed';
   throw new ShoalError('in-progress', msg(code, { stack, id }));
 }

@@ -95,7 +95,7 @@ async function checkPortsOfRunning(run: Execution, { name: app, routes }: AppCha
   const { records, platform } = run.deps;
   const operation = readAppOperation(records, run.step(app).operationId ?? '');
   if (operation === undefined || routes.length === 0 || !keepsContainers(operation)) return;
-  const ids = routes.flat().map((put) => routeIdOf(put, put));
+  const ids = routes.flat().map((put) => routeIdOf(records, put, put));
   const changed = platform.ingress
     .routes({ stack: run.stack, app })
     .filter((route) => ids.includes(route.id) && isAwaitedRoute(route));

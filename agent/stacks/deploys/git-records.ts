@@ -13,6 +13,7 @@ const ownerFields = {
 };
 
 const perStack = {
+  isPerStack: true,
   path: (stack: string) => stack,
   idOf: ({ stack }: { readonly stack: string }) => [stack] as const,
   topics: ['apps'],

@@ -6,6 +6,7 @@ import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 export const chunkRecords = defineRecordKind({
   name: 'stackchunks',
   schema: Type.Object({ text: Type.String(), count: Type.Integer({ minimum: 1 }) }),
+  isPerStack: true,
   path: (stack: string, operationId: string, index: number) =>
     `${stack}/${operationId}/${String(index).padStart(3, '0')}`,
   retention: { isBulk: true },
@@ -14,6 +15,7 @@ export const chunkRecords = defineRecordKind({
 export const settingsRecords = defineRecordKind({
   name: 'stacksettings',
   schema: StackSettingsRecord,
+  isPerStack: true,
   path: (stack: string) => stack,
   topics: ['apps'],
 });

@@ -4,6 +4,7 @@ import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import type { StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
+import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import type { ImageUser } from '../../workloads/apps/api.ts';
@@ -55,7 +56,10 @@ function withSecretsLabel(deps: StacksDeps, stack: string, app: StackApp, { secr
   if (values.length === 0) return app;
   return {
     ...app,
-    spec: { ...spec, labels: { ...spec.labels, [SECRETS_LABEL]: keyedHash(deps, [stack, values]) } },
+    spec: {
+      ...spec,
+      labels: { ...spec.labels, [SECRETS_LABEL]: keyedHash(deps, [stackIdOf(deps.records, stack), values]) },
+    },
   };
 }
 

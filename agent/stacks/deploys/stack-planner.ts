@@ -182,7 +182,9 @@ export class StackPlanner {
     sender: PlanContext,
   ) {
     const { records, runner, platform, view, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
-    const usedPorts = await findUsedPorts(document.apps.flatMap((app) => wantedRoutes(stack, app)).flatMap(choicesOf));
+    const usedPorts = await findUsedPorts(
+      document.apps.flatMap((app) => wantedRoutes(records, stack, app)).flatMap(choicesOf),
+    );
     const comparisons = await compareDirectories(this.#deps, { ...request, stack, document }, sender.signal);
     const actor = actingFor(records, stack, sender.actor);
     const context = localContext(this.#deps, actor);
@@ -206,7 +208,7 @@ export class StackPlanner {
         nowMs: context.nowMs,
       },
       latestApps: () => latestStackApps(this.#deps, stack),
-      encryptPlugin: (name, plugin) => encryptPlugin(this.#deps.cipher, stack, name, plugin),
+      encryptPlugin: (name, plugin) => encryptPlugin(this.#deps, stack, name, plugin),
       readFile(app, sha256) {
         const content = platform.file(stack, app, sha256);
         if (content === undefined) throw new ShoalError('not-ready', msg('catalog.not-synced'));

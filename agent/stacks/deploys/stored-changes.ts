@@ -3,6 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import type { ChangeSet, PinnedApp } from './core/change-set.ts';
 import type { StacksDeps } from './deps.ts';
@@ -31,16 +32,18 @@ function deserialize(text: string): ChangeSet {
   return changes;
 }
 
+const purposeOf = ({ records }: Reader, stack: string): string => `stack ${stackIdOf(records, stack)}`;
+
 /** Compresses and encrypts a change set, which contains secrets. @throws ShoalError too-large */
-export function encodeChanges({ cipher }: StacksDeps, stack: string, changes: ChangeSet): string {
-  const content = cipher.encrypt(gzipSync(serialize(changes)).toString('base64'), `stack ${stack}`);
+export function encodeChanges(deps: StacksDeps, stack: string, changes: ChangeSet): string {
+  const content = deps.cipher.encrypt(gzipSync(serialize(changes)).toString('base64'), purposeOf(deps, stack));
   if (content.length > limits.apiSpecBodyBytes) throw new ShoalError('too-large', msg('stacks.too-large'));
   return content;
 }
 
 /** Reverses `encodeChanges`. Decryption proves that a member wrote the content. */
-export const decodeChanges = ({ cipher }: Reader, stack: string, content: string): ChangeSet =>
-  deserialize(gunzipSync(Buffer.from(cipher.decrypt(content, `stack ${stack}`), 'base64')).toString());
+export const decodeChanges = (deps: Reader, stack: string, content: string): ChangeSet =>
+  deserialize(gunzipSync(Buffer.from(deps.cipher.decrypt(content, purposeOf(deps, stack)), 'base64')).toString());
 
 /** Reads the change set of an operation. @throws ShoalError not-ready */
 export function readChanges(deps: Reader, stack: string, operationId: string): ChangeSet {

@@ -8,6 +8,7 @@ const path = (stack: string, name: string) => `${stack}/${name}`;
 export const snapshotRecords = defineRecordKind({
   name: 'snapshots',
   schema: SnapshotRecord,
+  isPerStack: true,
   path,
   idOf: ({ stack, id }) => [stack, id] as const,
   topics: ['volumes'],
@@ -17,6 +18,7 @@ export const snapshotRecords = defineRecordKind({
 export const stackSnapshotRecords = defineRecordKind({
   name: 'stacksnapshots',
   schema: StackSnapshotRecord,
+  isPerStack: true,
   path,
   idOf: ({ stack, id }) => [stack, id] as const,
   topics: ['volumes'],
@@ -25,6 +27,7 @@ export const stackSnapshotRecords = defineRecordKind({
 export const scheduleRecords = defineRecordKind({
   name: 'snapshotschedules',
   schema: SnapshotSchedule,
+  isPerStack: true,
   path,
   idOf: ({ stack, volume }) => [stack, volume] as const,
   topics: ['volumes'],
@@ -34,6 +37,7 @@ export const scheduleRecords = defineRecordKind({
 export const tickRecords = defineRecordKind({
   name: 'snapshotticks',
   schema: SnapshotTick,
+  isPerStack: true,
   path,
   idOf: ({ stack, volume }) => [stack, volume] as const,
 });

@@ -6,6 +6,7 @@ import type { Snapshot, SnapshotRecord } from '../../../protocol/schemas/storage
 import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
+import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { type Archive, counted } from '../../foundation/lib/archive-file.ts';
 import type { PrivateBlobs } from '../../images/blobs/private-blobs.ts';
@@ -22,7 +23,8 @@ export interface SnapshotStoreDeps extends Pick<CatalogServices, 'catalog' | 'ci
 const QUOTA_CHECK_BYTES = 16 * 1024 ** 2;
 
 /** Binds a data key to its snapshot, so that it is useless in another record. */
-const purposeOf = ({ stack, id }: NewSnapshot): string => snapshotRecords.key(stack, id);
+const purposeOf = ({ catalog }: SnapshotStoreDeps, { stack, id }: NewSnapshot): string =>
+  snapshotRecords.key(stackIdOf(catalogViewOf(catalog), stack), id);
 
 /** Stores tar archives as encrypted, replicated blobs, and reads them back. */
 export class SnapshotStore {
@@ -46,7 +48,7 @@ export class SnapshotStore {
     const { privateBlobs, cipher, runner } = this.#deps;
     this.checkQuota(snapshot, 1);
     const key = randomBytes(KEY_BYTES);
-    const encryptedKey = cipher.encrypt(key.toString('base64'), purposeOf(snapshot));
+    const encryptedKey = cipher.encrypt(key.toString('base64'), purposeOf(this.#deps, snapshot));
     using leases = new DisposableStack();
     let record: SnapshotRecord | undefined;
     await produce(async (archive) => {
@@ -99,7 +101,7 @@ export class SnapshotStore {
     const { catalog, cipher, privateBlobs } = this.#deps;
     const record = catalog.get(snapshotRecords.key(stack, id))?.value;
     if (record === undefined) throw new ShoalError('not-found', msg('snapshots.not-found', { stack, id }));
-    const key = Buffer.from(cipher.decrypt(record.encryptedKey, purposeOf(record)), 'base64');
+    const key = Buffer.from(cipher.decrypt(record.encryptedKey, purposeOf(this.#deps, record)), 'base64');
     try {
       const stored = await privateBlobs.open({ digest: record.digest, sizeBytes: record.storedBytes }, signal);
       return { archive: decrypt(stored, key), sizeBytes: record.sizeBytes };

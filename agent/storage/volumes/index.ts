@@ -113,7 +113,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     volumes: {
       list: (stack) => listVolumes(records, stateOf, pluginProblemOf, stack).map(withDetails),
       chooseHost: (...args) => chooseHost(context, ...args),
-      encryptPlugin: (...args) => encryptPlugin(deps.cipher, ...args),
+      encryptPlugin: (...args) => encryptPlugin(context, ...args),
       plugins: () => allowedPlugins(records).map((driver) => plugins.describe(driver)),
       checkedPlugin: (driver) => plugins.whenChecked(driver),
     },

@@ -8,7 +8,7 @@ import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import type { VolumeUser } from '../../foundation/docker/engine.ts';
 import { KeyedQueue } from '../../foundation/lib/keyed-queue.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
-import { labelKeys } from '../../workloads/runtime/labels.ts';
+import { labelKeys, stackLabels } from '../../workloads/runtime/labels.ts';
 import type { VolumesContext } from './context.ts';
 import type { CopyRecorder, Observation } from './copy-recorder.ts';
 import { copyWrite, currentCopy, isCurrent } from './core/copies.ts';
@@ -62,9 +62,9 @@ export class LocalCopies {
 
   /** Creates an empty Docker volume named `STACK.NAME`, with a suffix if that is taken. It writes no record. */
   async create(stack: string, volume: string, signal: AbortSignal): Promise<VolumeCopy> {
-    const { engine } = this.#context;
+    const { engine, records } = this.#context;
     const copy = this.describe(stack, volume, `${stack}.${volume.replace('@', '.')}`.slice(0, 240));
-    const labels = { [COPY_LABEL]: copy.id };
+    const labels = { ...stackLabels(records, stack), [COPY_LABEL]: copy.id };
     const created = await engine.createVolume({ name: copy.dockerName, labels }, signal);
     if (created.labels[COPY_LABEL] === copy.id) return copy;
     const { name } = await engine.createVolume(

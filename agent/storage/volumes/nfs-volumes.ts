@@ -7,6 +7,7 @@ import { ownerOf } from '../../foundation/access/core/access.ts';
 import { allowListOf } from '../../foundation/access/core/allow-lists.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import { hashHex } from '../../foundation/lib/core/hash.ts';
+import { stackLabels } from '../../workloads/runtime/labels.ts';
 import type { VolumesContext } from './context.ts';
 import { driverOptions, portOf } from './core/nfs.ts';
 
@@ -91,7 +92,8 @@ export async function createNfsVolume(
   await probeNfs(context, pinned, signal);
   const options = driverOptions(pinned);
   const name = `${stack}.${volume}${suffixOf(pinned)}`;
-  const { isPlain } = await context.engine.createVolume({ name, labels: {}, options }, signal);
+  const labels = stackLabels(context.records, stack);
+  const { isPlain } = await context.engine.createVolume({ name, labels, options }, signal);
   if (isPlain) throw new ShoalError('create-failed', msg('volumes.nfs-name-taken', { name }));
   return name;
 }

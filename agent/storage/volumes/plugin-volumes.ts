@@ -9,6 +9,7 @@ import {
 } from '../../../protocol/schemas/storage/volume-plugin.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Result } from '../../foundation/lib/controllers/controller.ts';
+import { stackLabels } from '../../workloads/runtime/labels.ts';
 import type { VolumesContext } from './context.ts';
 import { readVolume } from './core/copies.ts';
 import { allowedPlugins, maskOptions, pluginFailure, problemOfPlugin, whyNotAllowed } from './core/plugins.ts';
@@ -106,9 +107,9 @@ export class PluginVolumes {
     const state = this.#states.get(driver) ?? 'missing';
     if (state !== 'ready') throw failed(pluginFailure(state, driver, host));
     await waitUntil(() => !cipher.lacksKeyFor(encryptedOptions), KEY_WAIT_MS, signal);
-    const options = decryptOptions(cipher, stack, volume, plugin);
+    const options = decryptOptions(this.#context, stack, volume, plugin);
     const created = await engine
-      .createVolume({ name, labels: {}, plugin: driver, options }, signal)
+      .createVolume({ name, labels: stackLabels(records, stack), plugin: driver, options }, signal)
       .catch((error: unknown) => {
         if (!(error instanceof ShoalError) || ['engine-unavailable', 'cancelled'].includes(error.code)) throw error;
         if (error.code === 'timeout') throw failed(msg('volumes.plugin-unresponsive', { driver, host }));
@@ -123,10 +124,10 @@ export class PluginVolumes {
 
   /** Starts a container. Docker mounts its volumes only now, and passes on the errors of their plugins, which may quote options. */
   async startMasked(stack: string, volumes: readonly string[], start: () => Promise<void>): Promise<void> {
-    const { records, cipher } = this.#context;
+    const { records } = this.#context;
     const values = volumes.flatMap((name) => {
       const plugin = readVolume(records, stack, name)?.plugin;
-      return plugin === undefined ? [] : Object.values(decryptOptions(cipher, stack, name, plugin));
+      return plugin === undefined ? [] : Object.values(decryptOptions(this.#context, stack, name, plugin));
     });
     try {
       await start();

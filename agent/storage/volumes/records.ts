@@ -7,6 +7,7 @@ import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 export const volumeRecords = defineRecordKind({
   name: 'volumes',
   schema: VolumeRecord,
+  isPerStack: true,
   path: (stack: string, name: string) => `${stack}/${name}`,
   idOf: (volume) => [volume.stack, volume.name] as const,
   topics: ['volumes'],
@@ -16,6 +17,7 @@ export const volumeRecords = defineRecordKind({
 export const copyRecords = defineRecordKind({
   name: 'volumecopies',
   schema: VolumeCopy,
+  isPerStack: true,
   path: (stack: string, volume: string, id: string) => `${stack}/${volume}/${id}`,
   idOf: (copy) => [copy.stack, copy.volume, copy.id] as const,
   topics: ['volumes'],
@@ -25,6 +27,7 @@ export const copyRecords = defineRecordKind({
 export const deletionRecords = defineRecordKind({
   name: 'volumedeletions',
   schema: VolumeDeletion,
+  isPerStack: true,
   path: (stack: string, name: string) => `${stack}/${name}`,
   idOf: ({ volume }) => [volume.stack, volume.name] as const,
   retention: { maxAgeMs: limits.tombstoneMs, maxCount: 10_000 },
@@ -43,6 +46,7 @@ export const stewardKeyOf = (stack: string): string => volumeRecords.prefix(stac
 export const databaseRecords = defineRecordKind({
   name: 'databases',
   schema: DatabaseRecord,
+  isPerStack: true,
   path: (stack: string, name: string) => `${stack}/${name}`,
   idOf: ({ stack, name }) => [stack, name] as const,
   topics: ['apps'],

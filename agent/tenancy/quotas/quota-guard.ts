@@ -82,10 +82,17 @@ export class QuotaGuard implements WriteGuard {
     });
   }
 
-  #writeOf({ key, value, deleted }: CatalogRecord): Write {
+  #writeOf(record: CatalogRecord): Write {
+    const { stackNames } = this.#deps.catalog;
+    const key = stackNames.keyByName(record.key);
+    // The sender knows of a rename that has not arrived here yet.
+    if (key === undefined) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+    if (record.deleted) return { key, value: undefined };
     this.#validate ??= createRecordValidator(this.#deps.recordKinds);
-    const isValid = (parsed: unknown) => parsed instanceof Object && this.#validate?.(key, parsed) === undefined;
-    return { key, value: deleted ? undefined : decodeJson<object>(Buffer.from(value), isValid, admitCall.method) };
+    const isValid = (parsed: unknown) =>
+      parsed instanceof Object && this.#validate?.(key, stackNames.valueOf(record)) === undefined;
+    decodeJson(Buffer.from(record.value), isValid, admitCall.method);
+    return { key, value: stackNames.valueOf(record) };
   }
 
   /** A new global deployment is written with one replica. It counts with the number that its controller will give it. */

@@ -2,6 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
+import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { commandHandler } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
@@ -29,7 +30,7 @@ import { sleepers } from './extension-points.ts';
 import { createHostQueries } from './host-queries.ts';
 import { createIngressReader } from './ingress-reader.ts';
 import { routeMetrics } from './metrics.ts';
-import { createPasswordHasher } from './password-hasher.ts';
+import { createPasswordHasher, type PasswordHasher } from './password-hasher.ts';
 import { createPortQueries } from './port-queries.ts';
 import type { HttpProxy } from './proxy.ts';
 import { ProxyController } from './proxy-controller.ts';
@@ -116,7 +117,9 @@ export function createIngressModule(base: IngressModuleDeps) {
   });
   certificates.onChange(() => network.wake());
   tableChanged.on(() => network.wake());
-  const hashPasswords = createPasswordHasher(base.cipher);
+  const hashFor = createPasswordHasher(base.cipher);
+  const hashPasswords: PasswordHasher = (stack, routes) =>
+    hashFor(stackIdOf(catalogViewOf(base.catalog), stack), routes);
 
   const api: IngressApi = {
     ingress: createIngressReader({

@@ -5,6 +5,7 @@ import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 export const routeRecords = defineRecordKind({
   name: 'routes',
   schema: RouteRecord,
+  isPerStack: true,
   path: (stack: string, app: string, id: string) => `${stack}/${app}/${id}`,
   idOf: (route) => [route.stack, route.app, route.id] as const,
   topics: ['apps'],

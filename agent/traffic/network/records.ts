@@ -17,6 +17,7 @@ export const networkRecords = defineRecordKind({
 export const appAddressRecords = defineRecordKind({
   name: 'vips',
   schema: AppAddressRecord,
+  isPerStack: true,
   path: (stack: string, app: string, role?: string | undefined) =>
     `${stack}/${app}${role === undefined ? '' : `/${role}`}`,
   idOf: ({ stack, app, role }): [string, string, (string | undefined)?] => [stack, app, role],
@@ -35,6 +36,7 @@ export const lanLeaseRecords = defineRecordKind({
 export const exceptionRecords = defineRecordKind({
   name: 'networkexceptions',
   schema: NetworkExceptionsRecord,
+  isPerStack: true,
   path: (stack: string, app: string) => `${stack}/${app}`,
   idOf: ({ stack, app }) => [stack, app] as const,
   topics: ['apps'],
@@ -44,6 +46,7 @@ export const exceptionRecords = defineRecordKind({
 export const linkRecords = defineRecordKind({
   name: 'dblinks',
   schema: DatabaseLinkRecord,
+  isPerStack: true,
   path: ({ stack, env, app }: Pick<DatabaseLinkRecord, 'stack' | 'env' | 'app'>) =>
     app === undefined ? `${stack}/${env}` : `${stack}/${env}/${app}`,
   idOf: (link) => [link] as const,

@@ -10,6 +10,7 @@ import { StoredFile } from '../../../protocol/schemas/workloads/file.ts';
 import { sha256Of } from '../../../protocol/seed-archive.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
@@ -24,7 +25,7 @@ import type { ContainerIdentity } from '../runtime/core/container.ts';
 import type { RuntimeAdapters } from '../runtime/index.ts';
 import { appOfKey } from './controller/define-per-app.ts';
 import { readApp } from './core/apps.ts';
-import { copyNameOf, isAccessNew, isCopyNeeded, slotOf } from './core/file-copies.ts';
+import { copyNameOf, isAccessNew, isCopyNeeded, parseCopyName, slotOf } from './core/file-copies.ts';
 import type { FileContents } from './file-contents.ts';
 import { appRecords, versionRecords } from './records.ts';
 
@@ -81,7 +82,7 @@ export class FileCopies {
     this.#contents = contents;
     const { calls, mountFiles, view } = deps;
     const allowWorker = ({ name }: { readonly name: string }, from: HostId) => {
-      const [stack = '', app = ''] = name.split('+');
+      const { stack, app } = parseCopyName(catalogViewOf(deps.catalog), name);
       const isOwn = (each: { readonly hostId: HostId; readonly stack: string; readonly app: string }) =>
         each.hostId === from && each.stack === stack && each.app === app;
       // A worker has no assignments of other workers.
@@ -98,8 +99,9 @@ export class FileCopies {
     const { writable: access, sha256 } = file;
     if (access === undefined) throw new Error(`${file.path} is not writable`);
     const app = await this.#appOf(identity, signal);
-    const name = copyNameOf(app, identity, file, extraNameIn(identity.name));
-    const keepsAccess = !isAccessNew(catalogViewOf(this.#deps.catalog), app, identity, file);
+    const records = catalogViewOf(this.#deps.catalog);
+    const name = copyNameOf(records, app, identity, file, extraNameIn(identity.name));
+    const keepsAccess = !isAccessNew(records, app, identity, file);
     return this.#queue.run(name, async () => {
       this.#names.add(name);
       let source = isNew && app.mode !== 'global' ? await this.#locate(app, identity, name, signal) : undefined;
@@ -130,7 +132,7 @@ export class FileCopies {
     const { catalog, mountFiles } = this.#deps;
     const app = readApp(catalogViewOf(catalog), replica.stack, replica.app);
     if (app?.uid !== replica.appUid) return false;
-    const name = copyNameOf(app, replica, file, extra);
+    const name = copyNameOf(catalogViewOf(catalog), app, replica, file, extra);
     const copy = await mountFiles.findCopy(name);
     if (copy === undefined || this.#intactAtMs.get(name) === copy.changedAtMs) return false;
     if (copy.sizeBytes !== file.sizeBytes) return true;
@@ -227,8 +229,13 @@ export class FileCopies {
   /** Each key is the name of a copy. The empty key reads the names from the disk. */
   #defineCleanup(): Controller {
     const { controllers, catalog, hostChanges, view, mountFiles, runningOperations } = this.#deps;
-    const copiesOf = (owners: readonly string[]) =>
-      [...this.#names].filter((name) => owners.some((owner) => name.startsWith(`${owner.replace('/', '+')}+`)));
+    /** An owner is `STACK` or `STACK/APP`. */
+    const startOf = (owner: string) =>
+      `${owner.replace(/^[^/]+/, (stack) => stackIdOf(catalogViewOf(catalog), stack)).replace('/', '+')}+`;
+    const copiesOf = (owners: readonly string[]) => {
+      const starts = this.#names.size === 0 ? [] : owners.map(startOf);
+      return [...this.#names].filter((name) => starts.some((start) => name.startsWith(start)));
+    };
     return controllers.define({
       name: 'file-copies',
       watches: [
@@ -257,11 +264,11 @@ export class FileCopies {
     const isMovable = ((await mountFiles.findCopy(name))?.sizeBytes ?? 0) <= limits.fileCopyBytes;
     if (isCopyNeeded(records, { name, isMovable }, calls.hostId, containersOf)) return;
     // An app leaves a worker's view with its last replica, but its next one may still need the copy.
-    const [stack = '', app = ''] = name.split('+');
+    const { stack, app } = parseCopyName(records, name);
     if (view.isWorker(calls.hostId) && !readApp(records, stack, app) && view.hasRun(calls.hostId, { stack, app }))
       return;
     // A stack that fails goes back to the old versions, even of the apps that it had finished.
-    if (this.#deps.runningOperations.list(isStackOperation).some(({ stack }) => name.startsWith(`${stack}+`))) return;
+    if (this.#deps.runningOperations.list(isStackOperation).some((operation) => operation.stack === stack)) return;
     await mountFiles.removeCopy(name);
     this.#intactAtMs.delete(name);
     this.#names.delete(name);

@@ -14,6 +14,7 @@ import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 export const stackRecords = defineRecordKind({
   name: 'stacks',
   schema: StackRecord,
+  isPerStack: true,
   path: (stack: string) => stack,
   idOf: (stack) => [stack.name] as const,
   topics: ['apps'],
@@ -30,6 +31,7 @@ export const stackDefaultsRecord = defineRecordKind({
 export const appRecords = defineRecordKind({
   name: 'apps',
   schema: App,
+  isPerStack: true,
   path: (stack: string, app: string) => `${stack}/${app}`,
   idOf: (app) => [app.stack, app.name] as const,
   topics: ['apps', 'operations'],
@@ -43,6 +45,7 @@ export const sortableVersion = (number: number): string =>
 export const versionRecords = defineRecordKind({
   name: 'versions',
   schema: Version,
+  isPerStack: true,
   path: (stack: string, app: string, number: number) => `${stack}/${app}/${sortableVersion(number)}`,
   idOf: (version) => [version.stack, version.app, version.number] as const,
   topics: ['apps'],
@@ -53,6 +56,7 @@ export const versionRecords = defineRecordKind({
 export const fileRecords = defineRecordKind({
   name: 'files',
   schema: FileRecord,
+  isPerStack: true,
   path: (stack: string, app: string, sha256: string, chunk?: number) =>
     `${stack}/${app}/${sha256}${chunk ? `.${chunk}` : ''}`,
   idOf: ({ stack, app, chunk, contentBase64 }, sha256OfBase64) =>
@@ -64,6 +68,7 @@ export const fileRecords = defineRecordKind({
 export const runRecords = defineRecordKind({
   name: 'runs',
   schema: Run,
+  isPerStack: true,
   path: (stack: string, app: string, id: string) => `${stack}/${app}/${id}`,
   idOf: (run) => [run.stack, run.app, run.id] as const,
   topics: ['apps'],
@@ -74,6 +79,7 @@ export const runRecords = defineRecordKind({
 export const lastTickRecords = defineRecordKind({
   name: 'ticks',
   schema: LastTick,
+  isPerStack: true,
   path: (stack: string, app: string) => `${stack}/${app}/last`,
   idOf: (tick) => [tick.stack, tick.app] as const,
 });

@@ -49,6 +49,7 @@ export type EngineEffect = Exclude<Effect, { type: 'free' | 'timeline' | 'check'
 
 export interface ExecutorDeps {
   readonly teamOf?: ((stack: string) => string | undefined) | undefined;
+  readonly stackIdOf?: ((stack: string) => string) | undefined;
   readonly clock: Clock;
   readonly engine: Engine;
   readonly images: ImageFetcher;
@@ -150,7 +151,8 @@ export class Executor {
     await this.#deps.makeRoom(identity);
     const network = this.#deps.network();
     const setup = (await network?.attach(identity, signal)) ?? {};
-    const labels = encodeLabels(identity, meshId, network?.addressesOf(identity.containerId));
+    const stackId = this.#deps.stackIdOf?.(identity.stack);
+    const labels = encodeLabels(identity, meshId, network?.addressesOf(identity.containerId), stackId);
     const alone = { ...request, ...setup, labels };
     const wanted = await extraCreator.create(identity, alone, (extra) => this.#requestOf(extra), signal);
     return this.#createsAndStarts.run(

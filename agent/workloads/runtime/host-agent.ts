@@ -159,6 +159,7 @@ export class HostAgent implements HostService {
     });
     this.#executor = new Executor({
       teamOf: options.teamOf,
+      stackIdOf: options.stackIdOf,
       extras: this.#extras,
       extraCreator: new ExtraCreator({ engine, meshId: identity.meshId, arch: () => this.#facts?.arch ?? '' }),
       extraRemover: this.#extraRemover,

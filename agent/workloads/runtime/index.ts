@@ -8,6 +8,7 @@ import { teamCountOf } from '../../foundation/access/core/tenants.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
 import type { CommandResult } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { commandHandler } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -104,6 +105,7 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       teamOf: deps.teamOf,
       addressCount: extended.containerNetwork()?.addressCount(),
     }),
+    stackIdOf: (stack) => stackIdOf(catalogViewOf(deps.catalog), stack),
     siblingsOf: ({ stack, app, appUid }) =>
       view
         .containersOf(stack, app)

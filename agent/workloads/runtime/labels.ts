@@ -6,6 +6,8 @@ import { reservationOf } from '../../../protocol/memory.ts';
 import { AppName, ContainerIdSchema, Name } from '../../../protocol/schemas/foundation/common.ts';
 import { Ipv4 } from '../../../protocol/schemas/traffic/network.ts';
 import { ResolvedSpec } from '../../../protocol/schemas/workloads/version.ts';
+import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { EngineContainer } from '../../foundation/docker/engine.ts';
 import { tryJson } from '../../foundation/lib/core/try-json.ts';
 import type { Award, Claim } from '../placement/core/types.ts';
@@ -16,7 +18,9 @@ import { engineName } from './core/engine-name.ts';
 export const labelKeys = {
   mesh: 'shoal.mesh',
   container: 'shoal.container',
+  /** The name that the stack had when the container or volume was created. */
   stack: 'shoal.stack',
+  stackId: 'shoal.stack-id',
   app: 'shoal.app',
   appUid: 'shoal.app-uid',
   cluster: 'shoal.cluster',
@@ -82,6 +86,7 @@ export function encodeLabels(
   identity: ContainerIdentity,
   meshId: MeshId,
   { address, lanAddress }: ContainerAddresses = {},
+  stackId = identity.stack,
 ): Record<string, string> {
   const own = Object.entries(identity.spec.labels ?? {}).filter(([key]) => !key.startsWith(RESERVED));
   return {
@@ -90,6 +95,7 @@ export function encodeLabels(
     [labelKeys.mesh]: meshId,
     [labelKeys.container]: identity.containerId,
     [labelKeys.stack]: identity.stack,
+    [labelKeys.stackId]: stackId,
     [labelKeys.app]: identity.app,
     [labelKeys.appUid]: identity.appUid,
     [labelKeys.cluster]: identity.cluster,
@@ -102,6 +108,12 @@ export function encodeLabels(
     ...(lanAddress === undefined ? {} : { [labelKeys.lanAddress]: lanAddress }),
   };
 }
+
+/** Returns the Docker labels that say which stack a volume belongs to. */
+export const stackLabels = (view: CatalogView, stack: string): Record<string, string> => ({
+  [labelKeys.stack]: stack,
+  [labelKeys.stackId]: stackIdOf(view, stack),
+});
 
 /** Returns the Docker labels of one of a replica's extra containers. */
 export const extraLabels = (

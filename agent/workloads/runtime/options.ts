@@ -100,6 +100,7 @@ export interface HostAgentOptions {
   readonly routePorts?: () => readonly PortKey[];
   readonly teams?: () => HostTeams;
   readonly teamOf?: (stack: string) => string | undefined;
+  readonly stackIdOf?: (stack: string) => string;
   readonly siblingsOf?: RoleWatcherDeps['siblingsOf'];
   readonly awaitedPorts?: PortWaiterDeps['awaitedPorts'];
   readonly isWaking?: PortWaiterDeps['isWaking'];

@@ -1,10 +1,12 @@
 import { SecretRecord, SecretVersionRecord } from '../../../protocol/schemas/workloads/secret.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+import type { StackId } from '../../foundation/catalog/core/stack-id.ts';
 
 /** The secrets of each stack, including those that were deleted recently. */
 export const secretRecords = defineRecordKind({
   name: 'secrets',
   schema: SecretRecord,
+  isPerStack: true,
   path: (stack: string, name: string) => `${stack}/${name}`,
   idOf: (secret) => [secret.stack, secret.name] as const,
   topics: ['apps'],
@@ -14,6 +16,7 @@ export const secretRecords = defineRecordKind({
 export const secretVersionRecords = defineRecordKind({
   name: 'secretversions',
   schema: SecretVersionRecord,
+  isPerStack: true,
   path: (stack: string, name: string, id: string) => `${stack}/${name}/${id}`,
   idOf: (version) => [version.stack, version.name, version.id] as const,
   topics: ['apps'],
@@ -24,4 +27,4 @@ export const secretVersionRecords = defineRecordKind({
 export const stewardKeyOf = (stack: string): string => secretRecords.prefix(stack);
 
 /** Binds a ciphertext to its secret, so that it cannot be copied to another name or stack. */
-export const secretPurposeOf = (stack: string, name: string): string => `secret ${stack}/${name}`;
+export const secretPurposeOf = (stackId: StackId, name: string): string => `secret ${stackId}/${name}`;

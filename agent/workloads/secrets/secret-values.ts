@@ -6,6 +6,8 @@ import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { SecretVersionRecord } from '../../../protocol/schemas/workloads/secret.ts';
 import { SecretName } from '../../../protocol/schemas/workloads/secret-ref.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
@@ -41,7 +43,7 @@ const isCurrentCall = defineCall('secrets.is-current', {
 
 export interface SecretValuesDeps {
   readonly calls: Calls;
-  readonly catalog: Pick<Catalog, 'list' | 'record'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
   readonly cipher: SecretCipher;
   readonly view: Pick<MeshView, 'stewardOf' | 'isWorker' | 'assignmentsOn'>;
   readonly clock: Clock;
@@ -69,12 +71,16 @@ export class SecretValues {
   }
 
   encrypt(stack: string, name: string, value: Buffer): string {
-    return this.#deps.cipher.encrypt(value.toString('base64'), secretPurposeOf(stack, name));
+    return this.#deps.cipher.encrypt(value.toString('base64'), this.#purposeOf(stack, name));
   }
 
   /** @throws ShoalError not-ready if this host has no mesh key, or another one */
   decrypt({ stack, name, encrypted }: Pick<SecretVersionRecord, 'stack' | 'name' | 'encrypted'>): Buffer {
-    return Buffer.from(this.#deps.cipher.decrypt(encrypted, secretPurposeOf(stack, name)), 'base64');
+    return Buffer.from(this.#deps.cipher.decrypt(encrypted, this.#purposeOf(stack, name)), 'base64');
+  }
+
+  #purposeOf(stack: string, name: string): string {
+    return secretPurposeOf(stackIdOf(catalogViewOf(this.#deps.catalog), stack), name);
   }
 
   /** Returns the current version of each secret, by name. @throws ShoalError create-failed if one is missing */

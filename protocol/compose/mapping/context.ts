@@ -4,6 +4,8 @@ import type { Field } from './field.ts';
 
 export interface MapOptions {
   readonly stack: string;
+  /** Starts the names of the stack's networks, so that a rename keeps them. Default: its name. */
+  readonly stackId?: string | undefined;
   readonly files: ProjectFiles;
   /** The files that are searched only to give advice. Default: `files`. */
   readonly searchedFiles?: ProjectFiles;

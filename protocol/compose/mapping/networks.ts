@@ -60,7 +60,7 @@ export function aliasesOf({ stack, services }: Context, service: Field): string[
 }
 
 function mapNetwork(context: Context, network: Field): Network {
-  const name = networkNameOf(customNameOf(context, network) ?? `${context.stack}_${network.key}`);
+  const name = networkNameOf(customNameOf(context, network) ?? `${context.stackId ?? context.stack}_${network.key}`);
   if (network.get('external').flag()) return { name, external: true, at: network.at };
   const isMacvlan = network.get('driver').choice('bridge', 'overlay', 'macvlan') === 'macvlan';
   network.get('ipam', 'driver').choice('default');

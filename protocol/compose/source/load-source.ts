@@ -32,6 +32,7 @@ export interface SourceChange extends ComposeSource {
 
 interface Target {
   readonly stack: string;
+  readonly stackId?: string;
   readonly hasSecret: (name: string) => boolean;
   readonly linkedVariables?: readonly string[] | undefined;
 }

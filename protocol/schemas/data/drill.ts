@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { AppName, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
+import { AppName, Name, OperationIdSchema, StackName, Timestamp } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { Schedule } from '../workloads/schedule.ts';
@@ -36,7 +36,7 @@ export const Drill = Type.Object({
   stack: Name,
   number: Type.Integer({ minimum: 1 }),
   owner: Type.Optional(BackupOwner),
-  copy: Type.String({ ...Name, description: 'The name of the fork that it creates and removes.' }),
+  copy: Type.String({ ...StackName, description: 'The name of the fork that it creates and removes.' }),
   ...options,
   phase: Type.Enum(['waiting', 'restoring', 'removing', 'done']),
   createdAt: Timestamp,

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { FORK_LIMITS, FORK_NAMES_MAX } from '../../fork-limits.ts';
-import { Name, Timestamp } from '../foundation/common.ts';
+import { StackName, Timestamp } from '../foundation/common.ts';
 
 export const forkLimitList = (description: string) =>
   Type.Array(Type.Enum(FORK_LIMITS), { maxItems: FORK_LIMITS.length, description });
@@ -10,7 +10,7 @@ export const forkNameList = (description: string) =>
 
 /** What a fork was copied from, and what it may not do. It is part of the fork's record. */
 export const ForkOrigin = Type.Object({
-  source: Name,
+  source: StackName,
   revision: Type.Integer({ minimum: 1, description: 'The revision of the source that was copied.' }),
   dataAt: Type.String({ ...Timestamp, description: 'The copy has all that the source wrote before this time.' }),
   limits: forkLimitList(

@@ -16,6 +16,8 @@ export const EventIdSchema = id<string>(`^ev_${ULID}$`, 'Event id.');
 export const TokenIdSchema = id<string>(`^tk_${ULID}$`, 'Join token id.');
 
 export const Name = Type.String({ pattern: NAME_PATTERN, maxLength: 63 });
+/** Names a stack in a field that is not called `stack`. The catalog stores both kinds of field as the stack's ID. */
+export const StackName = Type.String({ ...Name, title: 'StackName' });
 /** The name of an app or a volume. */
 export const AppName = Type.String({ pattern: APP_NAME_PATTERN, maxLength: 63 });
 export const VolumeName = Type.String({ pattern: VOLUME_NAME_PATTERN, maxLength: 191 });

@@ -8,6 +8,7 @@ import {
   id,
   Name,
   OperationIdSchema,
+  StackName,
   Timestamp,
 } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
@@ -49,7 +50,7 @@ const gitSourceFields = {
   ref: GitRef,
   commit: GitCommit,
   parentStack: Type.Optional(
-    Type.String({ ...Name, description: 'For a preview, the stack that has the secret of `auth`.' }),
+    Type.String({ ...StackName, description: 'For a preview, the stack that has the secret of `auth`.' }),
   ),
 };
 const noCache = Type.Optional(Type.Boolean({ description: 'Run every step again, even if no input has changed.' }));

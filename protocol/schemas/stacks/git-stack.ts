@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { id, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
+import { id, Name, OperationIdSchema, StackName, Timestamp } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { command } from '../foundation/request.ts';
 import { BuildIdSchema, GitCommit } from './build.ts';
@@ -142,7 +142,7 @@ export const GitSummary = Type.Object({
 });
 
 /** Makes a stack deploy one commit, with the login and the unchanged images of the stack `parent`. */
-export const GitPin = Type.Object({ parent: Name, ...GitHead.properties });
+export const GitPin = Type.Object({ parent: StackName, ...GitHead.properties });
 
 const onStack = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
   command(kind, { stack: Name, ...properties });

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { NO_TIMEOUT_MS } from '../../limits.ts';
-import { AppName, Constraint, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
+import { AppName, Constraint, HostIdSchema, Name, StackName, Timestamp } from '../foundation/common.ts';
 import { codedDetail, detailOf } from '../foundation/message.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
 import { RoleName } from '../workloads/role.ts';
@@ -190,7 +190,7 @@ const routeFields = {
   /** The port that Shoal assigned to a route without a name, or to the local listener of an internal route. */
   assignedPort: Type.Optional(Port),
   /** In a preview: the parent stack, whose policies also apply to this route. */
-  previewOf: Type.Optional(Name),
+  previewOf: Type.Optional(StackName),
   /** Marks the route of a fork. It stays closed on a host that has not received the fork's limits. */
   isOfFork: Type.Optional(Type.Boolean()),
   /** If two routes claim the same address, the older one is served. */

@@ -1,13 +1,24 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
 import { ForkOrigin } from '../data/fork-origin.ts';
-import { AppName, Description, memoryLimit, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
+import {
+  AppName,
+  Description,
+  memoryLimit,
+  Name,
+  OperationIdSchema,
+  StackName,
+  Timestamp,
+} from '../foundation/common.ts';
 import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
 
 const reservation = memoryLimit('Memory reservation in bytes.');
 
 /** The stack and the pull request that a preview belongs to. */
-export const PreviewOrigin = Type.Object({ parent: Name, number: Type.Integer({ minimum: 1, maximum: 999_999_999 }) });
+export const PreviewOrigin = Type.Object({
+  parent: StackName,
+  number: Type.Integer({ minimum: 1, maximum: 999_999_999 }),
+});
 
 export const hash = Type.Optional(Type.String({ maxLength: 64 }));
 
@@ -66,6 +77,10 @@ export const DeployState = Type.Object({
 export type DeployState = Type.Static<typeof DeployState>;
 
 export const stackFields = {
+  id: Type.String({
+    pattern: '^[a-z0-9][a-z0-9-]{0,62}(\\.[0-9]{1,4})?$',
+    description: 'Never changes. It is the first name of the stack, with a suffix if another stack had that ID.',
+  }),
   name: Name,
   description: Type.Optional(Description),
   /** The memory limit for versions that do not set one. */

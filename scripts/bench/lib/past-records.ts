@@ -50,7 +50,7 @@ export const pastTeams = (nowMs: number, count: number): readonly CatalogRecord[
     const app = { stack: name, name: 'web', uid: name, state: 'active', latestVersion: 0, deployments: [] };
     return Object.entries({
       [teamRecords.key(name)]: { name, createdAt },
-      [stackRecords.key(name)]: { name, createdAt },
+      [stackRecords.key(name)]: { id: name, name, createdAt },
       [ownerRecords.key('stack', name)]: { kind: 'stack', name, team: name, createdAt },
       [appRecords.key(name, app.name)]: { ...app, createdAt, updatedAt: createdAt },
     }).map(([key, value]) => ({

@@ -7,6 +7,7 @@ export const DRILLS_STEWARD_KEY = 'drills';
 export const drillScheduleRecords = defineRecordKind({
   name: 'drillschedules',
   schema: DrillSchedule,
+  isPerStack: true,
   path: (stack: string) => stack,
   idOf: ({ stack }) => [stack] as const,
   topics: ['volumes'],
@@ -16,6 +17,7 @@ export const drillScheduleRecords = defineRecordKind({
 export const drillRecords = defineRecordKind({
   name: 'drills',
   schema: Drill,
+  isPerStack: true,
   path: (stack: string, number: number) => `${stack}/${String(number).padStart(8, '0')}`,
   idOf: ({ stack, number }) => [stack, number] as const,
   topics: ['volumes'],

@@ -10,6 +10,7 @@ import {
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
 import { needsWorker } from '../../../../protocol/worker-labels.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { readCluster } from '../../../foundation/hosts/core/clusters.ts';
 import { match } from '../../../foundation/hosts/core/constraints.ts';
 import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
@@ -140,7 +141,7 @@ async function checkDeployment(
     if (stuck !== undefined) return blocked(stuck.reason ? fromDetail(stuck.reason) : msg('offsite-restore.failing'));
     return waiting.length > 0 ? WORKING : undefined;
   }
-  const label = pathsLabelOf(app.stack, app.name);
+  const label = pathsLabelOf(stackIdOf(records, app.stack), app.name);
   const needsPaths = version.spec.constraints?.filter((constraint) => constraint.label === label) ?? [];
   if (!view.hosts().some(({ labels }) => match(labels, needsPaths).ok))
     return blocked(msg('offsite-restore.needs-paths', { paths: dataPathsOf(version.spec), label }));

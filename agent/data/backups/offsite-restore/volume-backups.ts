@@ -1,9 +1,10 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { BackedUpVolume } from '../../../../protocol/schemas/data/backup-manifest.ts';
+import { BackedUpVolume } from '../../../../protocol/schemas/data/backup-manifest.ts';
 import type { VolumeBackup } from '../../../../protocol/schemas/data/backup-source.ts';
 import type { BackupTargetRecord } from '../../../../protocol/schemas/data/backup-target.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import { originOf, paths } from '../offsite/core/layout.ts';
 import { hasSameOwner } from '../offsite/core/owners.ts';
@@ -38,7 +39,7 @@ export class VolumeBackups {
 
   /** Lists backups, newest first. Only mesh admins see those that were taken while the stack had another owner. */
   async list(query: BackupQuery, limit: number, actor: Actor, signal: AbortSignal): Promise<Found[]> {
-    const { access, records } = this.#deps;
+    const { access, catalog, records } = this.#deps;
     using _slot = this.#lookups.take(access.tenantOf(actor, query.stack));
     const isWanted = (each: BackedUpVolume) =>
       each.stack === query.stack &&
@@ -49,7 +50,10 @@ export class VolumeBackups {
     let misses = 0;
     for (const { target, backup } of await this.#candidates(query, signal)) {
       const { id, volumes } = await this.#read(target, backup, signal);
-      const volume = volumes.find(isWanted);
+      const volume = volumes
+        .values()
+        .map((each) => catalog.stackNames.byName(BackedUpVolume, each))
+        .find(isWanted);
       const lostAfter = volume && lossBefore(volume);
       if (volume === undefined) misses += 1;
       else found.push({ ...sourceOf(target.name, id, volume), ...(lostAfter && { lostAfter }) });
@@ -76,7 +80,7 @@ export class VolumeBackups {
     for (const target of targets) {
       // A target that is down fails the lookup, because the others may only have older backups.
       const snapshots = await restic.snapshots(repositoryOf(cipher, target), signal);
-      const ofVolume = snapshots.filter(({ path }) => path === paths.volume(stack, volume));
+      const ofVolume = snapshots.filter(({ path }) => path === paths.volume(stackIdOf(records, stack), volume));
       const ids = new Set(ofVolume.map((snapshot) => originOf(snapshot)?.backupId));
       for (const backup of backupsAmong(snapshots))
         if (ids.has(backup.backupId) && (id === undefined ? meshIds.includes(backup.meshId) : backup.backupId === id))

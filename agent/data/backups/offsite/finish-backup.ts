@@ -1,7 +1,11 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { BackupFailure, BackupManifest, BlobBundle } from '../../../../protocol/schemas/data/backup-manifest.ts';
+import {
+  type BackupFailure,
+  BackupManifest,
+  type BlobBundle,
+} from '../../../../protocol/schemas/data/backup-manifest.ts';
 import type { Repository } from '../../../../protocol/schemas/data/backup-target.ts';
 import type { BackupOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import { DATA_FORMAT } from '../../../../protocol/version.ts';
@@ -70,8 +74,12 @@ export async function finishBackup(
     leftOut: currentLeftOut(deps),
     failed,
   };
-  const snapshotId = await writeManifest(restic, repository, manifest, signal);
-  await storeInOrder(deps, indexWrites(records, target, snapshotId, manifest));
+  const stored = deps.catalog.stackNames.byId(BackupManifest, manifest);
+  const snapshotId = await writeManifest(restic, repository, stored, signal);
+  await storeInOrder(
+    deps,
+    indexWrites(records, target, snapshotId, deps.catalog.stackNames.byName(BackupManifest, stored)),
+  );
   return manifest;
 }
 

@@ -1,5 +1,6 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import { BackupManifest } from '../../../../protocol/schemas/data/backup-manifest.ts';
 import { backupLimits } from '../../../../protocol/schemas/data/offsite-backup.ts';
 import {
   type BackupOperationRecord,
@@ -26,7 +27,7 @@ const PRUNE_ROUNDS_MAX = 16;
 
 /** Makes the catalog list the newest backups of a repository, and returns all its snapshots. */
 async function syncIndex(deps: OffsiteDeps, target: string, signal: AbortSignal): Promise<ResticSnapshot[]> {
-  const { restic, records, log } = deps;
+  const { restic, catalog, records, log } = deps;
   const { repository } = openTarget(deps, target);
   // Read first, so that a backup that finishes meanwhile is not taken for one that is gone.
   const before = backupRecordsOf(records, target);
@@ -44,7 +45,10 @@ async function syncIndex(deps: OffsiteDeps, target: string, signal: AbortSignal)
       log.warn({ error, target, snapshotId }, 'cannot read the manifest of a backup');
     });
     if (manifest?.id === backupId && manifest.meshId === meshId)
-      await storeInOrder(deps, indexWrites(records, target, snapshotId, manifest));
+      await storeInOrder(
+        deps,
+        indexWrites(records, target, snapshotId, catalog.stackNames.byName(BackupManifest, manifest)),
+      );
   }
   return snapshots;
 }

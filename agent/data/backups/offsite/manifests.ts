@@ -4,6 +4,8 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { BackupManifest } from '../../../../protocol/schemas/data/backup-manifest.ts';
 import type { Repository } from '../../../../protocol/schemas/data/backup-target.ts';
+import { mapStackFields } from '../../../foundation/catalog/core/stack-fields.ts';
+import { firstNameOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { ByteReader } from '../../../foundation/lib/byte-reader.ts';
 import { checkFormat } from '../archive.ts';
 import { type Origin, originOf, paths, tagsOf } from './core/layout.ts';
@@ -32,7 +34,11 @@ export function backupsAmong(snapshots: readonly ResticSnapshot[]): StoredBackup
 export const listBackups = async (restic: Restic, repository: Repository, signal: AbortSignal) =>
   backupsAmong(await restic.snapshots(repository, signal));
 
-/** Reads and validates the manifest in a snapshot. @throws ShoalError invalid-request, unsupported-format, and the errors of `Restic` */
+/**
+ * Reads and validates the manifest in a snapshot. It has the IDs of stacks.
+ *
+ * @throws ShoalError invalid-request, unsupported-format, and the errors of `Restic`
+ */
 export async function readManifest(
   restic: Restic,
   repository: Repository,
@@ -55,8 +61,8 @@ export async function readManifest(
     throw invalid();
   }
   if (typeof manifest?.version === 'number') checkFormat(manifest.version);
-  if (!Compile(BackupManifest).Check(manifest)) throw invalid();
-  return manifest;
+  if (!Compile(BackupManifest).Check(mapStackFields(BackupManifest, manifest, firstNameOf))) throw invalid();
+  return manifest as BackupManifest;
 }
 
 /** Finishes a backup, and returns the snapshot of its manifest. */

@@ -5,6 +5,7 @@ import type { BackedUpVolume } from '../../../../protocol/schemas/data/backup-ma
 import type { Repository } from '../../../../protocol/schemas/data/backup-target.ts';
 import type { BackupTask } from '../../../../protocol/schemas/data/offsite-backup.ts';
 import { isBackupOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
@@ -216,7 +217,7 @@ class TaskRun {
       throw new ShoalError('not-found', msg('volumes.not-found', { volume: keyOfVolume(frozen) }));
     const { sharing, multiWriter, image, createdAt } = volume;
     const settings = { sharing, createdAt, ...(multiWriter && { multiWriter }), ...(image && { image }) };
-    const path = paths.volume(stack, name);
+    const path = paths.volume(stackIdOf(records, stack), name);
     const upload = (dockerName: string) =>
       this.#upload(repository, { source: { dockerName, isLive }, path }, readLimitOf(frozen));
     const result = await this.#host.readHere(frozen, upload, this.#hostSignal);

@@ -7,6 +7,7 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import type { AnyRecordKind } from '../../../foundation/catalog/core/record-kind.ts';
+import type { StackNames } from '../../../foundation/catalog/core/stack-names.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { ByteReader } from '../../../foundation/lib/byte-reader.ts';
 import { decodeRecord } from '../../../foundation/mesh/core/records/codec.ts';
@@ -46,8 +47,8 @@ type Scan = (
   isWanted: (path: readonly string[], kind: AnyRecordKind) => boolean,
 ) => Promise<Write[]>;
 
-/** Returns a function that streams a catalog archive, and keeps only what it is asked for. */
-function scanner(stack: string, open: () => AsyncIterable<Uint8Array>): Scan {
+/** Returns a function that streams a catalog archive, and keeps only what it is asked for. Stacks have their current names. */
+function scanner(stack: string, stackNames: StackNames, open: () => AsyncIterable<Uint8Array>): Scan {
   let keptBytes = 0;
   return async (kinds, isWanted) => {
     await using reader = new ByteReader(open());
@@ -59,13 +60,14 @@ function scanner(stack: string, open: () => AsyncIterable<Uint8Array>): Scan {
     for (let entry = await next(); entry.type === 'record'; entry = await next()) {
       const decoded = decodeRecord(Buffer.from(entry.record));
       if (!decoded.ok) throw damaged();
-      const { key, deleted, value: json } = decoded.record;
+      const { deleted, value: json } = decoded.record;
+      const key = stackNames.keyByName(decoded.record.key) ?? '';
       const kind = kinds.find((each) => each.owns(key));
       if (deleted || kind === undefined || !isWanted(key.split('/').slice(1), kind)) continue;
       keptBytes += json.length;
       if (keptBytes > KEPT_BYTES_MAX)
         throw new ShoalError('too-large', msg('stack-backups.too-large', { stack, max: formatBytes(KEPT_BYTES_MAX) }));
-      const value: object = JSON.parse(json);
+      const value = stackNames.valueOf(decoded.record);
       if (!validators.get(kind)?.Check(value)) throw damaged();
       writes.push({ key, value });
     }
@@ -97,7 +99,7 @@ export async function readSavedStack(
   };
   const [repository, signal] = [repositoryOf(cipher, target), AbortSignal.any([context.signal, late.signal])];
   const manifest = await readManifest(restic, repository, backup.snapshotId, signal);
-  const scan = scanner(stack, () => readCatalog(restic, repository, manifest, signal));
+  const scan = scanner(stack, deps.catalog.stackNames, () => readCatalog(restic, repository, manifest, signal));
   const own = await scan(savedKinds, ([owner]) => owner === stack);
   const others = linksOf(withSaved(current, own), stack).flatMap(({ database }) =>
     database.stack === stack ? [] : database,

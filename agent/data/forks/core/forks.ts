@@ -6,6 +6,7 @@ import type { ForkOrigin } from '../../../../protocol/schemas/data/fork-origin.t
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import {
   accept,
   type CatalogView,
@@ -67,6 +68,7 @@ export function stackWrite(view: CatalogView, name: string, fork: ForkOrigin, no
   const model = readStack(view, fork.source);
   const stack = readStack(view, name) ?? {
     ...(model && inheritedSettingsOf(model)),
+    id: stackIdOf(view, name),
     name,
     createdAt: timestamp({ nowMs }),
   };

@@ -3,6 +3,7 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import {
   accept,
   type CatalogView,
@@ -74,6 +75,7 @@ export function createStack(
   }
   const value: StackRecord = {
     ...inheritedSettingsOf(model),
+    id: stackIdOf(view, name),
     name,
     preview: { parent, number },
     createdAt: timestamp(context),

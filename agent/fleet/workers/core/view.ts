@@ -3,7 +3,11 @@ import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts
 import type { AnyCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { appsRunBy } from '../../../foundation/hosts/core/worker-rules.ts';
+import { pastAssignmentRecords } from '../../../foundation/hosts/records.ts';
 import { logForwardRecords } from '../../../inspection/logs/records.ts';
+import { copyRecords } from '../../../storage/volumes/records.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
+import { stackRecords } from '../../../workloads/apps/records.ts';
 import { appsPart } from './parts/apps.ts';
 import { hostPart } from './parts/host.ts';
 import { networkPart } from './parts/network.ts';
@@ -37,6 +41,7 @@ export function workerView(scope: WorkerScope): WorkerView {
   const records = new Map<string, ViewRecord>();
   for (const record of parts.flatMap((part) => part.records?.(scope) ?? []))
     if (!records.has(record.key)) records.set(record.key, record);
+  for (const record of renamedStacksOf(scope, records)) if (!records.has(record.key)) records.set(record.key, record);
   const hosts = new Map<HostId, HostRecord>();
   for (const host of parts.flatMap((part) => part.hosts?.(scope) ?? [])) {
     const earlier = hosts.get(host.hostId)?.containers ?? [];
@@ -46,6 +51,16 @@ export function workerView(scope: WorkerScope): WorkerView {
   hosts.delete(scope.hostId);
   return { records, hosts };
 }
+
+/** Gives a worker the IDs for the volumes and file copies that it keeps without a replica. Other stacks have their name as ID. */
+const renamedStacksOf = ({ catalog }: WorkerScope, records: WorkerView['records']): ViewRecord[] =>
+  [...records.keys()].flatMap((key) => {
+    const kept = (copyRecords.owns(key) && catalog.get(key)) || (pastAssignmentRecords.owns(key) && catalog.get(key));
+    const stack = kept && readStack(catalog, kept.stack);
+    if (!stack || stack.id === stack.name) return [];
+    const { id, name, createdAt } = stack;
+    return { key: stackRecords.key(name), value: { id, name, createdAt } };
+  });
 
 /** Checks whether a worker may write or delete a catalog record. The caller has validated the value against its schema. */
 export const mayWrite = (scope: WorkerScope, write: Write): boolean =>

@@ -173,7 +173,8 @@ export class ViewSender {
 
   #stampOf(key: string): string {
     const { kind, id } = parseEntryKey(key);
-    return (kind === 'catalog' ? this.#deps.mesh.state.catalog.records.stampOf(id) : undefined) ?? '';
+    const { mesh, catalog } = this.#deps;
+    return (kind === 'catalog' ? mesh.state.catalog.records.stampOf(catalog.stackNames.keyById(id)) : undefined) ?? '';
   }
 
   /** A secret that this member cannot decrypt yet is left out, so that the rest of the view still arrives. */

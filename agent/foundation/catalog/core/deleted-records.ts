@@ -19,7 +19,7 @@ export const keepDeleted = ({ name, schema }: AnyRecordKind, maxCount: number): 
   });
 
 /** Returns the key of the value that a tombstone replaced. */
-export const deletedKey = <T>({ key, hlc }: CatalogRecord): RecordKey<T> =>
+export const deletedKey = <T>({ key, hlc }: Pick<CatalogRecord, 'key' | 'hlc'>): RecordKey<T> =>
   `${PREFIX}${key}/${hlc.slice(0, STAMP_LENGTH)}` as RecordKey<T>;
 
 /** Returns the prefix of the deleted values of one key, or of any key with a prefix. */

@@ -22,6 +22,8 @@ export interface AnyRecordKind {
   readonly retention?: Retention;
   /** True if a restore of the mesh leaves these records out: membership, one-time secrets and work in progress. */
   readonly isDroppedByRestore?: boolean;
+  /** True if the path of each key starts with a stack. The catalog stores the stack's ID in its place. */
+  readonly isPerStack?: boolean;
   owns(key: string): boolean;
   /** Checks that a value, which matches the schema, is stored under its own key. */
   belongsAt(key: string, value: unknown, sha256OfBase64: (base64: string) => string): boolean;
@@ -45,13 +47,14 @@ interface RecordKindOptions<S extends TSchema, Id extends readonly unknown[]> {
   readonly topics?: readonly Topic[];
   readonly retention?: Retention;
   readonly isDroppedByRestore?: boolean;
+  readonly isPerStack?: boolean;
 }
 
 /** Declares a kind of catalog record. List the result in the `records` of its module. */
 export function defineRecordKind<S extends TSchema, Id extends readonly unknown[] = []>(
   options: RecordKindOptions<S, Id>,
 ): RecordKind<Static<S>, Id> {
-  const { name, schema, path, idOf, topics = [], retention, isDroppedByRestore = false } = options;
+  const { name, schema, path, idOf, topics = [], retention, isDroppedByRestore = false, isPerStack = false } = options;
   const key = (...id: Id) => (path === undefined ? name : `${name}/${path(...id)}`) as RecordKey<Static<S>>;
   const start = `${name}/`;
   return {
@@ -59,6 +62,7 @@ export function defineRecordKind<S extends TSchema, Id extends readonly unknown[
     schema,
     topics,
     isDroppedByRestore,
+    isPerStack,
     ...(retention === undefined ? {} : { retention }),
     key,
     prefix: (...segments) => `${[name, ...segments].join('/')}/` as KeyPrefix<Static<S>>,

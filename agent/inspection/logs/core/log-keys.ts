@@ -6,6 +6,7 @@ import { compareText } from '../../../foundation/lib/core/order.ts';
 export type LogKind = 'output' | 'sources' | 'removed';
 
 interface AppName {
+  /** The ID of the stack, so that its logs survive a rename. */
   readonly stack: string;
   readonly app: string;
 }

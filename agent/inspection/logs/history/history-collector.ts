@@ -8,7 +8,7 @@ import type { Clock } from '../../../foundation/lib/clock.ts';
 import { type Result, watch } from '../../../foundation/lib/controllers/controller.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import { type Line, LineJoiner } from '../core/line-joiner.ts';
-import { historyKeyOf, later, resumeTimeOf } from '../core/log-keys.ts';
+import { later, resumeTimeOf } from '../core/log-keys.ts';
 import type { HistoryWriter } from './history-writer.ts';
 import type { LoggingContainer } from './log-sink.ts';
 import type { SegmentStore } from './segment-store.ts';
@@ -116,7 +116,7 @@ export class HistoryCollector {
     const removed: LastOutput = { containerId, container: name, stack, app, appUid, replica, version, removedAt: at };
     const text = JSON.stringify(extra === MAIN ? removed : { ...removed, extra });
     writer.add(container, 'removed', [{ at, stream: 'stdout', text, isCut: false }]);
-    for (const kind of ['output', 'sources', 'removed'] as const) await writer.snapshot(historyKeyOf(container, kind));
+    for (const kind of ['output', 'sources', 'removed'] as const) await writer.snapshot(writer.keyOf(container, kind));
   }
 
   async #collect(name: string, outer: AbortSignal): Promise<Result> {
@@ -184,7 +184,7 @@ export class HistoryCollector {
         addedBytes + bytes,
       ];
       if (lines.length > 0 && writer.add(container, 'output', lines))
-        await writer.snapshot(historyKeyOf(container, 'output'));
+        await writer.snapshot(writer.keyOf(container, 'output'));
       if (recent.bytes >= FAST_BYTES) {
         const spanMs = Date.parse(messages.at(-1)?.at ?? '') - Date.parse(recent.firstAt);
         Object.assign(reading, { isFast: true, linesPerMs: recent.lines / Math.max(1, spanMs) });

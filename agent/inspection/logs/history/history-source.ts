@@ -17,7 +17,7 @@ import { compareText } from '../../../foundation/lib/core/order.ts';
 import { tryJson } from '../../../foundation/lib/core/try-json.ts';
 import type { Calls } from '../../../foundation/mesh/calls.ts';
 import { defineStream } from '../../../foundation/mesh/define-call.ts';
-import { historyKeyOf, isKind, keyPrefixOf, later } from '../core/log-keys.ts';
+import { isKind, keyPrefixOf, later } from '../core/log-keys.ts';
 import { ReaderLimit } from '../reader-limit.ts';
 import { sendRecords } from '../record-stream.ts';
 import {
@@ -49,6 +49,7 @@ const never = new AbortController().signal;
 export interface HistorySourceDeps extends HistorySearchDeps {
   readonly calls: Calls;
   readonly writer: HistoryWriter;
+  readonly stackIdOf: (stack: string) => string;
   readonly containerNames: () => ReadonlySet<string>;
 }
 
@@ -85,7 +86,7 @@ export class HistorySource {
       (replica ?? container.replica) === container.replica &&
       (extra === undefined || extra === (container.extra ?? MAIN)) &&
       (containerName === undefined || isNamed(containerName, container.id, container.name, container.extra));
-    const prefix = keyPrefixOf({ ...request, ...scope });
+    const prefix = keyPrefixOf({ ...request, ...scope, stack: this.#deps.stackIdOf(request.stack) });
     const keys = (await writer.keys()).filter((key) => key.startsWith(prefix) && !isKind(key, 'removed'));
     // A host without the app's logs does no work, so a search of the mesh takes no slot on it.
     if (keys.length > 0 && !signal.aborted) this.#readers.add(request, signal);
@@ -127,9 +128,9 @@ export class HistorySource {
 
   /** Lists removed containers in the order of their removal. Those of an app are limited to the last hour. */
   async removed({ containerId, stack, app, replica, scope = {} }: LastOutputFilter): Promise<readonly LastOutput[]> {
-    const { writer, files, clock } = this.#deps;
+    const { writer, files, clock, stackIdOf } = this.#deps;
     const named = stack === undefined || app === undefined ? undefined : { stack, app };
-    const prefix = named === undefined ? '' : keyPrefixOf({ ...named, ...scope });
+    const prefix = named === undefined ? '' : keyPrefixOf({ ...named, ...scope, stack: stackIdOf(named.stack) });
     const parts = (await writer.keys())
       .filter((key) => key.startsWith(prefix) && isKind(key, 'removed'))
       .flatMap((key) => partsOf(key, files.after(key)))
@@ -163,7 +164,7 @@ export class HistorySource {
     if (appUid === undefined || !('stack' in removed))
       throw new ShoalError('not-found', msg('logs.last-output-expired'));
     const parts = (['output', 'sources'] as const)
-      .map((kind) => historyKeyOf({ ...removed, appUid }, kind))
+      .map((kind) => this.#deps.writer.keyOf({ ...removed, appUid }, kind))
       .flatMap((key) => partsOf(key, this.#deps.files.after(key)))
       .filter(({ segment }) => segment.oldestMs <= Date.parse(removed.removedAt));
     yield* this.#records(parts, queryOf(request, request.after), signal);
@@ -172,7 +173,7 @@ export class HistorySource {
   /** Reads the lines of a container's log files and syslog socket. Each call of `next` yields those that are new. */
   sourcesOf(container: LoggingContainer, request: LogRequest, signal: AbortSignal) {
     const { writer, files } = this.#deps;
-    const key = historyKeyOf(container, 'sources');
+    const key = writer.keyOf(container, 'sources');
     const after = later(request.after, request.positions?.sources);
     const records = (parts: readonly Part[], query: Query) => this.#records(parts, query, signal);
     let cursor: SegmentCursor | undefined;

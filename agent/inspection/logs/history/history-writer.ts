@@ -49,6 +49,7 @@ export interface HistoryWriterDeps {
   readonly controllers: Controllers;
   readonly clock: Clock;
   readonly teamOf: (stack: string) => string | undefined;
+  readonly stackIdOf: (stack: string) => string;
   /** Identifies the team of an app, or returns undefined if the app was deleted. */
   readonly ownerOfApp: (container: LoggingContainer) => string | undefined;
   readonly containerNames: () => ReadonlySet<string>;
@@ -93,14 +94,14 @@ export class HistoryWriter implements LogSink {
     const last = stamped.at(-1);
     if (this.#hasRoom(container, 'sources')) this.add(container, 'sources', stamped, source);
     else this.#drop(container, 'sources', stamped, source);
-    const { queue } = this.#logOf(historyKeyOf(container, 'sources'));
+    const { queue } = this.#logOf(this.keyOf(container, 'sources'));
     const batch = queue.findLast(isOf(container, source)) ?? this.#batchOf(container, 'sources', source);
     if (position !== undefined) batch.positions[`:${source}`] = position;
     if (last !== undefined) batch.positions.sources = last.at;
   }
 
   hasRoom(container: LoggingContainer, kind: LogKind = 'sources'): boolean {
-    return this.#hasRoom(container, kind) && this.#logs.get(historyKeyOf(container, kind))?.failure === undefined;
+    return this.#hasRoom(container, kind) && this.#logs.get(this.keyOf(container, kind))?.failure === undefined;
   }
 
   async position(container: LoggingContainer, source: string): Promise<string | undefined> {
@@ -109,7 +110,7 @@ export class HistoryWriter implements LogSink {
 
   /** Returns the positions of a container, after the lines that are queued. @throws ShoalError not-stored */
   positions(container: LoggingContainer, kind: LogKind): Promise<Positions> {
-    const key = historyKeyOf(container, kind);
+    const key = this.keyOf(container, kind);
     return this.#turns.run(key, async () => {
       const written = (await this.#writtenPositions(key)).get(container.name);
       const queued = this.#logOf(key).queue.filter((batch) => batch.container.name === container.name);
@@ -120,7 +121,7 @@ export class HistoryWriter implements LogSink {
   /** Queues lines whatever the rate. Returns true if the caller should wait for `snapshot` before it adds more. */
   add(container: LoggingContainer, kind: LogKind, lines: readonly Line[], source?: string): boolean {
     const { teamOf, clock } = this.#deps;
-    const key = historyKeyOf(container, kind);
+    const key = this.keyOf(container, kind);
     const log = this.#logOf(key);
     if (log.failure !== undefined && log.queuedChars >= QUEUE_CHARS_MAX) {
       this.#drop(container, kind, lines, source);
@@ -144,7 +145,7 @@ export class HistoryWriter implements LogSink {
 
   /** Records that lines were not kept. Consecutive counts are added up. */
   addGap(container: LoggingContainer, kind: LogKind, gap: Gap, source?: string): void {
-    const key = historyKeyOf(container, kind);
+    const key = this.keyOf(container, kind);
     const { queue } = this.#logOf(key);
     const last = queue.findLast(isOf(container, source));
     if (last?.gap?.isExact && gap.isExact)
@@ -190,13 +191,13 @@ export class HistoryWriter implements LogSink {
   }
 
   #hasRoom(container: LoggingContainer, kind: LogKind): boolean {
-    const queuedChars = this.#logs.get(historyKeyOf(container, kind))?.queuedChars ?? 0;
+    const queuedChars = this.#logs.get(this.keyOf(container, kind))?.queuedChars ?? 0;
     return queuedChars < QUEUE_CHARS_MAX && this.#budget.hasRoom(container.name, this.#deps.clock.monotonicMs());
   }
 
   /** Returns the queued batch that takes the next lines. */
   #batchOf(container: LoggingContainer, kind: LogKind, source: string | undefined): QueuedBatch {
-    const key = historyKeyOf(container, kind);
+    const key = this.keyOf(container, kind);
     const { queue, followers, failure } = this.#logOf(key);
     this.#flusher.wake(key, followers > 0 && failure === undefined ? 0 : FLUSH_MS[kind]);
     const last = queue.findLast(isOf(container, source));
@@ -244,13 +245,18 @@ export class HistoryWriter implements LogSink {
     }
   }
 
+  /** Returns the key of one of an app's logs. */
+  keyOf({ stack, app, appUid }: Pick<LoggingContainer, 'stack' | 'app' | 'appUid'>, kind: LogKind): string {
+    return historyKeyOf({ stack: this.#deps.stackIdOf(stack), app, appUid }, kind);
+  }
+
   /** Remembers the team of an app. Its containers can outlive it, and its name can belong to another team by then. */
   #ownerOf(container: LoggingContainer, key: string): string {
     const { files, ownerOfApp } = this.#deps;
     const known = (each: string) => this.#logs.get(each)?.owner ?? files.find(each)?.segments.at(-1)?.owner;
     const log = this.#logOf(key);
     log.owner =
-      ownerOfApp(container) ?? known(historyKeyOf(container, 'output')) ?? known(historyKeyOf(container, 'sources'));
+      ownerOfApp(container) ?? known(this.keyOf(container, 'output')) ?? known(this.keyOf(container, 'sources'));
     return log.owner ?? '';
   }
 

@@ -1,5 +1,7 @@
 import type { LogScope } from '../../../../protocol/schemas/inspection/logs.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
+import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import type { OpenFolder } from '../../../foundation/lib/folder.ts';
@@ -13,7 +15,7 @@ import { type LogStorage, SegmentStore } from './segment-store.ts';
 
 type LogHistoryDeps = Omit<
   HistoryWriterDeps & HistoryCollectorDeps & HistorySourceDeps & HistoryReaderDeps,
-  'files' | 'writer' | 'source' | 'ownerOfApp' | 'containerNames'
+  'files' | 'writer' | 'source' | 'ownerOfApp' | 'containerNames' | 'stackIdOf'
 > &
   Pick<CatalogServices, 'catalog'> & { readonly openFolder: OpenFolder };
 
@@ -35,6 +37,7 @@ export function createLogHistory(base: LogHistoryDeps, storage: LogStorage) {
   const deps = {
     ...base,
     files: new SegmentStore({ ...storage, folder: openFolder('log-history'), clock, oldestMsOf }),
+    stackIdOf: (stack: string) => stackIdOf(catalogViewOf(catalog), stack),
     containerNames: () => new Set(loggingContainersOf(base.containers()).map(({ name }) => name)),
   };
   const writer = new HistoryWriter({

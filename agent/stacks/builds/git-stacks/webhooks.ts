@@ -1,6 +1,7 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
+import { type StackId, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
 import { gitStackRecords, readPushState } from '../../deploys/git-records.ts';
 import { stackWebhookHandler } from '../extension-points.ts';
@@ -11,7 +12,7 @@ import { pushActor } from './core/push-rights.ts';
 import type { GitStacksDeps } from './deps.ts';
 import { connectedStack } from './repository.ts';
 
-export const webhookPurposeOf = (stack: string) => `webhook ${stack}`;
+export const webhookPurposeOf = (stackId: StackId) => `webhook ${stackId}`;
 
 /** Manages the webhooks of stacks and receives their deliveries, on any member. */
 export const createStackWebhooks = ({
@@ -34,7 +35,7 @@ export const createStackWebhooks = ({
 
   generate(stack) {
     const secret = newWebhookSecret();
-    return { secret, encrypted: cipher.encrypt(secret, webhookPurposeOf(stack)) };
+    return { secret, encrypted: cipher.encrypt(secret, webhookPurposeOf(stackIdOf(records, stack))) };
   },
 
   async receive(stack, request, signal) {
@@ -42,7 +43,11 @@ export const createStackWebhooks = ({
     // One error for all cases, so that the response does not reveal which stacks exist.
     if (
       !gitStack?.webhookSecret ||
-      !isSigned(request, cipher.decrypt(gitStack.webhookSecret, webhookPurposeOf(stack)), clock.nowMs())
+      !isSigned(
+        request,
+        cipher.decrypt(gitStack.webhookSecret, webhookPurposeOf(stackIdOf(records, stack))),
+        clock.nowMs(),
+      )
     )
       throw new ShoalError('unauthenticated', msg('pushes.wrong-signature', { stack }));
     checkResumed(records);

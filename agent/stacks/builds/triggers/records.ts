@@ -10,6 +10,7 @@ const Owner = Type.Pick(BuildDefinition, ['stack', 'name', 'uid']);
 type Owner = Type.Static<typeof Owner>;
 
 const perDefinition = {
+  isPerStack: true,
   path: (stack: string, name: string) => `${stack}/${name}`,
   idOf: ({ stack, name }: Owner) => [stack, name] as const,
   topics: ['builds'],

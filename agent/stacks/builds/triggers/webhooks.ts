@@ -1,6 +1,7 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
+import { type StackId, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
 import { definitionNotFound } from '../core/queue.ts';
 import { matchesRef } from '../core/refs.ts';
@@ -11,7 +12,7 @@ import type { TriggersDeps } from './deps.ts';
 import { readOwned, readState, webhookRecords } from './records.ts';
 import { deliveryOf, isSigned, newWebhookSecret } from './webhook-request.ts';
 
-const purposeOf = (stack: string, name: string) => `webhook ${stack}/${name}`;
+const purposeOf = (stackId: StackId, name: string) => `webhook ${stackId}/${name}`;
 
 /** Manages webhooks and receives their deliveries, on any member. */
 export const createWebhooks = ({ records, cipher, runner, clock }: TriggersDeps): BuildTriggersApi['webhooks'] => ({
@@ -29,7 +30,7 @@ export const createWebhooks = ({ records, cipher, runner, clock }: TriggersDeps)
 
   generate(stack, name) {
     const secret = newWebhookSecret();
-    const encrypted = cipher.encrypt(secret, purposeOf(stack, name));
+    const encrypted = cipher.encrypt(secret, purposeOf(stackIdOf(records, stack), name));
     return { secret, command: { kind: 'build-webhook.set', stack, name, encrypted } };
   },
 
@@ -40,7 +41,7 @@ export const createWebhooks = ({ records, cipher, runner, clock }: TriggersDeps)
     if (
       !definition ||
       !webhook ||
-      !isSigned(request, cipher.decrypt(webhook.encrypted, purposeOf(stack, name)), clock.nowMs())
+      !isSigned(request, cipher.decrypt(webhook.encrypted, purposeOf(stackIdOf(records, stack), name)), clock.nowMs())
     )
       throw new ShoalError('unauthenticated', msg('triggers.wrong-signature', { definition: `${stack}/${name}` }));
     checkResumed(records);

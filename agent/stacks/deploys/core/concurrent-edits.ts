@@ -33,7 +33,7 @@ export function editableStateOf(
 }
 
 /** Lists what a command sets, as paths. A path includes everything below it. */
-export function targetsOf(command: Command): string[] {
+export function targetsOf(view: CatalogView, command: Command): string[] {
   switch (command.kind) {
     case 'app.deploy': {
       const { app, cluster, startsRun, spec, replicas, autoscale, schedule, timeZone, alerts, metrics, sleepAfterMs } =
@@ -61,7 +61,7 @@ export function targetsOf(command: Command): string[] {
     case 'app.delete':
       return [`apps/${command.app}/`];
     case 'route.put':
-      return [`apps/${command.app}/routes/${routeIdOf(command, command)}/`];
+      return [`apps/${command.app}/routes/${routeIdOf(view, command, command)}/`];
     case 'route.delete':
       return [`apps/${command.app}/routes/${command.route}/`];
     case 'secret.set':
@@ -100,9 +100,14 @@ function pendingCommands({ stack, phase, apps: steps }: StackOperationRecord, ch
 }
 
 /** Checks whether a running deploy could overwrite an edit. */
-export function mayOverwrite(operation: StackOperationRecord, changes: ChangeSet, edit: Command): boolean {
-  const edited = targetsOf(edit);
+export function mayOverwrite(
+  view: CatalogView,
+  operation: StackOperationRecord,
+  changes: ChangeSet,
+  edit: Command,
+): boolean {
+  const edited = targetsOf(view, edit);
   return pendingCommands(operation, changes)
-    .flatMap(targetsOf)
+    .flatMap((command) => targetsOf(view, command))
     .some((pending) => edited.some((target) => target.startsWith(pending) || pending.startsWith(target)));
 }

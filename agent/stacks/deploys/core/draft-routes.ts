@@ -45,8 +45,8 @@ function replaces(put: Put, old: RouteRecord): boolean {
 }
 
 /** Lists the routes of an app's source, without those that stay removed. */
-function routesOf(stack: string, app: StackApp, drifts: Drifts): WantedRoute[] {
-  const [all, drift] = [wantedRoutes(stack, app), drifts.get(app.name)];
+function routesOf({ view }: Draft, stack: string, app: StackApp, drifts: Drifts): WantedRoute[] {
+  const [all, drift] = [wantedRoutes(view, stack, app), drifts.get(app.name)];
   // A port extends the route of `x-shoal` with the same address. Alone, that route would turn off what the port has set.
   const complete = (put: Put) =>
     valueAt(drift?.baseline.declared ?? {}, [routeKeyOf(put), 'default']) === undefined
@@ -119,8 +119,9 @@ export function draftRoutes(
   owned: readonly string[],
   pruned: readonly string[],
 ) {
-  const inFile = apps.flatMap((app) => routesOf(stack, app, drifts));
-  const possible = new Set(inFile.flatMap(choicesOf).map(inventoryIdOf));
+  const inFile = apps.flatMap((app) => routesOf(draft, stack, app, drifts));
+  const idOfPut = (put: Put) => inventoryIdOf(draft.view, put);
+  const possible = new Set(inFile.flatMap(choicesOf).map(idOfPut));
   const managed = [...pruned, ...apps.map(({ name }) => name)];
   const old = draft.before
     .list(routeRecords.prefix(stack))
@@ -146,7 +147,7 @@ export function draftRoutes(
     return draftRoute(draft, { ...wanted, first, others }, usedPorts, autoPorts);
   });
   const chosen = all.flatMap((choices) => choices.slice(0, 1));
-  const deletions = [...unwanted, ...deleteAll(ownedBut(new Set(chosen.map(inventoryIdOf))))];
+  const deletions = [...unwanted, ...deleteAll(ownedBut(new Set(chosen.map(idOfPut))))];
   // An app that is created again loses its routes, also those that were added by hand.
   const carried = old
     .filter(
@@ -159,13 +160,13 @@ export function draftRoutes(
   const changed = [...all, ...carried.map((put) => [put])]
     .filter(([put]) => put !== undefined && hasChanged(draft, put))
     .sort(([a], [b]) => protectedFirst(a, b));
-  const added = changed.flat().filter((put) => !old.map(idOf).includes(inventoryIdOf(put)));
+  const added = changed.flat().filter((put) => !old.map(idOf).includes(idOfPut(put)));
   const restorations = old.map((route) => restorationOf(route, current(route))).sort(protectedFirst);
   return {
     changed,
     protections: changed.flatMap(([put]) => (put ? earlyProtectionOf(draft, put) : [])),
     deletions,
-    undo: [...added.map(deletionOf), ...restorations.filter((put) => hasChanged(draft, put))],
-    ids: all.flat().map(inventoryIdOf),
+    undo: [...added.map((put) => deletionOf(draft.view, put)), ...restorations.filter((put) => hasChanged(draft, put))],
+    ids: all.flat().map(idOfPut),
   };
 }

@@ -3,6 +3,7 @@ import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { SourceLocation, StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import { NO_TIMEOUT_MS, type RouteRequest, routeLimits } from '../../../../protocol/schemas/traffic/route.ts';
 import { hasAccessRule } from '../../../../protocol/schemas/traffic/route-policy.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
@@ -28,12 +29,17 @@ export interface WantedRoute {
   readonly at: SourceLocation | undefined;
 }
 
-export function wantedRoutes(stack: string, { name, routes = [], ports = [] }: StackApp): WantedRoute[] {
+export function wantedRoutes(
+  view: CatalogView,
+  stack: string,
+  { name, routes = [], ports = [] }: StackApp,
+): WantedRoute[] {
   const put = (route: RouteRequest): Put => ({ kind: 'route.put', stack, app: name, ...route });
+  const stackId = stackIdOf(view, stack);
   const hasTlsRoute = routes.some(({ protocol }) => protocol === 'tls');
   const onFreePorts = (protocol: 'tcp' | 'udp', targetPort: number, published = 0, role?: string | null) =>
     Array.from({ length: FREE_PORTS_TRIED }, (_, attempt) => {
-      const hash = Number.parseInt(hashHex(`${stack}/${name} ${targetPort} ${published} ${attempt}`).slice(0, 8), 16);
+      const hash = Number.parseInt(hashHex(`${stackId}/${name} ${targetPort} ${published} ${attempt}`).slice(0, 8), 16);
       return put({
         protocol,
         targetPort,
@@ -53,7 +59,7 @@ export function wantedRoutes(stack: string, { name, routes = [], ports = [] }: S
       const isFixed = port !== undefined && port !== 80 && port !== 443;
       // `x-shoal` can have the same route, whose settings then win.
       const { at: _, ...same } = routes.find(
-        (route) => inventoryIdOf(put(route)) === inventoryIdOf(put({ targetPort })),
+        (route) => inventoryIdOf(view, put(route)) === inventoryIdOf(view, put({ targetPort })),
       ) ?? { targetPort };
       const options = { timeoutMs: NO_TIMEOUT_MS, ...same.options };
       const asDefault = port === 80 && protocol === 'tcp' ? put({ default: true, ...same, options }) : undefined;
@@ -76,15 +82,15 @@ export function wantedRoutes(stack: string, { name, routes = [], ports = [] }: S
 
 export const choicesOf = ({ first, others }: WantedRoute): RouteChoices => (first ? [first, ...others] : others);
 /** Identifies a route in a stack's inventory. */
-export const inventoryIdOf = (put: Put): string => `${put.app}/${routeIdOf(put, put)}`;
+export const inventoryIdOf = (view: CatalogView, put: Put): string => `${put.app}/${routeIdOf(view, put, put)}`;
 export const readRoute = (view: CatalogView, put: Put) =>
-  view.get(routeRecords.key(put.stack, put.app, routeIdOf(put, put)));
+  view.get(routeRecords.key(put.stack, put.app, routeIdOf(view, put, put)));
 
-export const deletionOf = (put: Put): Command => ({
+export const deletionOf = (view: CatalogView, put: Put): Command => ({
   kind: 'route.delete',
   stack: put.stack,
   app: put.app,
-  route: routeIdOf(put, put),
+  route: routeIdOf(view, put, put),
 });
 
 export const isProtected = (put: Put | undefined): boolean => put?.options?.policies?.some(hasAccessRule) === true;

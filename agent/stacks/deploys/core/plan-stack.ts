@@ -206,7 +206,7 @@ function reportDifferences(draft: Draft, apps: readonly DraftedApp[]): void {
  */
 function withAwaitedPorts({ before, view }: Draft, definition: PinnedApp, changes: AppChanges): AppChanges {
   const { stack, app } = changes.deploy;
-  const namedIds = (definition.routes ?? []).map((route) => routeIdOf({ stack, app }, route));
+  const namedIds = (definition.routes ?? []).map((route) => routeIdOf(view, { stack, app }, route));
   const ports = portsToAwait(routesOfApp(view, stack, app), namedIds);
   const field = awaitedPortsField(routesOfApp(before, stack, app), ports);
   if (!('awaitedPorts' in field)) return changes;

@@ -58,8 +58,8 @@ export function adaptToPreview(
   const domain = view.get(ingressSettingsRecord.key())?.domain;
   if (domain === undefined) return { document, notices: [notice('error', msg('previews.no-domain'))] };
   const declared = appsOf(parent)
-    .flatMap((app) => wantedRoutes(parent, app))
-    .flatMap(({ first, at }) => (first && at ? inventoryIdOf(first) : []));
+    .flatMap((app) => wantedRoutes(view, parent, app))
+    .flatMap(({ first, at }) => (first && at ? inventoryIdOf(view, first) : []));
   const ofParent = view.list(routeRecords.prefix(parent)).map(({ value }) => value);
   const added = ofParent.filter(({ app, id }) => !declared.includes(`${app}/${id}`));
   const { routesOf, notices } = previewRoutes(document.apps, added, { stack, domain });

@@ -17,6 +17,7 @@ import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { StackDocument, type StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackExport, StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
@@ -77,7 +78,8 @@ export class StackLoader {
     if (!replacesFiles(change) && !hasFiles(stored)) throw this.noFiles();
     const hasSecret = (name: string) => liveSecret(deps.records, stack, name) !== undefined;
     const linkedVariables = linksOf(deps.records, stack).map(({ env }) => env);
-    const { changes, document, ...loaded } = loadSource(stored, change, { stack, hasSecret, linkedVariables });
+    const target = { stack, stackId: stackIdOf(deps.records, stack), hasSecret, linkedVariables };
+    const { changes, document, ...loaded } = loadSource(stored, change, target);
     const promoted = replacesFiles(change) ? undefined : stored.promoted && withoutRoutes(stored.promoted, compose);
     const { variables } = loaded.source;
     const known = new Set([...stored.variables, ...variables].map(({ name }) => name));
@@ -104,7 +106,7 @@ export class StackLoader {
     applySettings(sourceOf(this.changes), settings);
     const encrypted = encryptSettings(deps, stack, settings);
     if (encrypted.length > limits.recordBytes / 2) throw new ShoalError('too-large', msg('sources.settings-too-large'));
-    const id = keyedHash(deps, [stack, settings]);
+    const id = keyedHash(deps, [stackIdOf(deps.records, stack), settings]);
     return { kind: 'stack.save', stack, id, encrypted, ...(saved.id && { basedOn: saved.id }) };
   }
 

@@ -5,6 +5,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import { type StackId, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import type { ChangeSet, StoredSource } from '../core/change-set.ts';
 import type { StacksDeps } from '../deps.ts';
@@ -88,15 +89,15 @@ export function reportRestored({ variables }: StackSource, current: StackSource)
   return noticeOf('warning', changed, (names) => msg('sources.values-restored', { names }));
 }
 
-const contextOf = (stack: string): string => `stack settings ${stack}`;
+const contextOf = (stackId: StackId): string => `stack settings ${stackId}`;
 
-export const encryptSettings = ({ cipher }: Reader, stack: string, settings: StackSettings): string =>
-  cipher.encrypt(JSON.stringify(settings), contextOf(stack));
+export const encryptSettings = ({ cipher, records }: Reader, stack: string, settings: StackSettings): string =>
+  cipher.encrypt(JSON.stringify(settings), contextOf(stackIdOf(records, stack)));
 
 /** Returns the settings that wait for a stack's next deploy. */
 export function savedSettings({ cipher, records }: Reader, stack: string): { id?: string; settings: StackSettings } {
   const record = records.get(settingsRecords.key(stack));
   return record
-    ? { id: record.id, settings: JSON.parse(cipher.decrypt(record.encrypted, contextOf(stack))) }
+    ? { id: record.id, settings: JSON.parse(cipher.decrypt(record.encrypted, contextOf(stackIdOf(records, stack)))) }
     : { settings: {} };
 }

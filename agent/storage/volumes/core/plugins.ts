@@ -2,6 +2,7 @@ import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { PluginState, VolumePlugin } from '../../../../protocol/schemas/storage/volume-plugin.ts';
+import type { StackId } from '../../../foundation/catalog/core/stack-id.ts';
 import { type CatalogView, refuse, refuseField, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
 import { pluginSettingsRecord, volumeRecords } from '../records.ts';
 
@@ -9,7 +10,7 @@ export const allowedPlugins = (view: CatalogView): readonly string[] =>
   view.get(pluginSettingsRecord.key())?.drivers ?? [];
 
 /** Binds the encrypted options to their volume, so that they cannot be copied to another one. */
-export const optionsPurposeOf = (stack: string, name: string): string => `volume ${stack}/${name}`;
+export const optionsPurposeOf = (stackId: StackId, name: string): string => `volume ${stackId}/${name}`;
 
 const isLocal = (driver: string): boolean => /^local(:|$)/i.test(driver);
 

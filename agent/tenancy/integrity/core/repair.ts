@@ -20,5 +20,5 @@ export const NO_REPAIR: Repair = { writes: [], events: [] };
 /** Returns the value of a deleted record, if the catalog has kept it. */
 export function deletedValue<T>(view: RepairView, key: RecordKey<T>): T | undefined {
   const record = view.record(key);
-  return record?.deleted === true ? view.get(deletedKey<T>(record)) : undefined;
+  return record?.deleted === true ? view.get(deletedKey<T>({ key, hlc: record.hlc })) : undefined;
 }

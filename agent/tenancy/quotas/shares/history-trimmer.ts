@@ -40,7 +40,8 @@ export function defineHistoryTrimmer(deps: HistoryTrimmerDeps, shareState: () =>
     const record = catalog.record(key);
     if (record === undefined) return [];
     const times = { writtenAtMs: hlcMs(record.hlc), ageMs: elapsedMs(clock, hlcMs(record.hlc)) };
-    return [{ ...record, ...times, sizeBytes: sizeOf(record), isOnDisk: false, fields: JSON.parse(record.value) }];
+    const fields = catalog.stackNames.valueOf(record) as HistoryRecord['fields'];
+    return [{ ...record, ...times, value: JSON.stringify(fields), sizeBytes: sizeOf(record), isOnDisk: false, fields }];
   };
   const kinds = [operationRecords, idempotencyRecords];
   controllers.define({

@@ -27,7 +27,7 @@ type Reservation = Type.Static<typeof Reservation>;
 const reserveCall = defineCall('share.reserve', { request: Reservation, response: noBody, timeoutMs: 2_000 });
 
 export interface LargeWritesDeps {
-  readonly catalog: Pick<Catalog, 'record'>;
+  readonly catalog: Pick<Catalog, 'record' | 'stackNames'>;
   readonly calls: Calls;
   readonly view: Pick<MeshView, 'stewardOf'>;
   readonly clock: Clock;
@@ -49,9 +49,9 @@ export class LargeWrites {
   /** Does nothing for a small demand. @throws ShoalError quota-exceeded */
   async reserve({ limit, ...demand }: Demand, records: readonly CatalogRecord[]): Promise<void> {
     if (limit !== 'catalog-memory' || demand.amount < LARGE_BYTES) return;
-    const { calls, view } = this.#deps;
+    const { calls, view, catalog } = this.#deps;
     const { key, hlc } = records.reduce((a, b) => (a.value.length > b.value.length ? a : b));
-    const reservation = { ...demand, key, hlc };
+    const reservation = { ...demand, key: catalog.stackNames.keyByName(key) ?? key, hlc };
     const steward = view.stewardOf(demand.holder) ?? calls.hostId;
     try {
       await calls.call(steward, reserveCall, reservation);

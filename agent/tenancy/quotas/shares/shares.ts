@@ -4,6 +4,7 @@ import { type SharedLimitStatus, sharedLimitNames } from '../../../../protocol/s
 import { teamRecords } from '../../../foundation/access/records.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import type { AnyCommand } from '../../../foundation/catalog/core/command.ts';
+import type { StackNames } from '../../../foundation/catalog/core/stack-names.ts';
 import type { Refused, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { retrySlotRecords } from '../../../foundation/catalog/records.ts';
 import type { SentCommand, ShareGuard } from '../../../foundation/catalog/steward.ts';
@@ -29,6 +30,8 @@ export class Shares implements ShareGuard, EventShares {
   readonly #largeWrites: LargeWrites;
   readonly #upkeepRoom = new UpkeepRoom();
   #ledger: ShareLedger | undefined;
+  /** The ledger counts by name, so it starts again when these change. */
+  #stackNames: StackNames | undefined;
 
   constructor(deps: HistoryTrimmerDeps) {
     this.#deps = deps;
@@ -117,7 +120,8 @@ export class Shares implements ShareGuard, EventShares {
 
   #state(): ShareState {
     const { catalog, clock } = this.#deps;
-    if (this.#ledger === undefined) {
+    if (this.#ledger === undefined || this.#stackNames !== catalog.stackNames) {
+      this.#stackNames = catalog.stackNames;
       const ledger = new ShareLedger();
       catalog.observeFootprints((change) => ledger.apply(change, clock.nowMs()));
       this.#ledger = ledger;

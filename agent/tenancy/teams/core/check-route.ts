@@ -17,7 +17,7 @@ export function refuseRoute(view: CatalogView, command: CommandOf<'route.put'>, 
   const { stack, app } = command;
   const invalid = validateRoute(command);
   if (invalid !== undefined || command.internal === true) return invalid;
-  const id = routeIdOf(command, command);
+  const id = routeIdOf(view, command, command);
   const before = view.get(routeRecords.key(stack, app, id));
   const table = readRouteTable(view);
   const served = table.served.find((each) => each.id === id);

@@ -1,4 +1,5 @@
 import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import { firstNameOf, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { wildcardOf } from '../../../traffic/certificates/core/names.ts';
 import { nameOf, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
@@ -17,8 +18,9 @@ import { domainOf } from './names.ts';
 export function needsOfStack(view: CatalogView, stack: string, document: StackDocument): string[] {
   const { apps, networks = [], volumes = [] } = document;
   const own = deployStateOf(view, stack)?.inventory.networks ?? [];
+  const prefix = `${firstNameOf(stackIdOf(view, stack))}-`;
   const isForeign = (name: string) =>
-    !own.includes(name) && (!name.startsWith(`${stack}-`) || view.get(networkRecords.key(name)) !== undefined);
+    !own.includes(name) && (!name.startsWith(prefix) || view.get(networkRecords.key(name)) !== undefined);
   const needs = [
     ...apps.flatMap((app) => needsOfApp(view, stack, app)),
     ...networks.flatMap(({ macvlan }) => (macvlan ? 'macvlan' : [])),

@@ -10,6 +10,7 @@ import {
   routeLimits,
 } from '../../../../protocol/schemas/traffic/route.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import {
   type CatalogView,
   type Refused,
@@ -57,8 +58,11 @@ function identityOf(target: Pick<RouteRecord, 'stack' | 'app'>, request: RouteRe
 }
 
 /** Derives the id from the app and the address, so that adding a route again finds the existing one. */
-export const routeIdOf = (target: Pick<RouteRecord, 'stack' | 'app'>, request: RouteRequest): string =>
-  hashHex(identityOf(target, request)).slice(0, 12);
+export const routeIdOf = (
+  view: CatalogView,
+  { stack, app }: Pick<RouteRecord, 'stack' | 'app'>,
+  request: RouteRequest,
+): string => hashHex(identityOf({ stack: stackIdOf(view, stack), app }, request)).slice(0, 12);
 
 /** A TLS route would take the HTTPS requests of other apps' routes for its name, and avoid their policies. */
 function refuseSharedTlsName(route: RouteRecord, { served, settings }: RouteTable): Refused | undefined {
@@ -93,7 +97,7 @@ function decideRoute(
       msg('ingress.fallback-not-found', { stack, app: fallback.app }),
     );
 
-  const id = routeIdOf({ stack, app }, request);
+  const id = routeIdOf(view, { stack, app }, request);
   // Ids are short enough to collide on purpose, and a route with a known id skips the checks of domains and conflicts.
   if (table.all.some((other) => other.id === id && identityOf(other, other) !== identityOf({ stack, app }, request)))
     return refuse('conflict', msg('teams.address-taken', { address: id }));

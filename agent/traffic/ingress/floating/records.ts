@@ -4,7 +4,8 @@ import { defineRecordKind } from '../../../foundation/catalog/core/record-kind.t
 /** Who has a floating address. The ingress has neither field. */
 export type Owner = Pick<FloatingRecord, 'stack' | 'app'>;
 
-const path = ({ stack, app }: Owner) => (stack === undefined ? 'ingress' : `${stack}/${app}`);
+/** No stack can have the name `_ingress`. */
+const path = ({ stack, app }: Owner) => (stack === undefined ? '_ingress' : `${stack}/${app}`);
 
 export const floatingRangeRecord = defineRecordKind({
   name: 'settings/floating',
@@ -16,6 +17,7 @@ export const floatingRangeRecord = defineRecordKind({
 export const floatingRecords = defineRecordKind({
   name: 'floating',
   schema: FloatingRecord,
+  isPerStack: true,
   path,
   idOf: (record) => [record] as const,
   topics: ['apps'],
@@ -25,6 +27,7 @@ export const floatingRecords = defineRecordKind({
 export const floatingFailureRecords = defineRecordKind({
   name: 'floatingfailures',
   schema: FloatingFailure,
+  isPerStack: true,
   path,
   idOf: (failure) => [failure] as const,
   topics: ['apps', 'hosts'],

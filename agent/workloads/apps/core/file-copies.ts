@@ -4,6 +4,7 @@ import type { Container, ContainerState } from '../../../../protocol/schemas/fou
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
+import { stackIdOf, stackNameOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { writableFilesOf } from '../../runtime/core/changed-files.ts';
@@ -21,8 +22,19 @@ const fileIdOf = ({ uid }: App, { path, sha256 }: StoredFile, extra = ''): strin
   hashHex(`${uid} ${extra} ${path} ${sha256}`);
 
 /** Names a replica's copy of a writable file. The name changes with the user's content. */
-export const copyNameOf = (app: App, replica: Replica, file: StoredFile, extra: string | undefined): string =>
-  [app.stack, app.name, slotOf(app, replica), fileIdOf(app, file, extra)].join('+');
+export const copyNameOf = (
+  view: CatalogView,
+  app: App,
+  replica: Replica,
+  file: StoredFile,
+  extra: string | undefined,
+): string => [stackIdOf(view, app.stack), app.name, slotOf(app, replica), fileIdOf(app, file, extra)].join('+');
+
+/** Reverses `copyNameOf`. */
+export function parseCopyName(view: CatalogView, name: string) {
+  const [stackId = '', app = '', slot, fileId] = name.split('+');
+  return { stack: stackNameOf(view, stackId), app, slot, fileId };
+}
 
 /** Checks whether a version changes the mode or owner of a file. Otherwise those that the app set are kept. */
 export function isAccessNew(
@@ -61,7 +73,7 @@ export function isCopyNeeded(
   hostId: HostId,
   containersOf: (stack: string, app: string) => readonly Placed[],
 ): boolean {
-  const [stack = '', appName = '', slot, fileId] = name.split('+');
+  const { stack, app: appName, slot, fileId } = parseCopyName(view, name);
   const app = readApp(view, stack, appName);
   if (app === undefined) return false;
   const hasFile = ({ version }: { readonly version: number }) => {

@@ -6,6 +6,7 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { ForkOrigin } from '../../../../protocol/schemas/data/fork-origin.ts';
 import type { DeployState, StackDefaults, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { writeBytes } from '../../../../protocol/units.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -59,7 +60,11 @@ export const noSuchStack = (name: string): Refused =>
     { pointer: '/stack', detail: msg('apps.field-no-stack', { stack: name }) },
   ]);
 
-export const newStack = (_view: CatalogView, name: string, createdAt: string): StackRecord => ({ name, createdAt });
+export const newStack = (view: CatalogView, name: string, createdAt: string): StackRecord => ({
+  id: stackIdOf(view, name),
+  name,
+  createdAt,
+});
 
 /** Refuses to create a stack when the mesh has the most that it can have. */
 export const refuseNewStack = (view: CatalogView, name: string): Refused | undefined =>

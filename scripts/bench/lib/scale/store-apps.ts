@@ -56,7 +56,7 @@ export async function storeApps(mesh: MemoryMesh, apps: number, replicas: number
     const [stack, app] = [`stack${Math.floor(index / APPS_PER_STACK)}`, `app${index}`];
     const owner = { stack, app, appUid: app };
     const appAddress = numberToAddress(parseCidr(from.state.appAddressRange).first + 1 + index);
-    records.set(stackRecords.key(stack), { ...from.stack, name: stack });
+    records.set(stackRecords.key(stack), { ...from.stack, id: stack, name: stack });
     records.set(appRecords.key(stack, app), { ...from.app, stack, name: app, uid: app, versionIds: undefined });
     records.set(versionRecords.key(stack, app, 1), { ...from.version, ...owner });
     records.set(appAddressRecords.key(stack, app), { ...from.allocation, ...owner, address: appAddress });

@@ -196,6 +196,7 @@ it('plans a stack that must displace, and displaces nothing for a preview', () =
     await deployed(mesh, 1, sized('filler', 'batch', 2, 512));
     const { catalog } = mesh.host(1).services;
     const value = {
+      id: 'shop-pr-1',
       name: 'shop-pr-1',
       createdAt: new Date(mesh.clock.nowMs()).toISOString(),
       preview: { parent: 'shop', number: 1 },

@@ -5,7 +5,7 @@ import { evictionRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
 import { CatalogMember, hostIdOf } from '../../../framework/catalog-member.ts';
 
-const stack = { name: 'team', createdAt: '2030-01-01T00:00:00Z' };
+const stack = { id: 'team', name: 'team', createdAt: '2030-01-01T00:00:00Z' };
 
 describe('LocalCatalog', () => {
   it('reads back what was written, with a new revision after each write', async () => {
@@ -29,7 +29,7 @@ describe('LocalCatalog', () => {
     {
       name: 'a value that belongs under another key',
       key: stackRecords.key('team'),
-      value: { ...stack, name: 'other' },
+      value: { ...stack, id: 'other', name: 'other' },
     },
     {
       name: 'a value of a record kind that this version does not know',

@@ -37,7 +37,7 @@ function world(away: readonly string[] = [], aheadMs = 0, ownFailure?: ShoalErro
   const abort = new AbortController();
   const replicator = replicatorOf(self);
   others.forEach(replicatorOf);
-  const stack = { name: 'team', createdAt: 'now' };
+  const stack = { id: 'team', name: 'team', createdAt: 'now' };
   const commit = (options?: CommitOptions) =>
     replicator.commit(self.catalog.draft([{ key: stackRecords.key('team'), value: stack }]), options);
   const holders = () =>

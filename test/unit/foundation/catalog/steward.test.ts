@@ -90,7 +90,7 @@ describe('Steward', () => {
   it('uses the records that the forwarding member sent', async () => {
     const { run } = world();
     const asking = new CatalogMember('asking');
-    await asking.put(stackRecords.key('team'), { name: 'team', createdAt: 'now' });
+    await asking.put(stackRecords.key('team'), { id: 'team', name: 'team', createdAt: 'now' });
     const known = [asking.catalog.record(stackRecords.key('team'))].flatMap((record) => record ?? []);
     await expect(run(deploy)).rejects.toMatchObject({ code: 'not-found' });
     await expect(run(deploy, { known })).resolves.toMatchObject({ result: { body: { kind: 'deploy' } } });

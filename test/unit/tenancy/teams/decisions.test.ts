@@ -168,7 +168,7 @@ describe("a developer's command", () => {
     const world = twoTeams();
     world.do(route({}));
     const stolen = { host: 'blue.example.com', path: '/login', targetPort: 80 };
-    const id = routeIdOf(web, stolen);
+    const id = routeIdOf(world, web, stolen);
     world.apply(
       (world as CatalogView).list(routeRecords.prefix(stack)).flatMap(({ key, value }) =>
         value.protocol === 'http'

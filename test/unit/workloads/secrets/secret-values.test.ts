@@ -23,6 +23,7 @@ function member(
   const values = new SecretValues({
     calls: callsOver({ hostId: hostId as HostId, call: async () => new Uint8Array(), ...transport }),
     catalog: {
+      get: (_key) => undefined,
       list: (prefix) => world.list(prefix).map((record) => ({ ...record, revision: '' })),
       record: (key) => (hasTombstones ? { key, deleted: true } : undefined),
     } as SecretValuesDeps['catalog'],

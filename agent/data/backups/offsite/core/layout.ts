@@ -1,3 +1,5 @@
+import type { StackId } from '../../../../foundation/catalog/core/stack-id.ts';
+
 /** The paths inside a repository. Users rely on them when they run restic themselves, so they never change. */
 export const paths = {
   manifest: '/manifest.json',
@@ -5,7 +7,7 @@ export const paths = {
   images: '/images.blobs',
   /** A small file that shows whether a target can be written to. */
   probe: '/probe',
-  volume: (stack: string, name: string) => `/volumes/${stack}/${name}`,
+  volume: (stackId: StackId, name: string) => `/volumes/${stackId}/${name}`,
   hostPath: (hostName: string, path: string) => `/hosts/${hostName}${path}`,
 } as const;
 

@@ -2,6 +2,7 @@ import type { WorkerAssignment } from '../../../../../protocol/schemas/foundatio
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { ownerRecords, teamRecords } from '../../../../foundation/access/records.ts';
+import { stackIdOf } from '../../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { mayRunOn } from '../../../../foundation/hosts/core/worker-rules.ts';
 import { grantRecords } from '../../../../tenancy/teams/records.ts';
@@ -82,6 +83,6 @@ const secretsOf = (catalog: CatalogView, version: Version, endAt: string | undef
       value,
       seal: (reencrypt) => ({
         ...value,
-        encrypted: reencrypt(value.encrypted, secretPurposeOf(value.stack, value.name)),
+        encrypted: reencrypt(value.encrypted, secretPurposeOf(stackIdOf(catalog, value.stack), value.name)),
       }),
     }));

@@ -7,6 +7,7 @@ import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volum
 import { taskRecords } from '../../../../data/backups/offsite/records.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { allowListRecords } from '../../../../foundation/access/records.ts';
+import { stackIdOf } from '../../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../../foundation/catalog/records.ts';
 import { fullMembersOf } from '../../../../foundation/hosts/core/worker-rules.ts';
@@ -68,7 +69,7 @@ function settingsOf(catalog: CatalogView, volume: VolumeRecord | undefined): Vie
   if (options === undefined) return [record];
   const seal: ViewRecord['seal'] = (reencrypt) => ({
     ...volume,
-    plugin: { ...plugin, encryptedOptions: reencrypt(options, optionsPurposeOf(stack, name)) },
+    plugin: { ...plugin, encryptedOptions: reencrypt(options, optionsPurposeOf(stackIdOf(catalog, stack), name)) },
   });
   return [{ ...record, seal }];
 }

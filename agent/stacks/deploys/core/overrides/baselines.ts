@@ -35,7 +35,7 @@ export function quotaChanges(view: CatalogView, stack: string, spec: StoredSpec)
  */
 export function baselineOf(view: CatalogView, scope: Scope, app: StackApp, isChosen: (put: Put) => boolean): Baseline {
   const spec = storedSpecOf(view, scope, app);
-  const routes = wantedRoutes(scope.stack, app).flatMap((wanted) => {
+  const routes = wantedRoutes(view, scope.stack, app).flatMap((wanted) => {
     const choices = choicesOf(wanted);
     // A port shares its first choice with a route of `x-shoal`, and names share their free ports.
     const chosen = wanted.first?.host ? choices.find(isChosen) : choices.findLast(isChosen);
