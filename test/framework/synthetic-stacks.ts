@@ -11,6 +11,7 @@ export const stackOperationId = operationIdOf(2);
 export function addSampleStack(mesh: FakePlatform): void {
   const createdAt = new Date(Date.now() - 3_600_000).toISOString();
   mesh.allStacks.push({
+    id: 'shop',
     name: 'shop',
     status: 'degraded',
     createdAt,
