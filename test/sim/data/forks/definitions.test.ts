@@ -32,7 +32,7 @@ secrets: { mail: { file: mail.txt }, root: { file: root.txt }, outside: { extern
     'mail.txt': 'live-mail\n',
     'root.txt': 'opens-root\n',
   };
-  await cli('app stack create keys');
+  await cli('stack set keys');
   await cli('secret set keys/outside', { input: 'live-outside' });
   await cli('stack deploy keys', { files });
   await cli('deploy keys/web --from latest -e HAND_SECRET=live-hand');

@@ -3,7 +3,7 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { databaseImages } from '../../../framework/linked-containers.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { linksOn } from '../../data/links/link-scenario.ts';
-import { deployed, deployOf, onEngines, onMesh } from '../../framework/agent-scenario.ts';
+import { deployed, deployOf, keptBy, onEngines, onMesh } from '../../framework/agent-scenario.ts';
 import { context, stackOn } from './stack-scenario.ts';
 
 const options = { hosts: 3, latencyMs: 2, localImages: databaseImages, memoryBytes: 2 ** 33 };
@@ -44,6 +44,16 @@ describe('a stack without a source', () => {
       expect(shown(mesh)).toBeUndefined();
     }));
 });
+
+it('says that a removed stack stays for the host of a data path, until its volumes are removed too', () =>
+  onMesh(options, async (mesh) => {
+    const web = { name: 'web', spec: { image: 'test:1', binds: ['/srv/web:/data'] }, dataPaths: ['/srv/web'] };
+    const { stacks } = mesh.host(1).platform;
+    await deployed(mesh, 1, await mesh.settle(stacks.deployCommand('shop', { document: { apps: [web] } }, context)));
+    expect(await keptBy(mesh, 1, 'shop')).toContain('/srv/web');
+    await deployed(mesh, 1, remove({ volumes: true }));
+    expect(shown(mesh)).toBeUndefined();
+  }));
 
 describe('what the source of a stack did not create', () => {
   const withOthers = (play: (mesh: MemoryMesh) => Promise<void>) => () =>

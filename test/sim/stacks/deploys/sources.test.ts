@@ -161,7 +161,7 @@ it("does not let a stored source take a client's variables or files", async () =
   expect(envOf('greedy')).toEqual({ STOLEN: '' });
   writeFileSync(join(folder, 'id_rsa'), 'mine');
   await cli('stack env set greedy FILE=../id_rsa --no-deploy');
-  expect(await fails('up greedy', { files })).toContain('outside the project');
+  expect(await fails('up greedy', { files })).toContain('outside its directory');
   await cli('up greedy -e FILE=../id_rsa', { files });
 });
 

@@ -84,7 +84,7 @@ it('keeps the last snapshot with data, and deletes the automatic ones when the s
       ['web', 2, 'emptied'],
       ['web', 4, undefined],
     ]);
-    await mesh.until('the expiry', () => shop.via.platform.stacks.get('shop') === undefined, 120_000);
+    await mesh.until('the expiry', () => shop.via.platform.stacks.get('shop')?.item.status === 'empty', 120_000);
     await mesh.advance(500);
     expect([shop.list().length, shop.members().length]).toEqual([1, 2]);
   }));
