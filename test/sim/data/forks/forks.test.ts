@@ -167,7 +167,7 @@ describe('a fork that cannot be finished', () => {
         command,
         sender,
       ) {
-        if (command.kind === 'database.delete')
+        if (command.kind === 'stack-snapshot.delete')
           return Promise.reject(new ShoalError('conflict', verbatim('It is busy.')));
         return run.call(this, command, sender);
       });

@@ -2,6 +2,7 @@ import Value from 'typebox/value';
 import { it, onTestFinished } from 'vitest';
 import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import type { AnyRecordKind, KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
+import { activeFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { hashHex } from '../../../../agent/foundation/lib/core/hash.ts';
 import { newCatalog } from '../../../../agent/foundation/mesh/core/records/catalog.ts';
 import { draft } from '../../../../agent/foundation/mesh/core/records/draft.ts';
@@ -51,10 +52,12 @@ function valuesOf(mesh: MemoryMesh, kind: AnyRecordKind) {
   return { key, wrong, original: mesh.host(1).services.catalog.record(key)?.value };
 }
 
+// An agent is meant to refuse to start in a mesh that uses a feature which it lacks.
+const harmless = recordKinds.filter((kind) => kind !== activeFeatureRecords);
 // The kinds of a batch are far apart in the list, so that a broken record rarely hides another.
-const batchCount = Math.ceil(recordKinds.length / KINDS_PER_MESH);
+const batchCount = Math.ceil(harmless.length / KINDS_PER_MESH);
 const batches = Array.from({ length: batchCount }, (_, batch) =>
-  recordKinds.filter((_, index) => index % batchCount === batch),
+  harmless.filter((_, index) => index % batchCount === batch),
 );
 
 it.each(batches.map((kinds) => [kinds.map(({ name }) => name).join(', '), kinds] as const))(

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { onEngines } from '../../framework/agent-scenario.ts';
 import { stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { onlyReplica } from '../volumes/scenario.ts';
 import { type Shop, services, take, withShop } from './stack-scenario.ts';
@@ -58,7 +59,7 @@ it.for(['snapshot', 'command'] as const)(
       };
       await mesh.until('the wait', () => step()?.detail?.startsWith('waiting to take a snapshot') === true);
       await mesh.until(moment, () =>
-        moment === 'snapshot' ? shop.list().length > 0 : step()?.operationId !== undefined,
+        moment === 'snapshot' ? shop.list().length > 0 : onEngines(mesh, 'web-release-command').length > 0,
       );
       mesh.kill(steward.number);
       await mesh.restart(steward.number);
