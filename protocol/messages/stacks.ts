@@ -1,6 +1,9 @@
 /** Messages of the stacks module. */
 export const stacks = {
   'stacks.not-found': 'Stack "{stack}" does not exist. List the stacks with: shoal stack ls',
+  'stacks.no-source': 'Stack "{stack}" is not deployed from a source. To give it one, run: shoal stack deploy {stack}',
+  'stacks.removed-whole':
+    'Stack "{stack}" is a fork or a preview, so nothing in it can be kept. To remove all of it, run: shoal stack rm {stack}',
   'stacks.has-others':
     'Stack "{stack}" has apps or databases that its source did not create: {names}. To review and remove them, run: shoal stack rm {stack}',
   'stacks.keeps-pins': 'Stack "{stack}" remembers which hosts hold its data paths: {paths}.',

@@ -13,7 +13,6 @@ import { deployStateOf, forkOf, hasSettings, previewParentOf } from '../../workl
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { AppChanges, ChangeSet } from './core/change-set.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
-import { othersOf } from './core/others.ts';
 import { releaseCommandJobsOf } from './core/release-command-jobs.ts';
 import { finishWrites } from './core/stacks.ts';
 import { addRoutes, deployApp, lateRoutesOf, stopRuns } from './deploy-app.ts';
@@ -123,8 +122,8 @@ async function removeStep(run: Execution, name: string, commands: readonly Comma
   await (failure ? fail(run, false, failure, name) : run.updateStep(name, { state: 'done' }));
 }
 
-/** Removes the links, databases and secrets that the stack's source did not create. Call it when the apps are gone. */
-async function removeOthers(run: Execution): Promise<void> {
+/** Removes the links, databases, secrets and volumes that the stack's source did not create. Call it when the apps are gone. */
+async function removeOthers(run: Execution, others: NonNullable<StackOperationRecord['removesOthers']>): Promise<void> {
   const { deps, stack } = run;
   const volumes = run.operation.volumesSince !== undefined;
   for (const { app, env, database } of storedLinksOf(deps.records, stack))
@@ -134,10 +133,8 @@ async function removeOthers(run: Execution): Promise<void> {
       removeStep(run, name, [{ kind: 'database.delete', stack, database: name, volumes }]),
     ),
   );
-  for (const { kind, name } of othersOf(deps.records, stack)) {
-    if (kind === 'secret') await run.deleteIfUnused(name, { kind: 'secret.delete', stack, secret: name });
-    if (kind === 'volume' && volumes) await deleteVolume(run, name);
-  }
+  for (const secret of others.secrets) await run.deleteIfUnused(secret, { kind: 'secret.delete', stack, secret });
+  for (const volume of others.volumes) await deleteVolume(run, volume);
 }
 
 async function deleteVolume(run: Execution, volume: string): Promise<void> {
@@ -183,7 +180,7 @@ async function removeStack(run: Execution, forks: ForkSteps): Promise<void> {
     if (failure !== undefined) await fail(run, false, failure);
     return finish(run);
   }
-  if (run.operation.removesOthers) await removeOthers(run);
+  if (run.operation.removesOthers) await removeOthers(run, run.operation.removesOthers);
   await deleteObjects(run, { networks: [], secrets: [] });
   for (const { name: volume, createdAt } of volumesOf(deps.records, stack, inventoryOf(deps.records, stack)))
     if (volumesSince !== undefined && createdAt >= volumesSince) await deleteVolume(run, volume);

@@ -16,7 +16,7 @@ import { isGone, isReachable } from '../../foundation/hosts/core/placed-containe
 import { routeRecords } from '../../traffic/ingress/records.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { modeOf } from '../../workloads/apps/core/modes.ts';
-import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
+import { deployStateOf, withoutDeploys } from '../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { union } from './core/inventory.ts';
@@ -58,7 +58,8 @@ export function dependenciesOf(deps: StacksDeps, name: string): Dependencies {
   }
 }
 
-export function presentStack(deps: StacksDeps, { deploys, ...fields }: StackRecord): Stack {
+export function presentStack(deps: StacksDeps, record: StackRecord): Stack {
+  const [{ deploys }, fields] = [record, withoutDeploys(record)];
   const { records, view, platform } = deps;
   const stack = fields.name;
   const dependencies = dependenciesOf(deps, stack);

@@ -8,11 +8,13 @@ import type { Result, Watch } from '../../foundation/lib/controllers/controller.
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
-import { runningOperationOf, settleConflict, timeToLiveMs } from './core/stacks.ts';
+import { settleConflict } from './core/conflicts.ts';
+import { runningOperationOf, timeToLiveMs } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { Execution, Interrupted } from './execution.ts';
 import { forkSteps } from './extension-points.ts';
 import { performPhase } from './phases.ts';
+import { chunkRecords } from './records.ts';
 
 const RETRY_MS = 1_000;
 
@@ -30,6 +32,9 @@ export function defineStackControllers(deps: StacksDeps): void {
     catalog.onChange((keys) => {
       for (const key of keys) if (key.startsWith(lost)) onChange(() => key.slice(lost.length).split('/', 1));
     });
+  const deletedContent = watchRecords(catalog, [chunkRecords], (key) =>
+    catalog.record(key)?.deleted ? key.split('/').slice(1, 2) : [],
+  );
   const onSteward = { stewardKey: stackRecords.key, requires: ['synced', 'connected'], debounceMs: 10 } as const;
   hostChanges.liveness.on(() => {
     for (const [operation, execution] of executions) if (!mayPerform(deps, operation)) execution.interrupt();
@@ -66,7 +71,7 @@ export function defineStackControllers(deps: StacksDeps): void {
   controllers.define({
     ...onSteward,
     name: 'stack-cleanup',
-    watches: [stacks, conflicts, runningOperations.watch(isStackOperation, unlessExecuting)],
+    watches: [stacks, conflicts, deletedContent, runningOperations.watch(isStackOperation, unlessExecuting)],
     keys: () => [...temporary.terms(), ...busy(), ...catalog.list(lost).map(({ value }) => value.name)],
     reconcile: (name, signal) => cleanUp(deps, name, signal),
   });
@@ -84,7 +89,8 @@ export const mayPerform = (deps: Pick<StacksDeps, 'view'>, { createdAt }: { read
 async function cleanUp(deps: StacksDeps, stack: string, signal: AbortSignal): Promise<Result> {
   const { records, runner, steward, clock } = deps;
   const key = stackRecords.key(stack);
-  const settling = () => settleConflict(records, stack, clock.nowMs());
+  const settling = () =>
+    settleConflict(records, stack, (chunk) => deps.catalog.record(chunk)?.deleted === true, clock.nowMs());
   if (settling().length > 0) {
     await steward.change(key, settling);
     return { requeueAfterMs: 0 };

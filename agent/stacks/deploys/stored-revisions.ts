@@ -3,7 +3,7 @@ import { extrasOf, mapExtras } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { withoutUndefined } from '../../../protocol/setting-reader.ts';
-import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
+import { deployStateOf, noDeploysOf } from '../../workloads/apps/core/stacks.ts';
 import { declaredDocumentOf, type PinnedApp } from './core/change-set.ts';
 import { extraImagesOf } from './core/overrides/merge-app.ts';
 import type { StacksDeps } from './deps.ts';
@@ -14,7 +14,7 @@ import { readChanges } from './stored-changes.ts';
 /** @throws ShoalError not-found */
 export function existingStack({ records }: StacksDeps, stack: string) {
   const record = deployStateOf(records, stack);
-  if (record === undefined || record.isRemoved) throw new ShoalError('not-found', msg('stacks.not-found', { stack }));
+  if (record === undefined || record.isRemoved) throw new ShoalError('not-found', noDeploysOf(records, stack));
   return record;
 }
 

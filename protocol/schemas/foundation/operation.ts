@@ -400,8 +400,8 @@ export const StackOperationRecord = Type.Object({
   digest: Type.Optional(Type.String({ maxLength: 64 })),
   /** `stack-remove` only: the volumes that were created since this time are deleted too. */
   volumesSince: Type.Optional(Timestamp),
-  /** Removals only: true if it also removes what the stack's source did not create. */
-  removesOthers: Type.Optional(Type.Literal(true)),
+  /** Present if a removal includes what the stack's source did not create. Such apps and databases are among its `apps`. */
+  removesOthers: Type.Optional(Type.Object({ secrets: Type.Array(Type.String()), volumes: Type.Array(Type.String()) })),
   /** Why the stack still exists after its removal, such as for its volumes. */
   kept: Type.Optional(detailOf(512)),
 });

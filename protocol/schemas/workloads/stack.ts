@@ -99,6 +99,8 @@ export const StackRecord = Type.Object({
   ...stackFields,
   /** Absent if the stack has no source, because its apps were deployed one by one. */
   deploys: Type.Optional(DeployState),
+  /** When the settings and `deploys` last changed. After a partition, the later of each wins. Neither ever decreases. */
+  changed: Type.Optional(Type.Partial(Type.Object({ settingsMs: Type.Integer(), deploysMs: Type.Integer() }))),
 });
 export type StackRecord = Type.Static<typeof StackRecord>;
 

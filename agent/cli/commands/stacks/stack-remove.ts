@@ -1,6 +1,8 @@
 import type { Command } from 'commander';
+import { exitCodes } from '../../../../protocol/errors.ts';
 import type { Stack, StackPart } from '../../../../protocol/schemas/stacks/stack.ts';
 import { isDeployedFromSource, othersToConfirm } from '../../../../protocol/stack-parts.ts';
+import { CliError } from '../../cli-error.ts';
 import { type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
@@ -38,6 +40,7 @@ async function removeStack(session: Session, flags: RemoveFlags, args: readonly 
   const others = found === undefined || sourceOnly ? [] : othersToConfirm(found, volumes === true);
   const losses = [...(await lossesOf(session, flags, stack, found)), ...othersLines(found, others)];
   if (losses.length > 0 || flags.confirm !== undefined) await confirm(session, flags, stack, losses.join('\n'));
+  if (others.length > 0) await checkNothingAdded(session, stack, others, volumes === true);
   const links = isCopy ? [] : await fetchLinks(session, stack);
   // Without a choice, the API refuses if an app was added since the list above.
   const choice = others.length > 0 ? 'remove' : sourceOnly ? 'keep' : undefined;
@@ -54,6 +57,25 @@ async function removeStack(session: Session, flags: RemoveFlags, args: readonly 
     session.info(
       `its stored variables are deleted, and any volumes are kept; to delete those: shoal stack rm ${stack} --volumes`,
     );
+}
+
+/** A question can stay open for a long time. @throws CliError if the removal would now delete more than it has listed */
+async function checkNothingAdded(
+  session: Session,
+  stack: string,
+  listed: readonly StackPart[],
+  volumes: boolean,
+): Promise<void> {
+  const now = await (await session.api()).call('getStack', { params: { stack } });
+  const added = othersToConfirm(now, volumes).find(
+    (part) => !listed.some(({ kind, name }) => kind === part.kind && name === part.name),
+  );
+  if (added === undefined) return;
+  throw new CliError(
+    exitCodes.conflict,
+    `the ${added.kind} ${stack}/${added.name} was added meanwhile; nothing was changed`,
+    { next: 'run the command again' },
+  );
 }
 
 /** Lists the data that a removal deletes, as sentences. */

@@ -30,6 +30,7 @@ import { networkRecords } from '../../../traffic/network/records.ts';
 import {
   deployStateOf,
   inheritedSettingsOf,
+  markChanged,
   previewParentOf,
   putStack,
   readStack,
@@ -115,7 +116,11 @@ function obstaclesOf(view: CatalogView, stack: string, limit: ForkLimit): string
   ];
 }
 
-export function setLimits({ stack, lift = [], apply = [] }: CommandOf<'fork.set-limits'>, view: CatalogView): Verdict {
+export function setLimits(
+  { stack, lift = [], apply = [] }: CommandOf<'fork.set-limits'>,
+  view: CatalogView,
+  { nowMs }: DecideContext,
+): Verdict {
   const record = readStack(view, stack);
   if (record?.fork === undefined) return refuse('not-found', msg('forks.not-a-fork', { stack }));
   const before = record.fork.limits;
@@ -130,5 +135,5 @@ export function setLimits({ stack, lift = [], apply = [] }: CommandOf<'fork.set-
     (limit) => apply.includes(limit) || (before.includes(limit) && !lift.includes(limit)),
   );
   const fork = { ...record.fork, limits };
-  return accept(fork, { key: stackRecords.key(stack), value: { ...record, fork } });
+  return accept(fork, { key: stackRecords.key(stack), value: markChanged({ ...record, fork }, 'settingsMs', nowMs) });
 }

@@ -73,7 +73,9 @@ export function refuseOthers(
     );
   }
   // Everything in a fork or a preview is removed with it.
-  if (others === 'keep' || isExpiry || fork || preview) return undefined;
+  if (fork || preview)
+    return others === 'keep' ? refuse('conflict', msg('stacks.removed-whole', { stack })) : undefined;
+  if (others === 'keep' || isExpiry) return undefined;
   const names = otherWorkloadsOf(view, stack)
     .filter((name) => readApp(view, stack, name))
     .slice(0, NAMES_LISTED_MAX);

@@ -3,7 +3,6 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { isStackOperation, type StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { DeployState } from '../../../../protocol/schemas/workloads/stack.ts';
-import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';
 import {
   accept,
   type CatalogView,
@@ -25,16 +24,16 @@ import {
 import {
   deployStateOf,
   forkOf,
+  markChanged,
   newStack,
   readStack,
   refuseNewStack,
-  withoutDeploys,
 } from '../../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { gitStackRecords } from '../git-records.ts';
 import { chunkRecords, settingsRecords } from '../records.ts';
 import { inventoryOf, remainingOf, union } from './inventory.ts';
-import { otherWorkloadsOf, refuseOthers } from './others.ts';
+import { othersOf, otherWorkloadsOf, refuseOthers } from './others.ts';
 import { generatedKeyOf, startPush } from './push-states.ts';
 import { releaseCommandJobsOf } from './release-command-jobs.ts';
 
@@ -45,16 +44,17 @@ const EPOCH = timestamp({ nowMs: 0 });
 export const runningOperationOf = (view: CatalogView, stack: string): StackOperationRecord | undefined =>
   ifRunning(view, deployStateOf(view, stack));
 
-function ifRunning(view: CatalogView, state: DeployState | undefined): StackOperationRecord | undefined {
+/** Returns the latest operation of a deploy state, if it is running. */
+export function ifRunning(view: CatalogView, state: DeployState | undefined): StackOperationRecord | undefined {
   const operation = state && view.get(operationRecords.key(state.operationId));
   return operation?.state === 'running' && isStackOperation(operation) ? operation : undefined;
 }
 
 /** Returns the write that replaces a stack's deploy state, and creates the stack if needed. */
-export const deployStateWrite = (view: CatalogView, stack: string, deploys: DeployState): Write => ({
-  key: stackRecords.key(stack),
-  value: { ...(readStack(view, stack) ?? newStack(view, stack, deploys.createdAt)), deploys },
-});
+export function deployStateWrite(view: CatalogView, stack: string, deploys: DeployState, nowMs?: number): Write {
+  const record = readStack(view, stack) ?? newStack(view, stack, deploys.createdAt);
+  return { key: stackRecords.key(stack), value: markChanged({ ...record, deploys }, 'deploysMs', nowMs) };
+}
 
 function newOperation(
   fields: Pick<StackOperationRecord, 'kind' | 'stack' | 'phase' | 'digest' | 'volumesSince' | 'removesOthers'>,
@@ -124,7 +124,7 @@ export function deployStack(
   return accepted(operation, [
     ...chunks,
     ...pushed,
-    deployStateWrite(view, stack, deployState),
+    deployStateWrite(view, stack, deployState, context.nowMs),
     operationWrite(operation),
   ]);
 }
@@ -148,13 +148,19 @@ export function deleteStack(command: CommandOf<'stack.delete'>, view: CatalogVie
     return refuse('conflict', msg('stacks.changed', { stack }));
   const refused = refuseOthers(view, command);
   if (refused !== undefined) return refused;
-  const volumesSince = isExpiry ? before?.temporarySince : volumes ? EPOCH : undefined;
-  const removesOthers = command.others === 'remove' || undefined;
+  const volumesSince = forkOf(view, stack) ? EPOCH : isExpiry ? before?.temporarySince : volumes ? EPOCH : undefined;
+  // The removal deletes only what exists now, because that is what its user has seen.
+  const others = (kind: 'secret' | 'volume') =>
+    othersOf(view, stack).flatMap((part) => (part.kind === kind ? part.name : []));
+  const removesOthers = command.others === 'remove' && {
+    secrets: others('secret'),
+    volumes: volumes ? others('volume') : [],
+  };
   const running = runningOperationOf(view, stack);
   if (
     running?.kind === 'stack-remove' &&
     running.volumesSince === volumesSince &&
-    running.removesOthers === removesOthers
+    (running.removesOthers !== undefined) === (command.others === 'remove')
   )
     return accepted(running, []);
   const own = inventoryOf(view, stack);
@@ -182,13 +188,18 @@ export function deleteStack(command: CommandOf<'stack.delete'>, view: CatalogVie
   }: Partial<DeployState> = before ?? {};
   const inventory = { ...own, secrets: union(own.secrets, [generatedKeyOf(git)?.secret ?? []].flat()) };
   return accepted(operation, [
-    deployStateWrite(view, stack, {
-      revisions: [],
-      createdAt: operation.createdAt,
-      ...kept,
-      inventory,
-      operationId: operation.id,
-    }),
+    deployStateWrite(
+      view,
+      stack,
+      {
+        revisions: [],
+        createdAt: operation.createdAt,
+        ...kept,
+        inventory,
+        operationId: operation.id,
+      },
+      context.nowMs,
+    ),
     operationWrite(operation),
     ...(running ? [superseding(running, context.nowMs)] : []),
     ...(saved ? [{ key: settingsRecords.key(stack), value: undefined }] : []),
@@ -197,36 +208,8 @@ export function deleteStack(command: CommandOf<'stack.delete'>, view: CatalogVie
 }
 
 /** Returns the write that ends an operation because another one on its stack has replaced it. */
-const superseding = (running: StackOperationRecord, nowMs: number): Write =>
+export const superseding = (running: StackOperationRecord, nowMs: number): Write =>
   supersedeOperation(running, msg('stacks.superseded'), nowMs);
-
-/** Orders the states of one stack: by their latest operation, and then by whether it has become a revision. */
-const progressOf = (state: DeployState | undefined): string =>
-  state === undefined
-    ? ''
-    : `${state.operationId} ${Number(state.revisions.at(-1)?.operationId === state.operationId)}`;
-
-/**
- * Returns the next writes that settle a conflict over a stack's record. A deploy that lost to an older state, such as one that
- * only changed the description, is put back while its content exists. Any other operation that lost is ended.
- */
-export function settleConflict(view: CatalogView, stack: string, nowMs: number): Write[] {
-  const current = deployStateOf(view, stack);
-  for (const {
-    value: { deploys: lost },
-  } of view.list(historyOf(stackRecords.key(stack)))) {
-    if (lost === undefined) continue;
-    const hasContent = view.list(chunkRecords.prefix(stack, lost.operationId)).length > 0;
-    const isAhead = hasContent && readStack(view, stack) && progressOf(lost) > progressOf(current);
-    const orphan = lost.operationId === current?.operationId ? undefined : ifRunning(view, isAhead ? current : lost);
-    const writes = [
-      ...(isAhead ? [deployStateWrite(view, stack, lost)] : []),
-      ...(orphan ? [superseding(orphan, nowMs)] : []),
-    ];
-    if (writes.length > 0) return writes;
-  }
-  return [];
-}
 
 /** Returns the time until a stack expires, or NaN if it never does. Steps of the clock since its last operation do not count. */
 export const timeToLiveMs = (view: CatalogView, stack: DeployState, nowSinceMs: (start: string) => number): number =>
@@ -305,9 +288,10 @@ export function finishWrites(
   // The next deploy must tell what a failure has left behind from overrides.
   if (problem !== undefined && !isRemoved) needed.push(operationId);
   const unneeded = view.list(chunkRecords.prefix(stack)).filter(({ key }) => needed.every((id) => !key.includes(id)));
-  const remaining = isEmpty ? undefined : withoutDeploys(record);
+  const { deploys: _, ...rest } = markChanged(record, 'deploysMs');
+  const remaining = isEmpty ? undefined : rest;
   return [
-    { key: stackRecords.key(stack), value: isRemoved && !hasData ? remaining : { ...record, deploys: next } },
+    { key: stackRecords.key(stack), value: isRemoved && !hasData ? remaining : { ...rest, deploys: next } },
     operationWrite(endOperation(operation, problem, nowMs)),
     ...(isApplied ? [{ key: settingsRecords.key(stack), value: undefined }] : []),
     ...unneeded.map(({ key }) => ({ key, value: undefined })),

@@ -6,7 +6,7 @@ import type { Promotion } from '../../../../protocol/schemas/stacks/stack-source
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
+import { deployStateOf, noDeploysOf } from '../../../workloads/apps/core/stacks.ts';
 import { declaredDocumentOf } from '../core/change-set.ts';
 import { notice } from '../core/draft.ts';
 import { containerImagesOf } from '../core/image-pins.ts';
@@ -25,8 +25,7 @@ const isRollingOut = ({ records }: StacksDeps, stack: string, app: string): bool
 /** Reads what a promotion takes. Without a revision number, the images are those that run, because those were tested. */
 export function readOrigin(deps: StacksDeps, { from, revision: wanted, fingerprint: planned }: Promotion) {
   const stack = deployStateOf(deps.records, from);
-  if (stack === undefined || stack.isRemoved)
-    throw new ShoalError('not-found', msg('stacks.not-found', { stack: from }));
+  if (stack === undefined || stack.isRemoved) throw new ShoalError('not-found', noDeploysOf(deps.records, from));
   const isUnsettled =
     stack.isIncomplete ||
     runningOperationOf(deps.records, from) ||

@@ -19,7 +19,7 @@ import { StackDocument, type StackNotice } from '../../../../protocol/schemas/st
 import type { StackExport, StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
-import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
+import { deployStateOf, noDeploysOf } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import type { ChangeSet, StoredSource } from '../core/change-set.ts';
 import { notice } from '../core/draft.ts';
@@ -114,7 +114,7 @@ export class StackLoader {
   export(level: 'names' | 'files' | 'values'): StackExport {
     const { stored, stack } = this;
     if (this.changes === undefined && this.saved.id === undefined)
-      throw new ShoalError('not-found', msg('stacks.not-found', { stack }));
+      throw new ShoalError('not-found', noDeploysOf(this.deps.records, stack));
     const contents = stored.variables
       .flatMap(({ isSecret, value = '', fileValue = '' }) => (isSecret ? [value, fileValue] : []))
       .filter(({ length }) => length >= SECRET_LENGTH_MIN);

@@ -1,7 +1,7 @@
 import type { ForkLimit } from '../../../../protocol/fork-limits.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { DEFAULT_RESERVATION_BYTES } from '../../../../protocol/memory.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { ForkOrigin } from '../../../../protocol/schemas/data/fork-origin.ts';
 import type { DeployState, StackDefaults, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
@@ -24,7 +24,13 @@ export const deployStateOf = (view: Pick<CatalogView, 'get'>, stack: string): De
   view.get(stackRecords.key(stack))?.deploys;
 
 /** Returns a stack's record as it is without a source. */
-export const withoutDeploys = ({ deploys: _, ...stack }: StackRecord): StackRecord => stack;
+export const withoutDeploys = ({ deploys: _, changed: __, ...stack }: StackRecord): StackRecord => stack;
+
+/** Records that one half of a stack's record has changed. Without a time, the change directly follows the previous one. */
+export const markChanged = (stack: StackRecord, half: 'settingsMs' | 'deploysMs', nowMs = 0): StackRecord => ({
+  ...stack,
+  changed: { ...stack.changed, [half]: Math.max(Math.floor(nowMs), (stack.changed?.[half] ?? 0) + 1) },
+});
 
 /** Checks whether a user has given a stack a description or defaults. */
 export function hasSettings(view: CatalogView, name: string): boolean {
@@ -59,6 +65,10 @@ export const noSuchStack = (name: string): Refused =>
   refuse('not-found', msg('apps.stack-not-found-create', { stack: name }), [
     { pointer: '/stack', detail: msg('apps.field-no-stack', { stack: name }) },
   ]);
+
+/** Says why a stack has no deploys to work on. */
+export const noDeploysOf = (view: CatalogView, stack: string): Message =>
+  msg(readStack(view, stack) ? 'stacks.no-source' : 'stacks.not-found', { stack });
 
 export const newStack = (view: CatalogView, name: string, createdAt: string): StackRecord => ({
   id: stackIdOf(view, name),
@@ -97,7 +107,12 @@ export function putStack(command: CommandOf<'stack.put'>, view: CatalogView, con
       },
     ]);
   }
-  return { ok: true, writes: [{ key, value: stack }], body: withoutDeploys(stack), primaryKey: key };
+  // A command that only makes sure of the stack must not outrank the settings of the other side of a partition.
+  const isEdit = [command.description, command.defaultMemoryBytes, command.defaultMemoryReservationBytes].some(
+    (each) => each !== undefined,
+  );
+  const value = isEdit ? markChanged(stack, 'settingsMs', context.nowMs) : stack;
+  return { ok: true, writes: [{ key, value }], body: withoutDeploys(stack), primaryKey: key };
 }
 
 /** Updates the mesh-wide defaults. Settings that the command omits keep their values. */

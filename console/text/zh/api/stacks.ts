@@ -1,5 +1,7 @@
 export const stacks = {
   'stacks.not-found': '堆栈“{stack}”不存在。查看堆栈：shoal stack ls',
+  'stacks.no-source': '堆栈“{stack}”不是从来源部署的。要为它指定来源，请运行：shoal stack deploy {stack}',
+  'stacks.removed-whole': '堆栈“{stack}”是分叉或预览，其中的内容无法保留。要全部删除，请运行：shoal stack rm {stack}',
   'stacks.has-others':
     '堆栈“{stack}”中有不是由其来源创建的应用或数据库：{names}。要查看并删除它们，请运行：shoal stack rm {stack}',
   'stacks.keeps-pins': '堆栈“{stack}”仍记录着其数据路径所在的主机：{paths}。',

@@ -102,6 +102,7 @@ networks: { proxy: { name: proxy } }`),
   await cli('stack deploy same');
   await check();
   expect(await fails('stack rm same')).toContain('deletes its databases and all its data');
+  expect(await fails('stack rm same --source-only --yes')).toContain('nothing in it can be kept');
   await cli('stack rm same --yes');
   expect([deployment('same'), deployment('live')?.replicas]).toEqual([undefined, 1]);
 });

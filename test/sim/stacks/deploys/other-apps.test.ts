@@ -3,7 +3,7 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { databaseImages } from '../../../framework/linked-containers.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { linksOn } from '../../data/links/link-scenario.ts';
-import { deployed, deployOf, keptBy, onEngines, onMesh } from '../../framework/agent-scenario.ts';
+import { begin, deployed, deployOf, keptBy, onEngines, onMesh } from '../../framework/agent-scenario.ts';
 import { context, stackOn } from './stack-scenario.ts';
 
 const options = { hosts: 3, latencyMs: 2, localImages: databaseImages, memoryBytes: 2 ** 33 };
@@ -22,6 +22,7 @@ describe('a stack without a source', () => {
         status: 'running',
         apps: [{ name: 'tool', isFromSource: false, ready: 1 }],
       });
+      await expect(stackOn(mesh).rollBack()).rejects.toThrow('is not deployed from a source');
       await expect(mesh.run(2, remove())).rejects.toThrow('its source did not create: tool');
       await deployed(mesh, 2, remove({ others: 'remove' }));
       expect(onEngines(mesh, 'tool')).toEqual([]);
@@ -88,6 +89,19 @@ describe('what the source of a stack did not create', () => {
   );
 
   it(
+    'stays if it was created after the removal began',
+    withOthers(async (mesh) => {
+      const id = await begin(mesh, 1, remove({ others: 'remove', volumes: true }));
+      await mesh.run(1, { kind: 'volume.create', stack: 'shop', volume: 'new' });
+      expect(await mesh.finished(1, id)).toMatchObject({
+        state: 'succeeded',
+        kept: { detail: expect.stringContaining('new') },
+      });
+      expect(shown(mesh)?.others).toEqual([{ kind: 'volume', name: 'new' }]);
+    }),
+  );
+
+  it(
     'is removed only on request, and its data only with the volumes',
     withOthers(async (mesh) => {
       await expect(mesh.run(3, remove({ volumes: true }))).rejects.toThrow('did not create: tool, db');
@@ -127,5 +141,44 @@ describe('a deploy on one side of a partition', () => {
       await mesh.advance(10_000);
       expect(shown(mesh)).toMatchObject({ status: 'empty', revisions: [] });
     }),
+  );
+});
+
+describe('after a partition', () => {
+  /** Deploys a stack with a time to live, and makes the first change with the majority and then the second on the cut-off host. */
+  const across = (first: (mesh: MemoryMesh) => Promise<unknown>, second: typeof first, check: typeof first) => () =>
+    onMesh(options, async (mesh) => {
+      await stackOn(mesh).up({ web: '' }, { ttlMs: 3_600_000 });
+      await mesh.advance(1_000);
+      mesh.partition([1, 2], [3]);
+      await mesh.advance(60_000);
+      await first(mesh);
+      await mesh.advance(1_000);
+      await second(mesh);
+      mesh.heal();
+      await mesh.advance(60_000);
+      await check(mesh);
+    });
+  const describeStack = (mesh: MemoryMesh) => mesh.run(3, { kind: 'stack.put', stack: 'shop', description: 'Ours' });
+  const keepForEver = (mesh: MemoryMesh) => stackOn(mesh).up({ web: '' }, { ttlMs: 0 });
+  const hasBoth = async (mesh: MemoryMesh) =>
+    expect([1, 2, 3].map((via) => [shown(mesh, via)?.description, shown(mesh, via)?.expiresAt])).toEqual(
+      Array(3).fill(['Ours', undefined]),
+    );
+
+  it('a later change of the settings has not brought back a time to live', across(keepForEver, describeStack, hasBoth));
+
+  it('a later deploy has not undone a change of the settings', across(describeStack, keepForEver, hasBoth));
+
+  it(
+    'a stack that was removed while its settings changed can be deployed again',
+    across(
+      (mesh) => deployed(mesh, 1, remove()),
+      describeStack,
+      async (mesh) => {
+        expect(shown(mesh)).toMatchObject({ status: 'empty', description: 'Ours', revisions: [] });
+        await stackOn(mesh).up({ web: '' });
+      },
+    ),
   );
 });

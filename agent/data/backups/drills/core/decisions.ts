@@ -15,7 +15,7 @@ import {
 import { hashHex } from '../../../../foundation/lib/core/hash.ts';
 import { compareText } from '../../../../foundation/lib/core/order.ts';
 import { fullNameOf } from '../../../../stacks/deploys/snapshots/core/stack-data.ts';
-import { deployStateOf } from '../../../../workloads/apps/core/stacks.ts';
+import { deployStateOf, noDeploysOf } from '../../../../workloads/apps/core/stacks.ts';
 import { backupOwnerOf } from '../../offsite/core/owners.ts';
 import type { SavedStack } from '../../stacks/core/saved-stack.ts';
 import { drillRecords, drillScheduleRecords } from '../records.ts';
@@ -62,14 +62,14 @@ export function queueWrites(
   return [added, ...dropped.map(({ number }) => ({ key: drillRecords.key(stack, number), value: undefined }))];
 }
 
-const refuseUnknown = (stack: string) => refuse('not-found', msg('stacks.not-found', { stack }));
+const refuseUnknown = (view: CatalogView, stack: string) => refuse('not-found', noDeploysOf(view, stack));
 
 export function startDrill(
   { kind: _, stack, ...request }: CommandOf<'drill.start'>,
   view: CatalogView,
   { nowMs }: DecideContext,
 ): Verdict {
-  if (!hasStack(view, stack)) return refuseUnknown(stack);
+  if (!hasStack(view, stack)) return refuseUnknown(view, stack);
   if (activeDrillOf(view, stack)) return refuse('in-progress', msg('drills.running', { stack }));
   const writes = queueWrites(view, stack, request, nowMs);
   return accept({}, ...writes);
@@ -105,7 +105,7 @@ export function setSchedule(
   context: DecideContext,
 ): Verdict {
   const { stack, schedule } = fields;
-  if (!hasStack(view, stack)) return refuseUnknown(stack);
+  if (!hasStack(view, stack)) return refuseUnknown(view, stack);
   const problem = checkSchedule(schedule, context.nowMs);
   if (problem !== undefined) return refuseField('invalid-request', `/schedule/${problem.field}`, problem.message);
   for (let count = 0, tickMs = nextTick(schedule, context.nowMs); tickMs && count < TICKS_CHECKED; count++) {

@@ -32,7 +32,7 @@ import { readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { databaseOperationOf } from '../../../../storage/volumes/core/database-owners.ts';
 import { startOperation } from '../../../../storage/volumes/core/start-operation.ts';
 import { databaseRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
-import { deployStateOf, noSuchStack, readStack } from '../../../../workloads/apps/core/stacks.ts';
+import { deployStateOf, noDeploysOf, noSuchStack, readStack } from '../../../../workloads/apps/core/stacks.ts';
 import { describeLeftOut, fullNameOf, stackDataOf } from './stack-data.ts';
 import { isSameTeam, stackSnapshotsOf } from './stack-snapshots.ts';
 
@@ -98,8 +98,7 @@ export function startSnapshot(
   context: DecideContext,
 ): Verdict {
   const deployState = deployStateOf(view, stack);
-  if (deployState === undefined || deployState.isRemoved)
-    return refuse('not-found', msg('stacks.not-found', { stack }));
+  if (deployState === undefined || deployState.isRemoved) return refuse('not-found', noDeploysOf(view, stack));
   const { volumes, leftOut } = stackDataOf(view, stack);
   const notices = describeLeftOut(leftOut);
   if (volumes.length === 0)
