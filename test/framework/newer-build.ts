@@ -14,7 +14,7 @@ const insertions: Readonly<Record<string, readonly [after: RegExp, text: string]
     `colour: Type.Optional(Type.String(${JSON.stringify(requiresFeature('colours'))})),`,
   ],
   'agent/foundation/hosts/index.ts': [
-    /records: \[/g,
+    /hostsModule = \{\s*records: \[/g,
     "{ name: 'notes', schema: {}, topics: [], owns: (key) => key.startsWith('notes/'), belongsAt: () => true },",
   ],
 };
