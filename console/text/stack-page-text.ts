@@ -54,6 +54,7 @@ const en = {
   noData: 'This stack has no volumes and no linked databases.',
   compareHint: 'Lists the differences between this stack and another one, field by field.',
   forkHint: 'Creates an isolated copy of this stack with a copy of its data.',
+  editSettings: 'Edit settings',
   removeHint: 'Removes all apps of this stack. You confirm this in the next step.',
 };
 
@@ -110,6 +111,7 @@ const zh: typeof en = {
   noData: '此堆栈没有卷，也没有关联的数据库。',
   compareHint: '逐个字段列出此堆栈与另一个堆栈的差异。',
   forkHint: '创建此堆栈的隔离副本，并复制其数据。',
+  editSettings: '编辑设置',
   removeHint: '移除此堆栈的所有应用。下一步需要确认。',
 };
 

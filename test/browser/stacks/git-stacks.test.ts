@@ -200,7 +200,7 @@ it('promotes the stack, and edits the remembered files of the target without its
   await page.getByLabel('Leave MODE unset').check();
   await field('Variables to set in the target').fill('KEY=k');
   await fillRows(page, 'Routes to add to the target', {
-    Service: 'web',
+    App: 'web',
     Domain: 'production.test',
     'Container port': '80',
   });

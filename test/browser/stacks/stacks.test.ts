@@ -273,7 +273,7 @@ it('creates a stack without a source, shows its app, edits its settings, and lis
   await expectAccessible('a stack without a source');
 
   await main.getByRole('link', { name: 'Settings' }).click();
-  await button('Edit').click();
+  await button('Edit settings').click();
   await field('Description').fill('Experiments');
   await field('Default memory limit').fill('128m');
   await button('Save').click();

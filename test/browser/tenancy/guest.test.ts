@@ -70,7 +70,7 @@ it.each([
   { place: 'settings?tab=domains', hides: ['Edit'], keeps: [] },
   { place: 'builds', hides: ['New build definition'], keeps: [] },
   { place: 'stacks', hides: ['New stack', 'Edit'], keeps: [] },
-  { place: 'stacks/pay/settings', hides: ['Deploy an app', 'Edit', 'Remove stack'], keeps: [] },
+  { place: 'stacks/pay/settings', hides: ['Deploy an app', 'Edit settings', 'Remove stack'], keeps: [] },
   { place: 'stacks/shop/deploys', hides: ['Edit and deploy', 'Roll back', 'Changes'], keeps: [] },
   { place: 'stacks/shop/settings', hides: ['Compare', 'Fork', 'Remove stack'], keeps: [] },
   { place: 'volumes', hides: ['New volume'], keeps: [] },

@@ -30,7 +30,7 @@ const formatSize = (bytes: number | undefined): string => (bytes === undefined ?
 export function SettingsTab({ stack }: Props) {
   const { name, git, preview, fork, hasSource } = stack;
   const edit = (
-    <DialogButton permission="stack.put" label={t('action.edit')}>
+    <DialogButton permission="stack.put" label={stackPageText('editSettings')}>
       <EditStackDialog stack={stack} />
     </DialogButton>
   );
