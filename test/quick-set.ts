@@ -4,7 +4,8 @@
  */
 export const quickSet: Readonly<Record<string, readonly string[]>> = {
   architecture: ['**/*'],
-  unit: ['**/*'],
+  // The tests of the HTTP API start a server each, and take a third of this level's time.
+  unit: ['!(foundation)/**/*', 'foundation/!(http)/**/*'],
   property: ['**/*'],
   sim: [
     'foundation/{mesh/partition,hosts/joining,catalog/durability}',

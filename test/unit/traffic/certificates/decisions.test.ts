@@ -83,8 +83,8 @@ it('leaves reserved names to a private ACME server', () => {
 
 describe('with a zone', () => {
   const WILDCARD = '*.example.com';
-  const zones = [{ name: 'example.com', updatedAt: '1970-01-01T00:00:00.000Z' }];
-  const on = (mesh: CertificateWorld, day: number, names = [NAME, WILDCARD]) => ({ ...mesh.on(day, names), zones });
+  const dnsZones = [{ name: 'example.com', updatedAt: '1970-01-01T00:00:00.000Z' }];
+  const on = (mesh: CertificateWorld, day: number, names = [NAME, WILDCARD]) => ({ ...mesh.on(day, names), dnsZones });
   const withWildcard = () => world().issued('mesh-ca', 200).issued('acme', 90, undefined, WILDCARD);
 
   it.each([
