@@ -2,7 +2,7 @@
 export const apps = {
   // Stacks, apps and versions
   'apps.stack-not-found-create': 'Stack "{stack}" does not exist. Create it first.',
-  'apps.stack-not-empty': 'Stack "{stack}" still has apps: {apps}. Delete them first.',
+  'apps.stack-not-empty': 'Stack "{stack}" still has apps: {apps}.',
   'apps.and-more': '{items} and {count} more',
   'apps.default-reservation-above-limit':
     'The default memory reservation of {reservation} exceeds the default memory limit of {limit}. Lower the reservation or raise the limit.',

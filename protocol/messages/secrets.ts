@@ -9,8 +9,7 @@ export const secrets = {
   'secrets.version-not-found': 'Secret "{secret}" has no version {version}. Choose one of: {versions}.',
   'secrets.in-use':
     'Secret "{secret}" is used by {count} {count|app|apps}: {apps}. Deploy {count|it|them} without the secret, or delete {count|it|them} first.',
-  'secrets.stack-not-empty':
-    'Stack "{stack}" still has {count} {count|secret|secrets}: {secrets}. Delete {count|it|them} first.',
+  'secrets.stack-not-empty': 'Stack "{stack}" still has {count} {count|secret|secrets}: {secrets}.',
   'secrets.unavailable':
     'Secret "{secret}" does not exist, or has not reached this host. Create it with: shoal secret set {secret}',
   'secrets.used-as-variable':

@@ -31,8 +31,7 @@ export const snapshots = {
     'No running container mounts the volume, so the command cannot run. Start the app, or take the snapshot without a command.',
   'snapshots.exec-timeout': 'The command did not finish within {minutes} minutes, so no snapshot was taken.',
   'snapshots.exec-failed': 'The command exited with code {exitCode} in {container}, so no snapshot was taken. {output}',
-  'snapshots.stack-not-empty':
-    'Stack "{stack}" still has {count} {count|snapshot|snapshots}. Delete its snapshots first.',
+  'snapshots.stack-not-empty': 'Stack "{stack}" still has {count} {count|snapshot|snapshots}.',
   'snapshots.event-requested': 'Snapshot of volume {volume} requested',
   'snapshots.event-added': 'Snapshot {id} of volume {volume} stored',
   'snapshots.event-restore': 'Restore of volume {volume} on {host} requested',

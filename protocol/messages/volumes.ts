@@ -46,8 +46,7 @@ export const volumes = {
   'volumes.too-many-in-image': 'The image declares more than {max} volumes, or one with an overlong path.',
   'volumes.in-use':
     'Volume "{volume}" is used by {apps}. Deploy {apps|that app|those apps} without it, or delete {apps|the app|the apps} first.',
-  'volumes.stack-not-empty':
-    'Stack "{stack}" still has {count} {count|volume|volumes}: {volumes}. Delete {count|it|them} first.',
+  'volumes.stack-not-empty': 'Stack "{stack}" still has {count} {count|volume|volumes}: {volumes}.',
   'volumes.unplaced': 'Volume "{volume}" is not on a host yet, because no app has used it.',
   'volumes.already-there': 'Volume "{volume}" is already on {host}.',
   'volumes.in-first-start':

@@ -55,7 +55,7 @@ async function removeStack(session: Session, flags: RemoveFlags, args: readonly 
   if (kept) session.info(`the stack stays in shoal stack ls: ${printableLine(kept.detail)}`);
   if (!volumes && (kept || flags.detach))
     session.info(
-      `its stored variables are deleted, and any volumes are kept; to delete those: shoal stack rm ${stack} --volumes`,
+      `its stored variables are deleted, and any volumes are kept; to delete those: shoal stack rm ${stack} --volumes${sourceOnly ? ' --source-only' : ''}`,
     );
 }
 

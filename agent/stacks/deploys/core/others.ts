@@ -5,7 +5,7 @@ import { type CatalogView, type Refused, refuse } from '../../../foundation/cata
 import { databaseRecords, volumeRecords } from '../../../storage/volumes/records.ts';
 import { linkRecords } from '../../../traffic/network/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { readStack } from '../../../workloads/apps/core/stacks.ts';
+import { deployStateOf, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { liveSecrets } from '../../../workloads/secrets/core/usage.ts';
 import { gitStackRecords } from '../git-records.ts';
@@ -36,7 +36,7 @@ export const otherWorkloadsOf = (view: CatalogView, stack: string): string[] => 
   ...databasesOf(view, stack),
 ];
 
-/** Lists what a stack has that its source did not create. A database stands for its app, volumes and password. */
+/** Lists what a stack has besides its current source. A database stands for its app, volumes and password. */
 export function othersOf(view: CatalogView, stack: string): StackPart[] {
   const inventory = inventoryOf(view, stack);
   const parts = (kind: 'secret' | 'volume', all: readonly { readonly name: string }[], own: readonly unknown[]) =>
@@ -49,7 +49,7 @@ export function othersOf(view: CatalogView, stack: string): StackPart[] {
     ...parts(
       'volume',
       view.list(volumeRecords.prefix(stack)).map(({ value }) => value),
-      volumesOf(view, stack, inventory).map(({ name }) => name),
+      deployStateOf(view, stack)?.isRemoved ? [] : volumesOf(view, stack, inventory).map(({ name }) => name),
     ),
   ];
 }

@@ -3,7 +3,7 @@ import type { apps as english } from '../../../../protocol/messages/apps.ts';
 export const apps: Record<keyof typeof english, string> = {
   // Stacks, apps and versions
   'apps.stack-not-found-create': '堆栈“{stack}”不存在，请先创建。',
-  'apps.stack-not-empty': '堆栈“{stack}”中仍有应用：{apps}。请先删除它们。',
+  'apps.stack-not-empty': '堆栈“{stack}”中仍有应用：{apps}。',
   'apps.and-more': '{items} 以及另外 {count} 个',
   'apps.default-reservation-above-limit':
     '默认内存预留 {reservation} 超过了默认内存限制 {limit}。请降低预留或提高限制。',

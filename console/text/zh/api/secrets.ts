@@ -7,7 +7,7 @@ export const secrets = {
   'secrets.too-many': '每个堆栈最多 {max} 个密钥。请删除不再使用的密钥。',
   'secrets.version-not-found': '密钥“{secret}”没有版本 {version}。可选版本：{versions}。',
   'secrets.in-use': '密钥“{secret}”正被 {count} 个应用使用：{apps}。请先部署不使用该密钥的版本，或删除这些应用。',
-  'secrets.stack-not-empty': '堆栈“{stack}”仍有 {count} 个密钥：{secrets}。请先删除它们。',
+  'secrets.stack-not-empty': '堆栈“{stack}”仍有 {count} 个密钥：{secrets}。',
   'secrets.unavailable': '密钥“{secret}”不存在，或尚未同步到此主机。请创建：shoal secret set {secret}',
   'secrets.used-as-variable':
     '值必须是不含 NUL 字节的 UTF-8 文本，因为“{secret}”被 {count} 个应用用作环境变量：{apps}。请对值进行编码（例如 base64），或先重新部署这些应用，将其挂载为文件。',

@@ -27,7 +27,7 @@ export const snapshots = {
   'snapshots.exec-no-container': '没有运行中的容器挂载该卷，无法执行命令。请启动应用，或在不执行命令的情况下创建快照。',
   'snapshots.exec-timeout': '命令未在 {minutes} 分钟内完成，因此未创建快照。',
   'snapshots.exec-failed': '命令在 {container} 中以退出码 {exitCode} 退出，因此未创建快照。{output}',
-  'snapshots.stack-not-empty': '堆栈“{stack}”仍有 {count} 个快照。请先删除这些快照。',
+  'snapshots.stack-not-empty': '堆栈“{stack}”仍有 {count} 个快照。',
   'snapshots.event-requested': '已请求为卷 {volume} 创建快照',
   'snapshots.event-added': '已保存卷 {volume} 的快照 {id}',
   'snapshots.event-restore': '已请求在 {host} 上恢复卷 {volume}',

@@ -36,7 +36,7 @@ export const volumes = {
   'volumes.too-many-linked': '最多可同时迁移 {max} 个卷。请缩容挂载这些卷的应用。',
   'volumes.too-many-in-image': '镜像声明的卷超过 {max} 个，或某个卷的路径过长。',
   'volumes.in-use': '卷“{volume}”正被 {apps} 使用。请先从应用中移除该卷，或删除应用。',
-  'volumes.stack-not-empty': '堆栈“{stack}”仍有 {count} 个卷：{volumes}。请先删除。',
+  'volumes.stack-not-empty': '堆栈“{stack}”仍有 {count} 个卷：{volumes}。',
   'volumes.unplaced': '卷“{volume}”尚未被应用使用，因此还不在任何主机上。',
   'volumes.already-there': '卷“{volume}”已在 {host} 上。',
   'volumes.in-first-start':
