@@ -195,7 +195,7 @@ describe('forward authentication', () => {
   const forwardAuth = (backend = backendOf(auth)) => ({
     backend,
     path: '/verify?rd=1',
-    copyHeaders: ['Remote-User', 'Remote-Stacks'],
+    copyHeaders: ['Remote-User', 'Remote-Groups'],
   });
   beforeAll(async () => {
     auth = await world.backend(({ method, url, headers }, response) => {
@@ -209,7 +209,7 @@ describe('forward authentication', () => {
   });
   const forged = {
     remote_user: 'root',
-    'Remote-Stacks': 'admins',
+    'Remote-Groups': 'admins',
     'remote.groups': 'admins',
     'x-forwarded-uri': '/public',
     x_original_url: '/public',
@@ -250,7 +250,7 @@ describe('forward authentication', () => {
 
   it("gives the app the client's token and the route's headers, and the protected app no token that it did not issue", async () => {
     await protect([
-      { requestHeaders: { 'X-Stack': 'admins' }, forwardAuth: { ...forwardAuth(), copyHeaders: ['Authorization'] } },
+      { requestHeaders: { 'X-Group': 'admins' }, forwardAuth: { ...forwardAuth(), copyHeaders: ['Authorization'] } },
     ]);
     const seen = await world.seen('app.test', {
       headers: { cookie: 'session=ann', authorization: 'Bearer t', 'x-group': 'all' },
