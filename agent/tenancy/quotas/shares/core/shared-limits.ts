@@ -108,7 +108,7 @@ export const isSizeLimit = (limit: SharedLimitName): boolean => limit.startsWith
 /** Checks whether a record is an operation or a stored response. */
 export const isHistory = ({ key }: { readonly key: string }): boolean => HISTORY_KINDS.includes(kindOf(key));
 
-/** The limits that requests use. Everything else belongs to a team, whoever created it. */
+/** The limits that requests use. Everything else belongs to a team, regardless of its creator. */
 export const isRequestLimit = (limit: SharedLimitName): boolean =>
   limit === 'request-history' || limit === 'image-operations';
 
