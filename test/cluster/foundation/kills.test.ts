@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Container, Host } from '../../../protocol/schemas/foundation/host.ts';
-import { accepted, containersOf, deployed, ended, itemsOf, requestDeploy } from '../../framework/deploys.ts';
+import { accepted, containersOf, deployed, ended, itemsOf, pathOf, requestDeploy } from '../../framework/deploys.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
@@ -83,6 +83,8 @@ describe('kill -9 of an agent', () => {
     const victim = cluster.host(3);
     const observer = cluster.host(4);
     await deployed(observer, 'team/adopted', { replicas: 4 });
+    // On a busy machine, the restart can take so long that the others consider the host lost.
+    await observer.api('PUT', pathOf('team/adopted'), { body: { onHostLoss: { replace: 'never', afterMs: 0 } } });
     const before = await waitForReplicas(all, 'adopted', 4);
     await kill(victim);
     await start(victim);
