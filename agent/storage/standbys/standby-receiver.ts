@@ -40,8 +40,11 @@ const Begun = Type.Object({ updateId: CopyId, tickets: list(Type.String({ maxLen
 const Commit = Type.Object({
   ...Begin.properties,
   updateId: CopyId,
-  /** The time since the pause, so that the age does not depend on the sender's clock. */
-  ageMs: Type.Integer({ minimum: 0, maximum: 86_400_000 }),
+  /**
+   * The time from the start of the transfer to the instant that was copied. Added to the time at which the update began here, it needs
+   * no common clock, and a delay only makes the standby look older. So it never claims a write that it lacks.
+   */
+  offsetMs: Type.Integer({ minimum: 0, maximum: 86_400_000 }),
   pausedMs: Type.Integer({ minimum: 0, maximum: 86_400_000 }),
   isFenced: Type.Boolean(),
 });
@@ -57,8 +60,8 @@ interface Session {
   readonly ticket: string;
   readonly checkedBytes: number;
   readonly close: () => void;
-  /** The update that may be committed. */
-  updateId?: string | undefined;
+  /** The update that may be committed. `beganMs` is on the monotonic clock. */
+  update?: { readonly id: string; readonly beganMs: number } | undefined;
 }
 
 const changed = () => new ShoalError('conflict', msg('standbys.changed'));
@@ -184,7 +187,7 @@ export class StandbyReceiver {
     if (!performsFor(holder)) throw changed();
     const set = this.#setOf(request, from);
     const updateId = ulid(clock.nowMs(), () => clock.random());
-    const tickets = [];
+    const sessions: Session[] = [];
     let neededBytes = 0;
     for (const { name, sourceId, sizeBytes } of request.volumes) {
       const spare = await this.#spareOf(holder, set, name);
@@ -193,13 +196,12 @@ export class StandbyReceiver {
       const old = this.#sessions.get(spare.id);
       const hasGrown = sizeBytes > (old?.checkedBytes ?? 0) * UNCHECKED_GROWTH.factor + UNCHECKED_GROWTH.bytes;
       if (request.needsNewTickets || hasGrown || old?.sourceId !== sourceId) old?.close();
-      const session = this.#sessions.get(spare.id) ?? (await this.#open(spare, set, sourceId, sizeBytes, neededBytes));
-      session.updateId = updateId;
-      tickets.push(session.ticket);
+      sessions.push(this.#sessions.get(spare.id) ?? (await this.#open(spare, set, sourceId, sizeBytes, neededBytes)));
     }
+    for (const session of sessions) session.update = { id: updateId, beganMs: clock.monotonicMs() };
     // A worker gets images only for its replicas.
     if (holder === hostId) this.#pullImages(set);
-    return { updateId, tickets };
+    return { updateId, tickets: sessions.map(({ ticket }) => ticket) };
   }
 
   /** Returns the copy that may be overwritten. It creates one if needed, and forgets those that Docker has lost. */
@@ -250,16 +252,18 @@ export class StandbyReceiver {
   async #commit(request: Commit, from: HostId): Promise<Type.Static<typeof Committed>> {
     const { records, hostOf, clock, stateOf, stopped, hostId } = this.#context;
     const holder = request.worker ?? hostId;
-    const takenAt = timestamp({ nowMs: clock.nowMs() - request.ageMs });
+    const [nowMs, monotonicMs] = [clock.nowMs(), clock.monotonicMs()];
     const { pausedMs, isFenced } = request;
     const received = [];
     for (const { name, sourceId } of request.volumes) {
       const spare = this.#own(holder, request.stack, name).find(
-        ({ id }) => this.#sessions.get(id)?.updateId === request.updateId,
+        ({ id }) => this.#sessions.get(id)?.update?.id === request.updateId,
       );
       const session = spare && this.#sessions.get(spare.id);
-      if (spare === undefined || session?.sourceId !== sourceId) throw changed();
-      session.updateId = undefined;
+      if (spare === undefined || session?.update === undefined || session.sourceId !== sourceId) throw changed();
+      const ageMs = Math.max(0, Math.ceil(monotonicMs - session.update.beganMs) - request.offsetMs);
+      const takenAt = timestamp({ nowMs: nowMs - ageMs });
+      session.update = undefined;
       const { sizeBytes, isEmpty } = await hostOf(holder).volumeFiles.measure(spare.dockerName, stopped);
       received.push({ spare, sizeBytes, finished: { takenAt, sourceId, isEmpty, isFenced, pausedMs } });
     }

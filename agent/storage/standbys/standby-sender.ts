@@ -127,10 +127,10 @@ export class StandbySender {
       const { updateId, tickets } = await this.#receiver.begin(receiver, subject, request, signal);
       progress.needsNewTickets = false;
       const transfer = { sources: [...set.sources], to: hostId, tickets };
-      const { ageMs, pausedMs, isFenced } = await (view.isWorker(set.hostId)
+      const { offsetMs, pausedMs, isFenced } = await (view.isWorker(set.hostId)
         ? new StepClient(this.#context, set.hostId).run(transferStep, transfer, signal)
         : transferInstant(this.#context, transfer, signal));
-      const update = { updateId, ageMs, pausedMs, isFenced: isFenced && set.isAutomatic };
+      const update = { updateId, offsetMs, pausedMs, isFenced: isFenced && set.isAutomatic };
       const { imageProblem } = await this.#receiver.commit(receiver, subject, { ...request, ...update }, signal);
       const reason = unfit ?? (imageProblem && fromDetail(imageProblem));
       return reason && msg('standbys.unfit', { volume: keyOf(set), host: view.nameOf(hostId), reason });

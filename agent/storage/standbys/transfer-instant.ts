@@ -15,7 +15,8 @@ const SHORT_PASS_MS = 5_000;
 const LIVE_ATTEMPTS_MAX = 4;
 
 const Request = Type.Object({ sources: Copies, to: HostIdSchema, tickets: Type.Array(Type.String()) });
-const Sent = Type.Object({ ageMs: DurationMs, pausedMs: DurationMs, isFenced: Type.Boolean() });
+/** `offsetMs` is the time from the start of the transfer to the instant that was copied. */
+const Sent = Type.Object({ offsetMs: DurationMs, pausedMs: DurationMs, isFenced: Type.Boolean() });
 
 /** Makes a worker run `transferInstant`. */
 export const transferStep = defineStep('standby', Request, Sent, { isLong: true });
@@ -34,6 +35,7 @@ export async function transferInstant(
   signal: AbortSignal,
 ): Promise<Type.Static<typeof Sent>> {
   const { volumeFiles, pointInTime, copies, clock, setOf } = context;
+  const beganMs = clock.monotonicMs();
   const isFenced = sources.every(({ stack, volume }) => setOf(stack, volume)?.isAutomatic === true);
   await using stack = new AsyncDisposableStack();
   const transfers: StagedTransfer[] = [];
@@ -59,5 +61,5 @@ export async function transferInstant(
   });
   checkUnheld();
   await Promise.all(transfers.map((transfer) => transfer.finish()));
-  return { ageMs: Math.round(clock.monotonicMs() - atMs), pausedMs, isFenced };
+  return { offsetMs: Math.floor(atMs - beganMs), pausedMs, isFenced };
 }

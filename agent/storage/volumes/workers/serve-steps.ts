@@ -68,15 +68,16 @@ export function serveSteps(context: VolumesContext, local: LocalCopies, host: Da
     volumeFiles.update(dockerName, removals, input, signal).then(() => null),
   );
   server.serve(steps.take, async ({ copies, isInPlace, ...options }, { hold, onProgress, signal }) => {
+    const startMs = clock.nowMs();
     const refs = await awaitCurrent(context, local, copies, signal);
-    const empty = { ageMs: 0, pausedMs: 0, volumes: [] };
+    const empty = { offsetMs: 0, pausedMs: 0, volumes: [] };
     if (isInPlace) {
       const read = async (volumes: readonly FrozenVolume[]) => void (await hold({ ...empty, volumes: [...volumes] }));
       return host.pointInTime.readInPlace(refs, options, read, signal).then(() => empty);
     }
     await using copy = await host.pointInTime.take(refs, { ...options, onProgress }, signal);
-    const ageMs = Math.max(0, Math.round(clock.nowMs() - Date.parse(copy.takenAt)));
-    return await hold({ ageMs, pausedMs: copy.pausedMs, volumes: [...copy.volumes] });
+    const offsetMs = Math.max(0, Math.floor(Date.parse(copy.takenAt) - startMs));
+    return await hold({ offsetMs, pausedMs: copy.pausedMs, volumes: [...copy.volumes] });
   });
   server.serve(steps.receive, async ({ dockerName, sizeBytes }, { hold, signal }) =>
     hold(await volumeFiles.receive(dockerName, sizeBytes, signal)),

@@ -58,7 +58,8 @@ export const steps = {
       together: Type.Optional(Type.Object({ id: text, hostIds: Type.Array(HostIdSchema) })),
     }),
     Type.Object({
-      ageMs: DurationMs,
+      /** The time from the start of the step to the instant that was copied. */
+      offsetMs: DurationMs,
       pausedMs: DurationMs,
       volumes: Type.Array(Type.Object({ dockerName: VolumeCopy.properties.dockerName, ...usage })),
     }),

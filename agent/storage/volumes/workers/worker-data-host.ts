@@ -80,7 +80,7 @@ export function workerDataHost(context: VolumesContext, copyRecorder: CopyRecord
       const dataSince = dataSinceOf(records, stack, volume);
       return { stack, name: volume, copyId, dockerName, sizeBytes, isEmpty, dataSince };
     });
-    const takenAt = timestamp({ nowMs: Math.max(startMs, clock.nowMs() - step.result.ageMs) });
+    const takenAt = timestamp({ nowMs: Math.min(startMs + step.result.offsetMs, clock.nowMs()) });
     const resources = stack.move();
     const { pausedMs } = step.result;
     return { takenAt, pausedMs, volumes, finish: step.finish, [Symbol.asyncDispose]: async () => resources.dispose() };
