@@ -51,6 +51,8 @@ export default defineConfig({
       level('property', { ...TIMEOUTS, ...SHARED_WORKERS }),
       // One test may run many seeds.
       level('sim', { testTimeout: 1_200_000, hookTimeout: 1_200_000, ...NATIVE_IMPORTS, ...SHARED_WORKERS }),
+      // It starts a process for each core by itself.
+      level('mixed', { testTimeout: 1_200_000, maxWorkers: 1, sequence: { groupOrder: 4 } }),
       // These tests spend most of their time waiting for other programs, peers and timeouts.
       level('conformance', { ...TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 4, sequence: { groupOrder: 1 } }),
       level('system', { ...TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 4, sequence: { groupOrder: 1 } }),

@@ -20,6 +20,7 @@ export const quickSet: Readonly<Record<string, readonly string[]>> = {
     'fleet/workers/uplink',
     'health/notifications/notifications',
   ],
+  mixed: ['coverage'],
   conformance: ['foundation/{engine,store}/*', 'images/registry/memory-registry', 'fleet/install/data-format'],
   system: ['traffic/proxy/routing', 'traffic/network/dns-server'],
   browser: ['stacks/stacks', 'storage/volumes'],

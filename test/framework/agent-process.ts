@@ -33,7 +33,8 @@ export class AgentProcess {
    */
   clock(skewMs: () => number): Clock {
     return {
-      nowMs: () => this.#clock.nowMs() + skewMs(),
+      // Like `Date.now`, it has no fraction.
+      nowMs: () => Math.floor(this.#clock.nowMs() + skewMs()),
       monotonicMs: () => this.#clock.monotonicMs(),
       random: () => this.#clock.random(),
       after: (delayMs, callback) => this.#timer((run) => this.#clock.after(delayMs, run), callback, true),

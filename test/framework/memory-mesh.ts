@@ -177,7 +177,8 @@ export class MemoryMesh {
   /** The records that a prepared mesh starts with. */
   #prepared: readonly CatalogRecord[] | undefined;
 
-  private constructor(options: MemoryMeshOptions) {
+  /** Creates the hosts without agents. Most tests use `start` instead. */
+  constructor(options: MemoryMeshOptions) {
     this.#options = {
       backupServer: new FakeBackupServer(),
       memoryBytes: 1024 * MiB,
@@ -259,21 +260,24 @@ export class MemoryMesh {
     prepare?: (mesh: MemoryMesh) => Promise<CatalogWrite[]>,
   ): Promise<MemoryMesh> {
     const mesh = new MemoryMesh(options);
-    const admission = mesh.#admission((await prepare?.(mesh)) ?? []);
-    if (options.startsPartitioned !== undefined) mesh.partition(...options.startsPartitioned);
-    if (prepare !== undefined) mesh.#prepared = admission;
-    for (const host of mesh.hosts) {
-      if (mesh.isWorker(host.number)) await storeRecords(host.disk, mesh.#joinRecords(host, admission));
-      else if (prepare === undefined) await storeRecords(host.disk, admission);
+    await mesh.startAgents(await prepare?.(mesh));
+    return mesh;
+  }
+
+  /** Admits all hosts, starts their agents and advances time until they have converged. */
+  async startAgents(prepared?: readonly CatalogWrite[]): Promise<void> {
+    const { startsPartitioned } = this.#options;
+    const admission = this.#admission(prepared ?? []);
+    if (startsPartitioned !== undefined) this.partition(...startsPartitioned);
+    if (prepared !== undefined) this.#prepared = admission;
+    for (const host of this.hosts) {
+      if (this.isWorker(host.number)) await storeRecords(host.disk, this.#joinRecords(host, admission));
+      else if (prepared === undefined) await storeRecords(host.disk, admission);
     }
     // One after another, hundreds of hosts would take so long that the first replace the containers of the last.
-    if (prepare !== undefined)
-      await mesh.settle(
-        Promise.all(mesh.hosts.map(async ({ number }) => (await mesh.#assemble(number, options.build)).start())),
-      );
-    else for (const host of mesh.hosts) await mesh.restart(host.number, options.build);
-    await mesh.advance(SETTLED_MS);
-    return mesh;
+    if (prepared !== undefined) await this.settle(Promise.all(this.hosts.map(({ number }) => this.boot(number))));
+    else for (const { number } of this.hosts) await this.settle(this.boot(number));
+    await this.advance(SETTLED_MS);
   }
 
   /** `host(1)` is h1. */
@@ -334,6 +338,11 @@ export class MemoryMesh {
   /** Starts the agent of a host again. */
   async restart(number: number, build: AgentBuild = assemble): Promise<void> {
     await this.settle((await this.#assemble(number, build)).start());
+  }
+
+  /** Starts the agent that the mesh began with, without advancing time. */
+  async boot(number: number): Promise<void> {
+    await (await this.#assemble(number, this.#options.build)).start();
   }
 
   async #assemble(number: number, build: AgentBuild = assemble) {

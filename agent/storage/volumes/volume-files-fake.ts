@@ -30,6 +30,8 @@ export class FakeVolumeFiles implements VolumeFiles {
   cloneMs = { live: 0, final: 0 };
   /** How long `receive` takes. */
   prepareMs = 0;
+  /** How long it takes to end a staged transfer. */
+  closeMs = 0;
   readonly #engine: FakeEngine;
   readonly #clock: Clock;
   readonly #reachable: () => readonly FakeVolumeFiles[];
@@ -94,7 +96,9 @@ export class FakeVolumeFiles implements VolumeFiles {
       },
       confirm: async () => JSON.stringify([...staged]) === JSON.stringify([...this.#files(volume, signal)]),
       finish: () => send(staged),
-      [Symbol.asyncDispose]: async () => {},
+      [Symbol.asyncDispose]: async () => {
+        if (this.closeMs > 0) await new Promise<void>((resolve) => this.#clock.after(this.closeMs, resolve));
+      },
     };
   }
 

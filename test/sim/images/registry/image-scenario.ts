@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { Limiter } from '../../../../agent/foundation/lib/limiter.ts';
+import type { RegistryBackend } from '../../../../agent/images/registry/registry-backend.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -56,13 +57,19 @@ export async function push(
   await mesh.settle(pushing(mesh.host(via), image, repository, tag));
 }
 
-export async function pushing(host: MemoryHost, image: TestImage, repository: string, tag: string): Promise<void> {
+export async function pushing(
+  host: MemoryHost,
+  image: TestImage,
+  repository: string,
+  tag: string,
+  caller: Parameters<RegistryBackend['putManifest']>[1] = asAdmin,
+): Promise<void> {
   const { registry } = host.services;
   for (const bytes of [image.config, ...image.layers]) {
     if ((await registry.blobSize(repository, sha256(bytes))) === undefined) await pushingBlob(host, repository, bytes);
   }
   const { manifest: bytes, digest, mediaType } = image;
-  await registry.putManifest({ repository, tag, digest, mediaType, bytes }, asAdmin);
+  await registry.putManifest({ repository, tag, digest, mediaType, bytes }, caller);
 }
 
 export async function pushingBlob({ services, layers }: MemoryHost, repository: string, bytes: Uint8Array) {

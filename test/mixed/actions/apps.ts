@@ -1,0 +1,237 @@
+import { isAccepted } from '../client.ts';
+import { HEALTHY_DEADLINE_MS, isTemporary, MiB, NETWORK, REPOSITORY, specOf } from '../test-app.ts';
+import { type Action, flags, sends, type Turn } from './action.ts';
+
+const apps = { features: ['apps'] } as const;
+const jobs = { features: ['jobs'] } as const;
+const routes = { features: ['routes'] } as const;
+/** More than any host has. */
+const TOO_MUCH_BYTES = 1024 * 1024 * MiB;
+
+function rolloutOf(turn: Turn) {
+  return {
+    strategy: turn.maybe('strategy', 'blue-green', 0.2),
+    onFailure: turn.maybe('on failure', 'pause', 0.15),
+    minHealthyMs: turn.dice.pick('minimum healthy time', [1_000, 1_000, 8_000]),
+    healthyDeadlineMs: HEALTHY_DEADLINE_MS,
+    progressDeadlineMs: 3 * HEALTHY_DEADLINE_MS,
+  };
+}
+
+async function rollingApp({ client, dice }: Turn) {
+  const operations = await client.list('listOperations', { query: { state: 'running' } });
+  const rolling = operations.flatMap((each) => ('rollout' in each && !isTemporary(each.stack) ? each : []));
+  return dice.among('app', rolling, ({ stack, app }) => stack + app);
+}
+
+/** Declares a command for one container. */
+const onContainer = (
+  route: 'startContainer' | 'stopContainer' | 'restartContainer' | 'killContainer' | 'removeContainer',
+  verb: string,
+) =>
+  sends(route, { ...apps, weight: 0.4 }, async ({ client, dice }) => {
+    const all = await client.list('listContainers');
+    const fitting = all.filter(({ wanted }) => verb !== 'start' || wanted === 'stopped');
+    const found = dice.among('container', fitting, ({ stack, app, replica }) => `${stack}/${app}/${replica}`);
+    if (found === undefined) return;
+    const { id: container, stack, app, replica } = found;
+    return {
+      command: `container ${verb} ${stack}/${app}/${replica}`,
+      request: { params: { container } },
+      stops: [`${stack}/${app}`],
+    };
+  });
+
+/** Apps that are deployed one by one, changes to those of a source, jobs and routes. */
+export const appActions: Readonly<Record<string, Action>> = {
+  'deploy-app': sends(
+    'deploy',
+    { ...apps, weight: 6, isOpening: true, alsoWrites: ['planDeployment', 'addRoute'] },
+    async (turn) => {
+      const { client, dice, layout, release } = turn;
+      const app = layout.features.includes('volumes') && dice.chance('has volumes', 0.6) ? 'queue' : 'api';
+      const params = { stack: turn.stackName(), app };
+      const isTooBig = dice.chance('too big', 0.04);
+      const spec = { ...specOf(app, release, dice, layout), ...(isTooBig && { memoryBytes: TOO_MUCH_BYTES }) };
+      const [replicas, rollout, canary] = [
+        dice.int('replicas', 1, 3),
+        rolloutOf(turn),
+        turn.maybe('canary', { count: 1 }, 0.15),
+      ];
+      const body = { spec, replicas, rollout, canary };
+      const plan = await client.send('planDeployment', { params, body });
+      const { strategy, onFailure } = rollout;
+      const options = flags({
+        replicas,
+        strategy,
+        'on-failure': onFailure,
+        canary: canary?.count,
+        memory: isTooBig && '1t',
+      });
+      return {
+        command: `deploy ${params.stack}/${app} --image ${spec.image} --route 80${options}`,
+        note: release.name,
+        request: { params, body },
+        dryRun: { isAccepted: isAccepted(plan) && plan.body?.fits === true, stack: params.stack, apps: [app] },
+        stops: [`${params.stack}/${app}`],
+        after: async (_, sender) => void (await sender.send('addRoute', { params, body: { targetPort: 80 } })),
+      };
+    },
+  ),
+  'upgrade-app': sends('deploy', { ...apps, weight: 2 }, async (turn) => {
+    const { params, path } = (await turn.app(({ name }) => ['web', 'worker', 'db', 'api'].includes(name))) ?? {};
+    if (params === undefined) return;
+    const [image, canary] = [
+      `${REPOSITORY}:${turn.dice.pick('tag', [1, 2, 2, 'missing'])}`,
+      turn.maybe('canary', { count: 1 }),
+    ];
+    const request = { params, body: { image, canary, rollout: rolloutOf(turn), skipReleaseCommand: true } };
+    return {
+      command: `upgrade ${path} --image ${image}${flags({ canary: canary?.count })}`,
+      request,
+      stops: [`${path}`],
+    };
+  }),
+  scale: sends('scale', { ...apps, weight: 6 }, async (turn) => {
+    const app = await turn.app(({ name, mode = 'replicated' }) => mode === 'replicated' && name !== 'db');
+    const replicas = turn.dice.pick('replicas', [0, 1, 1, 2, 3, 3, 5]);
+    if (app === undefined) return;
+    const request = { params: { ...app.params, cluster: 'default' }, body: { replicas } };
+    return { command: `scale ${app.path} ${replicas}`, request, stops: [app.path] };
+  }),
+  'roll-back-app': sends('rollBack', { ...apps, weight: 1.5 }, async (turn) => {
+    const app = await turn.app(({ latestVersion }) => latestVersion > 1);
+    if (app === undefined) return;
+    const to = turn.maybe('named', turn.dice.int('version', 1, app.latestVersion));
+    const request = { params: app.params, body: { to, rollout: rolloutOf(turn) } };
+    return { command: `rollback ${app.path}${flags({ to })}`, request, stops: [app.path] };
+  }),
+  'restart-app': sends('restartApp', { ...apps, weight: 1.5 }, async (turn) => {
+    const app = await turn.app();
+    const body = { rollout: rolloutOf(turn) };
+    return app && { command: `restart ${app.path}`, request: { params: app.params, body }, stops: [app.path] };
+  }),
+  'steer-rollout': sends('actOnRollout', { ...apps, weight: 3 }, async (turn) => {
+    const { stack = '', app } = (await rollingApp(turn)) ?? {};
+    const action = turn.dice.pick('action', ['continue', 'continue', 'pause', 'resume', 'abort']);
+    if (app === undefined) return;
+    const request = { params: { stack, app, action }, body: {} };
+    return { command: `rollout ${action} ${stack}/${app}`, request, stops: [`${stack}/*`] };
+  }),
+  'shift-traffic': sends('setRolloutTraffic', { ...apps, weight: 1 }, async (turn) => {
+    const { stack = '', app } = (await rollingApp(turn)) ?? {};
+    const weight = turn.dice.pick('weight', [0, 50, 100]);
+    if (app === undefined) return;
+    const request = { params: { stack, app }, body: { traffic: { weight } } };
+    return { command: `rollout traffic ${stack}/${app} --weight ${weight}`, request };
+  }),
+  'set-app': sends('putApp', { ...apps, weight: 1 }, async (turn) => {
+    const app = await turn.app();
+    const [replace, keepVersions] = [turn.dice.pick('host loss', ['always', 'majority']), turn.maybe('versions', 2)];
+    if (app === undefined) return;
+    const request = { params: app.params, body: { onHostLoss: { replace, afterMs: 0 }, keepVersions } };
+    return {
+      command: `app set ${app.path}${flags({ 'on-host-loss': replace, 'keep-versions': keepVersions })}`,
+      request,
+    };
+  }),
+  'remove-app': sends('deleteApp', { ...apps, weight: 1 }, async (turn) => {
+    const app = await turn.app(() => true);
+    return app && { command: `app rm ${app.path}`, request: { params: app.params }, stops: [app.path] };
+  }),
+  undeploy: sends('undeploy', { ...apps, weight: 0.4 }, async (turn) => {
+    const app = await turn.app();
+    if (app === undefined) return;
+    return {
+      command: `app undeploy ${app.path}`,
+      request: { params: { ...app.params, cluster: 'default' } },
+      stops: [app.path],
+    };
+  }),
+  'create-version': sends('createVersion', { ...apps, weight: 0.4 }, async (turn) => {
+    const app = await turn.app(({ name }) => name === 'api');
+    if (app === undefined) return;
+    const request = { params: app.params, body: { spec: specOf(app.name, turn.release, turn.dice, turn.layout) } };
+    return { command: `app version create ${app.path}`, note: turn.release.name, request };
+  }),
+  'delete-version': sends('deleteVersion', { ...apps, weight: 0.6 }, async (turn) => {
+    const app = await turn.app(({ latestVersion }) => latestVersion > 1);
+    if (app === undefined) return;
+    const number = turn.dice.int('version', 1, app.latestVersion);
+    return { command: `app version rm ${app.path} ${number}`, request: { params: { ...app.params, number } } };
+  }),
+  autoscale: sends('putAutoscaler', { ...apps, weight: 0.4 }, async (turn) => {
+    const app = await turn.app(({ name }) => name === 'api' || name === 'worker');
+    if (app === undefined) return;
+    return {
+      command: `app autoscale set ${app.path} --min 2 --max 3 --memory 80%`,
+      request: { params: { ...app.params, cluster: 'default' }, body: { min: 2, max: 3, memoryPercent: 80 } },
+      stops: [app.path],
+      takesMs: Number.POSITIVE_INFINITY,
+    };
+  }),
+  'stop-autoscaling': sends('deleteAutoscaler', { ...apps, weight: 0.4 }, async (turn) => {
+    const app = await turn.app(({ deployments }) => deployments.some(({ autoscale }) => autoscale));
+    return (
+      app && { command: `app autoscale rm ${app.path}`, request: { params: { ...app.params, cluster: 'default' } } }
+    );
+  }),
+  'start-container': onContainer('startContainer', 'start'),
+  'stop-container': onContainer('stopContainer', 'stop'),
+  'restart-container': onContainer('restartContainer', 'restart'),
+  'kill-container': onContainer('killContainer', 'kill'),
+  'remove-container': onContainer('removeContainer', 'rm'),
+  cancel: sends('cancelOperation', { features: [], weight: 2.5 }, async (turn) => {
+    const found = turn.recent(await turn.client.list('listOperations', { query: { state: 'running' } }));
+    if (found === undefined) return;
+    const stops = [`${'stack' in found ? found.stack : '*'}/*`];
+    return { command: `op cancel ${found.id}`, note: found.kind, request: { params: { operation: found.id } }, stops };
+  }),
+
+  'run-job': sends('startRun', { ...jobs, weight: 3 }, (turn) => {
+    const [stack, seconds] = [turn.stackName(), turn.dice.pick('seconds', [2, 6, 20])];
+    const spec = { ...specOf('task', turn.release, turn.dice, turn.layout), command: ['sh', '-c', `sleep ${seconds}`] };
+    return {
+      command: `run ${stack}/task --image ${spec.image} -- sleep ${seconds}`,
+      request: { params: { stack, app: 'task' }, body: { spec } },
+    };
+  }),
+  'run-cron-job': sends('startRun', { ...jobs, weight: 0.5 }, async (turn) => {
+    const app = await turn.app(({ mode }) => mode === 'cron');
+    return app && { command: `job cron run ${app.path}`, request: { params: app.params, body: {} } };
+  }),
+  'stop-job': sends('stopRun', { ...jobs, weight: 1 }, async (turn) => {
+    const active = (await turn.client.list('listRuns')).filter(({ finishedAt }) => finishedAt === undefined);
+    const { stack = '', app = '', id } = turn.recent(active) ?? {};
+    if (id === undefined) return;
+    return {
+      command: `job stop ${stack}/${app} ${id}`,
+      request: { params: { stack, app, run: id } },
+      stops: [`${stack}/*`],
+    };
+  }),
+
+  'add-route': sends('addRoute', { ...routes, weight: 3, alsoWrites: ['planRoutes'] }, async (turn) => {
+    const app = await turn.app();
+    if (app === undefined) return;
+    const isTcp = turn.dice.chance('tcp', 0.25);
+    const host = turn.dice.pick('domain', ['www.red.test', 'www.blue.test']);
+    const body = isTcp ? ({ protocol: 'tcp', port: 6_000, targetPort: 80 } as const) : { host, targetPort: 80 };
+    const plan = await turn.client.send('planRoutes', { params: app.params, body: { routes: [body] } });
+    const command = `route add ${app.path} ${isTcp ? '6000:80/tcp' : `${host}:80`}`;
+    return { command, request: { params: app.params, body }, dryRun: { isAccepted: isAccepted(plan) } };
+  }),
+  'create-network': sends('createNetwork', { ...routes, weight: 1, isOpening: true }, () => ({
+    command: `network create ${NETWORK}`,
+    request: { body: { name: NETWORK } },
+  })),
+  'delete-network': sends('deleteNetwork', { ...routes, weight: 0.7 }, () => ({
+    command: `network rm ${NETWORK}`,
+    request: { params: { network: NETWORK } },
+  })),
+  'delete-route': sends('deleteRoute', { ...routes, weight: 1.5 }, async (turn) => {
+    const { stack = '', app = '', id } = turn.recent(await turn.client.list('listRoutes')) ?? {};
+    if (id === undefined) return;
+    return { command: `route rm ${stack}/${app} ${id}`, request: { params: { stack, app, route: id } } };
+  }),
+};

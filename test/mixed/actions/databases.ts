@@ -1,0 +1,90 @@
+import { gzipSync } from 'node:zlib';
+import { DATABASE, MiB } from '../test-app.ts';
+import { type Action, flags, sends } from './action.ts';
+
+const databases = { features: ['databases'] } as const;
+/** How long a client waits for an import to ask for its file. */
+const UPLOAD_ATTEMPTS = 40;
+
+/** One-step databases and their links. */
+export const databaseActions: Readonly<Record<string, Action>> = {
+  'create-database': sends('createDatabase', { ...databases, weight: 1.5, isOpening: true }, (turn) => {
+    const stack = turn.stackName();
+    const standbyIntervalMs = turn.layout.features.includes('standbys')
+      ? turn.maybe('standby', 10_000, 0.6)
+      : undefined;
+    const body = {
+      name: DATABASE,
+      engine: 'postgres',
+      version: '17',
+      memoryBytes: 256 * MiB,
+      standbyIntervalMs,
+    } as const;
+    return {
+      command: `db create ${stack}/${DATABASE} --engine postgres --version 17${flags({ standby: standbyIntervalMs && '10s' })}`,
+      request: { params: { stack }, body },
+    };
+  }),
+  'delete-database': sends('deleteDatabase', { ...databases, weight: 0.6 }, async (turn) => {
+    const [database, volumes] = [await turn.database(), turn.maybe('volumes', true)];
+    if (database === undefined) return;
+    const { path, params } = database;
+    const command = `db rm ${path}${flags({ volumes })}`;
+    return { command, request: { params, query: { volumes } }, stops: [path], discards: volumes ? [path] : [] };
+  }),
+  'upgrade-database': sends('upgradeDatabase', { ...databases, weight: 1.5 }, async (turn) => {
+    const [database, version] = [await turn.database(), turn.dice.pick('version', ['17.2', '18', '18'])];
+    if (database === undefined) return;
+    const { path, params, stack } = database;
+    return {
+      command: `db upgrade ${path} --version ${version}`,
+      request: { params, body: { version } },
+      stops: [`${stack}/*`],
+    };
+  }),
+  'import-database': sends(
+    'importDatabase',
+    { ...databases, weight: 1, alsoWrites: ['uploadDatabaseDump'] },
+    async (turn) => {
+      const database = await turn.database();
+      if (database === undefined) return;
+      const { path, params, stack } = database;
+      return {
+        command: `db import ${path} dump.sql.gz`,
+        request: { params },
+        stops: [`${stack}/*`],
+        discards: [path],
+        async after({ id: operation }, client) {
+          for (let attempt = 0; attempt < UPLOAD_ATTEMPTS; attempt++) {
+            await turn.run.world.sleep(500);
+            const current = await client.get('getOperation', { params: { operation } });
+            if (current?.state !== 'running') return;
+            if (!('phase' in current) || current.phase !== 'waiting') continue;
+            const upload = gzipSync(`imported-${turn.release.name}\n`);
+            return void (await client.send('uploadDatabaseDump', { params: { ...params, operation } }, { upload }));
+          }
+        },
+      };
+    },
+  ),
+  'link-database': sends('linkDatabase', { ...databases, weight: 2, isOpening: true }, async (turn) => {
+    const [database, target] = [
+      await turn.database(),
+      await turn.stack(({ apps }) => apps.some(({ name }) => name !== DATABASE)),
+    ];
+    if (database === undefined || target === undefined) return;
+    const request = { params: database.params, body: { stack: target.name } };
+    return { command: `db link ${database.path} ${target.name}`, request, stops: [`${target.name}/*`, database.path] };
+  }),
+  'unlink-database': sends('unlinkDatabase', { ...databases, weight: 1 }, async (turn) => {
+    const database = await turn.database();
+    if (database === undefined) return;
+    const { path, params } = database;
+    const { stack } =
+      turn.recent(
+        (await turn.client.list('listDatabaseLinks')).filter((link) => link.database.stack === database.stack),
+      ) ?? {};
+    if (stack === undefined) return;
+    return { command: `db unlink ${path} ${stack}`, request: { params, body: { stack } }, stops: [`${stack}/*`, path] };
+  }),
+};

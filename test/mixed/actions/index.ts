@@ -1,0 +1,21 @@
+import type { Action } from './action.ts';
+import { appActions } from './apps.ts';
+import { buildActions } from './builds.ts';
+import { copyActions } from './copies.ts';
+import { databaseActions } from './databases.ts';
+import { hostActions } from './hosts.ts';
+import { sourceActions } from './sources.ts';
+import { teamActions } from './teams.ts';
+import { volumeActions } from './volumes.ts';
+
+/** Everything that the users do, by name. Openings run in this order. */
+export const actions: Readonly<Record<string, Action>> = {
+  ...sourceActions,
+  ...appActions,
+  ...buildActions,
+  ...volumeActions,
+  ...databaseActions,
+  ...copyActions,
+  ...teamActions,
+  ...hostActions,
+};

@@ -1,0 +1,275 @@
+import type { ApiBody, ApiResponse } from '../../../protocol/api-client.ts';
+import { type Client, isAccepted, type Reply } from '../client.ts';
+import { filesOf, HEALTHY_DEADLINE_MS, isTemporary, MiB, SECRET, SECRET_MARK, VALUE_MARK } from '../test-app.ts';
+import { type Action, type DryRun, flags, type Intent, intentOf, sends, type Turn } from './action.ts';
+
+export const POLL_MS = 10_000;
+/** How long it can take until a poll finds a commit, and the push is listed. */
+export const FOUND_MS = 2 * POLL_MS;
+const healthyDeadlineMs = HEALTHY_DEADLINE_MS;
+
+/** Returns what a plan says, and the risks that a user confirms. */
+function readPlan(stack: string, reply: Reply, plan: ApiResponse<'planStack'> | undefined) {
+  const dryRun: DryRun = {
+    isAccepted: isAccepted(reply) && !plan?.notices.some(({ level }) => level === 'error'),
+    stack,
+    apps: plan?.apps.flatMap(({ name, change }) => (change === 'unchanged' ? [] : name)),
+  };
+  return { dryRun, acceptedRisks: plan?.risks?.map(({ id }) => id) };
+}
+
+/** Plans a deploy, and confirms whatever the plan asks. */
+async function planned({ client }: Turn, stack: string, command: string, given: ApiBody<'deployStack'>, note = '') {
+  const [params, body] = [{ stack }, { ...given, healthyDeadlineMs }];
+  const reply = await client.send('planStack', { params, body });
+  const { dryRun, acceptedRisks } = readPlan(stack, reply, reply.body);
+  const request = { params, body: { ...body, acceptedRisks } };
+  return intentOf('deployStack', { command, ...(note && { note }), request, dryRun, stops: [`${stack}/*`] });
+}
+
+export function deployCompose(turn: Turn, stack: string): Promise<Intent> {
+  const { files, summary } = filesOf(turn.release, turn.dice, turn.layout);
+  const [prune, reset] = [turn.maybe('prune', true, 0.7), turn.maybe('reset', {})];
+  const command = `stack deploy ${stack} -f compose.yaml${flags({ prune, 'reset-overrides': reset !== undefined })}`;
+  return planned(turn, stack, command, { compose: { files, set: { TOKEN: VALUE_MARK } }, prune, reset }, summary);
+}
+
+/** Tells Shoal about a push, as a forge does. */
+export function deliverWebhook({ run, release }: Turn, path: string) {
+  const headers = { 'x-gitlab-token': run.webhookSecrets.get(path) ?? '', 'idempotency-key': release.name };
+  return { headers, json: { ref: 'refs/heads/main' } };
+}
+
+/** Commits to the stack's repository. The forge then calls the webhook, if there is one. */
+export async function pushCommit(turn: Turn, stack: string): Promise<Intent> {
+  const { run, release, dice, layout, client } = turn;
+  const { files, summary } = filesOf(release, dice, layout, true);
+  const { isEnabled = false, path = '' } = (await client.get('getStackWebhook', { params: { stack } })) ?? {};
+  const effects = { note: summary, stops: [`${stack}/*`], takesMs: FOUND_MS };
+  const command = `git push ${stack} main`;
+  return {
+    ...effects,
+    command,
+    async send(sender: Client) {
+      run.world.commit(stack, files);
+      if (isEnabled) await sender.send('deliverStackWebhook', { params: { stack } }, deliverWebhook(turn, path));
+      return { status: 200 };
+    },
+  };
+}
+
+const compose = { features: ['compose'] } as const;
+const git = { features: ['git'] } as const;
+const previews = { features: ['previews'] } as const;
+const gitStack = (turn: Turn) => turn.stack((stack) => stack.git);
+const sourceStack = (turn: Turn) => turn.stack((stack) => stack.hasSource);
+
+/** Stacks with a source: Compose files, git and previews. */
+export const sourceActions: Readonly<Record<string, Action>> = {
+  'set-secret': sends('setSecret', { features: ['secrets'], weight: 3, isOpening: true }, (turn) => {
+    const [stack, restart] = [turn.stackName(), turn.maybe('restart', true, 0.5)];
+    return {
+      command: `secret set ${stack}/${SECRET}${flags({ restart })}`,
+      request: { params: { stack, secret: SECRET }, body: { value: `${SECRET_MARK}-${turn.release.name}`, restart } },
+      stops: restart ? [`${stack}/*`] : [],
+    };
+  }),
+  'delete-secret': sends('deleteSecret', { features: ['secrets'], weight: 1 }, async (turn) => {
+    const secret = turn.dice.among('secret', await turn.client.list('listSecrets'), (each) => each.stack + each.name);
+    if (secret === undefined) return;
+    const { stack, name } = secret;
+    return { command: `secret rm ${stack}/${name}`, request: { params: { stack, secret: name } } };
+  }),
+  'deploy-compose': {
+    ...compose,
+    weight: 8,
+    isOpening: true,
+    routes: ['deployStack', 'planStack'],
+    choose: (turn) => deployCompose(turn, turn.stackName()),
+  },
+  'set-variable': {
+    ...compose,
+    weight: 1.5,
+    routes: ['deployStack'],
+    async choose(turn) {
+      const { name } = (await sourceStack(turn)) ?? {};
+      const set = { TOKEN: `${VALUE_MARK}-${turn.release.name}` };
+      return name === undefined
+        ? undefined
+        : planned(turn, name, `stack env set ${name} TOKEN=${set.TOKEN}`, { compose: { set } });
+    },
+  },
+  'save-variable': sends('saveStackSettings', { ...compose, weight: 0.5 }, (turn) => {
+    const [stack, TOKEN] = [turn.stackName(), `${VALUE_MARK}-${turn.release.name}`];
+    return {
+      command: `stack env set ${stack} TOKEN=${TOKEN} --no-deploy`,
+      request: { params: { stack }, body: { set: { TOKEN } } },
+      // A git stack that waits for a variable deploys.
+      stops: [`${stack}/*`],
+    };
+  }),
+  promote: {
+    ...compose,
+    weight: 1,
+    routes: ['deployStack'],
+    async choose(turn) {
+      const [from, to] = [(await sourceStack(turn))?.name, turn.stackName('target')];
+      return from === undefined
+        ? undefined
+        : planned(turn, to, `stack promote ${from} ${to}`, { promote: { from }, prune: true });
+    },
+  },
+  'roll-back-stack': sends(
+    'rollbackStack',
+    { features: [], weight: 2, alsoWrites: ['planStackRollback'] },
+    async (turn) => {
+      const { name: stack, revisions = [] } = (await turn.stack((each) => each.revisions.length > 1)) ?? {};
+      if (stack === undefined) return;
+      const [params, to] = [{ stack }, turn.maybe('named', turn.dice.recent('revision', revisions)?.number)];
+      const reply = await turn.client.send('planStackRollback', { params, body: { to } });
+      const { dryRun, acceptedRisks } = readPlan(stack, reply, reply.body);
+      const request = { params, body: { to, acceptedRisks, healthyDeadlineMs } };
+      return { command: `stack rollback ${stack}${flags({ to })}`, request, dryRun, stops: [`${stack}/*`] };
+    },
+  ),
+  'set-stack': sends('setStack', { features: [], weight: 0.5 }, (turn) => {
+    const stack = turn.stackName();
+    const body = { description: turn.release.name, defaultMemoryBytes: turn.maybe('memory', 16 * MiB) };
+    return { command: `stack set ${stack} --description ${body.description}`, request: { params: { stack }, body } };
+  }),
+  'remove-stack': sends('deleteStack', { features: [], weight: 1 }, async (turn) => {
+    const { name: stack } = (await turn.stack()) ?? {};
+    if (stack === undefined) return;
+    const [volumes, isSourceOnly] = [turn.maybe('volumes', true), turn.dice.chance('source only', 0.3)];
+    return {
+      command: `stack rm ${stack}${flags({ volumes, 'source-only': isSourceOnly })}`,
+      request: { params: { stack }, query: { volumes, others: isSourceOnly ? 'keep' : 'remove' } },
+      stops: [`${stack}/*`],
+      discards: volumes ? [`${stack}/*`] : [],
+    };
+  }),
+
+  'connect-git': sends(
+    'connectStack',
+    { ...git, weight: 1.5, isOpening: true, alsoWrites: ['planGitStack'] },
+    async (turn) => {
+      const { run, client, release, dice, layout } = turn;
+      const stack = turn.stackName();
+      const { files, summary } = filesOf(release, dice, layout, true);
+      const isNew = (await client.get('getGitStack', { params: { stack } })) === undefined;
+      // Only a repository without a stack gets a commit, because any other stack could find it first.
+      if (isNew) run.world.commit(stack, files);
+      const params = { stack };
+      const buildLimits = { memoryBytes: 256 * MiB };
+      const body = { url: run.world.gitUrlOf(stack), pollIntervalMs: POLL_MS, buildLimits, set: { TOKEN: VALUE_MARK } };
+      const reply = await client.send('planGitStack', { params, body });
+      const { dryRun, acceptedRisks } = readPlan(stack, reply, reply.body?.plan);
+      return {
+        command: `stack deploy ${stack} --git ${body.url} --poll 10s`,
+        ...(isNew && { note: summary }),
+        request: { params, body: { ...body, acceptedRisks, healthyDeadlineMs } },
+        dryRun: { isAccepted: dryRun.isAccepted },
+        stops: [`${stack}/*`],
+      };
+    },
+  ),
+  'push-commit': {
+    ...git,
+    weight: 8,
+    routes: ['deliverStackWebhook'],
+    async choose(turn) {
+      const stack = await gitStack(turn);
+      return stack && pushCommit(turn, stack.name);
+    },
+  },
+  'confirm-push': sends('confirmPush', { ...git, weight: 3 }, async (turn) => {
+    const { name: stack = '', git: { push } = {} } =
+      (await turn.stack((each) => each.git?.push?.state === 'waiting')) ?? {};
+    if (push === undefined) return;
+    const request = { params: { stack, push: push.id }, body: { planDigest: push.planDigest ?? '' } };
+    return { command: `stack deploy ${stack} --yes`, request, stops: [`${stack}/*`] };
+  }),
+  'disconnect-git': sends('disconnectStack', { ...git, weight: 0.4 }, async (turn) => {
+    const { name: stack } = (await gitStack(turn)) ?? {};
+    return stack === undefined ? undefined : { command: `stack disconnect ${stack}`, request: { params: { stack } } };
+  }),
+  'set-webhook': sends('setStackWebhook', { ...git, weight: 1.5 }, async (turn) => {
+    const { name: stack } = (await gitStack(turn)) ?? {};
+    if (stack === undefined) return;
+    return {
+      command: `stack webhook ${stack}`,
+      request: { params: { stack } },
+      after: ({ path, secret = '' }) => void turn.run.webhookSecrets.set(path, secret),
+    };
+  }),
+  'delete-webhook': sends('deleteStackWebhook', { ...git, weight: 0.3 }, async (turn) => {
+    const { name: stack } = (await gitStack(turn)) ?? {};
+    return stack === undefined
+      ? undefined
+      : { command: `stack webhook ${stack} --off`, request: { params: { stack } } };
+  }),
+
+  'set-previews': sends('setPreviews', { ...previews, weight: 1.5, isOpening: true }, async (turn) => {
+    const { name: stack } = (await gitStack(turn)) ?? {};
+    if (stack === undefined) return;
+    const [isEnabled, copiesData] = [turn.dice.chance('enabled', 0.85), turn.dice.chance('data')];
+    return {
+      command: `stack preview ${isEnabled ? 'enable' : 'disable'} ${stack}${flags({ data: isEnabled && copiesData })}`,
+      request: { params: { stack }, body: { isEnabled, copiesData } },
+    };
+  }),
+  'push-pull-request': {
+    ...previews,
+    weight: 4,
+    routes: [],
+    async choose(turn) {
+      const { name: stack } = (await gitStack(turn)) ?? {};
+      if (stack === undefined) return;
+      const { files, summary } = filesOf(turn.release, turn.dice, turn.layout, true);
+      const pullRequest = { number: turn.dice.int('number', 1, 2), isFork: turn.dice.chance('from a fork', 0.3) };
+      return {
+        command: `git push ${stack} pull/${pullRequest.number}`,
+        note: `${summary}${pullRequest.isFork ? ', from a fork' : ''}`,
+        send: async () => ({ status: turn.run.world.commit(stack, files, pullRequest) ? 200 : 0 }),
+      };
+    },
+  },
+  'close-pull-request': {
+    ...previews,
+    weight: 1,
+    routes: [],
+    choose({ run, dice }) {
+      const number = dice.int('number', 1, 2);
+      const send = async () => {
+        run.world.closePullRequest(number);
+        return { status: 200 };
+      };
+      return { command: `close pull request ${number}`, send };
+    },
+  },
+  'refresh-previews': sends('refreshPreviews', { ...previews, weight: 1 }, async (turn) => {
+    const { name: stack } = (await gitStack(turn)) ?? {};
+    return stack === undefined
+      ? undefined
+      : { command: `stack preview refresh ${stack}`, request: { params: { stack } } };
+  }),
+  'approve-preview': sends('approvePreview', { ...previews, weight: 2 }, async (turn) => {
+    const { name: stack = '' } = (await gitStack(turn)) ?? {};
+    const { items = [] } = (stack && (await turn.client.get('getPreviews', { params: { stack } }))) || {};
+    const { number, commit = '' } = items.find(({ state }) => state === 'needs-approval') ?? {};
+    if (number === undefined) return;
+    return {
+      command: `stack preview approve ${stack} ${number}`,
+      request: { params: { stack, number }, body: { commit } },
+    };
+  }),
+  'remove-preview': sends('deleteStack', { ...previews, weight: 0.4 }, async ({ client, dice }) => {
+    const found = (await client.list('listStacks')).filter(({ name }) => isTemporary(name));
+    const { name: stack } = dice.among('preview', found, ({ name }) => name) ?? {};
+    if (stack === undefined) return;
+    return {
+      command: `stack rm ${stack} --volumes`,
+      request: { params: { stack }, query: { volumes: true, others: 'remove' } },
+    };
+  }),
+};

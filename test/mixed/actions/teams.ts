@@ -1,0 +1,117 @@
+import { CLUSTER } from '../test-app.ts';
+import { teams } from '../users.ts';
+import { type Action, sends, type Turn } from './action.ts';
+
+const features = ['teams'] as const;
+const clusters = { features: ['teams', 'hosts'], isForAdmins: true } as const;
+const team = ({ dice }: Turn) => dice.pick('team', teams);
+const member = (turn: Turn) => ({ team: team(turn), user: turn.dice.pick('user', ['bob', 'cat', 'gus']) });
+
+async function invitation({ client }: Turn) {
+  const [found] = await client.list('listTeamInvitations');
+  return found && { team: found.team };
+}
+
+/** Teams, their members, what they own and their quotas. */
+export const teamActions: Readonly<Record<string, Action>> = {
+  'transfer-stack': sends('setOwner', { features, weight: 3 }, async (turn) => {
+    const [{ name } = {}, to] = [await turn.stack(), team(turn)];
+    if (name === undefined) return;
+    const request = { params: { kind: 'stack', name }, body: { team: to } } as const;
+    return { command: `team transfer stack ${name} ${to}`, request };
+  }),
+  'transfer-namespace': sends('setOwner', { features, weight: 1 }, (turn) => {
+    const [name, to] = [turn.stackName(), team(turn)];
+    return {
+      command: `team transfer namespace ${name} ${to}`,
+      request: { params: { kind: 'namespace', name }, body: { team: to } },
+    };
+  }),
+  'assign-domain': sends('setOwner', { features: ['teams', 'routes'], weight: 1, isForAdmins: true }, (turn) => {
+    const [name, to] = [turn.dice.pick('domain', ['red.test', 'blue.test']), team(turn)];
+    return {
+      command: `team transfer domain ${name} ${to}`,
+      request: { params: { kind: 'domain', name }, body: { team: to } },
+    };
+  }),
+  'release-name': sends('deleteOwner', { features, weight: 0.7, isForAdmins: true }, (turn) => {
+    const params = { kind: turn.dice.pick('kind', ['stack', 'stack', 'namespace']), name: turn.stackName() };
+    return { command: `team release ${params.kind} ${params.name}`, request: { params } };
+  }),
+  'claim-name': sends('claimName', { features, weight: 0.7 }, (turn) => {
+    const [body, params] = [
+      { kind: turn.dice.pick('kind', ['stack', 'namespace']), name: turn.stackName() },
+      { team: team(turn) },
+    ];
+    return { command: `team claim ${body.kind} ${body.name} ${params.team}`, request: { params, body } };
+  }),
+  'create-team': sends('putTeam', { features, weight: 0.5, isForAdmins: true }, () => ({
+    command: 'team create blue --owner ann',
+    request: { params: { team: 'blue' }, body: { owner: 'ann' } },
+  })),
+  'delete-team': sends('deleteTeam', { features, weight: 0.4, isForAdmins: true }, () => ({
+    command: 'team rm blue',
+    request: { params: { team: 'blue' } },
+  })),
+  'add-member': sends('putTeamMember', { features, weight: 1.2 }, (turn) => {
+    const [params, role] = [member(turn), turn.dice.pick('role', ['guest', 'developer', 'developer', 'admin'])];
+    return {
+      command: `team add-member ${params.team} ${params.user} --role ${role}`,
+      request: { params, body: { role } },
+    };
+  }),
+  'remove-member': sends('deleteTeamMember', { features, weight: 0.5 }, (turn) => {
+    const params = member(turn);
+    return { command: `team rm-member ${params.team} ${params.user}`, request: { params } };
+  }),
+  'accept-invitation': sends('acceptTeamInvitation', { features, weight: 2 }, async (turn) => {
+    const params = await invitation(turn);
+    return params && { command: `team accept ${params.team}`, request: { params } };
+  }),
+  'decline-invitation': sends('declineTeamInvitation', { features, weight: 2 }, async (turn) => {
+    const params = await invitation(turn);
+    return params && { command: `team decline ${params.team}`, request: { params } };
+  }),
+  'set-quota': sends('putQuota', { features, weight: 0.7, isForAdmins: true }, (turn) => {
+    const [params, containers, volumes] = [
+      { team: team(turn) },
+      turn.dice.int('containers', 3, 12),
+      turn.dice.int('volumes', 1, 4),
+    ];
+    const command = `team quota set ${params.team} --containers ${containers} --volumes ${volumes}`;
+    return { command, request: { params, body: { containers, volumes } } };
+  }),
+  'revoke-grant': sends('stopGrantUses', { features, weight: 0.2, isForAdmins: true }, (turn) => {
+    const params = { team: team(turn), cluster: 'default' };
+    return {
+      command: `team revoke ${params.team} low-ports --stop`,
+      request: { params, body: { privileges: ['low-ports'] } },
+    };
+  }),
+  'create-cluster': sends('putCluster', { ...clusters, weight: 1, isOpening: true }, () => ({
+    command: `host cluster create ${CLUSTER} --team red`,
+    request: { params: { cluster: CLUSTER }, body: { selector: [] } },
+    after: async (_, client) => {
+      if (client.user === 'admin')
+        await client.send('setOwner', { params: { kind: 'cluster', name: CLUSTER }, body: { team: 'red' } });
+    },
+  })),
+  'delete-cluster': sends('deleteCluster', { ...clusters, weight: 0.4 }, () => ({
+    command: `host cluster rm ${CLUSTER}`,
+    request: { params: { cluster: CLUSTER } },
+  })),
+  'add-cluster-host': sends('addClusterHost', { ...clusters, weight: 1.5 }, (turn) => {
+    const params = { cluster: CLUSTER, host: turn.host() };
+    return { command: `host cluster add-host ${CLUSTER} ${params.host}`, request: { params } };
+  }),
+  'remove-cluster-host': sends('removeClusterHost', { ...clusters, weight: 1 }, async ({ client }) => {
+    const { name: host } =
+      (await client.list('listHosts')).find(({ labels }) => Object.values(labels).includes(CLUSTER)) ?? {};
+    if (host === undefined) return;
+    return { command: `host cluster rm-host ${CLUSTER} ${host}`, request: { params: { cluster: CLUSTER, host } } };
+  }),
+  grant: sends('setGrant', { features, weight: 0.3, isForAdmins: true }, (turn) => {
+    const params = { team: team(turn), cluster: 'default' };
+    return { command: `team grant ${params.team} low-ports`, request: { params, body: { privileges: ['low-ports'] } } };
+  }),
+};

@@ -1,0 +1,77 @@
+import { storeOf } from '../test-app.ts';
+import { type Action, flags, sends, type Turn } from './action.ts';
+
+const volumes = { features: ['volumes'] } as const;
+const standbys = { features: ['standbys'] } as const;
+const STANDBY_MS = 10_000;
+
+/** The effects of a command that replaces the data of a volume. */
+export const replaces = ({ stack, name }: { readonly stack: string; readonly name: string }) => ({
+  stops: [`${stack}/*`],
+  discards: [`${stack}/${storeOf(name)}`],
+});
+
+async function oldCopy(turn: Turn) {
+  const volume = await turn.volume(({ oldCopies }) => oldCopies.length > 0);
+  const copy = turn.dice.recent('copy', volume?.oldCopies ?? []);
+  return volume && copy && { ...volume, copy: copy.id, params: { ...volume.params, copy: copy.id } };
+}
+
+/** Volumes and their standbys. */
+export const volumeActions: Readonly<Record<string, Action>> = {
+  'create-volume': sends('createVolume', { ...volumes, weight: 0.7 }, (turn) => {
+    const [stack, name, host] = [turn.stackName(), turn.dice.pick('name', ['data', 'spare']), turn.host()];
+    return {
+      command: `volume create ${stack}/${name} --host ${host}`,
+      request: { params: { stack }, body: { name, host } },
+    };
+  }),
+  'move-volume': sends('moveVolume', { ...volumes, weight: 3 }, async (turn) => {
+    const [volume, to] = [await turn.volume(), turn.host()];
+    if (volume === undefined) return;
+    const { path, params, stack } = volume;
+    return { command: `volume move ${path} --to ${to}`, request: { params, body: { to } }, stops: [`${stack}/*`] };
+  }),
+  'reset-volume': sends('resetVolume', { ...volumes, weight: 0.4 }, async (turn) => {
+    const volume = await turn.volume();
+    return (
+      volume && { command: `volume reset ${volume.path}`, request: { params: volume.params }, ...replaces(volume) }
+    );
+  }),
+  'delete-volume': sends('deleteVolume', { ...volumes, weight: 1 }, async (turn) => {
+    const volume = await turn.volume(({ users }) => users.length === 0 || turn.dice.chance('in use', 0.3));
+    if (volume === undefined) return;
+    // A converted copy may hold the rows that a failover has left behind.
+    const discards = [...replaces(volume).discards, `${volume.stack}/old-copies`];
+    return { command: `volume rm ${volume.path}`, request: { params: volume.params }, discards };
+  }),
+  'set-standby': sends('updateVolume', { ...standbys, weight: 2, isOpening: true }, async (turn) => {
+    const volume = await turn.volume();
+    if (volume === undefined) return;
+    const isOn = turn.dice.chance('on', 0.85);
+    const autoFailover = isOn && turn.dice.chance('automatic');
+    return {
+      command: `volume update ${volume.path}${flags({ standby: isOn && '10s', 'no-standby': !isOn, 'auto-failover': autoFailover })}`,
+      request: { params: volume.params, body: { standbyIntervalMs: isOn ? STANDBY_MS : 0, autoFailover } },
+    };
+  }),
+  'fail-over': sends('failOverVolume', { ...standbys, weight: 8 }, async (turn) => {
+    const volume = await turn.volume(({ standby, status }) => standby && status !== 'ready');
+    return volume && { command: `volume failover ${volume.path}`, request: { params: volume.params } };
+  }),
+  'delete-old-copy': sends('deleteOldCopy', { ...volumes, weight: 0.7 }, async (turn) => {
+    const found = await oldCopy(turn);
+    if (found === undefined) return;
+    const { path, copy, params, stack } = found;
+    return { command: `volume old-copy rm ${path} ${copy}`, request: { params }, discards: [`${stack}/old-copies`] };
+  }),
+  'convert-old-copy': sends('convertOldCopy', { ...volumes, weight: 0.7 }, async (turn) => {
+    const found = await oldCopy(turn);
+    if (found === undefined) return;
+    const { path, copy, params } = found;
+    return {
+      command: `volume old-copy convert ${path} ${copy} --as rescued`,
+      request: { params, body: { name: 'rescued' } },
+    };
+  }),
+};

@@ -1,0 +1,97 @@
+import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
+import type { Run } from '../run.ts';
+import { appOf, isCrashing, isTemporary } from '../test-app.ts';
+import type { DockerContainer } from '../world.ts';
+
+/** A container counts as a healthy replica once it has run for this long. */
+const HEALTHY_AFTER_MS = 3_000;
+
+const keyOf = ({ host, engineId, startedAt }: DockerContainer) => `${host} ${engineId} ${startedAt}`;
+const replicaOf = (container: DockerContainer) => `${appOf(container)}/${container.labels[labelKeys.replica]}`;
+const isJob = ({ labels }: DockerContainer) => /^(cron|task)$|-release-command$/.test(labels[labelKeys.app] ?? '');
+
+/** Watches the Docker engines. It checks that no job runs twice, and that no healthy replica is stopped without a reason. */
+export class ContainerWatch {
+  readonly #run: Run;
+  /** When each start of a container was first seen. */
+  readonly #startedMs = new Map<string, number>();
+  /** The start times of each release command and of each run of a job. */
+  readonly #jobs = new Map<string, number[]>();
+  /** Stopped replicas with a volume. They are judged once it is known which copy has won. */
+  #stoppedWriters: { readonly container: DockerContainer; readonly atMs: number }[] = [];
+  #running: readonly DockerContainer[] = [];
+  #lookedAtMs = 0;
+
+  constructor(run: Run) {
+    this.#run = run;
+  }
+
+  async look(): Promise<void> {
+    const { world, mesh } = this.#run;
+    const nowMs = world.nowMs();
+    const all = (await world.containers()).filter(({ labels, startedAt }) => labels[labelKeys.app] && startedAt);
+    for (const container of all) {
+      if (this.#startedMs.has(keyOf(container))) continue;
+      this.#startedMs.set(keyOf(container), nowMs);
+      this.#run.journal.trace(`${container.host} starts ${replicaOf(container)} ${container.release}`);
+      if (isJob(container)) this.#checkJob(container, nowMs);
+    }
+    const running = all.filter((container) => container.isRunning && !isJob(container));
+    const keys = new Set(running.map(keyOf));
+    for (const container of this.#running) if (!keys.has(keyOf(container))) this.#checkStop(container, running, nowMs);
+    [this.#running, this.#lookedAtMs] = [running, nowMs];
+    if (mesh.isHealthy)
+      for (const { container, atMs } of this.#stoppedWriters.splice(0)) await this.#judge(container, atMs);
+  }
+
+  #checkJob(container: DockerContainer, nowMs: number): void {
+    const { journal, permits, mesh } = this.#run;
+    const { labels, release } = container;
+    const [app, stack] = [appOf(container), labels[labelKeys.stack] ?? ''];
+    const isRelease = app.endsWith('-release-command');
+    const key = isRelease ? `${app} ${release}` : `${app} ${labels[labelKeys.appUid]} ${labels[labelKeys.operation]}`;
+    const starts = [...(this.#jobs.get(key) ?? []), nowMs];
+    this.#jobs.set(key, starts);
+    journal.trace(`job ${key}`);
+    const kind = isRelease ? 'release command' : app.endsWith('/cron') ? 'cron job' : 'job';
+    journal.count(`${kind} runs`);
+    // Each deploy that a user asks for may run the command again, and each side of a partition may run it.
+    const allowed = isRelease ? permits.find('stop', `${stack}/web`, starts[0] ?? 0).length : 1;
+    const isExempt = kind !== 'cron job' && (mesh.wasSplit || isTemporary(stack));
+    if (starts.length > Math.max(1, allowed) && !isExempt)
+      journal.fail('at most once', kind, `${key} has started ${starts.length} times`);
+  }
+
+  #checkStop(container: DockerContainer, running: readonly DockerContainer[], nowMs: number): void {
+    const { journal, permits, mesh, lost } = this.#run;
+    const { host, release, labels } = container;
+    journal.trace(`${host} stops ${replicaOf(container)} ${release}`);
+    const isYoung = nowMs - (this.#startedMs.get(keyOf(container)) ?? 0) < HEALTHY_AFTER_MS;
+    if (isYoung || isCrashing(release) || isTemporary(labels[labelKeys.stack] ?? '') || lost.has(host)) return;
+    if ([appOf(container), `@${host}`].some((subject) => permits.find('stop', subject, this.#lookedAtMs).length > 0))
+      return;
+    const isTwin = (other: DockerContainer) =>
+      keyOf(other) !== keyOf(container) && replicaOf(other) === replicaOf(container);
+    if (container.volume !== undefined) this.#stoppedWriters.push({ container, atMs: nowMs });
+    else if (mesh.faultTimesMs.length > 0 && [...running, ...this.#running].some(isTwin))
+      journal.count('surplus replica stops');
+    else journal.fail('stops have a reason', 'replica', `${replicaOf(container)} was stopped on ${host}`);
+  }
+
+  /** A writer may be stopped if its copy has been replaced, or if its host has lost the majority. */
+  async #judge(container: DockerContainer, atMs: number): Promise<void> {
+    const { journal, mesh } = this.#run;
+    const { host, labels } = container;
+    const query = { stack: labels[labelKeys.stack] };
+    const admin = this.#run.admin();
+    const volumes = await admin.list('listVolumes', { query });
+    if (!volumes.some(({ hostName, dockerName }) => hostName === host && dockerName === container.volume))
+      return journal.count('writer of an old copy stops');
+    const hostId = (await admin.get('getHost', { params: { host } }))?.id;
+    const fences = await admin.list('listEvents', { query: { ...query, kind: 'volume.fenced' } });
+    if (fences.some(({ at, host }) => host === hostId && Math.abs(Date.parse(at) - atMs) < 10_000 + mesh.clockErrorMs))
+      return journal.count('writer is fenced');
+    const seconds = ((journal.elapsedMs() - this.#run.world.nowMs() + atMs) / 1_000).toFixed(1);
+    journal.fail('stops have a reason', 'writer', `${replicaOf(container)} was stopped on ${host} at ${seconds} s`);
+  }
+}

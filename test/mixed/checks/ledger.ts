@@ -1,0 +1,136 @@
+import type { Run } from '../run.ts';
+import { DATABASE } from '../test-app.ts';
+
+/** A volume that was created this shortly before a fault may be unknown on the other side of it. */
+const SPREAD_MS = 3_000;
+
+/** A write that an app has acknowledged. */
+interface Row {
+  readonly id: string;
+  /** When the acknowledgement arrived. */
+  readonly atMs: number;
+  readonly wasHealthy: boolean;
+  /** The first row of the copy that got it. Copies that were created separately have different ones. */
+  readonly origin: string;
+  /** When it was found missing. */
+  lostAtMs?: number;
+}
+
+interface Store {
+  readonly rows: Row[];
+  /** The last content that had all rows, and when it was read. */
+  verified: { readonly text: string; readonly atMs: number; readonly count: number };
+}
+
+/** Remembers the rows that apps have acknowledged, by `STACK/VOLUME`, and checks that each survives or that its loss has a reason. */
+export class Ledger {
+  readonly #run: Run;
+  readonly #stores = new Map<string, Store>();
+  readonly #byId = new Map<string, Row>();
+
+  constructor(run: Run) {
+    this.#run = run;
+  }
+
+  /** Records an acknowledged row. `text` is the content of the volume, with that row. */
+  async acknowledge(name: string, id: string, text: string, sentAtMs: number): Promise<void> {
+    const { world, mesh, journal } = this.#run;
+    const store = this.#stores.get(name) ?? { rows: [], verified: { text: '', atMs: 0, count: 0 } };
+    this.#stores.set(name, store);
+    const wasHealthy = mesh.isHealthySince(sentAtMs);
+    const row = { id, atMs: world.nowMs(), wasHealthy, origin: text.slice(0, text.indexOf('\n')) };
+    store.rows.push(row);
+    this.#byId.set(id, row);
+    journal.count('rows acknowledged');
+    // While a mesh is split, an old copy may answer.
+    if (wasHealthy) await this.#compare(name, store, text, sentAtMs);
+  }
+
+  /** Compares the current copy of every volume, also of those that no app mounts. The mesh must be settled. */
+  async checkVolumes(): Promise<void> {
+    for (const [name, store] of this.#stores) {
+      const atMs = this.#run.world.nowMs();
+      await this.#compare(name, store, (await this.read(name)) ?? '', atMs);
+    }
+  }
+
+  /** Returns the rows in the copy that Shoal says is current. */
+  async read(name: string): Promise<string | undefined> {
+    const [stack = '', own = ''] = name.split('/');
+    const admin = this.#run.admin();
+    const database = own === DATABASE && (await admin.get('getDatabase', { params: { stack, database: own } }));
+    const volume = await admin.get('getVolume', { params: { stack, volume: database ? database.volume : own } });
+    const copies = await this.#run.world.volumes();
+    return copies.find(({ host, name }) => host === volume?.hostName && name === volume.dockerName)?.rows;
+  }
+
+  /** Returns the rows that a copy from this time must have, and that `text` lacks. */
+  missingFromCopy(name: string, atMs: number, text: string): string[] {
+    const present = new Set(text.split('\n'));
+    const { permits, mesh } = this.#run;
+    const beforeMs = atMs - mesh.clockErrorMs;
+    const untilMs = atMs + mesh.clockErrorMs + 60_000;
+    return (this.#stores.get(name)?.rows ?? [])
+      .filter((row) => row.wasHealthy && row.atMs < beforeMs && !present.has(row.id))
+      .filter((row) => row.lostAtMs === undefined || this.#wasThereAfter(row, name, untilMs))
+      .filter((row) => permits.find('discard', name, row.atMs, untilMs).length === 0)
+      .map(({ id }) => id);
+  }
+
+  /** Whether a lost row can only have gone after some time: nothing but a later delete or restore explains its loss. */
+  #wasThereAfter(row: Row, name: string, atMs: number): boolean {
+    const { permits, mesh } = this.#run;
+    const hadFault = mesh.faultTimesMs.some((faultMs) => faultMs > row.atMs - SPREAD_MS && faultMs < atMs);
+    return !hadFault && permits.find('discard', name, atMs).length > 0;
+  }
+
+  async #compare(name: string, store: Store, text: string, readAtMs: number): Promise<void> {
+    const { permits, journal } = this.#run;
+    const { verified } = store;
+    if (readAtMs < verified.atMs) return;
+    // Usually the volume has only grown.
+    const [from, skipped] = text.startsWith(verified.text) ? [verified.count, verified.text.length] : [0, 0];
+    const present = new Set(text.slice(skipped).split('\n'));
+    const due = store.rows.slice(from).filter(({ atMs }) => atMs < readAtMs);
+    const missing = due.filter(({ id, lostAtMs }) => lostAtMs === undefined && !present.has(id));
+    const isMissing = ({ id }: Row) => skipped === 0 || !`\n${text}`.includes(`\n${id}\n`);
+    const lost = missing.filter(isMissing);
+    store.verified = { text, atMs: readAtMs, count: from + due.length };
+    for (const row of lost) row.lostAtMs = readAtMs;
+    const unasked = lost.filter(
+      ({ atMs }) => permits.find('discard', name, Math.max(atMs, verified.atMs)).length === 0,
+    );
+    if (unasked.length < lost.length) journal.count('rows discarded on request');
+    if (unasked.length > 0) await this.#explain(name, unasked, text);
+  }
+
+  /** Fails unless a reported failover, or a volume that two sides of a partition have created, explains the loss. */
+  async #explain(name: string, lost: readonly Row[], text: string): Promise<void> {
+    const { mesh, journal, world, permits } = this.#run;
+    const [stack = ''] = name.split('/');
+    const events = await this.#run.admin().list('listEvents', { query: { kind: 'volume.failed-over', stack } });
+    const failovers = events.map(({ at, message }) => ({
+      atMs: Date.parse(at),
+      takenAtMs: Date.parse(/\d{4}-\d\d-\d\dT[\d:.]+Z/.exec(message)?.[0] ?? ''),
+    }));
+    const isReported = ({ atMs }: Row) => failovers.some(({ takenAtMs }) => atMs >= takenAtMs - mesh.clockErrorMs);
+    const wasCreatedTwice = ({ origin }: Row) => {
+      const first = this.#byId.get(origin);
+      const isNearFault = mesh.faultTimesMs.some((faultMs) => Math.abs(faultMs - (first?.atMs ?? 0)) < SPREAD_MS);
+      return mesh.wasSplit && !text.startsWith(`${origin}\n`) && (!first?.wasHealthy || isNearFault);
+    };
+    const describe = (rows: readonly Row[]) =>
+      `${name} lacks ${rows.length} rows, from ${rows[0]?.id} to ${rows.at(-1)?.id}`;
+    const unexplained = lost.filter((row) => !isReported(row) && !wasCreatedTwice(row));
+    if (unexplained.length > 0) {
+      const isEmpty = !text.includes(`${unexplained[0]?.origin}\n`);
+      const kind = isEmpty ? 'empty volume' : failovers.length > 0 ? 'more lost than reported' : 'rows lost';
+      return journal.fail('data survives', kind, `${describe(unexplained)}. ${events.map(({ message }) => message)}`);
+    }
+    journal.count('rows lost in a failover');
+    if (permits.find('discard', `${stack}/old-copies`, lost[0]?.atMs ?? 0).length > 0) return;
+    const kept = new Set((await world.volumes()).flatMap(({ rows }) => rows.split('\n')));
+    const gone = lost.filter(({ id }) => !kept.has(id));
+    if (gone.length > 0) journal.fail('data survives', 'old copy deleted', describe(gone));
+  }
+}

@@ -1,0 +1,127 @@
+import { canonicalJson } from '../../../agent/foundation/lib/core/canonical-json.ts';
+import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
+import type { Client } from '../client.ts';
+import type { Doubt, Run } from '../run.ts';
+import { appOf, isCrashing } from '../test-app.ts';
+import type { DockerContainer } from '../world.ts';
+import type { Visitors } from './visitors.ts';
+
+type Check = (run: Run, visitors: Visitors) => Promise<Doubt | undefined>;
+
+/** Lists that every member computes from the same records. */
+const SHARED_LISTS = [
+  'listStacks',
+  'listApps',
+  'listVolumes',
+  'listSnapshots',
+  'listSecrets',
+  'listDatabases',
+  'listRepositories',
+  'listBuilds',
+  'listTeams',
+] as const;
+
+/** Returns the running containers of each app, except for the apps that have a release which crashes. */
+async function replicasByApp({ world, lost }: Run) {
+  const all = (await world.containers()).filter(({ host }) => !lost.has(host));
+  const unstable = new Set(all.filter(({ release }) => isCrashing(release)).map(appOf));
+  const running = Map.groupBy(
+    all.filter(({ isRunning }) => isRunning),
+    appOf,
+  );
+  return (app: string): readonly DockerContainer[] | undefined =>
+    unstable.has(app) ? undefined : (running.get(app) ?? []);
+}
+
+const hostsAgree: Check = async (run) => {
+  for (const name of SHARED_LISTS) {
+    const lists = await Promise.all(run.members.map((host) => run.client('admin', host).list(name)));
+    const texts = lists.map((items) => items.map((item) => canonicalJson(item)));
+    const at = texts.findIndex((each) => each.join() !== texts[0]?.join());
+    if (at < 0) continue;
+    const only = (a = texts[0], b = texts[at]) => a?.find((text) => !b?.includes(text));
+    return { kind: name, detail: `h1 has ${only()}, and ${run.members[at]} has ${only(texts[at], texts[0])}` };
+  }
+  return undefined;
+};
+
+const replicasMatch: Check = async (run) => {
+  const replicasOf = await replicasByApp(run);
+  const admin = run.admin();
+  for (const { stack, name, mode = 'replicated', deployments } of await admin.list('listApps')) {
+    const replicas = replicasOf(`${stack}/${name}`);
+    if (replicas === undefined || mode !== 'replicated') continue;
+    const wanted = deployments.flatMap(({ version, replicas }) => Array<string>(replicas).fill(`v${version}`));
+    const found = replicas.map(({ labels }) => `v${labels[labelKeys.version]}`);
+    if (wanted.toSorted().join() === found.toSorted().join()) continue;
+    const kind = found.length === wanted.length ? 'version' : found.length > wanted.length ? 'too many' : 'too few';
+    const events = await admin.list('listEvents', { query: { stack, app: name } });
+    return { kind, detail: `${stack}/${name} wants [${wanted}] and has [${found}]. ${events.at(0)?.message}` };
+  }
+  return undefined;
+};
+
+const routesServe: Check = async (run, visitors) => {
+  await visitors.findTargets();
+  const replicasOf = await replicasByApp(run);
+  for (const target of visitors.targets) {
+    const app = `${target.stack}/${target.app}`;
+    const replicas = replicasOf(app);
+    if (!replicas?.length) continue;
+    for (const host of run.members) {
+      const answer = await visitors.visit(host, target);
+      const name = target.domain ?? app;
+      if (answer === undefined) return { kind: 'no answer', detail: `${name} does not answer through ${host}` };
+      if (`${answer.stack}/${answer.app}` !== app || replicas.every(({ release }) => release !== answer.release))
+        return { kind: 'wrong replica', detail: `${name} leads ${host} to ${answer.app} ${answer.release}` };
+    }
+  }
+  return undefined;
+};
+
+/** Returns the release in the Compose file that a stack says it has deployed. */
+export async function statedRelease(client: Client, stack: string): Promise<string | undefined> {
+  const { files = [] } = (await client.get('getStackSource', { params: { stack } })) ?? {};
+  const compose = atob(files.find(({ path }) => path.endsWith('compose.yaml'))?.contentBase64 ?? '');
+  return /RELEASE: (\S+)/.exec(compose)?.[1];
+}
+
+/** A stack that says it is running runs the release in its Compose file, unless it lists an override. */
+const stacksTellTheTruth: Check = async (run) => {
+  const admin = run.admin();
+  const containers = (await run.world.containers()).filter(({ isRunning, host }) => isRunning && !run.lost.has(host));
+  for (const { name: stack, status } of await admin.list('listStacks')) {
+    if (status !== 'running') continue;
+    const { apps = [], overrides = [] } = (await admin.get('getStack', { params: { stack } })) ?? {};
+    const said = await statedRelease(admin, stack);
+    for (const { name, isFromSource, mode, ready } of apps) {
+      const replicas = containers.filter((container) => appOf(container) === `${stack}/${name}`);
+      if (mode !== 'replicated' || replicas.some(({ release }) => isCrashing(release))) continue;
+      if (ready !== replicas.length)
+        return { kind: 'replicas', detail: `${stack}/${name} has ${replicas.length} replicas, and says ${ready}` };
+      const other = replicas.find(({ release }) => release !== said);
+      if (other === undefined || said === undefined || !isFromSource || overrides.some(({ app }) => app === name))
+        continue;
+      const kind = isCrashing(said) ? 'old release after a crash' : 'other release';
+      return { kind, detail: `${stack} says that it runs ${said}, but ${name} runs ${other.release}` };
+    }
+  }
+  return undefined;
+};
+
+const nothingKeepsFailing: Check = async (run) => {
+  const admin = run.admin();
+  const [failure] = (await admin.get('checkControllers'))?.failures ?? [];
+  if (failure !== undefined) return { kind: failure.controller, detail: `${failure.hostName}: ${failure.detail}` };
+  const dangling = (await admin.get('checkReferences'))?.dangling.find(({ kind }) => kind !== 'image');
+  return dangling && { kind: `missing ${dangling.kind}`, detail: JSON.stringify(dangling) };
+};
+
+/** What must come right in a mesh without faults, by the name of the invariant. */
+export const doubtsOfSettledMesh: Readonly<Record<string, Check>> = {
+  'replicas match the catalog': replicasMatch,
+  'routes match the catalog': routesServe,
+  'stacks say what runs': stacksTellTheTruth,
+  'same on every host': hostsAgree,
+  'nothing keeps failing': nothingKeepsFailing,
+};

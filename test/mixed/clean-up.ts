@@ -1,0 +1,105 @@
+import { recordKinds } from '../../agent/daemon/modules.ts';
+import { restoreCopies } from './checks/restores.ts';
+import { isAccepted, kindOf, type Reply } from './client.ts';
+import type { Doubt, Run } from './run.ts';
+import { adminDoes, settle } from './settle.ts';
+import { CLUSTER, NETWORK, stacks } from './test-app.ts';
+
+const ALL = { stops: ['*/*'], discards: ['*/*'] };
+/** One stack can keep another, as through a link to its database. */
+const ROUNDS = 4;
+const EMPTY_DEADLINE_MS = 240_000;
+
+/** The kinds of records that expire by themselves, or that belong to the mesh, its hosts and its teams. */
+const KEPT_KINDS = [
+  ...recordKinds.flatMap(({ name, retention }) => (retention?.maxAgeMs === undefined ? [] : name)),
+  ...`operations history deleted secrets secretversions certificates authorities usage hosts subnets meshkeys
+    teams owners memberships quotas grants backups backuppages backupstates`.split(/\s+/),
+];
+
+/** Deletes everything, and checks that nothing is left. In between, it restores a copy of what it has removed. */
+export async function cleanUp(run: Run, emptyCatalog: readonly string[]): Promise<void> {
+  run.journal.say('clean-up');
+  if (run.layout.features.includes('backups'))
+    await adminDoes(run, 'backup schedule --off', 'deleteBackupSchedule', {});
+  await removeStacks(run);
+  if (!(await settle(run)) || !(await restoreCopies(run, 1))) return;
+  let refusals: readonly Reply[] = [];
+  for (let round = 0; round < ROUNDS && (await run.admin().list('listStacks')).length > 0; round++) {
+    refusals = [...(await removeCopies(run)), ...(await removeStacks(run))].filter((reply) => !isAccepted(reply));
+    if (!(await settle(run))) return;
+  }
+  await removeTheRest(run);
+  await run.eventually('nothing is left', EMPTY_DEADLINE_MS, () => leftoverOf(run, emptyCatalog, refusals));
+}
+
+async function removeStacks(run: Run): Promise<Reply[]> {
+  const admin = run.admin();
+  const replies: Reply[] = [];
+  for (const { stack, app, env, database } of await admin.list('listDatabaseLinks')) {
+    const request = {
+      params: { stack: database.stack, database: database.name },
+      body: { stack, app, env, restart: false },
+    };
+    const command = `db unlink ${database.stack}/${database.name} ${stack}`;
+    replies.push(await adminDoes(run, command, 'unlinkDatabase', request, ALL));
+  }
+  for (const { stack, name: definition } of await admin.list('listBuildDefinitions')) {
+    const request = { params: { stack, definition } };
+    replies.push(await adminDoes(run, `build rm ${stack}/${definition}`, 'deleteBuildDefinition', request));
+  }
+  for (const { name: stack, preview } of await admin.list('listStacks')) {
+    const request = { params: { stack }, query: { volumes: true, others: 'remove' } } as const;
+    if (!preview) replies.push(await adminDoes(run, `stack rm ${stack} --volumes`, 'deleteStack', request, ALL));
+  }
+  return replies;
+}
+
+async function removeCopies(run: Run): Promise<Reply[]> {
+  const admin = run.admin();
+  const replies: Reply[] = [];
+  for (const { name: stack } of await admin.list('listStacks'))
+    for (const { id: snapshot } of await admin.list('listStackSnapshots', { params: { stack } })) {
+      const request = { params: { stack, snapshot } };
+      replies.push(await adminDoes(run, `stack rm-snapshot ${stack} ${snapshot}`, 'deleteStackSnapshot', request));
+    }
+  for (const { stack, volume, id: snapshot, partOf } of await admin.list('listSnapshots')) {
+    const command = `volume rm-snapshot ${stack}/${volume} ${snapshot}`;
+    if (!partOf) replies.push(await adminDoes(run, command, 'deleteSnapshot', { params: { stack, snapshot } }));
+  }
+  return replies;
+}
+
+async function removeTheRest(run: Run): Promise<void> {
+  const admin = run.admin();
+  for (const { name: network } of await admin.list('listNetworks'))
+    if (network === NETWORK) await adminDoes(run, `network rm ${network}`, 'deleteNetwork', { params: { network } });
+  for (const { name: cluster } of await admin.list('listClusters'))
+    if (cluster === CLUSTER)
+      await adminDoes(run, `host cluster rm ${cluster}`, 'deleteCluster', { params: { cluster } });
+  for (const { name: repository } of await admin.list('listRepositories'))
+    await adminDoes(run, `image rm ${repository} --all`, 'deleteRepository', { params: { repository } });
+}
+
+async function leftoverOf(run: Run, before: readonly string[], refusals: readonly Reply[]): Promise<Doubt | undefined> {
+  const { world, lost } = run;
+  const admin = run.admin();
+  const [stack] = await admin.list('listStacks');
+  if (stack !== undefined) {
+    const problem = refusals.at(-1)?.problem;
+    const kind = stacks.some((name) => name === stack.name) ? 'stack' : 'temporary stack';
+    const others = (await admin.get('getStack', { params: { stack: stack.name } }))?.others;
+    const detail = `${stack.name} is ${stack.status}, with ${JSON.stringify(others)}. ${problem?.detail ?? ''}`;
+    return { kind: `${kind} ${stack.status} ${kindOf(problem ?? {})}`.trim(), detail };
+  }
+  const [secret] = await admin.list('listSecrets');
+  if (secret !== undefined) return { kind: 'secret', detail: `${secret.stack}/${secret.name}` };
+  const container = (await world.containers()).find(({ host }) => !lost.has(host));
+  if (container !== undefined) return { kind: 'container', detail: JSON.stringify(container) };
+  const volume = (await world.volumes()).find(({ host }) => !lost.has(host));
+  if (volume !== undefined) return { kind: 'Docker volume', detail: `${volume.name} on ${volume.host}` };
+  const keys = world
+    .catalogKeys(admin.host)
+    .filter((key) => !before.includes(key) && !KEPT_KINDS.some((kind) => `${key}/`.startsWith(`${kind}/`)));
+  return keys[0] === undefined ? undefined : { kind: `record ${keys[0].split('/')[0]}`, detail: keys.join(' ') };
+}

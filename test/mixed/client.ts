@@ -1,0 +1,101 @@
+import {
+  type ApiArgs,
+  type ApiItem,
+  type ApiRequest,
+  type ApiResponse,
+  buildRequest,
+  type CallRoute,
+  type ListRoute,
+  type RouteName,
+  type UntypedRequest,
+} from '../../protocol/api-client.ts';
+import type { Problem } from '../../protocol/schemas/foundation/common.ts';
+import { TEAM_HEADER } from '../../protocol/team-values.ts';
+import { checkResponse } from './checks/responses.ts';
+import type { Run } from './run.ts';
+import type { UserName } from './users.ts';
+
+export type BodyOf<N extends RouteName> = N extends CallRoute ? ApiResponse<N> : unknown;
+
+/** The result of a request. `status` is 0 if there was no response. */
+export interface Reply<T = unknown> {
+  readonly status: number;
+  readonly body?: T;
+  readonly problem?: Problem;
+}
+
+/** What a request has besides its parameters and its JSON body. */
+export interface Extras {
+  /** A gzip file, which replaces the body. */
+  readonly upload?: Uint8Array;
+  /** Replaces the body. */
+  readonly json?: unknown;
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+/** Whether Shoal has refused the request, so that it must have had no effect. */
+export const isRefused = ({ status }: Reply): boolean => status >= 400 && status < 500;
+
+export const isAccepted = ({ status }: Reply): boolean => status >= 200 && status < 300;
+
+/** Names a problem by its code and the code of its message, without names or IDs. */
+export function kindOf(problem: Pick<Problem, 'codedDetail'> & { readonly code?: string }): string {
+  const codes = JSON.stringify(problem.codedDetail ?? {}).match(/(?<="code":")[^"]+/g) ?? [];
+  const telling = codes.filter((code) => !code.startsWith('common.'));
+  return [problem.code, ...new Set(telling.slice(0, 2))].filter(Boolean).join(' ');
+}
+
+/** One user's connection to one member. Every response is checked. */
+export class Client {
+  readonly user: UserName;
+  readonly host: string;
+  readonly #run: Run;
+
+  constructor(run: Run, user: UserName, host: string) {
+    this.#run = run;
+    this.user = user;
+    this.host = host;
+  }
+
+  async send<N extends RouteName>(name: N, request?: ApiRequest<N>, extras: Extras = {}): Promise<Reply<BodyOf<N>>> {
+    const { world, journal, tokens, mesh } = this.#run;
+    const { method, path, body: text } = buildRequest(name, request as UntypedRequest | undefined);
+    const body = extras.upload ?? (extras.json === undefined ? text : JSON.stringify(extras.json));
+    const headers = {
+      authorization: `Bearer ${tokens.get(this.user)}`,
+      ...(body !== undefined && { 'content-type': extras.upload ? 'application/gzip' : 'application/json' }),
+      // She is in both teams, and must say which one gets a new name.
+      ...(this.user === 'ann' && { [TEAM_HEADER]: 'red' }),
+      ...extras.headers,
+    };
+    const sentAtMs = world.nowMs();
+    const response = await world.send(this.host, { method, path, headers, body });
+    journal.count('API calls');
+    journal.witness(`${this.host} ${path} ${response?.status} ${response?.text}`);
+    const { status = 0, text: responseText = '' } = response ?? {};
+    const parsed = responseText.startsWith('{') ? JSON.parse(responseText) : undefined;
+    const reply = status < 400 ? { status, body: parsed } : { status, problem: parsed };
+    if (method !== 'GET' && isAccepted(reply)) journal.count(`accepted ${name}`);
+    checkResponse(journal, this, { name, path, text: responseText, reply, wasHealthy: mesh.isHealthySince(sentAtMs) });
+    return reply;
+  }
+
+  /** Returns the body of a response, or undefined if the request has failed. */
+  async get<N extends CallRoute>(name: N, ...[request]: ApiArgs<N>): Promise<ApiResponse<N> | undefined> {
+    return (await this.send(name, request)).body as ApiResponse<N> | undefined;
+  }
+
+  /** Returns all pages of a list. A request that fails counts as an empty page. */
+  async list<N extends ListRoute>(name: N, ...[request]: ApiArgs<N>): Promise<ApiItem<N>[]> {
+    const items: ApiItem<N>[] = [];
+    let cursor: string | undefined;
+    do {
+      const query = { ...(request as UntypedRequest | undefined)?.query, cursor };
+      const { body } = await this.send(name, { ...request, query } as ApiRequest<N>);
+      const page = body as { readonly items: ApiItem<N>[]; readonly nextCursor?: string } | undefined;
+      items.push(...(page?.items ?? []));
+      cursor = page?.nextCursor;
+    } while (cursor !== undefined);
+    return items;
+  }
+}

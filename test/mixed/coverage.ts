@@ -1,0 +1,175 @@
+import type { RouteName } from '../../protocol/api-client.ts';
+import { actions } from './actions/index.ts';
+import { faults } from './faults.ts';
+import type { Run } from './run.ts';
+
+/** The write operations for which the users have no action, by the reason. A test fails if any other has none. */
+export const leftOut: Readonly<Record<string, readonly RouteName[]>> = {
+  'Every run that needs it sends it once, to prepare the mesh': [
+    'setIngress',
+    'putNamespace',
+    'putBackupTarget',
+    'createInvitation',
+    'acceptInvitation',
+  ],
+  'The fault lose-host sends it': ['removeHost'],
+  'Sign-in and credentials, which change no stack': [
+    'createCredential',
+    'revokeCredential',
+    'createSession',
+    'startOidcSignIn',
+    'finishOidcSignIn',
+    'deleteSession',
+    'changePassword',
+    'createAccessToken',
+    'createRobot',
+    'revokeAccessToken',
+    'updateUser',
+    'deleteUser',
+    'resetPassword',
+    'revokeInvitation',
+    'setOidc',
+    'deleteOidc',
+    'enableSecondFactor',
+    'createTotpSecret',
+    'renewRecoveryCodes',
+    'disableSecondFactor',
+    'resetSecondFactor',
+    'updateSignInPolicy',
+    'signInToRoute',
+    'addSshKey',
+    'revokeSshKey',
+    'rotateSshHostKey',
+  ],
+  'A plain setting, whose generator will follow from its declaration': [
+    'setAuditSettings',
+    'changeStackDefaults',
+    'changeImageSettings',
+    'putUpstream',
+    'deleteUpstream',
+    'setImageBucket',
+    'retireImageBucket',
+    'forgetImageBuckets',
+    'putReplication',
+    'deleteReplication',
+    'allowVolumePlugin',
+    'disallowVolumePlugin',
+    'setTeamEgress',
+    'setNetworkEgress',
+    'setNetworkExceptions',
+    'putCertificate',
+    'deleteCertificate',
+    'replaceCa',
+    'setAcme',
+    'setConsole',
+    'setFloatingRange',
+    'deleteFloatingRange',
+    'takeIngressAddress',
+    'releaseIngressAddress',
+    'takeAppAddress',
+    'releaseAppAddress',
+    'serveDnsZone',
+    'deleteDnsZone',
+    'connectDnsZone',
+    'putLogForward',
+    'deleteLogForward',
+    'putTemplateLibrary',
+    'deleteTemplateLibrary',
+    'putPrices',
+    'setStackForge',
+    'addForgeWebhook',
+    'deleteBackupTarget',
+    'setRebootWindow',
+    'deleteRebootWindow',
+    'createSilence',
+    'deleteSilence',
+    'putNotificationChannel',
+    'deleteNotificationChannel',
+    'setSmtp',
+    'deleteSmtp',
+    'setHeartbeat',
+    'deleteHeartbeat',
+    'setReleaseKey',
+  ],
+  'It changes nothing': ['detectBuild', 'scanBackupHostKey', 'testNotificationChannel', 'testSmtp', 'testHeartbeat'],
+  'It works inside a container, and simulated containers have no processes or files': [
+    'openShell',
+    'createShellTicket',
+    'closeShell',
+    'uploadContainerFiles',
+    'commitContainer',
+  ],
+  'It adds a host or brings back a mesh, which the installer does outside the agent': [
+    'createToken',
+    'revokeToken',
+    'createJoinCommand',
+    'putMachinePool',
+    'deleteMachinePool',
+    'finishRestore',
+    'resumeRestore',
+  ],
+  'It is the last step of removeHost': ['evictMember'],
+  'It needs a second build of the agent. See test/upgrade': [
+    'addRelease',
+    'verifyRelease',
+    'upgradeMesh',
+    'pauseMeshUpgrade',
+    'resumeMeshUpgrade',
+  ],
+};
+
+/** The routes to which some action writes. */
+export const generatedRoutes: readonly RouteName[] = [
+  ...new Set(Object.values(actions).flatMap(({ routes }) => routes)),
+];
+
+const OPERATION_KINDS =
+  `deploy upgrade restart rollback scale delete-app undeploy preheat verify collect drain rebalance
+  volume-create volume-move volume-reset volume-snapshot volume-restore volume-failover stack-deploy stack-rollback stack-remove stack-fork
+  reboot database-import database-upgrade database-remove backup-run backup-prune backup-check snapshot-stack restore-stack`.split(
+    /\s+/,
+  );
+const EVENT_KINDS = [
+  'volume.failed-over',
+  'volume.fenced',
+  'catalog.conflict',
+  'version.renumbered',
+  'preview.created',
+];
+
+/** The states that a long run must reach. Otherwise the checks that look for faults in them prove nothing. */
+export const rareStates: readonly string[] = [
+  ...Object.keys(faults).map((name) => `fault ${name}`),
+  ...generatedRoutes.map((name) => `accepted ${name}`),
+  ...OPERATION_KINDS.map((kind) => `steward dies in ${kind}`),
+  ...EVENT_KINDS.map((kind) => `event ${kind}`),
+  ...['volume snapshot', 'stack snapshot', 'backup'].map((kind) => `${kind} restored and checked`),
+  ...['release command', 'cron job', 'job'].map((kind) => `${kind} runs`),
+  'failover during a drain',
+  'automatic failover',
+  'operation superseded in a partition',
+  'removed stack restored',
+  'rows lost in a failover',
+  'rows discarded on request',
+  'surplus replica stops',
+  'writer of an old copy stops',
+  'writer is fenced',
+  'refusal compared between hosts',
+  'dry run compared',
+  'changes compared with the plan',
+];
+
+/** Counts the rare states that the history of the mesh shows. */
+export async function countHistory(run: Run): Promise<void> {
+  const { journal } = run;
+  const admin = run.admin();
+  const drains = await admin.list('listOperations', { query: { kind: 'drain' } });
+  for (const kind of EVENT_KINDS)
+    for (const { at, operation } of await admin.list('listEvents', { query: { kind } })) {
+      journal.count(`event ${kind}`);
+      if (kind !== 'volume.failed-over') continue;
+      if (operation === undefined) journal.count('automatic failover');
+      if (drains.some(({ createdAt, finishedAt = at }) => createdAt <= at && at <= finishedAt))
+        journal.count('failover during a drain');
+    }
+}

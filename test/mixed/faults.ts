@@ -1,0 +1,160 @@
+import { isAccepted, kindOf } from './client.ts';
+import type { Dice } from './dice.ts';
+import type { Run } from './run.ts';
+import { adminDoes } from './settle.ts';
+import type { Fault, HostFault } from './world.ts';
+
+interface FaultChoice {
+  readonly run: Run;
+  readonly dice: Dice;
+  /** A host without a fault. It is often the steward of a running operation. */
+  readonly host: string;
+}
+
+interface FaultKind {
+  readonly weight: number;
+  readonly hostsMin?: number;
+  /** The durations to choose from, in seconds. */
+  readonly seconds?: readonly number[];
+  /** Replaces undoing the fault. */
+  readonly end?: (run: Run, host: string) => Promise<void>;
+  readonly choose: (choice: FaultChoice) => readonly Fault[];
+}
+
+const onHost = (kind: HostFault['kind'], weight: number): FaultKind => ({
+  weight,
+  choose: ({ host }) => [{ kind, host }],
+});
+
+/** Cuts off the host, sometimes with others. */
+function sidesOf({ run, dice, host }: FaultChoice) {
+  const others = run.hosts.filter((other) => other !== host);
+  const companions = others.slice(1).filter((other) => dice.chance(`with ${other}`, 0.2));
+  return { from: [host, ...companions], to: others.filter((other) => !companions.includes(other)) };
+}
+
+export const faults: Readonly<Record<string, FaultKind>> = {
+  'power-cut': onHost('power-cut', 3),
+  'kill-agent': onHost('kill-agent', 3),
+  'kill-steward': { ...onHost('kill-agent', 1), seconds: [0, 2, 8] },
+  'stop-agent': onHost('stop-agent', 1),
+  'kill-engine': onHost('kill-engine', 2),
+  freeze: onHost('freeze', 2),
+  'full-disk': onHost('full-disk', 1),
+  blackout: {
+    weight: 1,
+    choose: ({ run }) => run.hosts.flatMap((host) => (run.faulty.has(host) ? [] : { kind: 'power-cut', host })),
+  },
+  'lose-host': {
+    weight: 1,
+    hostsMin: 3,
+    // h1 stays, as the member that is always there.
+    choose: ({ run, host }) => (host === 'h1' || run.lost.size > 0 ? [] : [{ kind: 'power-cut', host }]),
+    end: removeLostHost,
+  },
+  partition: { weight: 4, hostsMin: 2, choose: (choice) => [{ kind: 'partition', ...sidesOf(choice) }] },
+  'one-way': {
+    weight: 1,
+    hostsMin: 2,
+    choose(choice) {
+      const { from, to } = sidesOf(choice);
+      return [{ kind: 'one-way', ...(choice.dice.chance('inbound') ? { from: to, to: from } : { from, to }) }];
+    },
+  },
+  'lose-messages': {
+    weight: 1,
+    hostsMin: 2,
+    choose: ({ dice, host }) => [{ kind: 'lose-messages', host, percent: dice.pick('percent', [5, 15, 40]) }],
+  },
+  'delay-messages': {
+    weight: 1,
+    hostsMin: 2,
+    choose: ({ dice, host }) => [{ kind: 'delay-messages', host, ms: dice.pick('delay', [200, 800, 3_000]) }],
+  },
+  'step-clock': {
+    weight: 1,
+    choose: ({ dice, host }) => [
+      { kind: 'step-clock', host, ms: dice.pick('step', [-300_000, -70_000, -3_000, 3_000, 70_000, 300_000]) },
+    ],
+  },
+  'crash-after': {
+    weight: 3,
+    choose: ({ dice, host }) => [
+      { kind: 'crash-after', host, count: dice.int('count', 1, 12), of: dice.pick('of', ['writes', 'calls']) },
+    ],
+  },
+};
+
+/** The faults that hosts cannot tell from a partition. */
+const SPLITS: readonly Fault['kind'][] = ['partition', 'one-way', 'freeze', 'lose-messages', 'delay-messages'];
+const KILLS: readonly Fault['kind'][] = ['power-cut', 'kill-agent'];
+
+function describe(fault: Fault): string {
+  if ('from' in fault) return `${fault.kind} ${fault.from} ${fault.kind === 'one-way' ? '-/->' : '|'} ${fault.to}`;
+  const { kind, host } = fault;
+  if ('percent' in fault) return `${kind} ${host} ${fault.percent} %`;
+  if ('ms' in fault) return `${kind} ${host} ${fault.ms / 1_000} s`;
+  return 'count' in fault ? `${kind} ${host} ${fault.count} ${fault.of}` : `${kind} ${host}`;
+}
+
+/** Injects a fault, and undoes it after a while. Returns false if it finds no host for it. */
+export async function injectFault(run: Run, name: string, dice: Dice): Promise<boolean> {
+  const kind = faults[name];
+  if (kind === undefined) throw new Error(`there is no action or fault named "${name}"`);
+  const work = await runningWork(run);
+  const well = run.hosts.filter((host) => !run.faulty.has(host));
+  const steward = work.find(({ host }) => well.includes(host))?.host;
+  const isAimed = name === 'kill-steward' || (steward !== undefined && dice.chance('hits a steward', 0.6));
+  const host = isAimed ? steward : dice.among('host', well, String);
+  const chosen = host === undefined ? [] : kind.choose({ run, dice, host });
+  if (chosen.length === 0) return false;
+
+  run.journal.count(`fault ${name}`);
+  for (const { kind, host } of work)
+    if (chosen.some((fault) => KILLS.includes(fault.kind) && 'host' in fault && fault.host === host))
+      run.journal.count(`steward dies in ${kind}`);
+  const durationMs = 1_000 * dice.pick('seconds', kind.seconds ?? [1, 3, 8, 15, 15, 40, 40, 70]);
+  await Promise.all(chosen.map((fault) => endure(run, kind, fault, durationMs + dice.int(describe(fault), 0, 2_000))));
+  return true;
+}
+
+/** Lists the running operations with their stewards, newest first. */
+async function runningWork(run: Run): Promise<{ readonly kind: string; readonly host: string }[]> {
+  const admin = run.admin();
+  const operations = await admin.list('listOperations', { query: { state: 'running' } });
+  const hosts = operations.length > 0 ? await admin.list('listHosts') : [];
+  return operations
+    .toSorted((a, b) => b.createdAt.localeCompare(a.createdAt))
+    .map(({ kind, steward }) => ({ kind, host: hosts.find(({ id }) => id === steward)?.name ?? '' }));
+}
+
+async function endure(run: Run, { end }: FaultKind, fault: Fault, durationMs: number): Promise<void> {
+  const { world, mesh, journal, faulty, permits } = run;
+  const ended = mesh.beginFault();
+  if (SPLITS.includes(fault.kind)) mesh.wasSplit = true;
+  if (fault.kind === 'step-clock') mesh.clockErrorMs = Math.max(mesh.clockErrorMs, Math.abs(fault.ms));
+  const host = 'host' in fault ? fault.host : '';
+  faulty.add(host);
+  if (end !== undefined) run.lost.add(host);
+  if (fault.kind === 'power-cut' || fault.kind === 'kill-engine') permits.open('stop', `@${host}`, world.nowMs());
+  journal.say(`fault: ${describe(fault)}`);
+  const undo = await world.inject(fault);
+  await world.sleep(durationMs);
+  if (end === undefined) journal.say(`end of: ${describe(fault)}`);
+  await (end?.(run, host) ?? undo());
+  faulty.delete(host);
+  ended();
+}
+
+/** Gives up a host and the data on it. */
+async function removeLostHost(run: Run, host: string): Promise<void> {
+  const request = { params: { host }, query: { force: true } };
+  await run.eventually('a lost host can be removed', 10 * 60_000, async () => {
+    const reply = await adminDoes(run, `host rm ${host} --force`, 'removeHost', request, {
+      stops: ['*/*'],
+      discards: ['*/*'],
+    });
+    const isGone = isAccepted(reply) || reply.status === 404;
+    return isGone ? undefined : { kind: kindOf(reply.problem ?? {}), detail: reply.problem?.detail ?? 'no response' };
+  });
+}

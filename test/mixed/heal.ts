@@ -1,0 +1,111 @@
+import { Turn } from './actions/action.ts';
+import { deployCompose, pushCommit } from './actions/sources.ts';
+import { restoreCopies } from './checks/restores.ts';
+import { doubtsOfSettledMesh, statedRelease } from './checks/settled.ts';
+import type { Visitors } from './checks/visitors.ts';
+import { isAccepted, kindOf } from './client.ts';
+import { countHistory } from './coverage.ts';
+import { perform } from './perform.ts';
+import type { Run } from './run.ts';
+import { adminDoes, settle } from './settle.ts';
+import { appOf, CLUSTER, isTemporary, SECRET, SECRET_MARK } from './test-app.ts';
+import { teams } from './users.ts';
+
+/** Longer than the backoff of any controller. */
+const CONVERGE_MS = 240_000;
+
+/** Checks that the mesh comes right by itself once the faults have ended, and that it still works. Returns false if the run cannot go on. */
+export async function heal(run: Run, visitors: Visitors): Promise<boolean> {
+  // An operation may wait for a host that is cordoned, and a drain cordons its host until it has ended.
+  for (let round = 0; round < 2; round++) {
+    await removeObstacles(run);
+    if (!(await settle(run))) return false;
+  }
+  await countHistory(run);
+  await run.ledger.checkVolumes();
+  await resetLostVolumes(run);
+  for (const [invariant, doubtOf] of Object.entries(doubtsOfSettledMesh))
+    await run.eventually(invariant, CONVERGE_MS, () => doubtOf(run, visitors));
+  if (!(await restoreCopies(run, 3))) return false;
+  for (const { name, hasSource, git, fork } of await run.admin().list('listStacks'))
+    if ((hasSource || git) && !fork && !isTemporary(name) && !(await deployAgain(run, name, git !== undefined)))
+      return false;
+  await run.ledger.checkVolumes();
+  return true;
+}
+
+/** Undoes what users have done to keep replicas from running. */
+async function removeObstacles(run: Run): Promise<void> {
+  const admin = run.admin();
+  for (const { name: host, cordoned, labels } of await admin.list('listHosts')) {
+    if (cordoned)
+      await adminDoes(run, `host uncordon ${host}`, 'changeHost', { params: { host }, body: { cordoned: false } });
+    const request = { params: { cluster: CLUSTER, host } };
+    if (Object.values(labels).includes(CLUSTER))
+      await adminDoes(run, `host cluster rm-host ${CLUSTER} ${host}`, 'removeClusterHost', request);
+  }
+  for (const { team, containers, volumes } of await admin.list('listQuotas'))
+    if (teams.some((name) => name === team) && (containers ?? volumes) !== undefined) {
+      const request = { params: { team }, body: { containers: null, volumes: null } };
+      await adminDoes(run, `team quota set ${team} --containers none --volumes none`, 'putQuota', request);
+    }
+  for (const { id: container, name, wanted } of await admin.list('listContainers'))
+    if (wanted === 'stopped')
+      await adminDoes(run, `container start ${name}`, 'startContainer', { params: { container } });
+}
+
+/** A volume is lost if its host was removed, or if one side of a partition deleted it. Its replica waits for this command. */
+async function resetLostVolumes(run: Run): Promise<void> {
+  for (const { stack, name: volume, status, hostName = '' } of await run.admin().list('listVolumes')) {
+    if (status !== 'missing' && !run.lost.has(hostName)) continue;
+    const effects = { stops: [`${stack}/*`], discards: [`${stack}/*`] };
+    await adminDoes(run, `volume reset ${stack}/${volume}`, 'resetVolume', { params: { stack, volume } }, effects);
+    await settle(run);
+  }
+}
+
+/** Pushes a release that works, and checks that it goes live. */
+async function deployAgain(run: Run, stack: string, followsGit: boolean): Promise<boolean> {
+  const { journal, layout, world } = run;
+  const admin = run.admin();
+  const params = { stack };
+  if (layout.features.includes('secrets')) {
+    const request = { params: { stack, secret: SECRET }, body: { value: SECRET_MARK } };
+    await adminDoes(run, `secret set ${stack}/${SECRET}`, 'setSecret', request);
+  }
+  const turn = new Turn(run, admin, run.dice.of(`last deploy of ${stack}`), `last-${stack}`).withoutCrashes();
+  const intent = await (followsGit ? pushCommit(turn, stack) : deployCompose(turn, stack));
+  const reply = await perform(run, admin, intent);
+  if (!isAccepted(reply)) {
+    journal.fail('a push deploys', `refused ${kindOf(reply.problem ?? {})}`, `${stack}: ${reply.problem?.detail}`);
+    return true;
+  }
+  await run.eventually('a push deploys', CONVERGE_MS * 2, async () => {
+    const { git, revisions = [] } = (await run.admin().get('getStack', { params })) ?? {};
+    const { id, state, planDigest = '' } = git?.push ?? {};
+    // A new owner must say that it trusts the repository.
+    if (git?.problem?.codedDetail?.code === 'pushes.owner-changed') {
+      const request = { params, body: { url: git.url } };
+      await adminDoes(run, `stack deploy ${stack} --git ${git.url}`, 'connectStack', request, {
+        stops: [`${stack}/*`],
+      });
+    }
+    if (id !== undefined && state === 'waiting') {
+      const request = { params: { stack, push: id }, body: { planDigest } };
+      await adminDoes(run, `stack deploy ${stack} --yes`, 'confirmPush', request, { stops: [`${stack}/*`] });
+    }
+    const web = (await world.containers()).filter(
+      (container) => container.isRunning && appOf(container) === `${stack}/web`,
+    );
+    // A user may have scaled it to 0.
+    const isDeployed = web.length > 0 || (await statedRelease(run.admin(), stack)) === turn.release.name;
+    if (isDeployed && web.every(({ release }) => release === turn.release.name)) return undefined;
+    const [operation] = await run.admin().list('listOperations', { query: { stack, kind: 'stack-deploy' } });
+    const cause = (followsGit ? (git?.problem ?? git?.push) : operation?.problem) ?? { detail: '' };
+    return {
+      kind: `${followsGit ? `push ${state}` : `deploy ${operation?.state}`} ${kindOf(cause)}`,
+      detail: `${stack}/web runs ${web.map(({ release }) => release)} in ${revisions.length} revisions: ${cause.detail}`,
+    };
+  });
+  return settle(run);
+}

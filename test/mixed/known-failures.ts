@@ -1,0 +1,23 @@
+/** A fault of the product that an open issue will fix, because it redesigns that part. */
+export interface KnownFailure {
+  readonly issue: number;
+  readonly signature: RegExp;
+  readonly description: string;
+}
+
+/** A run counts these and goes on. The list must be empty at a release. */
+export const knownFailures: readonly KnownFailure[] = [
+  {
+    issue: 83,
+    signature: /^ended stays ended: /,
+    description: 'After a partition, the later write of an operation wins, even if the other side has ended it.',
+  },
+  {
+    issue: 85,
+    signature: /^a push deploys: push failed builds\.repository-denied/,
+    description: 'A stack is transferred without its image namespace, so its builds cannot push.',
+  },
+];
+
+export const knownFailureOf = (signature: string): KnownFailure | undefined =>
+  knownFailures.find((known) => known.signature.test(signature));

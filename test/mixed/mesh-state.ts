@@ -1,0 +1,146 @@
+import type { ApiItem } from '../../protocol/api-client.ts';
+import type { Client } from './client.ts';
+import type { Run } from './run.ts';
+
+/** After every member sees all hosts as ready, this much time passes before the mesh counts as healthy. */
+const RECOVERY_MS = 15_000;
+/** How long the members may take to see each other after the last fault has ended. */
+const HEAL_DEADLINE_MS = 150_000;
+/** A write has reached every host, and has started what it starts, after this long. */
+const SPREAD_MS = 2_000;
+
+export type Operation = ApiItem<'listOperations'>;
+
+/**
+ * Knows which guarantees apply now. A mesh is *healthy* if it has no fault and has recovered from the last one. It is *settled* if it is
+ * healthy, and no write, operation, push or build is under way.
+ */
+export class MeshState {
+  readonly #run: Run;
+  readonly #ended = new Map<string, { readonly state: string; readonly atMs: number }>();
+  #faults = 0;
+  #faultEndedMs = 0;
+  #healthyFromMs = 0;
+  #writes = 0;
+  #writeEndedMs = 0;
+  #isIdle = false;
+  /** The operations that were running at the last look. */
+  running: readonly Operation[] = [];
+  /** Changes with each write and fault. */
+  epoch = 0;
+  /** When each fault began. */
+  readonly faultTimesMs: number[] = [];
+  /** Whether hosts that ran could not reach each other at some time. */
+  wasSplit = false;
+  /** The most that the clock of a host was wrong. */
+  clockErrorMs = 0;
+
+  constructor(run: Run) {
+    this.#run = run;
+  }
+
+  isHealthySince(atMs: number): boolean {
+    return this.#healthyFromMs <= atMs;
+  }
+
+  get isHealthy(): boolean {
+    return this.isHealthySince(this.#run.world.nowMs());
+  }
+
+  get isSettled(): boolean {
+    return this.isHealthy && this.#isIdle;
+  }
+
+  /** Returns the function to call when the fault has been undone. */
+  beginFault(): () => void {
+    this.#faults += 1;
+    this.epoch += 1;
+    this.#healthyFromMs = Number.POSITIVE_INFINITY;
+    this.faultTimesMs.push(this.#run.world.nowMs());
+    return () => {
+      this.#faults -= 1;
+      this.#faultEndedMs = this.#run.world.nowMs();
+    };
+  }
+
+  /** Returns the function to call when the write has its response. A refused write leaves the mesh settled. */
+  beginWrite(): (wasRefused: boolean) => void {
+    const wasIdle = this.#isIdle;
+    const epoch = ++this.epoch;
+    this.#writes += 1;
+    this.#isIdle = false;
+    return (wasRefused) => {
+      this.#writes -= 1;
+      if (!wasRefused) this.#writeEndedMs = this.#run.world.nowMs();
+      else if (epoch === this.epoch) this.#isIdle = wasIdle;
+    };
+  }
+
+  /** Looks at the mesh through one member. Call it about once a second. */
+  async look(admin: Client): Promise<void> {
+    const { world, permits } = this.#run;
+    const [startMs, epoch] = [world.nowMs(), this.epoch];
+    if (this.#faults === 0 && this.#healthyFromMs === Number.POSITIVE_INFINITY) await this.#awaitRecovery();
+    const page = await admin.get('listOperations', { query: { state: 'running' } });
+    if (page === undefined) return;
+    await this.#follow(admin, page.items);
+    if (!this.isHealthySince(startMs) || this.#writes > 0) return;
+    const busy = new Set(page.items.map((operation) => ('stack' in operation ? operation.stack : '*')));
+    for (const stack of await this.#building(admin)) busy.add(stack);
+    if (epoch !== this.epoch) return;
+    const hasSpread = this.#writeEndedMs < startMs - SPREAD_MS;
+    this.#isIdle = hasSpread && busy.size === 0;
+    if (hasSpread) permits.close(startMs, world.nowMs(), busy);
+  }
+
+  async #awaitRecovery(): Promise<void> {
+    const { world, journal, members } = this.#run;
+    const epoch = this.faultTimesMs.length;
+    for (const member of members) {
+      const hosts = await this.#run.client('admin', member).list('listHosts');
+      const unwell = hosts.find(({ status, engine }) => status !== 'alive' || engine.state !== 'ready');
+      if (hosts.length > 0 && unwell === undefined) continue;
+      if (this.#faults === 0 && world.nowMs() > this.#faultEndedMs + HEAL_DEADLINE_MS)
+        journal.fail('mesh heals', unwell?.status ?? 'no response', `${member} sees ${JSON.stringify(unwell)}`);
+      return;
+    }
+    if (epoch === this.faultTimesMs.length) this.#healthyFromMs = world.nowMs() + RECOVERY_MS;
+  }
+
+  /** Counts the operations that have ended, and checks that they stay so. */
+  async #follow(admin: Client, running: readonly Operation[]): Promise<void> {
+    const { world, journal } = this.#run;
+    for (const { id, kind } of running) {
+      const ended = this.#ended.get(id);
+      if (ended !== undefined && this.isHealthy && world.nowMs() > ended.atMs + RECOVERY_MS)
+        journal.fail('ended stays ended', kind, `${admin.host} runs ${id} again, which had ${ended.state}`);
+    }
+    const gone = this.running.filter(({ id }) => !this.#ended.has(id) && running.every((other) => other.id !== id));
+    this.running = running;
+    for (const { id } of gone) {
+      const {
+        kind,
+        state = 'running',
+        problem,
+      } = (await admin.get('getOperation', { params: { operation: id } })) ?? {};
+      if (state === 'running') continue;
+      this.#ended.set(id, { state, atMs: world.nowMs() });
+      journal.trace(`${kind} ${id} ${state} ${problem?.detail ?? ''}`);
+      journal.count(`${kind} ${state}`);
+      if (problem?.code === 'superseded' && this.wasSplit && !this.isHealthy)
+        journal.count('operation superseded in a partition');
+    }
+  }
+
+  /** Returns the stacks that have a push or a build under way. */
+  async #building(admin: Client): Promise<string[]> {
+    const { features } = this.#run.layout;
+    const isActive = (state = '') => ['queued', 'running', 'building', 'pending', 'deploying'].includes(state);
+    const stacks = features.includes('git') ? await admin.list('listStacks') : [];
+    const builds = features.includes('builds') ? await admin.list('listBuilds') : [];
+    return [
+      ...stacks.flatMap(({ name, git }) => (isActive(git?.push?.state) ? name : [])),
+      ...builds.flatMap(({ stack, state, deploy }) => (isActive(state) || isActive(deploy?.state) ? stack : [])),
+    ];
+  }
+}

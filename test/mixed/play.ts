@@ -1,0 +1,114 @@
+import { Turn } from './actions/action.ts';
+import { actions } from './actions/index.ts';
+import { ContainerWatch } from './checks/containers.ts';
+import { browseAsOutsider, checkLog } from './checks/responses.ts';
+import { Visitors } from './checks/visitors.ts';
+import { cleanUp } from './clean-up.ts';
+import { isRefused } from './client.ts';
+import { injectFault } from './faults.ts';
+import { heal } from './heal.ts';
+import { Journal, type JournalOptions, type Outcome, type Phase } from './journal.ts';
+import type { Layout } from './layout.ts';
+import { perform } from './perform.ts';
+import { Run } from './run.ts';
+import type { Scenario, Step } from './scenario.ts';
+import { DOMAIN, REPOSITORY } from './test-app.ts';
+import { enrolUsers } from './users.ts';
+import type { Witness, World } from './world.ts';
+
+const LOOK_MS = 1_000;
+const BROWSE_MS = 15_000;
+
+/** Runs a scenario in a new world: the steps with their faults, then the heal phase, and then the clean-up. */
+export async function play(
+  { layout, steps }: Scenario,
+  startWorld: (layout: Layout, witness: Witness) => Promise<World>,
+  options: JournalOptions = {},
+): Promise<Outcome> {
+  const journal = new Journal(options);
+  let run: Run | undefined;
+  const witness: Witness = {
+    log: (host, level, text) => checkLog(journal, host, level, text),
+    defect: (kind, detail) => journal.fail('no defect', kind, detail),
+    reboots: (host) => (run === undefined ? () => {} : expectReboot(run, host)),
+  };
+  // A real world reads the agents' logs when it is disposed of.
+  {
+    await using world = await startWorld(layout, witness);
+    run = new Run(world, layout, journal);
+    await Promise.race([journal.failed, playPhases(run, steps, options.lastPhase)]);
+  }
+  return journal.outcome();
+}
+
+async function playPhases(run: Run, steps: readonly Step[], lastPhase?: Phase): Promise<void> {
+  const { world, journal, mesh } = run;
+  await prepare(run);
+  const emptyCatalog = world.catalogKeys('h1');
+  const startMs = world.nowMs();
+  journal.elapsedMs = () => world.nowMs() - startMs;
+  const containers = new ContainerWatch(run);
+  const visitors = new Visitors(run);
+  const repeat = async (periodMs: number, work: () => Promise<void>): Promise<never> => {
+    for (;;) await work().then(() => world.sleep(periodMs * run.slowness));
+  };
+  const watching = Promise.all([
+    repeat(LOOK_MS, () => mesh.look(run.admin())),
+    repeat(LOOK_MS / 2, () => containers.look()),
+    repeat(LOOK_MS * 3, () => visitors.findTargets()),
+    repeat(LOOK_MS / 4, () => visitors.write()),
+    repeat(BROWSE_MS, () => browseAsOutsider(run)),
+  ]);
+  const playing = async () => {
+    await Promise.all(steps.map((step) => playStep(run, step)));
+    journal.say('all faults have ended');
+    // Some failures of the fault phase show only when the mesh has recovered.
+    await world.sleep(LOOK_MS);
+    while (!mesh.isHealthySince(world.nowMs() - 2 * LOOK_MS)) await world.sleep(LOOK_MS);
+    if (lastPhase === 'faults') return;
+    journal.phase = 'heal';
+    if (!(await heal(run, visitors)) || lastPhase === 'heal') return;
+    journal.phase = 'clean-up';
+    await cleanUp(run, emptyCatalog);
+  };
+  await Promise.race([watching, playing()]);
+}
+
+async function prepare(run: Run): Promise<void> {
+  const { world, layout } = run;
+  await run.require('setIngress', { body: { domain: DOMAIN } });
+  await run.require('putNamespace', { params: { namespace: 'base' }, body: { isPublic: true } });
+  for (const tag of ['1', '2'])
+    if (!(await world.pushImage('h1', world.adminToken, REPOSITORY, tag))) throw new Error('cannot push the test app');
+  if (layout.features.includes('teams')) await enrolUsers(run);
+  if (layout.features.includes('backups'))
+    await run.require('putBackupTarget', { params: { target: 'main' }, body: world.backupTarget });
+  await world.sleep(LOOK_MS);
+}
+
+async function playStep(run: Run, { id, atMs, what, user }: Step): Promise<void> {
+  const { world, mesh, journal } = run;
+  await world.sleep(atMs);
+  const dice = run.dice.of(id);
+  if (user === undefined) {
+    if (!(await injectFault(run, what, dice))) journal.markIdle(id);
+    return;
+  }
+  const action = actions[what];
+  if (action === undefined) throw new Error(`there is no action named "${what}"`);
+  const client = run.client(user, dice.among('via', run.members, String) ?? 'h1');
+  const settledAt = mesh.isSettled ? mesh.epoch : undefined;
+  const intent = await action.choose(new Turn(run, client, dice, `r${id}`));
+  if (!intent || isRefused(await perform(run, client, intent, settledAt))) journal.markIdle(id);
+}
+
+function expectReboot({ mesh, permits, world, journal, faulty }: Run, host: string): () => void {
+  journal.say(`${host} reboots`);
+  permits.open('stop', `@${host}`, world.nowMs());
+  faulty.add(host);
+  const ended = mesh.beginFault();
+  return () => {
+    faulty.delete(host);
+    ended();
+  };
+}

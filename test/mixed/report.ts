@@ -1,0 +1,31 @@
+import type { Outcome } from './journal.ts';
+import type { Scenario } from './scenario.ts';
+
+/** Tells what happened in a run, as commands and faults, and how it ended. */
+export function storyOf({ layout }: Scenario, { lines, failure, known }: Outcome): string {
+  const { seed, hosts, workers, zones, features } = layout;
+  return [
+    `seed ${seed}: ${hosts} hosts, ${workers} workers, ${zones} zones; ${features.join(', ')}`,
+    ...lines,
+    ...known.map(({ signature }) => `known failure: ${signature}`),
+    failure === undefined
+      ? 'passed'
+      : `${(failure.atMs / 1_000).toFixed(2).padStart(7)} s  FAILED ${failure.signature}\n${failure.detail.slice(0, 2_000)}`,
+  ].join('\n');
+}
+
+/** Sums up many runs. */
+export class Totals {
+  runs = 0;
+  virtualMs = 0;
+  readonly counts = new Map<string, number>();
+  /** The seeds that have met each known failure, by its signature. */
+  readonly known = new Map<string, number[]>();
+
+  add({ layout }: Scenario, { counts, known, durationMs }: Outcome): void {
+    this.runs += 1;
+    this.virtualMs += durationMs;
+    for (const [state, count] of Object.entries(counts)) this.counts.set(state, (this.counts.get(state) ?? 0) + count);
+    for (const { signature } of known) this.known.set(signature, [...(this.known.get(signature) ?? []), layout.seed]);
+  }
+}

@@ -1,0 +1,51 @@
+import type { ApiRequest, RouteName } from '../../protocol/api-client.ts';
+import { type Effects, intentOf } from './actions/action.ts';
+import { type BodyOf, kindOf, type Reply } from './client.ts';
+import type { Operation } from './mesh-state.ts';
+import { perform } from './perform.ts';
+import type { Run } from './run.ts';
+
+/** Longer than the deadline of any operation that the users start. */
+const END_DEADLINE_MS = 20 * 60_000;
+
+/** Sends a request as the mesh admin, through the next member. */
+export function adminDoes<N extends RouteName>(
+  run: Run,
+  command: string,
+  route: N,
+  request: ApiRequest<N>,
+  effects: Effects = {},
+): Promise<Reply<BodyOf<N>>> {
+  const settledAt = run.mesh.isSettled ? run.mesh.epoch : undefined;
+  const intent = intentOf(route, { command, request, ...effects });
+  return perform(run, run.admin(), intent, settledAt) as Promise<Reply<BodyOf<N>>>;
+}
+
+/** Waits until the mesh has settled, and answers the operations that wait for a user. Returns false if one never ends. */
+export function settle(run: Run): Promise<boolean> {
+  const { mesh } = run;
+  return run.eventually('everything ends', END_DEADLINE_MS, async () => {
+    if (mesh.isSettled) return undefined;
+    if (mesh.isHealthy) for (const operation of mesh.running) await answer(run, operation);
+    // The newest is the innermost, for which the others wait.
+    const [operation] = mesh.running.toSorted((a, b) => b.createdAt.localeCompare(a.createdAt));
+    if (operation === undefined) return { kind: mesh.isHealthy ? 'push or build' : 'recovery', detail: 'it goes on' };
+    const phase = 'phase' in operation ? operation.phase : '';
+    return {
+      kind: `${operation.kind} ${phase} ${kindOf(operation.problem ?? {})}`.trim(),
+      detail: JSON.stringify(operation, (key, value) =>
+        /^(coded|decisions|steward|acceptedBy|hostId)/.test(key) ? undefined : value,
+      ),
+    };
+  });
+}
+
+/** Lets a rollout go on that is paused or holds at its canaries. */
+async function answer(run: Run, operation: Operation): Promise<void> {
+  if (!('rollout' in operation) || operation.rollout === undefined) return;
+  const { stack, app, rollout } = operation;
+  const action = { paused: 'abort', holding: 'continue' }[String(rollout.phase)] as 'abort' | 'continue' | undefined;
+  if (action === undefined) return;
+  const request = { params: { stack, app, action }, body: {} };
+  await adminDoes(run, `rollout ${action} ${stack}/${app}`, 'actOnRollout', request, { stops: [`${stack}/*`] });
+}

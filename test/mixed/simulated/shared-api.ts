@@ -1,0 +1,48 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { createApi } from '../../../agent/daemon/api.ts';
+import type { Platform } from '../../../agent/daemon/modules.ts';
+import { type Log, silentLog } from '../../../agent/foundation/lib/log.ts';
+import type { HttpRequest, HttpResponse } from '../world.ts';
+
+/** The agent that serves a request. */
+export interface Server {
+  readonly platform: Platform;
+  readonly log: Log;
+}
+
+/** Sends a request to the API of a simulated agent. */
+export type SendToAgent = (server: Server, request: HttpRequest) => Promise<HttpResponse>;
+
+/** Forwards to an object that is known only during a request. What a route reads before, when it is registered, is forwarded too. */
+function forwardTo<T extends object>(current: () => T | undefined): T {
+  return new Proxy({} as T, {
+    get(_, name) {
+      const target = current();
+      if (target === undefined) return forwardTo(() => Reflect.get(current() ?? {}, name) as object | undefined);
+      const member: unknown = Reflect.get(target, name);
+      return typeof member === 'function' ? member.bind(target) : member;
+    },
+  });
+}
+
+/**
+ * Creates one HTTP server for all agents of this process. Building one and compiling its schemas takes over a second, which is as much
+ * as the rest of a run would take for each agent. The server keeps no state between requests, except for streams, which are not used.
+ */
+export async function createSharedApi(): Promise<SendToAgent> {
+  const servers = new AsyncLocalStorage<Server>();
+  const api = await createApi({
+    platform: forwardTo(() => servers.getStore()?.platform),
+    log: { ...silentLog, error: (fields, message) => servers.getStore()?.log.error(fields, message) },
+  });
+  let requests = 0;
+  return async (server, { method, path: url, headers, body }) => {
+    // Failed sign-ins are counted by address.
+    const remoteAddress = `127.${(++requests >> 16) & 255}.${(requests >> 8) & 255}.${requests & 255}`;
+    const payload = body === undefined ? {} : { payload: Buffer.from(body) };
+    const response = await servers.run(server, async () =>
+      api.inject({ method, url, headers, remoteAddress, ...payload }),
+    );
+    return { status: response.statusCode, text: response.body };
+  };
+}

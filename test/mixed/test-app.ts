@@ -1,0 +1,145 @@
+import { stringify } from 'yaml';
+import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
+import type { ApiBody } from '../../protocol/api-client.ts';
+import type { Dice } from './dice.ts';
+import type { Feature, Layout } from './layout.ts';
+import type { DockerContainer } from './world.ts';
+
+export const MiB = 1024 ** 2;
+/** Every team may pull this repository. Its tags are 1 and 2. */
+export const REPOSITORY = 'base/app';
+export const DOMAIN = 'apps.test';
+export const DATABASE = 'pg';
+export const SECRET = 'key';
+export const NETWORK = 'lan';
+/** A private cluster. No app asks for it, so a host that joins it leaves all apps. */
+export const CLUSTER = 'edge';
+/** Every secret starts with this. It must appear in no response, event or log. */
+export const SECRET_MARK = 'marked-secret';
+/** Every variable starts with this. Only the stack's team may see it. */
+export const VALUE_MARK = 'marked-value';
+/** Short, so that a deploy that cannot succeed ends within a run. */
+export const HEALTHY_DEADLINE_MS = 30_000;
+
+/** The few names that all users share. */
+export const stacks = ['shop', 'blog', 'copy'] as const;
+
+/** What one deploy or commit brings. */
+export interface Release {
+  /** Unique, such as `r7`. It ends with `-crash` if the app exits. Containers get it as the variable `RELEASE`. */
+  readonly name: string;
+  /** Replaces the server of the image. */
+  readonly command?: readonly string[];
+}
+
+export const isCrashing = (release: string): boolean => release.endsWith('-crash');
+
+/** Returns the app of a container as `STACK/APP`. */
+export const appOf = ({ labels }: DockerContainer): string => `${labels[labelKeys.stack]}/${labels[labelKeys.app]}`;
+
+/** Previews and drills come and go by themselves. */
+export const isTemporary = (stack: string): boolean => !stacks.some((name) => name === stack);
+
+/** Chooses a release, which may crash at once or after the deploy has succeeded. */
+export function releaseOf(name: string, dice: Dice, { features }: Layout): Release {
+  if (!features.includes('crashes') || !dice.chance('crashes', 0.3)) return { name };
+  const seconds = dice.pick('seconds until the crash', [0, 3, 12, 25]);
+  return { name: `${name}-crash`, command: ['sh', '-c', `sleep ${seconds}; exit 1`] };
+}
+
+/** Returns the volume to which a replica writes its rows. A database changes its volume, so its own name stands for it. */
+export function volumeOf(app: string, replica: number): string | undefined {
+  if (app === 'queue') return replica === 0 ? 'spool' : `spool@${replica}`;
+  return { db: 'data', [DATABASE]: DATABASE }[app];
+}
+
+/** Returns the name that `volumeOf` has for a volume. */
+export const storeOf = (volume: string): string => (volume.startsWith(`${DATABASE}-`) ? DATABASE : volume);
+
+type Spec = NonNullable<ApiBody<'deploy'>['spec']>;
+
+/** Returns the spec of an app that is deployed without a Compose file. `queue` has a volume for each replica. */
+export function specOf(app: string, release: Release, dice: Dice, { features, workers }: Layout): Spec {
+  return {
+    image: `${REPOSITORY}:1`,
+    memoryBytes: 16 * MiB,
+    stopGraceMs: 1_000,
+    env: { RELEASE: release.name, TOKEN: VALUE_MARK },
+    command: release.command,
+    allowWorkers: (workers > 0 && dice.chance('on workers', 0.7)) || undefined,
+    networks:
+      features.includes('routes') && dice.chance('network', 0.15)
+        ? [{ name: 'default' }, { name: NETWORK }]
+        : undefined,
+    volumes: app === 'queue' ? [{ name: 'spool', target: '/data', sharing: 'per-replica' }] : undefined,
+    secrets: features.includes('secrets') && dice.chance('secret', 0.3) ? [{ name: SECRET, env: 'KEY' }] : undefined,
+  };
+}
+
+/** Returns the files of a stack: `web`, and by chance `db` with a volume, `worker` and `cron`. With `isBuilt`, `web` has a Dockerfile. */
+export function filesOf(release: Release, dice: Dice, layout: Layout, isBuilt = false) {
+  const has = (feature: Feature, label: string, probability: number) =>
+    layout.features.includes(feature) && dice.chance(label, probability);
+  const image = `${REPOSITORY}:1`;
+  const allowWorkers = (layout.workers > 0 && dice.chance('on workers', 0.7)) || undefined;
+  const service = (settings: object, own: object = {}) => ({
+    image,
+    mem_limit: '16m',
+    restart: 'always',
+    stop_grace_period: '1s',
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: Compose interpolates it
+    environment: { RELEASE: release.name, TOKEN: '${TOKEN:-none}' },
+    ...settings,
+    'x-shoal': { allowWorkers, ...own },
+  });
+  const hasReleaseCommand = has('jobs', 'release command', 0.5);
+  const hasSecret = has('secrets', 'secret', 0.3);
+  const hasVolume = has('volumes', 'db', 0.92);
+  const hasStandby = has('standbys', 'standby', 0.8);
+  const services = {
+    web: service(
+      {
+        ...(isBuilt && { image: undefined, build: '.' }),
+        command: release.command,
+        deploy: { replicas: dice.pick('replicas', [1, 2, 2, 3]) },
+        secrets: hasSecret ? [SECRET] : undefined,
+      },
+      {
+        routes: ['80'],
+        releaseCommand: hasReleaseCommand ? `sleep 3; exit ${has('crashes', 'migration', 0.2) ? 1 : 0}` : undefined,
+        releaseCommandSnapshot: (hasReleaseCommand && has('snapshots', 'snapshot first', 0.4)) || undefined,
+      },
+    ),
+    db: hasVolume ? service({ volumes: ['data:/data'] }, { routes: ['80'] }) : undefined,
+    worker: dice.chance('worker') ? service({}) : undefined,
+    cron: has('jobs', 'cron', 0.5)
+      ? service({ restart: 'no', command: ['sh', '-c', 'sleep 3'] }, { schedule: '* * * * *' })
+      : undefined,
+  };
+  const standby = { standby: '10s', autoFailover: layout.hosts - layout.workers >= 3 && dice.chance('automatic') };
+  const compose = stringify(
+    {
+      services,
+      volumes: hasVolume ? { data: hasStandby ? { 'x-shoal': standby } : {} } : undefined,
+      secrets: hasSecret ? { [SECRET]: { external: true } } : undefined,
+    },
+    { aliasDuplicateObjects: false },
+  );
+  const traits = {
+    ...services,
+    'release command': hasReleaseCommand,
+    secret: hasSecret,
+    standby: hasVolume && hasStandby,
+    'automatic failover': hasVolume && hasStandby && standby.autoFailover,
+  };
+  return {
+    files: { 'compose.yaml': compose, ...(isBuilt && buildFilesOf(release)) },
+    /** Describes the file, for the story of a failure. */
+    summary: [release.name, ...Object.entries(traits).flatMap(([name, isThere]) => (isThere ? name : []))].join(', '),
+  };
+}
+
+export const buildFilesOf = ({ name }: Release) => ({
+  Dockerfile: `FROM ${REPOSITORY}:1\nCOPY release /release\n`,
+  release: name,
+});

@@ -1,0 +1,25 @@
+import type { Run } from './run.ts';
+
+/** The users besides the mesh admin, with their first roles. Nobody ever gives eve's team anything, so she may see nothing. */
+const roles = {
+  ann: { red: 'admin', blue: 'admin' },
+  bob: { red: 'developer' },
+  cat: { blue: 'developer' },
+  gus: { red: 'guest' },
+  eve: { outsiders: 'admin' },
+} as const;
+export type UserName = 'admin' | keyof typeof roles;
+
+export const teams = ['red', 'blue'] as const;
+
+/** Creates the teams, invites the users and signs them in. */
+export async function enrolUsers(run: Run): Promise<void> {
+  for (const team of [...teams, 'outsiders']) await run.require('putTeam', { params: { team }, body: {} });
+  for (const [user, memberships] of Object.entries(roles)) {
+    const { secret } = await run.require('createInvitation', { body: { user, role: 'member' } });
+    const body = { secret, user, password: 'correct horse battery staple' };
+    run.tokens.set(user as UserName, (await run.require('acceptInvitation', { body })).token);
+    for (const [team, role] of Object.entries(memberships))
+      await run.require('putTeamMember', { params: { team, user }, body: { role } });
+  }
+}

@@ -1,0 +1,106 @@
+import type { BackupTargetRequest } from '../../protocol/schemas/data/offsite-backup.ts';
+
+export interface HttpRequest {
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string | Uint8Array | undefined;
+}
+
+export interface HttpResponse {
+  readonly status: number;
+  readonly text: string;
+}
+
+/** What a client writes to: the HTTP route of an app, or the address of a database. */
+export interface Target {
+  readonly stack: string;
+  readonly app: string;
+  /** Absent for a database. */
+  readonly domain?: string;
+}
+
+/** An app's acknowledgement of a row. */
+export interface Answer {
+  readonly stack: string;
+  readonly app: string;
+  readonly replica: number;
+  readonly release: string;
+  /** The lines in its volume, including the new one. Absent if it has no volume. */
+  readonly rows?: string | undefined;
+}
+
+/** A container, as its Docker engine sees it. */
+export interface DockerContainer {
+  readonly host: string;
+  readonly engineId: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** A paused container counts as running. */
+  readonly isRunning: boolean;
+  /** Changes with each start. Empty before the first. */
+  readonly startedAt: string;
+  /** Its variable `RELEASE`. */
+  readonly release: string;
+  /** The Docker volume that it mounts. */
+  readonly volume?: string | undefined;
+}
+
+export interface DockerVolume {
+  readonly host: string;
+  readonly name: string;
+  readonly rows: string;
+}
+
+export interface HostFault {
+  readonly kind: 'power-cut' | 'kill-agent' | 'stop-agent' | 'kill-engine' | 'freeze' | 'full-disk';
+  readonly host: string;
+}
+
+/** Something that goes wrong until it is undone. */
+export type Fault =
+  | HostFault
+  | { readonly kind: 'partition' | 'one-way'; readonly from: readonly string[]; readonly to: readonly string[] }
+  | { readonly kind: 'lose-messages'; readonly host: string; readonly percent: number }
+  | { readonly kind: 'delay-messages' | 'step-clock'; readonly host: string; readonly ms: number }
+  | { readonly kind: 'crash-after'; readonly host: string; readonly count: number; readonly of: 'writes' | 'calls' };
+
+/** Receives what a world notices by itself. */
+export interface Witness {
+  /** One entry of an agent's log. */
+  log(host: string, level: string, text: string): void;
+  /** Something that never happens in a correct product, such as an unhandled rejection. */
+  defect(kind: string, detail: string): void;
+  /** A host goes down because Shoal asked for it. Call the result when it is back. */
+  reboots(host: string): () => void;
+}
+
+/** A mesh with everything around it. The users and the checks know nothing else, so they run on simulated and on real hosts. */
+export interface World extends AsyncDisposable {
+  readonly adminToken: string;
+  readonly backupTarget: BackupTargetRequest;
+  /** The true time of day. */
+  nowMs(): number;
+  /** Never resolves once the world is disposed of, which ends all users and checks. */
+  sleep(ms: number): Promise<void>;
+  /** Sends a request to a member's API. Returns undefined if there is no response. */
+  send(host: string, request: HttpRequest): Promise<HttpResponse | undefined>;
+  /** Writes a row through the ingress or the network of a host. Returns undefined if it is not acknowledged. */
+  write(host: string, target: Target, row: string): Promise<Answer | undefined>;
+  /** Pushes the test app as `docker push` does, and returns whether the registry accepted it. */
+  pushImage(host: string, token: string, repository: string, tag: string): Promise<boolean>;
+  gitUrlOf(repository: string): string;
+  /** Commits to `main`, or to a pull request, which it opens. Returns the commit. */
+  commit(repository: string, files: Readonly<Record<string, string>>, pullRequest?: PullRequest): string;
+  closePullRequest(number: number): void;
+  /** Returns the function that undoes the fault. */
+  inject(fault: Fault): Promise<() => Promise<void>>;
+  containers(): Promise<readonly DockerContainer[]>;
+  volumes(): Promise<readonly DockerVolume[]>;
+  /** Returns the keys in a member's catalog, where the world can read them. */
+  catalogKeys(host: string): readonly string[];
+}
+
+export interface PullRequest {
+  readonly number: number;
+  readonly isFork: boolean;
+}
