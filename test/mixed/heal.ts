@@ -1,7 +1,7 @@
 import { Turn } from './actions/action.ts';
 import { deployCompose, pushCommit } from './actions/sources.ts';
 import { restoreCopies } from './checks/restores.ts';
-import { doubtsOfSettledMesh, statedRelease } from './checks/settled.ts';
+import { doubtsOfSettledMesh, statedReleases } from './checks/settled.ts';
 import type { Visitors } from './checks/visitors.ts';
 import { isAccepted, kindOf } from './client.ts';
 import { countHistory } from './coverage.ts';
@@ -98,7 +98,7 @@ async function deployAgain(run: Run, stack: string, followsGit: boolean): Promis
       (container) => container.isRunning && appOf(container) === `${stack}/web`,
     );
     // A user may have scaled it to 0.
-    const isDeployed = web.length > 0 || (await statedRelease(run.admin(), stack)) === turn.release.name;
+    const isDeployed = web.length > 0 || (await statedReleases(run.admin(), stack)).get('web') === turn.release.name;
     if (isDeployed && web.every(({ release }) => release === turn.release.name)) return undefined;
     const [operation] = await run.admin().list('listOperations', { query: { stack, kind: 'stack-deploy' } });
     const cause = (followsGit ? (git?.problem ?? git?.push) : operation?.problem) ?? { detail: '' };

@@ -1,3 +1,4 @@
+import { parse } from 'yaml';
 import { canonicalJson } from '../../../agent/foundation/lib/core/canonical-json.ts';
 import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
 import type { Client } from '../client.ts';
@@ -79,29 +80,42 @@ const routesServe: Check = async (run, visitors) => {
   return undefined;
 };
 
-/** Returns the release in the Compose file that a stack says it has deployed. */
-export async function statedRelease(client: Client, stack: string): Promise<string | undefined> {
+/** Returns the release of each service in the Compose file that a stack says it has deployed. */
+export async function statedReleases(client: Client, stack: string): Promise<ReadonlyMap<string, string>> {
   const { files = [] } = (await client.get('getStackSource', { params: { stack } })) ?? {};
   const compose = atob(files.find(({ path }) => path.endsWith('compose.yaml'))?.contentBase64 ?? '');
-  return /RELEASE: (\S+)/.exec(compose)?.[1];
+  const services: Record<string, { environment: { RELEASE: string } }> = parse(compose)?.services ?? {};
+  return new Map(Object.entries(services).map(([name, { environment }]) => [name, environment.RELEASE]));
 }
 
-/** A stack that says it is running runs the release in its Compose file, unless it lists an override. */
+async function hasPruned(client: Client, operation: string | undefined, app: string): Promise<boolean> {
+  const found = operation === undefined ? undefined : await client.get('getOperation', { params: { operation } });
+  return found?.kind === 'stack-deploy' && found.apps.some(({ name, change }) => name === app && change === 'remove');
+}
+
+/**
+ * A stack that says it is running runs the release in its Compose file, unless it lists an override. An app that the file no longer has
+ * keeps its old release until a deploy prunes it.
+ */
 const stacksTellTheTruth: Check = async (run) => {
   const admin = run.admin();
   const containers = (await run.world.containers()).filter(({ isRunning, host }) => isRunning && !run.lost.has(host));
   for (const { name: stack, status } of await admin.list('listStacks')) {
     if (status !== 'running') continue;
-    const { apps = [], overrides = [] } = (await admin.get('getStack', { params: { stack } })) ?? {};
-    const said = await statedRelease(admin, stack);
+    const { apps = [], overrides = [], revisions = [] } = (await admin.get('getStack', { params: { stack } })) ?? {};
+    const releases = await statedReleases(admin, stack);
     for (const { name, isFromSource, mode, ready } of apps) {
       const replicas = containers.filter((container) => appOf(container) === `${stack}/${name}`);
       if (mode !== 'replicated' || replicas.some(({ release }) => isCrashing(release))) continue;
       if (ready !== replicas.length)
         return { kind: 'replicas', detail: `${stack}/${name} has ${replicas.length} replicas, and says ${ready}` };
+      if (!isFromSource) continue;
+      const said = releases.get(name);
+      if (said === undefined && (await hasPruned(admin, revisions.at(-1)?.operationId, name)))
+        return { kind: 'pruned app', detail: `${stack} says that it has removed ${name}, which is still there` };
+      if (said === undefined) continue;
       const other = replicas.find(({ release }) => release !== said);
-      if (other === undefined || said === undefined || !isFromSource || overrides.some(({ app }) => app === name))
-        continue;
+      if (other === undefined || overrides.some(({ app }) => app === name)) continue;
       const kind = isCrashing(said) ? 'old release after a crash' : 'other release';
       return { kind, detail: `${stack} says that it runs ${said}, but ${name} runs ${other.release}` };
     }
