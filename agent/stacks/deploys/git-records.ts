@@ -28,6 +28,8 @@ const GitStackRecord = Type.Object({
   /** Encrypted. */
   webhookSecret: Type.Optional(Type.String()),
   allowed: Type.Array(Type.String()),
+  /** Whether a deploy has been asked for. The pushes cannot tell, because they can lose a conflict that this record wins. */
+  isStarted: Type.Boolean(),
   createdAt: Timestamp,
   updatedAt: Timestamp,
 });

@@ -35,7 +35,7 @@ export function watchHeads(deps: GitStacksDeps): void {
     forget: (stack) => schedules.delete(stack),
     async reconcile(stack, signal) {
       const gitStack = records.get(gitStackRecords.key(stack));
-      if (gitStack === undefined || gitStack.pin || isRestoreWaiting(records)) return void schedules.delete(stack);
+      if (gitStack === undefined || isRestoreWaiting(records)) return void schedules.delete(stack);
       const known = schedules.get(stack);
       const { updatedAt } = gitStack;
       const schedule = known?.updatedAt === updatedAt ? known : { updatedAt, checkedMs: -Infinity, failures: 0 };
@@ -52,12 +52,16 @@ export function watchHeads(deps: GitStacksDeps): void {
   });
 }
 
-/** Returns the time between two checks, or undefined if none is needed. Polling begins with the first deploy. */
+/**
+ * Returns the time between two checks, or undefined if none is needed. Polling begins with the first deploy. A stack whose pushes
+ * were lost in a partition gets a new one in the same way, even if its commit is pinned.
+ */
 function pauseOf({ records }: GitStacksDeps, stack: GitStackRecord, { failures }: Schedule): number | undefined {
   const { deliveries, pushes, problem, head } = readPushState(records, stack);
+  if (stack.pin && pushes.length > 0) return undefined;
   if (deliveries.some(isPending) || (failures > 0 && problem === undefined))
     return failures === 0 ? 0 : backoffMs(failures, RETRY.firstMs, RETRY.maxMs);
-  if (pushes.length === 0) return undefined;
+  if (!stack.isStarted && pushes.length === 0) return undefined;
   // Even without polling, a commit that was missed is deployed when the repository responds again.
   return (stack.settings.pollIntervalMs ?? STACK_POLL_MS) || (problem || !head ? STACK_POLL_MS : undefined);
 }

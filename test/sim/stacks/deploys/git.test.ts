@@ -88,6 +88,24 @@ describe('connecting a repository', () => {
       expect(await shop.perform({ kind: 'stack.delete', stack: 'shop' })).toBe('succeeded');
       expect(platform.stacks.get('shop')).toBeUndefined();
     }));
+
+  it('keeps polling if both sides of a partition connect it, and the side that loses has the last push', () =>
+    onShop(async ({ mesh, steward, via, ...shop }) => {
+      mesh.partition([steward], [via]);
+      await mesh.advance(40_000);
+      await shop.connect();
+      // The first delivery enables the webhook, which writes the connection.
+      await shop.deliver();
+      const { gitStacks } = mesh.host(steward).platform;
+      for (const command of await mesh.settle(gitStacks.connectCommands('shop', { url }, asAdmin)))
+        await mesh.run(steward, command);
+      await mesh.until('the other deploy', () => gitStacks.get('shop').pushes[0]?.state === 'succeeded');
+      await shop.push({ 'api/code': '2' });
+      mesh.heal();
+      await mesh.until('one connection', () => !shop.platform.stackWebhooks.get('shop').isEnabled);
+      const commit = shop.repository.commit({ 'api/code': '3' });
+      await mesh.until('its deploy', () => shop.commits()?.at(-1) === commit, 120_000);
+    }));
 });
 
 describe('a push', () => {
