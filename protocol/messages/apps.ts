@@ -105,6 +105,8 @@ export const apps = {
   'apps.paused-by': 'paused by {actor}',
   'apps.aborted-by': 'Aborted by {actor}.',
   'apps.rolled-back': 'Rolled back to version {version}.',
+  'apps.rollback-failed':
+    'Rolling back to version {version} did not help: {reason}\nThe app stays on version {version}. Fix the cause, or deploy another version.',
   'apps.not-ready-in-time':
     '{name} was not ready within {deadline}: {reason}\nIf it needs longer to start, use: shoal stack deploy --healthy-deadline DURATION',
   'apps.healthy-deadline': '{count} of {open} new {open|replica|replicas} did not become ready within {deadline}.',

@@ -53,7 +53,7 @@ export function withRolloutFlags(command: Command): Command {
     .addOption(
       new Option(
         '--on-failure <action>',
-        'Action when new replicas fail (default: rollback; a failed rollback always pauses)',
+        'Action when new replicas fail (default: rollback; "shoal rollback" always pauses)',
       ).choices(['rollback', 'pause']),
     );
 }

@@ -144,8 +144,12 @@ export class OperationWriter {
     this.reportRollout(started, 'app.rolled-back', message);
   }
 
-  /** Ends an operation as failed or cancelled with `problem`, after its rollout has reverted. */
-  async endRevert(app: App, operation: AppOperationRecord, problem: Problem): Promise<void> {
+  /**
+   * Ends an operation whose rollout was reverted because of `problem`. The app keeps the version that it went back to.
+   *
+   * @param failure why that version does not run either, if the revert has failed
+   */
+  async endRevert(app: App, operation: AppOperationRecord, problem: Problem, failure?: Problem): Promise<void> {
     const writes = (current: App): Write[] => {
       const deployments = current.deployments.map((deployment) =>
         deployment.operationId === operation.id ? withoutRollout(deployment) : deployment,
@@ -153,8 +157,12 @@ export class OperationWriter {
       return [{ key: appKey(app), value: { ...current, deployments, updatedAt: this.#now() } }];
     };
     const version = app.deployments.find((d) => d.operationId === operation.id)?.version;
-    const lines = [fromDetail(problem), ...(version === undefined ? [] : [msg('apps.rolled-back', { version })])];
-    const reverted = problemOf(problem.code, msg('common.lines', { lines }), problem.instance);
+    const outcome = (version: number) =>
+      failure === undefined
+        ? msg('apps.rolled-back', { version })
+        : msg('apps.rollback-failed', { version, reason: fromDetail(failure) });
+    const lines = [fromDetail(problem), ...(version === undefined ? [] : [outcome(version)])];
+    const reverted = problemOf((failure ?? problem).code, msg('common.lines', { lines }), problem.instance);
     await this.#finish(app, operation, reverted, writes);
   }
 

@@ -12,7 +12,6 @@ import type { Plan } from '../core/deploy/plan.ts';
 import { startProbation } from '../core/rollout/probation.ts';
 import {
   advance,
-  fail,
   isAwaitingVersion,
   mayStopFirst,
   pause,
@@ -96,13 +95,15 @@ export class RolloutDriver {
     this.#lastProgress = { key: '', sinceMs: 0 };
   }
 
-  /** Pauses or reverts a failed rollout, according to `onFailure`. */
+  /** Pauses or reverts a failed rollout, according to `onFailure`. A failed revert has no further fallback, so its operation ends. */
   async giveUp({ app, deployment, operation }: ActiveRollout, problem: Problem): Promise<void> {
     const { operations, clock, hasVersion } = this.#deps;
-    const canRevert = hasVersion(app, deployment.rollout.from.version);
-    const changed = canRevert
-      ? fail(deployment, problem, clock.nowMs())
-      : pause(deployment, 'failure', fromDetail(problem), clock.nowMs());
+    const { reverting, onFailure, from } = deployment.rollout;
+    if (reverting !== undefined) return operations.endRevert(app, operation, reverting, problem);
+    const changed =
+      onFailure === 'rollback' && hasVersion(app, from.version)
+        ? revert(deployment, problem, clock.nowMs())
+        : pause(deployment, 'failure', fromDetail(problem), clock.nowMs());
     if (!(await operations.changeRollout(app, deployment, changed))) return;
     const params = { operation: operationName(operation), reason: fromDetail(problem) };
     const message =
@@ -167,7 +168,8 @@ export class RolloutDriver {
   ): { batchMs: number; noProgressMs: number } {
     const nowMs = this.#deps.clock.monotonicMs();
     const batch = `${operationId} ${rollout.open} ${rollout.openedAt} ${rollout.paused === undefined}`;
-    const progress = `${batch} ${proven}`;
+    // A replica that keeps crashing and becoming ready again is no progress.
+    const progress = `${batch} ${Math.max(proven, rollout.proven)}`;
     // While a new container waits for its first health check to pass, its host enforces the deadline, and knows why it was missed.
     const isWaiting = containers.some((c) => c.operationId === operationId && isAwaitingHealth(c));
     const key = `${batch} ${isWaiting}`;

@@ -150,7 +150,7 @@ function act(
     case 'resume':
       return rollout.paused === undefined ? deployment : resume(deployment, context.nowMs);
     case 'abort':
-      if (rollout.reverting !== undefined) return deployment;
+      if (rollout.reverting !== undefined) return act('resume', deployment, context);
       return revert(
         deployment,
         problemOf('cancelled', msg('apps.aborted-by', { actor: context.actor.id }), operationId),

@@ -257,7 +257,7 @@ describe('a rollback', () => {
     });
   });
 
-  it('that is automatic is not paused by one failure, however often the new version failed', async () => {
+  it('that is automatic is not ended by one failure, however often the new version failed', async () => {
     await onMesh(hosts(5), async (mesh) => {
       let failures = 0;
       for (const { engine } of mesh.hosts) {
@@ -278,6 +278,36 @@ describe('a rollback', () => {
       expect(failures).toBe(0);
       await settledAt(mesh, 'web', 4);
       expect(versions(mesh)).toEqual(Array(4).fill('v1'));
+    });
+  });
+
+  it('that is automatic fails the operation if the previous version cannot start either, and keeps that version', async () => {
+    await onMesh(hosts(2), async (mesh) => {
+      let isBroken = false;
+      for (const { engine } of mesh.hosts) {
+        const create = engine.create.bind(engine);
+        engine.create = async (container, signal) => {
+          if (isBroken) throw new ShoalError('create-failed', verbatim('the database is gone'));
+          return create(container, signal);
+        };
+      }
+      await deployed(mesh, 1, deployOf('web', 1, { volumes }));
+      isBroken = true;
+      const { state, problem } = await mesh.finished(1, await begin(mesh, 1, upgradeOf(1, { volumes })), 300_000);
+      expect(state).toBe('failed');
+      expect(problem?.detail).toMatch(/Rolling back to version 1 did not help: .*the database is gone/);
+      isBroken = false;
+      await mesh.until('the previous version', () => versions(mesh).join() === 'v1', 300_000);
+    });
+  });
+
+  it('that a user has paused goes on after an abort', async () => {
+    await onMesh(hosts(2), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 2));
+      const id = await begin(mesh, 1, { ...upgradeOf(2), rollout: { minHealthyMs: 20_000 } });
+      for (const action of ['abort', 'pause', 'abort'] as const)
+        await mesh.run(1, { kind: 'app.rollout', ...inDefault, action });
+      expect(await mesh.finished(1, id)).toMatchObject({ state: 'cancelled' });
     });
   });
 

@@ -380,11 +380,13 @@ describe('when hosts die during a rollout', () => {
         ).toEqual([...all(3, 'v1'), 'v2']);
 
         await act(mesh, via, 'abort');
-        await mesh.advance(600_000);
+        await mesh.advance(540_000);
         expect(phase(mesh, via, id), `seed ${seed}`).toBe('reverting');
+        // The revert gives up at the progress deadline, and the app still gets its replicas when there is room.
+        expect(await mesh.finished(via, id, 180_000)).toMatchObject({ state: 'failed', problem: { code: 'timeout' } });
         mesh.host(victim).engine.recover();
         await mesh.restart(victim);
-        expect(await mesh.finished(via, id, 120_000)).toMatchObject({ state: 'cancelled' });
+        await mesh.until('the old version', () => versions(mesh).join() === all(5, 'v1').join(), 120_000);
         await settledAt(mesh, 'web', 5);
         expect(versions(mesh), `seed ${seed}`).toEqual(all(5, 'v1'));
       });

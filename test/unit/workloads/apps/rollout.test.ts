@@ -8,6 +8,7 @@ const TOO_LONG_MS = 3_600_000;
 
 describe('replicas of a batch that miss the deadline', () => {
   const begun = startRollout({ from: { version: 1, replicas: 4 }, replicas: 4, policy: { batch: 2 }, nowMs: 0 });
+  const reverting = problemOf('timeout', verbatim('too late'));
   const observed: ObservedRollout = {
     replicas: 4,
     proven: 1,
@@ -25,9 +26,14 @@ describe('replicas of a batch that miss the deadline', () => {
       expected: 'stay',
     },
     {
-      name: 'are waited for if the rollout is reverting',
-      rollout: { ...begun, proven: 1, reverting: problemOf('timeout', verbatim('too late')) },
+      name: 'are waited for until the progress deadline if the rollout is reverting',
+      rollout: { ...begun, proven: 1, reverting, progressDeadlineMs: 2 * TOO_LONG_MS },
       expected: 'stay',
+    },
+    {
+      name: 'fail a revert after the progress deadline',
+      rollout: { ...begun, proven: 2, reverting },
+      expected: 'fail',
     },
   ])('$name', ({ rollout, expected }) => {
     expect(advance(rollout, observed, 'op_1').kind).toBe(expected);

@@ -1,5 +1,5 @@
 import { limits } from '../../../../../protocol/limits.ts';
-import { fromDetail, type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
+import { type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../../protocol/problem.ts';
 import { awaitsSwitch, isHeld, phaseOf } from '../../../../../protocol/rollout-phase.ts';
 import type { Problem } from '../../../../../protocol/schemas/foundation/common.ts';
@@ -60,7 +60,7 @@ export interface ObservedRollout {
   readonly onLostHosts: number;
   /** How long this steward has seen the current batch open. */
   readonly batchMs: number;
-  /** How long this steward has seen no change in `proven`. */
+  /** How long this steward has seen no new maximum of `proven`. */
   readonly noProgressMs: number;
   readonly nowMs: number;
 }
@@ -93,21 +93,22 @@ export function advance(rollout: Rollout, observed: ObservedRollout, operationId
 }
 
 /**
- * Returns a message if the rollout missed a deadline. Deadlines do not apply to a revert, which has no further fallback. Nor do
- * they apply to replicas that were proven and then lost their host, which says nothing about the version.
+ * Returns a message if the rollout missed a deadline. Replicas that were proven and then lost their host say nothing about a new
+ * version, so they do not fail it. A revert opens all replicas in one batch, so only the progress deadline applies to it.
  */
 function missedDeadline(
   rollout: Rollout,
   { proven, onLostHosts, batchMs, noProgressMs }: ObservedRollout,
 ): Message | undefined {
-  if (rollout.reverting !== undefined || rollout.proven >= rollout.open) return undefined;
+  const isReverting = rollout.reverting !== undefined;
+  if (!isReverting && rollout.proven >= rollout.open) return undefined;
   const counts = { count: rollout.open - proven, open: rollout.open };
   // Replicas on lost hosts count as unavailable, so they may be the reason why old containers could not stop.
   const withLostHosts = (message: Message) =>
     onLostHosts === 0
       ? message
       : msg('common.sentences', { sentences: [message, msg('apps.waiting-for-lost-hosts', { count: onLostHosts })] });
-  if (batchMs > rollout.healthyDeadlineMs) {
+  if (!isReverting && batchMs > rollout.healthyDeadlineMs) {
     return withLostHosts(msg('apps.healthy-deadline', { ...counts, deadline: duration(rollout.healthyDeadlineMs) }));
   }
   if (noProgressMs > rollout.progressDeadlineMs) {
@@ -145,15 +146,6 @@ export function abandonedFor({ version, rollout }: Rolling, target: number): Pic
   const isOnTrial = rollout.holdAt !== undefined || awaitsSwitch(rollout) || isSwitchUndone;
   const abandoned = [...(rollout.abandoned ?? []), ...(isOnTrial ? [version] : [])].filter((each) => each !== target);
   return abandoned.length === 0 ? {} : { abandoned: abandoned.slice(-limits.reachedVersions) };
-}
-
-/** Pauses or reverts a failed rollout, according to `onFailure`. A rollout that is already reverting always pauses. */
-export function fail(deployment: Rolling, problem: Problem, nowMs: number): Rolling {
-  const { rollout } = deployment;
-  if (rollout.onFailure === 'pause' || rollout.reverting !== undefined) {
-    return pause(deployment, 'failure', fromDetail(problem), nowMs);
-  }
-  return revert(deployment, problem, nowMs);
 }
 
 /** Reverts a rollout: all replicas return to the previous version in one batch. */
