@@ -1,4 +1,5 @@
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { StackOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { isStackOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import { historyOf } from '../../foundation/catalog/core/record-kind.ts';
@@ -6,6 +7,7 @@ import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Result, Watch } from '../../foundation/lib/controllers/controller.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
+import { endOrphanedOperations } from '../../foundation/operations/end-orphaned-operations.ts';
 import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { settleConflict } from './core/conflicts.ts';
@@ -74,6 +76,13 @@ export function defineStackControllers(deps: StacksDeps): void {
     watches: [stacks, conflicts, deletedContent, runningOperations.watch(isStackOperation, unlessExecuting)],
     keys: () => [...temporary.terms(), ...busy(), ...catalog.list(lost).map(({ value }) => value.name)],
     reconcile: (name, signal) => cleanUp(deps, name, signal),
+  });
+  endOrphanedOperations<StackOperationRecord>(deps, {
+    name: 'orphaned-stack-operations',
+    isOfKind: isStackOperation,
+    subjectKey: ({ stack }) => stackRecords.key(stack),
+    isReferenced: (view, { id, stack }) => deployStateOf(view, stack)?.operationId === id,
+    reason: msg('stacks.superseded'),
   });
 }
 

@@ -2,6 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { type AppOperationRecord, isAppOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import { revisioned } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
@@ -13,6 +14,7 @@ import type { HostsApi } from '../../foundation/hosts/api.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
+import { endOrphanedOperations } from '../../foundation/operations/end-orphaned-operations.ts';
 import { operationPresenter } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import type { AuctioneerDeps } from '../placement/auctioneer.ts';
@@ -28,6 +30,7 @@ import { AppController } from './controller/app-controller.ts';
 import { appOfKey, definePerApp } from './controller/define-per-app.ts';
 import { OperationWriter } from './controller/operation-writer.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
+import { isReferencedByApp } from './core/operations.ts';
 import { isPausedByRestore } from './core/restore-pause.ts';
 import { readStackDefaults } from './core/stacks.ts';
 import { diffVersions } from './core/version-diff.ts';
@@ -133,6 +136,13 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
   const controller = definePerApp(controllerDeps, {
     name: 'apps',
     create: (stack, app, own) => new AppController(stack, app, { ...controllerDeps, auctioneer, operations, ...own }),
+  });
+  endOrphanedOperations<AppOperationRecord>(deps, {
+    name: 'orphaned-app-operations',
+    isOfKind: isAppOperation,
+    subjectKey: ({ stack, app }) => appRecords.key(stack, app),
+    isReferenced: isReferencedByApp,
+    reason: msg('apps.superseded-in-partition'),
   });
   const moves = new MoveController(controllerDeps);
   const adds: Implementations<typeof appsModule.adds> = {

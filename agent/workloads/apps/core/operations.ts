@@ -1,5 +1,6 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import { isActive, isJob } from '../../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { type AppOperationRecord, isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
@@ -17,6 +18,8 @@ import {
   requestCancel,
   supersedeOperation,
 } from '../../../foundation/operations/core/lifecycle.ts';
+import { appRecords } from '../records.ts';
+import { runsOf } from './runs.ts';
 
 export function readAppOperation(view: CatalogView, id: string): AppOperationRecord | undefined {
   const operation = readOperation(view, id);
@@ -30,6 +33,13 @@ export function runningOperation(
 ): AppOperationRecord | undefined {
   const operation = readAppOperation(view, deployment.operationId);
   return operation?.state === 'running' ? operation : undefined;
+}
+
+/** Checks whether an operation belongs to the deletion of its app, to one of its deployments, or to an active run of a job. */
+export function isReferencedByApp(view: CatalogView, { id, stack, app: name }: AppOperationRecord): boolean {
+  const app = view.get(appRecords.key(stack, name));
+  if (app === undefined || app.state === 'deleting') return app?.deletedBy === id;
+  return (isJob(app) ? runsOf(view, app).filter(isActive) : app.deployments).some((each) => each.operationId === id);
 }
 
 type OperationFields = Pick<AppOperationRecord, 'id' | 'kind'> &

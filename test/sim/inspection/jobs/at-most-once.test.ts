@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { awardCodec, releaseCodec } from '../../../../agent/workloads/placement/auction-codec.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { onEngines, onMesh } from '../../framework/agent-scenario.ts';
+import { begin, deployed, deployOf, onEngines, onMesh } from '../../framework/agent-scenario.ts';
 import { onHost, powerOff, reached, roles, runOf, runsOn, starts } from './job-scenario.ts';
 
 /** With this latency, each message between the request and the award takes one step of its own. */
@@ -139,3 +139,22 @@ describe('a run whose host is lost', () => {
     });
   });
 });
+
+it('ends the operations of all waiting runs of a job that another job of its name replaces after a partition', () =>
+  onMesh(three, async (mesh) => {
+    await deployed(mesh, 1, deployOf('web', 1));
+    mesh.partition([1, 2], [3]);
+    await mesh.advance(40_000);
+    // These runs never start.
+    mesh.host(3).engine.create = () => new Promise(() => {});
+    const ids = [await begin(mesh, 3, runOf('exit 0')), await begin(mesh, 3, runOf('exit 1'))];
+    await mesh.advance(1_000);
+    await deployed(mesh, 1, runOf('exit 2'));
+    mesh.heal();
+    await mesh.advance(10_000);
+    for (const id of ids)
+      expect(await mesh.finished(3, id, 150_000)).toMatchObject({
+        state: 'cancelled',
+        problem: { code: 'superseded' },
+      });
+  }));

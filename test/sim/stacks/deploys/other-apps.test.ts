@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { operationRecords } from '../../../../agent/foundation/catalog/records.ts';
+import type { OperationId } from '../../../../protocol/ids.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { databaseImages } from '../../../framework/linked-containers.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -167,6 +169,19 @@ describe('after a partition', () => {
     );
 
   it('a later change of the settings has not brought back a time to live', across(keepForEver, describeStack, hasBoth));
+
+  it('a deploy that one side continued is cancelled if the other has removed its stack', () =>
+    onMesh(options, async (mesh) => {
+      const { catalog } = mesh.host(1).services;
+      const id = await begin(mesh, 1, await stackOn(mesh).commandOf({ web: '' }));
+      const key = operationRecords.key(id as OperationId);
+      await mesh.until('the deploy', () => catalog.get(key) !== undefined);
+      const value = catalog.get(key)?.value;
+      await deployed(mesh, 1, remove());
+      await mesh.settle(catalog.commit(catalog.draft([{ key, value }])));
+      expect(mesh.host(1).platform.operation(id)?.state).toBe('running');
+      expect(await mesh.finished(1, id, 90_000)).toMatchObject({ state: 'cancelled', problem: { code: 'superseded' } });
+    }));
 
   it('a later deploy has not undone a change of the settings', across(describeStack, keepForEver, hasBoth));
 
