@@ -7,6 +7,7 @@ export const sources = {
   'sources.newer-revision':
     'Stack "{stack}" has been deployed since revision {revision}. Load it again, and repeat your change.',
   'sources.event-saved': 'variables or options of stack {stack} saved',
+  'sources.stack-not-empty': 'Stack "{stack}" has variables or options that are saved for its next deploy.',
   'sources.invalid-line':
     'Line {line} of the variables is not NAME=VALUE, or refers to an unknown variable. Put a value that contains $ in single quotes.',
   'sources.invalid-name':

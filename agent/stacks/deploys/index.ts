@@ -1,8 +1,11 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { isStackOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandCheck, commandPreparation } from '../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationPresenter } from '../../foundation/operations/extension-points.ts';
+import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { StacksApi } from './api.ts';
 import { checkNotDeploying, checkNotEdited } from './check-edits.ts';
@@ -27,6 +30,7 @@ export const deploysModule = {
     releaseNotSkipped: commandCheck('app.deploy'),
     stackNotEdited: commandCheck('stack.deploy'),
     stackNotDeploying: commandPreparation,
+    stackHasNoSavedSettings: stackEmptyCheck,
     operationPresenter,
   },
 };
@@ -61,6 +65,10 @@ export function createDeploysModule(base: DeploysModuleDeps) {
     releaseNotSkipped: (command) => checkReleaseCommandNotSkipped(deps, command),
     stackNotEdited: (command) => checkNotEdited(deps, command),
     stackNotDeploying: async (command, context) => checkNotDeploying(deps, command, context),
+    stackHasNoSavedSettings: (stack) => {
+      if (deps.records.get(settingsRecords.key(stack)) !== undefined)
+        throw new ShoalError('conflict', msg('sources.stack-not-empty', { stack }));
+    },
     operationPresenter: (record) => (isStackOperation(record) ? presentOperation(deps, record) : undefined),
   };
   return { services: { dependenciesOfApp }, api, adds };

@@ -34,7 +34,6 @@ async function removeStack(session: Session, flags: RemoveFlags, args: readonly 
   const stack = parseName(positionals(args)[0], 'stack');
   const { volumes, sourceOnly } = flags;
   const api = await session.api();
-  // Variables can be saved, and deleted, before the stack exists.
   const { item: found } = await api.find('getStack', { params: { stack } });
   const isCopy = (found?.fork ?? found?.preview) !== undefined;
   const others = found === undefined || sourceOnly ? [] : othersToConfirm(found, volumes === true);

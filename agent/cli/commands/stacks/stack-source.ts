@@ -48,7 +48,7 @@ const valuesOption = () =>
 const envFileOption = () => repeatable('--env-file <file>', "Store the variables of this file ('-' for stdin)");
 const withEnvFlags = (command: Command) =>
   withApplyFlags(command).addOption(
-    new Option('--no-deploy', 'Only save the change for the next deploy; the stack need not exist').conflicts([
+    new Option('--no-deploy', 'Only save the change for the next deploy; creates the stack if needed').conflicts([
       'dryRun',
       'detach',
       'healthyDeadline',

@@ -26,6 +26,7 @@ import {
   forkOf,
   markChanged,
   newStack,
+  putStack,
   readStack,
   refuseNewStack,
 } from '../../../workloads/apps/core/stacks.ts';
@@ -129,11 +130,14 @@ export function deployStack(
   ]);
 }
 
-/** Replaces the saved settings, unless another request has changed them since they were read. */
-export function saveSettings({ stack, id, encrypted, basedOn }: CommandOf<'stack.save'>, view: CatalogView): Verdict {
+/** Replaces the saved settings, unless another request has changed them since they were read. Creates the stack if needed. */
+export function saveSettings(command: CommandOf<'stack.save'>, view: CatalogView, context: DecideContext): Verdict {
+  const { stack, id, encrypted, basedOn } = command;
   const key = settingsRecords.key(stack);
   if (![basedOn, id].includes(view.get(key)?.id)) return refuse('conflict', msg('stacks.changed', { stack }));
-  return accept({}, { key, value: { id, encrypted } });
+  const created = readStack(view, stack) ? undefined : putStack({ kind: 'stack.put', stack }, view, context);
+  if (created?.ok === false) return created;
+  return accept({}, { key, value: { id, encrypted } }, ...(created?.writes ?? []));
 }
 
 /** Starts removing a stack. That supersedes any running operation, and disconnects its repository. */

@@ -56,7 +56,7 @@ export const sourceRoutes: Routes<StacksPlatform> = (app, { platform }) => {
         ...shared,
         operationId: 'saveStackSettings',
         description:
-          'Saves variables and options for the next deploy. The stack need not exist. To apply them at once, send them as `compose` to `deployStack` instead.',
+          'Saves variables and options for the next deploy. Creates the stack if needed. To apply them at once, send them as `compose` to `deployStack` instead.',
         body: ref(StackSettings),
         response: responses({ 200: Type.Object({}) }),
       },

@@ -4,6 +4,7 @@ export const sources = {
   'sources.not-deployed': '堆栈“{stack}”尚未部署。要为首次部署保存变量，请使用 shoal stack env set {stack} --no-deploy',
   'sources.newer-revision': '堆栈“{stack}”在修订 {revision} 之后已被部署。请重新加载并再次修改。',
   'sources.event-saved': '已保存堆栈 {stack} 的变量或选项',
+  'sources.stack-not-empty': '堆栈“{stack}”有为下次部署保存的变量或选项。',
   'sources.invalid-line': '变量的第 {line} 行不是 NAME=VALUE，或引用了未知变量。包含 $ 的值请放在单引号中。',
   'sources.invalid-name': '变量名只能包含字母、数字、下划线、点、连字符和方括号。',
   'sources.invalid-route': '路由“{text}”不是 APP=NAME:PORT。',

@@ -125,6 +125,15 @@ it('stores any text, also before the first deploy, and exports it so that it dep
   expect(await fails('stack env ls text')).toContain('does not exist');
 });
 
+it('lists a stack that has only saved variables, also after its first deploy has failed', async () => {
+  await cli('stack env set early A=1 --no-deploy');
+  expect(await cli('stack ls')).toMatch(/early +empty/);
+  await fails('up early', { files: composeOf('command: [sh, -c, "exit 1"], restart: always') });
+  expect(await cli('stack ls')).toMatch(/early +empty/);
+  await cli('stack rm early');
+  expect(await fails('stack env ls early')).toContain('does not exist');
+});
+
 it('shows values only to developers who ask, and secrets to nobody', async () => {
   const top = 'secrets: { a: { file: key }, b: { environment: B }, c: { environment: C }, idle: { environment: D } }';
   const compose = (more = '') =>
