@@ -8,5 +8,6 @@ export const integrity = {
   'integrity.event-restored': 'Restored what {app} still uses after a concurrent deletion: {names}',
   'integrity.event-app-restored':
     'Restored {app}, because the deploy that replaced it during a network partition failed',
+  'integrity.event-stack-restored': 'Restored the stack {stack}, because something was added to it during its removal',
   'integrity.event-renumbered': 'Both sides of a network partition created v{from} of {app}. One of them is now v{to}',
 } as const;

@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../protocol/errors.ts';
+import type { ShoalError } from '../../../protocol/errors.ts';
 import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
@@ -8,7 +8,7 @@ import { changeOperation } from '../../foundation/operations/change-operation.ts
 import { copiesOf } from '../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { storedLinksOf } from '../../traffic/network/core/database-links.ts';
-import { checkStackEmpty } from '../../workloads/apps/check-stack-empty.ts';
+import { whatIsLeftIn } from '../../workloads/apps/check-stack-empty.ts';
 import { deployStateOf, forkOf, hasSettings, previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { AppChanges, ChangeSet } from './core/change-set.ts';
@@ -264,17 +264,6 @@ async function deleteObjects(run: Execution, keep: Pick<ChangeSet['before'], 'ne
     if (!keep.secrets.includes(secret)) await run.deleteIfUnused(secret, { kind: 'secret.delete', stack, secret });
 }
 
-/** Says what is left in the stack, if anything is. */
-function whatIsLeft({ deps, stack }: Execution): Message | undefined {
-  try {
-    checkStackEmpty(deps, stack);
-    return undefined;
-  } catch (error) {
-    if (error instanceof ShoalError) return error.codedMessage;
-    throw error;
-  }
-}
-
 /** Says that a removal without the volumes keeps the stack for the hosts of its data paths. */
 function keptPins({ deps, stack, operation }: Execution): Message | undefined {
   const paths = Object.keys(inventoryOf(deps.records, stack).pins);
@@ -304,7 +293,7 @@ async function finish(run: Execution, { revertedTo, notes: given = [], code }: O
     // A preview is deleted by its parent. A failed first deploy keeps the settings that a user gave the stack.
     const isUndone = phase === 'reverting' && (kind === 'stack-fork' || !hasSettings(records, stack));
     const mayGo = (kind === 'stack-remove' || isUndone) && previewParentOf(records, stack) === undefined;
-    const left = mayGo ? whatIsLeft(run) : undefined;
+    const left = mayGo ? whatIsLeftIn(run.deps, stack) : undefined;
     const reason = kind === 'stack-remove' && mayGo && (left ?? keptPins(run));
     const kept = reason && toDetail(reason, KEPT_DETAIL_MAX);
     const ended = { ...run.operation, ...(problem && { problem }), ...(kept && { kept }) };

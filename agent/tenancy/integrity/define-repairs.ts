@@ -10,6 +10,7 @@ import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { clusterRecords } from '../../foundation/hosts/records.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Affected, Watch } from '../../foundation/lib/controllers/controller.ts';
+import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import { parseHistoryKey } from '../../foundation/mesh/core/records/keys.ts';
 import { manifestRecords } from '../../images/registry/records.ts';
 import { deletionRecords } from '../../storage/volumes/records.ts';
@@ -19,10 +20,10 @@ import { appRecords, fileRecords, stackRecords, versionRecords } from '../../wor
 import { nextRepair } from './core/next-repair.ts';
 import { deletedValue, NO_REPAIR, type RepairView } from './core/repair.ts';
 
-export type RepairsDeps = CatalogServices & EventsServices & HostsServices & { readonly clock: Clock };
+export type RepairsDeps = CatalogServices & EventsServices & HostsServices & WithExtensions & { readonly clock: Clock };
 
 /** Gives related records time to arrive, so that a deletion is not undone for an app whose own change is still on its way. */
-const SETTLE_MS = 1_000;
+export const SETTLE_MS = 1_000;
 
 /** Returns the versions that an app's containers run. */
 export const runningVersions = ({ view }: HostsServices, stack: string, app: string): number[] =>

@@ -13,6 +13,7 @@ import { danglingReferences } from './core/references.ts';
 import type { RepairView } from './core/repair.ts';
 import { isStackBusy } from './core/versions.ts';
 import { defineRepairs, type RepairsDeps, runningVersions } from './define-repairs.ts';
+import { restoreStacks } from './restore-stacks.ts';
 import { integrityRoutes } from './routes.ts';
 
 export const integrityModule = {
@@ -26,11 +27,12 @@ export const integrityModule = {
   adds: { versionNotInUse: commandCheck('version.delete') },
 };
 
-/** Creates the controller that restores what apps refer to, and prunes their versions. */
+/** Creates the controllers that restore stacks and what apps refer to, and that prune versions. */
 export function createIntegrityModule(deps: RepairsDeps) {
   const { catalog, clock } = deps;
   const records: RepairView = { ...catalogViewOf(catalog), record: (key) => catalog.record(key) };
   defineRepairs(deps, records);
+  restoreStacks(deps, records);
   const api: IntegrityApi = { danglingReferences: () => danglingReferences(records, clock.nowMs()) };
   const adds: Implementations<typeof integrityModule.adds> = {
     versionNotInUse: ({ stack, app, version }) => {

@@ -186,6 +186,23 @@ describe('after a partition', () => {
   it('a later deploy has not undone a change of the settings', across(describeStack, keepForEver, hasBoth));
 
   it(
+    'a stack that was removed while it got a secret is listed until that is removed too',
+    across(
+      (mesh) => deployed(mesh, 1, remove()),
+      (mesh) => {
+        const encrypted = mesh.host(3).platform.secrets.encrypt('shop', 'key', Buffer.from('value'));
+        return mesh.run(3, { kind: 'secret.set', stack: 'shop', secret: 'key', encrypted });
+      },
+      async (mesh) => {
+        expect(shown(mesh)).toMatchObject({ status: 'empty', others: [{ kind: 'secret', name: 'key' }] });
+        await deployed(mesh, 1, remove({ others: 'remove' }));
+        await mesh.advance(10_000);
+        expect(shown(mesh)).toBeUndefined();
+      },
+    ),
+  );
+
+  it(
     'a stack that was removed while its settings changed can be deployed again',
     across(
       (mesh) => deployed(mesh, 1, remove()),
