@@ -2,11 +2,9 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { isStackDataOperation } from '../../../protocol/schemas/foundation/operation.ts';
-import { ownerOf } from '../../foundation/access/core/access.ts';
 import { pause } from '../../foundation/lib/pause.ts';
-import { isPreviewNetwork } from '../../stacks/deploys/core/preview-names.ts';
+import { networksNamedAfter } from '../../stacks/deploys/core/inventory.ts';
 import { type Execution, failureOf, Interrupted } from '../../stacks/deploys/execution.ts';
-import { networkRecords } from '../../traffic/network/records.ts';
 import { forkOf } from '../../workloads/apps/core/stacks.ts';
 import { forkActorOf } from './core/forks.ts';
 import { isBusy, objectDeletions, snapshotDeletions, workloadDeletions } from './core/leftovers.ts';
@@ -29,13 +27,7 @@ function nextCommands({ records, runningOperations }: ForksDeps, stack: string):
     );
   const workloads = workloadDeletions(records, stack);
   if (workloads.length > 0 || isBusy(records, stack)) return workloads;
-  const networks = records
-    .list(networkRecords.prefix())
-    .filter(
-      ({ value: { name } }) =>
-        isPreviewNetwork(stack, name) && ownerOf(records, 'network', name) === ownerOf(records, 'stack', stack),
-    )
-    .map(({ value: { name: network } }): Command => ({ kind: 'network.delete', network }));
+  const networks = networksNamedAfter(records, stack).map((network): Command => ({ kind: 'network.delete', network }));
   const objects = [...snapshotDeletions(records, stack, source), ...objectDeletions(records, stack), ...networks];
   return objects.length > 0 ? objects : undefined;
 }

@@ -12,7 +12,7 @@ import { whatIsLeftIn } from '../../workloads/apps/check-stack-empty.ts';
 import { deployStateOf, forkOf, hasSettings, previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { AppChanges, ChangeSet } from './core/change-set.ts';
-import { inventoryOf, volumesOf } from './core/inventory.ts';
+import { inventoryOf, networksNamedAfter, volumesOf } from './core/inventory.ts';
 import { releaseCommandJobsOf } from './core/release-command-jobs.ts';
 import { finishWrites } from './core/stacks.ts';
 import { addRoutes, deployApp, lateRoutesOf, stopRuns } from './deploy-app.ts';
@@ -122,8 +122,12 @@ async function removeStep(run: Execution, name: string, commands: readonly Comma
   await (failure ? fail(run, false, failure, name) : run.updateStep(name, { state: 'done' }));
 }
 
-/** Removes the links, databases, secrets and volumes that the stack's source did not create. Call it when the apps are gone. */
-async function removeOthers(run: Execution, others: NonNullable<StackOperationRecord['removesOthers']>): Promise<void> {
+/** Removes the links, databases, secrets, volumes and networks that the inventory does not list. Call it when the apps are gone. */
+async function removeOthers(
+  run: Execution,
+  others: NonNullable<StackOperationRecord['removesOthers']>,
+  latest: ChangeSet | undefined,
+): Promise<void> {
   const { deps, stack } = run;
   const volumes = run.operation.volumesSince !== undefined;
   for (const { app, env, database } of storedLinksOf(deps.records, stack))
@@ -135,6 +139,9 @@ async function removeOthers(run: Execution, others: NonNullable<StackOperationRe
   );
   for (const secret of others.secrets) await run.deleteIfUnused(secret, { kind: 'secret.delete', stack, secret });
   for (const volume of others.volumes) await deleteVolume(run, volume);
+  for (const network of networksNamedAfter(deps.records, stack))
+    if (!latest?.document.networks?.some(({ name, external }) => external && name === network))
+      await run.deleteIfUnused(network, { kind: 'network.delete', network });
 }
 
 async function deleteVolume(run: Execution, volume: string): Promise<void> {
@@ -180,7 +187,7 @@ async function removeStack(run: Execution, forks: ForkSteps): Promise<void> {
     if (failure !== undefined) await fail(run, false, failure);
     return finish(run);
   }
-  if (run.operation.removesOthers) await removeOthers(run, run.operation.removesOthers);
+  if (run.operation.removesOthers) await removeOthers(run, run.operation.removesOthers, order);
   await deleteObjects(run, { networks: [], secrets: [] });
   for (const { name: volume, createdAt } of volumesOf(deps.records, stack, inventoryOf(deps.records, stack)))
     if (volumesSince !== undefined && createdAt >= volumesSince) await deleteVolume(run, volume);

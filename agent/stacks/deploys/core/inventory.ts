@@ -1,5 +1,6 @@
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
+import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { baseName } from '../../../storage/volumes/core/mounts.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
@@ -9,6 +10,7 @@ import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { withoutDatabases } from './database-parts.ts';
+import { isPreviewNetwork } from './preview-names.ts';
 import { hasReleaseCommandJob, releaseCommandJobOf } from './release-command-jobs.ts';
 
 export const union = (...lists: readonly (readonly string[])[]): string[] => [...new Set(lists.flat())];
@@ -40,6 +42,15 @@ export const volumesOf = (
       ({ name, image }) =>
         volumes.includes(baseName(name)) ||
         (image !== undefined && [...apps, ...releaseCommands.map(releaseCommandJobOf)].includes(image.app)),
+    );
+
+/** Lists the networks that are named after a stack, such as `shop--default`, and that have its owner. */
+export const networksNamedAfter = (view: CatalogView, stack: string): string[] =>
+  view
+    .list(networkRecords.prefix())
+    .map(({ value }) => value.name)
+    .filter(
+      (name) => isPreviewNetwork(stack, name) && ownerOf(view, 'network', name) === ownerOf(view, 'stack', stack),
     );
 
 /** Drops what no longer exists, so that the stack never deletes something that a user creates later under the same name. */

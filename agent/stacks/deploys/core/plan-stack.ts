@@ -25,7 +25,7 @@ import type { Draft } from './draft.ts';
 import type { RoutesInput } from './draft-routes.ts';
 import { draftRoutes } from './draft-routes.ts';
 import { firstStartOf, hasData } from './first-starts.ts';
-import { inventoryOf, union } from './inventory.ts';
+import { inventoryOf, networksNamedAfter, union } from './inventory.ts';
 import { checkLinkedDocument } from './linked-variables.ts';
 import { STACK } from './overrides/baselines.ts';
 import { fieldNameOf } from './overrides/fields.ts';
@@ -158,7 +158,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     review,
     steps,
     inventory: {
-      ...withDocument(before, document, objects),
+      ...withDocument(before, document, objects, networksNamedAfter(draft.before, stack)),
       ...releaseCommands.inventory,
       routes: union(before.routes, routes.ids),
       pins,
@@ -228,22 +228,27 @@ function warnOfInterruptions(draft: Draft, { stack, fleet }: PlanInput, apps: re
 const volumeNamesOf = (spec: VersionSpec): string[] =>
   fromAllContainers(spec, ({ volumes }) => volumes).map(({ name }) => name);
 
-/** Adds what a document declares to an inventory. A network that existed before belongs to its creator. */
+/**
+ * Adds what a document declares to an inventory. A network that existed before belongs to its creator, unless it is named after the
+ * stack: the inventory that listed it may have lost a conflict.
+ */
 function withDocument(
   before: StackInventory,
   { apps, networks = [], volumes = [], secrets = [] }: PinnedDocument,
   objects: readonly Command[],
+  namedAfterStack: readonly string[],
 ) {
   const without = (names: string[], external: readonly { name: string }[]) =>
     names.filter((name) => external.every((each) => each.name !== name));
   const created = objects.flatMap((command) => (command.kind === 'network.create' ? command.network : []));
+  const adopted = namedAfterStack.filter((name) => networks.some((each) => each.name === name));
   return {
     apps: union(
       before.apps,
       apps.map(({ name }) => name),
     ),
     networks: without(
-      union(before.networks, created),
+      union(before.networks, created, adopted),
       networks.filter(({ external }) => external),
     ),
     volumes: without(

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { operationRecords } from '../../../../agent/foundation/catalog/records.ts';
+import { networkRecords } from '../../../../agent/traffic/network/records.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { databaseImages } from '../../../framework/linked-containers.ts';
@@ -113,6 +114,20 @@ describe('what the source of a stack did not create', () => {
       await deployed(mesh, 3, remove({ others: 'remove', volumes: true }));
       await mesh.until('the data is gone', () => mesh.hosts.every(({ engine }) => engine.volumes.size === 0));
       expect(shown(mesh, 3)).toBeUndefined();
+    }),
+  );
+});
+
+describe('a network that is named after a stack, and is missing from its inventory', () => {
+  it.each([
+    ['the next deploy declares it', 'shop--default', remove()],
+    ['the removal includes what the source did not create', 'shop--back', remove({ others: 'remove' })],
+  ])('is removed with the stack if %s', (_, network, removal) =>
+    onMesh({ ...options, hosts: 1 }, async (mesh) => {
+      await mesh.run(1, { kind: 'network.create', network });
+      await stackOn(mesh).up({ web: '' });
+      await deployed(mesh, 1, removal);
+      expect(mesh.host(1).services.catalog.keys(networkRecords.prefix())).toEqual([]);
     }),
   );
 });
