@@ -65,6 +65,14 @@ export class EventRecorder {
   }
 
   /**
+   * Returns the write of an event that reports lost or replaced data. Commit it with the change that it reports, so that no crash can
+   * separate the two. No rate limit drops it.
+   */
+  writeOf(event: NewEvent): Write {
+    return this.#write(this.#create(event), this.#isSurplus(this.#deps.shares?.().holderOfEvent(event)));
+  }
+
+  /**
    * Returns the write of a worker's event. It gets a new id and time, because readers of the timeline rely on their order.
    *
    * @param hasRoom decides whether an event that uses no team's share may displace those of others
@@ -74,7 +82,14 @@ export class EventRecorder {
     const fields = { kind, message, codedMessage, source, actor, host, stack, app, container, operation };
     const value = { ...fields, ...this.#stamp() };
     const holder = this.#deps.shares?.().holderOfEvent(sent);
-    const isSurplus = holder === undefined ? !hasRoom() : this.#deps.shares?.().hasSurplusEvents(holder);
+    return this.#write(value, holder === undefined ? !hasRoom() : this.#isSurplus(holder));
+  }
+
+  #isSurplus(holder: string | undefined): boolean {
+    return holder !== undefined && this.#deps.shares?.().hasSurplusEvents(holder) === true;
+  }
+
+  #write(value: Pick<Event, 'id'>, isSurplus: boolean): Write {
     return { key: (isSurplus ? surplusEventRecords : eventRecords).key(value.id), value };
   }
 
@@ -130,9 +145,8 @@ export class EventRecorder {
     try {
       const writes = [...Map.groupBy(batch, (event) => this.#deps.shares?.().holderOfEvent(event))].flatMap(
         ([holder, events]) => {
-          const kind =
-            holder !== undefined && this.#deps.shares?.().hasSurplusEvents(holder) ? surplusEventRecords : eventRecords;
-          return events.map((event) => ({ key: kind.key(event.id), value: event }));
+          const isSurplus = this.#isSurplus(holder);
+          return events.map((event) => this.#write(event, isSurplus));
         },
       );
       await catalog.commit(catalog.draft(writes));

@@ -12,7 +12,7 @@ import { repositoryRecords, tagRecords } from './records.ts';
 interface TagConflictResolverDeps {
   readonly catalog: Catalog;
   readonly steward: Pick<Steward, 'change'>;
-  readonly events: Pick<EventRecorder, 'record'>;
+  readonly events: Pick<EventRecorder, 'writeOf'>;
   readonly controllers: Controllers;
 }
 
@@ -37,14 +37,13 @@ export function defineTagConflictResolver({ catalog, steward, events, controller
         if (loser.repository !== repository || restoredTag(records, loser) === undefined) continue;
         const { tag, digest } = loser;
         const key = tagRecords.key(repository, tag);
-        const before = records.get(key)?.digest;
         await steward.change(repositoryRecords.key(repository), () => {
           const value = restoredTag(records, loser);
-          return value === undefined ? [] : [{ key, value }];
+          if (value === undefined) return [];
+          if (records.get(key)?.digest === digest) return [{ key, value }];
+          const message = msg('images.tag-restored', { repository, tag, digest });
+          return [{ key, value }, events.writeOf({ kind: 'image.tag-restored', message })];
         });
-        const message = msg('images.tag-restored', { repository, tag, digest });
-        if (before !== digest && records.get(key)?.digest === digest)
-          events.record({ kind: 'image.tag-restored', message });
       }
     },
   });

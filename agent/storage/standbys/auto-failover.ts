@@ -80,8 +80,8 @@ export class AutoFailover {
 
   /** Returns why there is no failover, or undefined if it has happened or it is too early to tell. */
   async #attempt(set: StandbySet, standby: Standby, signal: AbortSignal): Promise<Message | undefined> {
-    const { calls, view, records, clock, events } = this.#context;
-    const { hostId, hostName: host } = standby;
+    const { calls, view, records, clock } = this.#context;
+    const { hostId } = standby;
     const { stack, names, hostId: lost } = set;
     if (!view.isHost(lost)) return msg('standbys.why-removed');
     const own = await this.#witness.opinionOf(lost, signal);
@@ -113,15 +113,7 @@ export class AutoFailover {
         ? latest.standby
         : undefined;
     };
-    if ((await this.#receiver.promote(set, hostId, choose, signal)) === undefined) return undefined;
-    const message = msg('standbys.event-failed-over-automatically', {
-      volumes: names.map((name) => `${stack}/${name}`),
-      from: set.sources[0].hostName,
-      host,
-      takenAt: standby.takenAt,
-      lost: formatDuration(lostMs + 999),
-    });
-    events.record({ kind: 'volume.failed-over', message, stack, host: hostId });
+    await this.#receiver.promote(set, hostId, choose, { lostMs }, signal);
     return undefined;
   }
 }

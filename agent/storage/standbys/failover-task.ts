@@ -15,22 +15,15 @@ const HEALTHY_MS = 15 * 60_000;
 export const failoverTask =
   (context: StandbysContext, receiver: StandbyReceiver): VolumeTask =>
   async ({ operation: { id, stack, volumes }, host: { hostId, name: host }, signal, report }) => {
-    const { records, stateOf, events, waitUntil, view } = context;
+    const { records, stateOf, waitUntil, view } = context;
     const plan = () => {
       const planned = planFailover(records, { stack, volume: volumes[0] ?? '' }, stateOf);
       if ('reason' in planned) throw new ShoalError('conflict', planned.reason);
       if (planned.standby.hostId !== hostId) throw new ShoalError('conflict', msg('standbys.changed'));
       return planned;
     };
-    const { set, standby } = plan();
-    await receiver.promote(set, hostId, () => plan().standby, signal, id);
-    const message = msg('standbys.event-failed-over', {
-      volumes: volumes.map((name) => `${stack}/${name}`),
-      from: set.sources[0].hostName,
-      host,
-      takenAt: standby.takenAt,
-    });
-    events.record({ kind: 'volume.failed-over', message, stack, host: hostId, operation: id });
+    const { set } = plan();
+    await receiver.promote(set, hostId, () => plan().standby, { operationId: id }, signal);
     report({ phase: 'switched' });
     const isHealthy = () =>
       usesOfAll(records, stack, volumes).every((use) => {

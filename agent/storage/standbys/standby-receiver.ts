@@ -7,8 +7,10 @@ import { type Message, msg, toDetail } from '../../../protocol/messages/message.
 import { Bytes, HostIdSchema, Name, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
 import { codedDetail } from '../../../protocol/schemas/foundation/message.ts';
 import { CopyId, type VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { formatDuration } from '../../../protocol/units.ts';
 import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
+import type { NewEvent } from '../../foundation/events/event-recorder.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { copiesOf, copyKey } from '../volumes/core/copies.ts';
@@ -62,6 +64,24 @@ interface Session {
   readonly close: () => void;
   /** The update that may be committed. `beganMs` is on the monotonic clock. */
   update?: { readonly id: string; readonly beganMs: number } | undefined;
+}
+
+/** A user's operation, or an automatic failover with its estimate of the time whose writes are lost. */
+type FailoverCause = { readonly operationId: OperationId } | { readonly lostMs: number };
+
+function failoverEvent({ stack, sources }: StandbySet, standby: Standby, cause: FailoverCause): NewEvent {
+  const { copies, hostId, hostName: host, takenAt } = standby;
+  const params = {
+    volumes: copies.map(({ volume }) => `${stack}/${volume}`),
+    from: sources[0].hostName,
+    host,
+    takenAt,
+  };
+  const event = { kind: 'volume.failed-over', stack, host: hostId };
+  if ('operationId' in cause)
+    return { ...event, operation: cause.operationId, message: msg('standbys.event-failed-over', params) };
+  const lost = formatDuration(cause.lostMs + 999);
+  return { ...event, message: msg('standbys.event-failed-over-automatically', { ...params, lost }) };
 }
 
 const changed = () => new ShoalError('conflict', msg('standbys.changed'));
@@ -125,7 +145,7 @@ export class StandbyReceiver {
   }
 
   /**
-   * Makes a standby current, if `choose` still returns it once no update can interfere.
+   * Makes a standby current, if `choose` still returns it once no update can interfere. The same write reports the loss.
    *
    * @throws ShoalError conflict if Docker has lost one of its copies
    */
@@ -133,10 +153,10 @@ export class StandbyReceiver {
     set: StandbySet,
     holder: HostId,
     choose: () => Standby | undefined,
+    cause: FailoverCause,
     signal: AbortSignal,
-    operationId?: OperationId,
-  ) {
-    const { records, clock, write, hostOf } = this.#context;
+  ): Promise<void> {
+    const { records, clock, write, events, hostOf } = this.#context;
     const { localCopies: copies, name: host } = hostOf(holder);
     return this.#locked(holder, set.stack, set.names, async () => {
       for (const copy of choose()?.copies ?? [])
@@ -146,10 +166,11 @@ export class StandbyReceiver {
             msg('standbys.copy-missing', { volume: `${set.stack}/${copy.volume}`, host }),
           );
       const standby = choose();
-      if (standby === undefined) return undefined;
+      if (standby === undefined) return;
       for (const { id } of standbyCopiesOf(records, set)) this.#sessions.get(id)?.close();
-      await write(promotion(records, standby, clock.nowMs(), operationId));
-      return standby;
+      const event = failoverEvent(set, standby, cause);
+      const operationId = 'operationId' in cause ? cause.operationId : undefined;
+      await write([events.writeOf(event), ...promotion(records, standby, clock.nowMs(), operationId)]);
     });
   }
 
@@ -286,11 +307,13 @@ export class StandbyReceiver {
   /** Stores the records in one write, which is on this host's disk when it resolves. */
   async #store(copies: readonly VolumeCopy[]): Promise<void> {
     const { write, events } = this.#context;
-    await write(copies.map(followUp));
-    for (const { stack, volume, hostId, hostName: host } of copies.filter(({ standby }) => standby?.isRetired)) {
-      const message = msg('standbys.event-retired', { volume: `${stack}/${volume}`, host });
-      events.record({ kind: 'volume.standby-kept', message, stack, host: hostId });
-    }
+    const reports = copies
+      .filter(({ standby }) => standby?.isRetired)
+      .map(({ stack, volume, hostId, hostName: host }) => {
+        const message = msg('standbys.event-retired', { volume: `${stack}/${volume}`, host });
+        return events.writeOf({ kind: 'volume.standby-kept', message, stack, host: hostId });
+      });
+    await write([...reports, ...copies.map(followUp)]);
   }
 
   /** The lost host may be the only one that has the images, or their registry may be down too. */

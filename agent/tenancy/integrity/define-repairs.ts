@@ -68,9 +68,8 @@ export function defineRepairs(deps: RepairsDeps, records: RepairView): void {
       await steward.change(appRecords.key(stack, name), () => {
         const running = runningVersions(deps, stack, name);
         repair = nextRepair(records, { stack, name, running, nowMs: clock.nowMs() });
-        return repair.writes;
+        return [...repair.writes, ...repair.events.map((event) => events.writeOf({ ...event, stack, app: name }))];
       });
-      for (const event of repair.events) events.record({ ...event, stack, app: name });
       return { requeueAfterMs: repair.writes.length > 0 ? SETTLE_MS : undefined };
     },
   });

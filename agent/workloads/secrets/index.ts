@@ -92,8 +92,7 @@ function defineDeletedSecrets({ controllers, catalog, steward, events, clock }: 
         const nowMs = nowSinceMs(clock, catalog.get(secretRecords.key(stack, name))?.value.deletedAt ?? '');
         const { writes, apps } = settleDeleted(catalogViewOf(catalog), stack, name, nowMs);
         const message = msg('secrets.event-restored', { secret, apps });
-        if (apps.length > 0) events.record({ kind: 'secret.restored', message, stack });
-        return writes;
+        return apps.length > 0 ? [...writes, events.writeOf({ kind: 'secret.restored', message, stack })] : writes;
       });
     },
   });

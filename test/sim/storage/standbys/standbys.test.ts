@@ -178,6 +178,22 @@ describe('a standby', () => {
 
 describe('a manual failover', () => {
   it(
+    'reports the loss once, even if its host loses power right after the switch',
+    scenario(async (mesh) => {
+      const { source, standby, third } = await withStandby(mesh);
+      cutPower(mesh, source);
+      await mesh.until('the loss', () => [standby, third].every((host) => volumeOn(host).status === 'unreachable'));
+      const { takenAt = '' } = volumeOn(standby).standby ?? {};
+      await mesh.run(third.number, failover);
+      await mesh.until('the switch', () => volumeOn(standby).hostId === standby.id);
+      cutPower(mesh, standby);
+      await boot(mesh, standby);
+      await settledAt(mesh, 'db', 1, [standby]);
+      expect(eventsOn(third, 'volume.failed-over')).toEqual([expect.stringContaining(`writes after ${takenAt}`)]);
+    }),
+  );
+
+  it(
     'starts the app on the last finished update, and the rebooted host never serves its old copy',
     scenario(async (mesh) => {
       const { source, standby, third, stopWriting } = await withStandby(mesh);
