@@ -145,6 +145,7 @@ export const rareStates: readonly string[] = [
   ...EVENT_KINDS.map((kind) => `event ${kind}`),
   ...['volume snapshot', 'stack snapshot', 'backup'].map((kind) => `${kind} restored and checked`),
   ...['release command', 'cron job', 'job'].map((kind) => `${kind} runs`),
+  'cron tick checked',
   'failover during a drain',
   'automatic failover',
   'operation superseded in a partition',

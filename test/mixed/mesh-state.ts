@@ -55,6 +55,7 @@ export class MeshState {
   beginFault(): () => void {
     this.#faults += 1;
     this.epoch += 1;
+    this.#isIdle = false;
     this.#healthyFromMs = Number.POSITIVE_INFINITY;
     this.faultTimesMs.push(this.#run.world.nowMs());
     return () => {

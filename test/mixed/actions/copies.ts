@@ -11,7 +11,7 @@ const everyMinute = { expression: '* * * * *' };
 const healthyDeadlineMs = HEALTHY_DEADLINE_MS;
 
 /** A restore of a stack also replaces the data of its linked databases. */
-const restores = (stack: string) => ({
+export const restores = (stack: string) => ({
   stops: [`${stack}/*`, `*/${DATABASE}`],
   discards: [`${stack}/*`, `*/${DATABASE}`],
 });

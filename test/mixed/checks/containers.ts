@@ -17,6 +17,8 @@ export class ContainerWatch {
   readonly #startedMs = new Map<string, number>();
   /** The start times of each release command and of each run of a job. */
   readonly #jobs = new Map<string, number[]>();
+  /** The operation of each tick of a cron job. */
+  readonly #ticks = new Map<string, string>();
   /** Stopped replicas with a volume. They are judged once it is known which copy has won. */
   #stoppedWriters: { readonly container: DockerContainer; readonly atMs: number }[] = [];
   #running: readonly DockerContainer[] = [];
@@ -38,7 +40,12 @@ export class ContainerWatch {
     }
     const running = all.filter((container) => container.isRunning && !isJob(container));
     const keys = new Set(running.map(keyOf));
-    for (const container of this.#running) if (!keys.has(keyOf(container))) this.#checkStop(container, running, nowMs);
+    const stopped = this.#running.filter((container) => !keys.has(keyOf(container)));
+    for (const each of stopped) this.#run.journal.trace(`${each.host} stops ${replicaOf(each)} ${each.release}`);
+    const unasked = stopped.filter((container) => !this.#mayStop(container, nowMs));
+    // Two duplicates that stop together do not excuse each other.
+    const others = [...running, ...stopped.filter((container) => !unasked.includes(container))];
+    for (const container of unasked) this.#checkStop(container, others, nowMs);
     [this.#running, this.#lookedAtMs] = [running, nowMs];
     if (mesh.isHealthy)
       for (const { container, atMs } of this.#stoppedWriters.splice(0)) await this.#judge(container, atMs);
@@ -55,6 +62,7 @@ export class ContainerWatch {
     journal.trace(`job ${key}`);
     const kind = isRelease ? 'release command' : app.endsWith('/cron') ? 'cron job' : 'job';
     journal.count(`${kind} runs`);
+    if (kind === 'cron job') void this.#checkTick(container);
     // Each deploy that a user asks for may run the command again, and each side of a partition may run it.
     const allowed = isRelease ? permits.find('stop', `${stack}/web`, starts[0] ?? 0).length : 1;
     const isExempt = kind !== 'cron job' && (mesh.wasSplit || isTemporary(stack));
@@ -62,19 +70,36 @@ export class ContainerWatch {
       journal.fail('at most once', kind, `${key} has started ${starts.length} times`);
   }
 
-  #checkStop(container: DockerContainer, running: readonly DockerContainer[], nowMs: number): void {
-    const { journal, permits, mesh, lost } = this.#run;
+  /** Two stewards that fire the same tick give it different operations. Only the record of a run names its tick. */
+  async #checkTick(container: DockerContainer): Promise<void> {
+    const { journal, members } = this.#run;
+    const { labels } = container;
+    const query = { stack: labels[labelKeys.stack], app: labels[labelKeys.app] };
+    const runs = await Promise.all(members.map((host) => this.#run.client('admin', host).list('listRuns', { query })));
+    const found = runs.flat().find(({ operationId }) => operationId === labels[labelKeys.operation]);
+    if (found?.scheduledAt === undefined) return;
+    const tick = `${appOf(container)} ${found.appUid} ${found.scheduledAt}`;
+    if ((this.#ticks.get(tick) ?? found.operationId) !== found.operationId)
+      journal.fail('at most once', 'cron tick', `${tick} has fired twice`);
+    this.#ticks.set(tick, found.operationId);
+    journal.count('cron tick checked');
+  }
+
+  /** Checks whether a container was no healthy replica, or a request or a fault has allowed its stop. */
+  #mayStop(container: DockerContainer, nowMs: number): boolean {
+    const { permits, lost } = this.#run;
     const { host, release, labels } = container;
-    journal.trace(`${host} stops ${replicaOf(container)} ${release}`);
     const isYoung = nowMs - (this.#startedMs.get(keyOf(container)) ?? 0) < HEALTHY_AFTER_MS;
-    if (isYoung || isCrashing(release) || isTemporary(labels[labelKeys.stack] ?? '') || lost.has(host)) return;
-    if ([appOf(container), `@${host}`].some((subject) => permits.find('stop', subject, this.#lookedAtMs).length > 0))
-      return;
-    const isTwin = (other: DockerContainer) =>
-      keyOf(other) !== keyOf(container) && replicaOf(other) === replicaOf(container);
+    if (isYoung || isCrashing(release) || isTemporary(labels[labelKeys.stack] ?? '') || lost.has(host)) return true;
+    return [appOf(container), `@${host}`].some((subject) => permits.find('stop', subject, this.#lookedAtMs).length > 0);
+  }
+
+  #checkStop(container: DockerContainer, others: readonly DockerContainer[], nowMs: number): void {
+    const { journal, mesh } = this.#run;
+    const { host } = container;
+    const isTwin = (other: DockerContainer) => replicaOf(other) === replicaOf(container);
     if (container.volume !== undefined) this.#stoppedWriters.push({ container, atMs: nowMs });
-    else if (mesh.faultTimesMs.length > 0 && [...running, ...this.#running].some(isTwin))
-      journal.count('surplus replica stops');
+    else if (mesh.faultTimesMs.length > 0 && others.some(isTwin)) journal.count('surplus replica stops');
     else journal.fail('stops have a reason', 'replica', `${replicaOf(container)} was stopped on ${host}`);
   }
 

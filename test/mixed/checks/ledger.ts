@@ -1,5 +1,5 @@
 import type { Run } from '../run.ts';
-import { DATABASE } from '../test-app.ts';
+import { DATABASE, storeOf } from '../test-app.ts';
 
 /** A volume that was created this shortly before a fault may be unknown on the other side of it. */
 const SPREAD_MS = 3_000;
@@ -64,15 +64,21 @@ export class Ledger {
     return copies.find(({ host, name }) => host === volume?.hostName && name === volume.dockerName)?.rows;
   }
 
-  /** Returns the rows that a copy from this time must have, and that `text` lacks. */
-  missingFromCopy(name: string, atMs: number, text: string): string[] {
+  /**
+   * Returns the rows that a copy from this time must have, and that `text` lacks.
+   *
+   * @param listedAtMs when the copy was listed as finished. Nothing that happened since then excuses a missing row.
+   */
+  missingFromCopy(name: string, atMs: number, listedAtMs: number, text: string): string[] {
     const present = new Set(text.split('\n'));
     const { permits, mesh } = this.#run;
     const beforeMs = atMs - mesh.clockErrorMs;
-    const untilMs = atMs + mesh.clockErrorMs + 60_000;
+    const untilMs = Math.min(atMs + mesh.clockErrorMs + 60_000, listedAtMs - 1);
     return (this.#stores.get(name)?.rows ?? [])
       .filter((row) => row.wasHealthy && row.atMs < beforeMs && !present.has(row.id))
-      .filter((row) => row.lostAtMs === undefined || this.#wasThereAfter(row, name, untilMs))
+      .filter(
+        (row) => (row.lostAtMs ?? Number.POSITIVE_INFINITY) > listedAtMs || this.#wasThereAfter(row, name, untilMs),
+      )
       .filter((row) => permits.find('discard', name, row.atMs, untilMs).length === 0)
       .map(({ id }) => id);
   }
@@ -109,16 +115,26 @@ export class Ledger {
     const { mesh, journal, world, permits } = this.#run;
     const [stack = ''] = name.split('/');
     const events = await this.#run.admin().list('listEvents', { query: { kind: 'volume.failed-over', stack } });
-    const failovers = events.map(({ at, message }) => ({
-      atMs: Date.parse(at),
-      takenAtMs: Date.parse(/\d{4}-\d\d-\d\dT[\d:.]+Z/.exec(message)?.[0] ?? ''),
-    }));
-    const isReported = ({ atMs }: Row) => failovers.some(({ takenAtMs }) => atMs >= takenAtMs - mesh.clockErrorMs);
-    const wasCreatedTwice = ({ origin }: Row) => {
-      const first = this.#byId.get(origin);
-      const isNearFault = mesh.faultTimesMs.some((faultMs) => Math.abs(faultMs - (first?.atMs ?? 0)) < SPREAD_MS);
-      return mesh.wasSplit && !text.startsWith(`${origin}\n`) && (!first?.wasHealthy || isNearFault);
-    };
+    const volumesIn = (message: string) =>
+      message.matchAll(/\/([\w@-]+)/g).map(([, volume = '']) => `${stack}/${storeOf(volume)}`);
+    const failovers = events
+      .filter(({ message }) => volumesIn(message).some((volume) => volume === name))
+      .map(({ at, message }) => ({
+        atMs: Date.parse(at),
+        takenAtMs: Date.parse(/\d{4}-\d\d-\d\dT[\d:.]+Z/.exec(message)?.[0] ?? ''),
+      }));
+    // After a failover, the old copy can take writes only until the mesh has recovered.
+    const isReported = (row: Row) =>
+      failovers.some(
+        ({ atMs, takenAtMs }) =>
+          row.atMs >= takenAtMs - mesh.clockErrorMs && (!row.wasHealthy || row.atMs <= atMs + mesh.clockErrorMs),
+      );
+    const isDuringFault = (row: Row | undefined) =>
+      row !== undefined &&
+      (!row.wasHealthy || mesh.faultTimesMs.some((faultMs) => Math.abs(faultMs - row.atMs) < SPREAD_MS));
+    // A copy that takes a write in a healthy mesh has won.
+    const wasCreatedTwice = (row: Row) =>
+      mesh.wasSplit && !text.startsWith(`${row.origin}\n`) && [this.#byId.get(row.origin), row].every(isDuringFault);
     const describe = (rows: readonly Row[]) =>
       `${name} lacks ${rows.length} rows, from ${rows[0]?.id} to ${rows.at(-1)?.id}`;
     const unexplained = lost.filter((row) => !isReported(row) && !wasCreatedTwice(row));

@@ -55,6 +55,9 @@ export async function browseAsOutsider(run: Run): Promise<void> {
   const params = { stack: dice.pick('stack', stacks), app: dice.pick('app', ['web', 'api']), number: 1 };
   for (const name of ['getStack', 'getStackSource', 'getStackValues', 'getVersion', 'listVersions'] as const)
     await eve.send(name, { params });
-  for (const name of ['listApps', 'listContainers', 'listOperations', 'listEvents', 'listBuilds'] as const)
-    await eve.send(name);
+  for (const name of ['listApps', 'listContainers', 'listOperations', 'listEvents', 'listBuilds'] as const) {
+    // Her team has no stack.
+    const seen = (await eve.get(name))?.items.find((item) => 'stack' in item);
+    if (seen !== undefined) run.journal.fail('no leak', `stack of another team in ${name}`, JSON.stringify(seen));
+  }
 }

@@ -1,3 +1,5 @@
+import { restores } from '../actions/copies.ts';
+import { replaces } from '../actions/volumes.ts';
 import { isAccepted, kindOf, type Reply } from '../client.ts';
 import type { Run } from '../run.ts';
 import { adminDoes, settle } from '../settle.ts';
@@ -13,13 +15,15 @@ interface Copy {
   restore(): Promise<{ readonly reply: Reply; readonly volumes: readonly string[] }>;
 }
 
-const EFFECTS = { stops: ['*/*'], discards: ['*/*'] };
+/** A restore may stop the users of a database in any stack, but replaces only its own data. */
+const effectsOf = ({ discards }: { readonly discards: readonly string[] }) => ({ stops: ['*/*'], discards });
 
 /** Restores some of the copies that Shoal lists, and checks their rows. Returns false if a restore never ends. */
 export async function restoreCopies(run: Run, count: number): Promise<boolean> {
-  const { journal, ledger, dice } = run;
+  const { journal, ledger, dice, world } = run;
   const scoreOf = ({ kind, id }: Copy) => dice.fraction(`restore ${count} ${kind} ${id}`);
   const copies = [...(await snapshotsOf(run)), ...(await backupsOf(run))].sort((a, b) => scoreOf(b) - scoreOf(a));
+  const listedAtMs = world.nowMs();
   for (const { kind, id, takenAt, restore } of copies.slice(0, count)) {
     const { reply, volumes } = await restore();
     if (!(await settle(run))) return false;
@@ -35,7 +39,7 @@ export async function restoreCopies(run: Run, count: number): Promise<boolean> {
     }
     journal.count(`${kind} restored and checked`);
     for (const name of volumes) {
-      const missing = ledger.missingFromCopy(name, Date.parse(takenAt), (await ledger.read(name)) ?? '');
+      const missing = ledger.missingFromCopy(name, Date.parse(takenAt), listedAtMs, (await ledger.read(name)) ?? '');
       if (missing.length > 0)
         journal.fail(
           'copies restore',
@@ -60,12 +64,13 @@ async function snapshotsOf(run: Run): Promise<Copy[]> {
   for (const { stack, volume, id, createdAt, origin } of await admin.list('listSnapshots')) {
     if (origin === 'imported' || isTemporary(stack)) continue;
     const request = { params: { stack, volume }, body: { snapshot: id } };
+    const effects = effectsOf(replaces({ stack, name: volume }));
     copies.push({
       kind: 'volume snapshot',
       id,
       takenAt: createdAt,
       restore: async () => ({
-        reply: await adminDoes(run, `volume restore ${stack}/${volume} ${id}`, 'restoreSnapshot', request, EFFECTS),
+        reply: await adminDoes(run, `volume restore ${stack}/${volume} ${id}`, 'restoreSnapshot', request, effects),
         // A database may have moved on to another volume.
         volumes: storeOf(volume) === volume ? [`${stack}/${volume}`] : [],
       }),
@@ -78,7 +83,8 @@ async function snapshotsOf(run: Run): Promise<Copy[]> {
         const asked = await run.admin().get('planStackRestore', { params, body: {} });
         const request = { params, body: { includeDatabases: sharedDatabasesIn(asked?.errors) } };
         const plan = await run.admin().get('planStackRestore', request);
-        const reply = await adminDoes(run, `stack restore ${stack} ${id}`, 'restoreStackSnapshot', request, EFFECTS);
+        const command = `stack restore ${stack} ${id}`;
+        const reply = await adminDoes(run, command, 'restoreStackSnapshot', request, effectsOf(restores(stack)));
         return { reply, volumes: namesOf(plan?.volumes) };
       };
       if (missing.length === 0) copies.push({ kind: 'stack snapshot', id, takenAt: createdAt, restore });
@@ -100,7 +106,7 @@ async function backupsOf(run: Run): Promise<Copy[]> {
         const plan = await run.admin().get('planStackBackupRestore', request);
         const command = `stack restore ${stack} --backup ${id}`;
         if (plan?.mode === 'stack') run.journal.count('removed stack restored');
-        const reply = await adminDoes(run, command, 'restoreStackBackup', request, EFFECTS);
+        const reply = await adminDoes(run, command, 'restoreStackBackup', request, effectsOf(restores(stack)));
         return { reply, volumes: namesOf(plan?.volumes) };
       };
       if (complete.includes(id)) copies.push({ kind: 'backup', id: `${id} of ${stack}`, takenAt: startedAt, restore });

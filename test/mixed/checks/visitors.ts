@@ -44,7 +44,7 @@ export class Visitors {
     }
   }
 
-  /** Writes one row, and checks who has answered. */
+  /** Writes one row, and gives it to the ledger if a volume has stored it. */
   async visit(host: string, target: Target): Promise<Answer | undefined> {
     const { world, ledger, journal } = this.#run;
     const sentAtMs = world.nowMs();
