@@ -1,4 +1,5 @@
 import { recordKinds } from '../../agent/daemon/modules.ts';
+import { flags } from './actions/action.ts';
 import { restoreCopies } from './checks/restores.ts';
 import { isAccepted, kindOf, type Reply } from './client.ts';
 import type { Doubt, Run } from './run.ts';
@@ -20,9 +21,10 @@ const KEPT_KINDS = [
 /** Deletes everything, and checks that nothing is left. In between, it restores a copy of what it has removed. */
 export async function cleanUp(run: Run, emptyCatalog: readonly string[]): Promise<void> {
   run.journal.say('clean-up');
-  if (run.layout.features.includes('backups'))
-    await adminDoes(run, 'backup schedule --off', 'deleteBackupSchedule', {});
-  await removeStacks(run);
+  const hasBackups = run.layout.features.includes('backups');
+  if (hasBackups) await adminDoes(run, 'backup schedule --off', 'deleteBackupSchedule', {});
+  // A backup must restore both into an empty mesh and over what a removal has kept.
+  await removeStacks(run, hasBackups && run.dice.chance('clean-up keeps volumes at first'));
   if (!(await settle(run)) || !(await restoreCopies(run, 1))) return;
   let refusals: readonly Reply[] = [];
   for (let round = 0; round < ROUNDS && (await run.admin().list('listStacks')).length > 0; round++) {
@@ -33,7 +35,7 @@ export async function cleanUp(run: Run, emptyCatalog: readonly string[]): Promis
   await run.eventually('nothing is left', EMPTY_DEADLINE_MS, () => leftoverOf(run, emptyCatalog, refusals));
 }
 
-async function removeStacks(run: Run): Promise<Reply[]> {
+async function removeStacks(run: Run, keepsVolumes = false): Promise<Reply[]> {
   const admin = run.admin();
   const replies: Reply[] = [];
   for (const { stack, app, env, database } of await admin.list('listDatabaseLinks')) {
@@ -49,8 +51,10 @@ async function removeStacks(run: Run): Promise<Reply[]> {
     replies.push(await adminDoes(run, `build rm ${stack}/${definition}`, 'deleteBuildDefinition', request));
   }
   for (const { name: stack, preview } of await admin.list('listStacks')) {
-    const request = { params: { stack }, query: { volumes: true, others: 'remove' } } as const;
-    if (!preview) replies.push(await adminDoes(run, `stack rm ${stack} --volumes`, 'deleteStack', request, ALL));
+    const volumes = keepsVolumes ? undefined : true;
+    const request = { params: { stack }, query: { volumes, others: 'remove' } } as const;
+    if (!preview)
+      replies.push(await adminDoes(run, `stack rm ${stack}${flags({ volumes })}`, 'deleteStack', request, ALL));
   }
   return replies;
 }

@@ -143,6 +143,8 @@ export const stackDeployFields = {
   digest: Type.String({ maxLength: 64 }),
   apps: Type.Array(Type.Object({ name: AppName, change: AppChangeKind })),
   inventory: StackInventory,
+  /** The stack's latest operation when the changes were planned. */
+  basedOn: Type.Optional(OperationIdSchema),
   source: Type.Optional(SourceSummary),
   ttlMs,
 };
@@ -151,8 +153,6 @@ export const stackCommands = [
   command('stack.save', { stack: Name, ...StackSettingsRecord.properties, basedOn: hash }),
   command('stack.deploy', {
     ...stackDeployFields,
-    /** The stack's latest operation when the changes were planned. */
-    basedOn: Type.Optional(OperationIdSchema),
     isRollback: Type.Boolean(),
     /** The push that this deploys. */
     pushId: Type.Optional(PushIdSchema),
