@@ -30,7 +30,8 @@ export function restoreStacks(deps: RepairsDeps, records: RepairView): void {
     const last = deletedValue(records, key);
     if (last === undefined || whatIsLeftIn({ records, extensions }, stack) === undefined) return [];
     // The removal has deleted the content of its deploys.
-    return [{ key, value: withoutDeploys(last) }];
+    const message = msg('integrity.event-stack-restored', { stack });
+    return [{ key, value: withoutDeploys(last) }, events.writeOf({ kind: 'stack.restored', stack, message })];
   };
   controllers.define({
     name: 'stack-repairs',
@@ -42,7 +43,6 @@ export function restoreStacks(deps: RepairsDeps, records: RepairView): void {
     async reconcile(stack) {
       if (restoring(stack).length === 0) return;
       await steward.change(stackRecords.key(stack), () => restoring(stack));
-      events.record({ kind: 'stack.restored', stack, message: msg('integrity.event-stack-restored', { stack }) });
     },
   });
 }
