@@ -56,8 +56,17 @@ const replicasMatch: Check = async (run) => {
     const found = replicas.map(({ labels }) => `v${labels[labelKeys.version]}`);
     if (wanted.toSorted().join() === found.toSorted().join()) continue;
     const kind = found.length === wanted.length ? 'version' : found.length > wanted.length ? 'too many' : 'too few';
-    const events = await admin.list('listEvents', { query: { stack, app: name } });
-    return { kind, detail: `${stack}/${name} wants [${wanted}] and has [${found}]. ${events.at(0)?.message}` };
+    const [event] = await admin.list('listEvents', { query: { stack, app: name } });
+    const volumes = await admin.list('listVolumes', { query: { stack } });
+    const reasons = [
+      event?.message,
+      ...(await admin.list('listContainers', { query: { stack, app: name } })).map(({ reason }) => reason?.detail),
+      ...volumes.map(({ name, status, hostName }) => `${name} is ${status} on ${hostName}`),
+    ];
+    return {
+      kind,
+      detail: `${stack}/${name} wants [${wanted}] and has [${found}]. ${reasons.filter(Boolean).join('. ')}`,
+    };
   }
   return undefined;
 };
