@@ -1,3 +1,4 @@
+import { replaces } from './actions/volumes.ts';
 import { isAccepted, kindOf } from './client.ts';
 import type { Dice } from './dice.ts';
 import type { Run } from './run.ts';
@@ -7,7 +8,7 @@ import type { Fault, HostFault } from './world.ts';
 interface FaultChoice {
   readonly run: Run;
   readonly dice: Dice;
-  /** A host without a fault. It is often the steward of a running operation. */
+  /** A host without a fault. It is often the steward of a running operation, or has a volume. */
   readonly host: string;
 }
 
@@ -98,14 +99,17 @@ function describe(fault: Fault): string {
 }
 
 /** Injects a fault, and undoes it after a while. Returns false if it finds no host for it. */
-export async function injectFault(run: Run, name: string, dice: Dice): Promise<boolean> {
+export async function injectFault(run: Run, name: string, dice: Dice, forMs?: number): Promise<boolean> {
   const kind = faults[name];
   if (kind === undefined) throw new Error(`there is no action or fault named "${name}"`);
   const work = await runningWork(run);
   const well = run.hosts.filter((host) => !run.faulty.has(host));
   const steward = work.find(({ host }) => well.includes(host))?.host;
   const isAimed = name === 'kill-steward' || (steward !== undefined && dice.chance('hits a steward', 0.6));
-  const host = isAimed ? steward : dice.among('host', well, String);
+  const volumes = dice.chance('hits data') ? await run.admin().list('listVolumes') : [];
+  const holders = well.filter((host) => volumes.some(({ hostName }) => hostName === host));
+  const host = isAimed ? steward : dice.among('host', holders.length > 0 ? holders : well, String);
+  if (host !== undefined && run.faulty.has(host)) return false;
   const chosen = host === undefined ? [] : kind.choose({ run, dice, host });
   if (chosen.length === 0) return false;
 
@@ -113,7 +117,7 @@ export async function injectFault(run: Run, name: string, dice: Dice): Promise<b
   for (const { kind, host } of work)
     if (chosen.some((fault) => KILLS.includes(fault.kind) && 'host' in fault && fault.host === host))
       run.journal.count(`steward dies in ${kind}`);
-  const durationMs = 1_000 * dice.pick('seconds', kind.seconds ?? [1, 3, 8, 15, 15, 40, 40, 70]);
+  const durationMs = forMs ?? 1_000 * dice.pick('seconds', kind.seconds ?? [1, 3, 8, 15, 15, 40, 40, 70]);
   await Promise.all(chosen.map((fault) => endure(run, kind, fault, durationMs + dice.int(describe(fault), 0, 2_000))));
   return true;
 }
@@ -150,10 +154,10 @@ async function endure(run: Run, { end }: FaultKind, fault: Fault, durationMs: nu
 async function removeLostHost(run: Run, host: string): Promise<void> {
   const request = { params: { host }, query: { force: true } };
   await run.eventually('a lost host can be removed', 10 * 60_000, async () => {
-    const reply = await adminDoes(run, `host rm ${host} --force`, 'removeHost', request, {
-      stops: ['*/*'],
-      discards: ['*/*'],
-    });
+    const lists = await Promise.all(run.members.map((member) => run.client('admin', member).list('listVolumes')));
+    const discards = lists.flat().flatMap((volume) => (volume.hostName === host ? replaces(volume).discards : []));
+    const effects = { stops: ['*/*'], discards: [...discards, '*/old-copies'] };
+    const reply = await adminDoes(run, `host rm ${host} --force`, 'removeHost', request, effects);
     const isGone = isAccepted(reply) || reply.status === 404;
     return isGone ? undefined : { kind: kindOf(reply.problem ?? {}), detail: reply.problem?.detail ?? 'no response' };
   });

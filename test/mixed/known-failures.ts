@@ -17,6 +17,17 @@ export const knownFailures: readonly KnownFailure[] = [
     signature: /^a push deploys: push failed builds\.repository-denied/,
     description: 'A stack is transferred without its image namespace, so its builds cannot push.',
   },
+  {
+    issue: 85,
+    signature: /^stacks say what runs: old release after a crash/,
+    description:
+      'An app that crashes after its deploy has succeeded is rolled back alone, and its stack does not say so.',
+  },
+  {
+    issue: 88,
+    signature: /^stops have a reason: writer$/,
+    description: 'A host that returns after a failover acts on its old catalog, and stops the new writer.',
+  },
 ];
 
 export const knownFailureOf = (signature: string): KnownFailure | undefined =>

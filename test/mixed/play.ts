@@ -2,6 +2,7 @@ import { Turn } from './actions/action.ts';
 import { actions } from './actions/index.ts';
 import { ContainerWatch } from './checks/containers.ts';
 import { browseAsOutsider, checkLog } from './checks/responses.ts';
+import { watchQuietStacks } from './checks/settled.ts';
 import { Visitors } from './checks/visitors.ts';
 import { cleanUp } from './clean-up.ts';
 import { isRefused } from './client.ts';
@@ -58,6 +59,7 @@ async function playPhases(run: Run, steps: readonly Step[], lastPhase?: Phase): 
     repeat(LOOK_MS * 3, () => visitors.findTargets()),
     repeat(LOOK_MS / 4, () => visitors.write()),
     repeat(BROWSE_MS, () => browseAsOutsider(run)),
+    repeat(LOOK_MS * 6, watchQuietStacks(run)),
   ]);
   const playing = async () => {
     await Promise.all(steps.map((step) => playStep(run, step)));
@@ -86,12 +88,12 @@ async function prepare(run: Run): Promise<void> {
   await world.sleep(LOOK_MS);
 }
 
-async function playStep(run: Run, { id, atMs, what, user }: Step): Promise<void> {
+async function playStep(run: Run, { id, atMs, what, user, forMs }: Step): Promise<void> {
   const { world, mesh, journal } = run;
   await world.sleep(atMs);
   const dice = run.dice.of(id);
   if (user === undefined) {
-    if (!(await injectFault(run, what, dice))) journal.markIdle(id);
+    if (!(await injectFault(run, what, dice, forMs))) journal.markIdle(id);
     return;
   }
   const action = actions[what];

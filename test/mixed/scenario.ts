@@ -14,6 +14,8 @@ export interface Step {
   readonly what: string;
   /** Absent for a fault. */
   readonly user?: UserName;
+  /** How long a fault lasts, unless its dice choose that. */
+  readonly forMs?: number;
 }
 
 /** Everything that determines a run. A shrunk scenario is stored as JSON. */
@@ -26,6 +28,45 @@ export const simulatedLimits: Limits = { hostsMax: 7, features: allFeatures, fau
 
 /** Gives what a run begins with the time to come up. */
 const OPENING_GAP_MS = 5_000;
+/** Long enough for an automatic failover. */
+const OUTAGE_MS = 45_000;
+
+type Weights = ReadonlyMap<string, number>;
+
+/** Collects the steps of a scenario. */
+class Schedule {
+  readonly steps: Step[] = [];
+  readonly #dice: Dice;
+  readonly #teamShare: number;
+  #atMs = 0;
+
+  constructor(dice: Dice, { features }: Layout) {
+    this.#dice = dice;
+    this.#teamShare = features.includes('teams') ? dice.pick('share of teams', [0.3, 0.8]) : 0;
+  }
+
+  /** The dice that choose the next step. */
+  get dice(): Dice {
+    return this.#dice.of(this.steps.length + 1);
+  }
+
+  /** Adds an action or a fault, if there is one, and the pause after it. */
+  add(what: string | undefined, gapMs: number, forMs?: number): void {
+    if (what !== undefined) {
+      const action = actions[what];
+      const isTeam = this.dice.chance('team', this.#teamShare / (action?.isForAdmins ? 8 : 1));
+      const user = isTeam ? this.dice.pick('user', ['ann', 'ann', 'ann', 'bob', 'bob', 'cat', 'gus']) : 'admin';
+      this.steps.push({
+        id: this.steps.length + 1,
+        atMs: this.#atMs,
+        what,
+        ...(action && { user }),
+        ...(forMs && { forMs }),
+      });
+    }
+    this.#atMs += Math.round(gapMs);
+  }
+}
 
 export function scenarioOf(seed: number, limits: Limits): Scenario {
   const dice = new Dice(`scenario ${seed}`);
@@ -33,45 +74,63 @@ export function scenarioOf(seed: number, limits: Limits): Scenario {
   const usable = Object.entries(actions).filter(([, { features }]) =>
     features.every((feature) => layout.features.includes(feature)),
   );
-  // These runs kill the steward of most operations, and choose rare operations as often as common ones.
-  const killsStewards = dice.chance('kills stewards', 0.15);
-  const vary = (name: string, weight: number) => [name, weight * 2 ** dice.int(`weight of ${name}`, -2, 2)] as const;
-  const actionWeights = new Map(usable.map(([name, { weight }]) => vary(name, killsStewards ? 1 : weight)));
-  const faultWeights = new Map(
-    Object.entries(faults)
-      .filter(([name, { hostsMin = 1 }]) => limits.faults.includes(name) && layout.hosts >= hostsMin)
-      .filter(([name, { weight }]) => dice.chance(name, 0.15 * weight))
-      .map(([name, { weight }]) => vary(name, weight)),
+  const possible = Object.entries(faults).filter(
+    ([name, { hostsMin = 1 }]) => limits.faults.includes(name) && layout.hosts >= hostsMin,
   );
-  const faultShare = dice.pick('share of faults', [0, 0.05, 0.1, 0.1, 0.2, 0.3]);
-  const pace = dice.pick('pace', [0.3, 1, 1, 2]);
-  const teamShare = layout.features.includes('teams') ? dice.pick('share of teams', [0.3, 0.8]) : 0;
+  const weigh = (kinds: readonly [string, { readonly weight: number }][]): Weights =>
+    new Map(kinds.map(([name, { weight }]) => [name, weight * 2 ** dice.int(`weight of ${name}`, -2, 2)]));
+  const someFaults = weigh(possible.filter(([name, { weight }]) => dice.chance(name, 0.15 * weight)));
 
-  const steps: Step[] = [];
-  let atMs = 0;
-  const add = (what: string, gapMs: number) => {
-    const id = steps.length + 1;
-    const action = actions[what];
-    const isTeam = dice.of(id).chance('team', action?.isForAdmins ? teamShare / 8 : teamShare);
-    const user = isTeam ? dice.of(id).pick('user', ['ann', 'ann', 'ann', 'bob', 'bob', 'cat', 'gus']) : 'admin';
-    steps.push({ id, atMs, what, ...(action && { user }) });
-    atMs += Math.round(gapMs);
-  };
-  for (const [name, { isOpening }] of usable) if (isOpening) add(name, OPENING_GAP_MS);
-  for (let left = dice.int('steps', 15, 70); left > 0; left--) {
-    const own = dice.of(steps.length + 1);
-    const fault = own.chance('is a fault', faultShare) ? own.weighted('fault', faultWeights) : undefined;
-    const what = fault ?? own.weighted('action', actionWeights) ?? '';
-    // A fault that follows an action at once hits it while it is under way.
-    const [hitShare, hits] = killsStewards ? [0.8, new Map([['kill-steward', 1]])] : [faultShare, faultWeights];
-    const follower = fault === undefined && own.chance('is hit', hitShare) ? own.weighted('fault', hits) : undefined;
-    if (follower === undefined) add(what, gapOf(own) * pace);
-    else {
-      add(what, own.pick('hit after', [5, 10, 20, 60, 150, 400, 1_000]));
-      add(follower, gapOf(own) * pace);
-    }
+  const schedule = new Schedule(dice, layout);
+  for (const [name, { isOpening }] of usable) if (isOpening) schedule.add(name, OPENING_GAP_MS);
+  const style = dice.pick('style', ['busy', 'busy', 'busy', 'busy', 'stewards', 'outages', 'outages']);
+  if (style === 'outages') {
+    const reactions = usable.filter(([, { isReaction }]) => isReaction);
+    addOutages(schedule, weigh(usable), weigh(reactions), weigh(possible));
+  } else if (style === 'stewards') {
+    // Rare operations are as likely as common ones, and most lose their steward.
+    const evenly = new Map(usable.map(([name]) => [name, 1]));
+    addBusySteps(schedule, dice, evenly, new Map([['kill-steward', 1]]), { alone: 0, after: 0.8 });
+  } else {
+    const share = dice.pick('share of faults', [0, 0.05, 0.1, 0.1, 0.2, 0.3]);
+    addBusySteps(schedule, dice, weigh(usable), someFaults, { alone: share, after: share });
   }
-  return { layout, steps };
+  return { layout, steps: schedule.steps };
+}
+
+/** Lets users and faults overlap freely. `shares` are those of the steps that are a fault, and of the actions that one follows at once. */
+function addBusySteps(
+  schedule: Schedule,
+  dice: Dice,
+  actionWeights: Weights,
+  faultWeights: Weights,
+  shares: { readonly alone: number; readonly after: number },
+): void {
+  const pace = dice.pick('pace', [0.3, 1, 1, 2]);
+  for (let left = dice.int('steps', 15, 70); left > 0; left--) {
+    const own = schedule.dice;
+    const fault = own.weighted('fault', faultWeights);
+    const isFault = fault !== undefined && own.chance('is a fault', shares.alone);
+    const isHit = fault !== undefined && !isFault && own.chance('is hit', shares.after);
+    const action = own.weighted('action', actionWeights);
+    if (isHit) schedule.add(action, own.pick('hit after', [5, 10, 20, 60, 150, 400, 1_000]));
+    schedule.add(isFault || isHit ? fault : action, gapOf(own) * pace);
+  }
+}
+
+/**
+ * Alternates work with one long fault, to which users only react. A request excuses what happens to its stack until the mesh has
+ * recovered, so only these runs show clearly what the fault and the recovery do.
+ */
+function addOutages(schedule: Schedule, actionWeights: Weights, reactions: Weights, faultWeights: Weights): void {
+  for (let round = 0; round < 3; round++) {
+    for (let left = schedule.dice.int('actions', 2, 6); left > 0; left--)
+      schedule.add(schedule.dice.weighted('action', actionWeights), gapOf(schedule.dice));
+    schedule.add(undefined, 25_000);
+    schedule.add(schedule.dice.weighted('fault', faultWeights), 12_000, OUTAGE_MS);
+    for (let left = 2; left > 0; left--) schedule.add(schedule.dice.weighted('reaction', reactions), 6_000);
+    schedule.add(undefined, OUTAGE_MS);
+  }
 }
 
 /** Mixes bursts, in which users overlap, with pauses in which the mesh settles. */

@@ -48,6 +48,8 @@ export interface Action {
   readonly weight: number;
   /** A run begins with it, so that the other actions have something to work on. */
   readonly isOpening?: boolean;
+  /** Users do it during an outage. */
+  readonly isReaction?: boolean;
   /** Mostly mesh admins try it. */
   readonly isForAdmins?: boolean;
   /** The routes to which it writes. */

@@ -181,7 +181,7 @@ export const appActions: Readonly<Record<string, Action>> = {
   'restart-container': onContainer('restartContainer', 'restart'),
   'kill-container': onContainer('killContainer', 'kill'),
   'remove-container': onContainer('removeContainer', 'rm'),
-  cancel: sends('cancelOperation', { features: [], weight: 2.5 }, async (turn) => {
+  cancel: sends('cancelOperation', { features: [], weight: 2.5, isReaction: true }, async (turn) => {
     const found = turn.recent(await turn.client.list('listOperations', { query: { state: 'running' } }));
     if (found === undefined) return;
     const stops = [`${'stack' in found ? found.stack : '*'}/*`];

@@ -13,7 +13,7 @@ export const hostActions: Readonly<Record<string, Action>> = {
       request: { params: { host }, body: { cordoned } },
     };
   }),
-  drain: sends('drainHost', { ...hosts, weight: 3 }, (turn) => {
+  drain: sends('drainHost', { ...hosts, weight: 3, isReaction: true }, (turn) => {
     const [host, moveVolumes] = [turn.host(), turn.maybe('with volumes', true, 0.6)];
     return {
       command: `host drain ${host} --deadline 1m${flags({ 'move-volumes': moveVolumes })}`,

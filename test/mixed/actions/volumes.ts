@@ -55,7 +55,7 @@ export const volumeActions: Readonly<Record<string, Action>> = {
       request: { params: volume.params, body: { standbyIntervalMs: isOn ? STANDBY_MS : 0, autoFailover } },
     };
   }),
-  'fail-over': sends('failOverVolume', { ...standbys, weight: 8 }, async (turn) => {
+  'fail-over': sends('failOverVolume', { ...standbys, weight: 8, isReaction: true }, async (turn) => {
     const volume = await turn.volume(({ standby, status }) => standby && status !== 'ready');
     return volume && { command: `volume failover ${volume.path}`, request: { params: volume.params } };
   }),

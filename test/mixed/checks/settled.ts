@@ -3,7 +3,7 @@ import { canonicalJson } from '../../../agent/foundation/lib/core/canonical-json
 import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
 import type { Client } from '../client.ts';
 import type { Doubt, Run } from '../run.ts';
-import { appOf, isCrashing } from '../test-app.ts';
+import { appOf, isCrashing, isTemporary } from '../test-app.ts';
 import type { DockerContainer } from '../world.ts';
 import type { Visitors } from './visitors.ts';
 
@@ -106,11 +106,11 @@ async function hasPruned(client: Client, operation: string | undefined, app: str
  * A stack that says it is running runs the release in its Compose file, unless it lists an override. An app that the file no longer has
  * keeps its old release until a deploy prunes it.
  */
-const stacksTellTheTruth: Check = async (run) => {
+async function untruthOf(run: Run, isJudged: (stack: string) => boolean): Promise<Doubt | undefined> {
   const admin = run.admin();
   const containers = (await run.world.containers()).filter(({ isRunning, host }) => isRunning && !run.lost.has(host));
   for (const { name: stack, status } of await admin.list('listStacks')) {
-    if (status !== 'running') continue;
+    if (status !== 'running' || !isJudged(stack)) continue;
     const { apps = [], overrides = [], revisions = [] } = (await admin.get('getStack', { params: { stack } })) ?? {};
     const releases = await statedReleases(admin, stack);
     for (const { name, isFromSource, mode, ready } of apps) {
@@ -130,7 +130,22 @@ const stacksTellTheTruth: Check = async (run) => {
     }
   }
   return undefined;
-};
+}
+
+/** Returns a check for the fault phase. It judges the stacks that nobody is changing, and fails if it finds the same thing twice in a row. */
+export function watchQuietStacks(run: Run): () => Promise<void> {
+  const { mesh, permits, world, journal } = run;
+  let last: Doubt | undefined;
+  const isQuiet = (stack: string) =>
+    !isTemporary(stack) && permits.find('stop', `${stack}/web`, world.nowMs()).length === 0;
+  return async () => {
+    const doubt = journal.phase === 'faults' && mesh.isHealthy ? await untruthOf(run, isQuiet) : undefined;
+    // The number of ready replicas lags behind while one restarts.
+    if (doubt?.detail === last?.detail && doubt?.kind.includes('release'))
+      journal.fail('stacks say what runs', doubt.kind, doubt.detail);
+    last = doubt;
+  };
+}
 
 const nothingKeepsFailing: Check = async (run) => {
   const admin = run.admin();
@@ -144,7 +159,7 @@ const nothingKeepsFailing: Check = async (run) => {
 export const doubtsOfSettledMesh: Readonly<Record<string, Check>> = {
   'replicas match the catalog': replicasMatch,
   'routes match the catalog': routesServe,
-  'stacks say what runs': stacksTellTheTruth,
+  'stacks say what runs': (run) => untruthOf(run, () => true),
   'same on every host': hostsAgree,
   'nothing keeps failing': nothingKeepsFailing,
 };

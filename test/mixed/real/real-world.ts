@@ -253,8 +253,8 @@ class RealWorld implements World {
     this.#cutting = this.#cutting.then(async () => {
       for (const [a, b] of from.flatMap((a) => to.map((b) => [a, b] as const))) {
         if (!isCut(a, b) || !isCut(b, a)) await this.#script(`heal ${a} ${b}`);
-        if (isCut(a, b)) await this.#script(`cut ${a} ${b} --one-way`);
-        if (isCut(b, a)) await this.#script(`cut ${b} ${a} --one-way`);
+        if (isCut(a, b)) await this.#script(`cut --one-way ${a} ${b}`);
+        if (isCut(b, a)) await this.#script(`cut --one-way ${b} ${a}`);
       }
     });
     return this.#cutting;
@@ -278,6 +278,6 @@ async function readLogs(cluster: RealCluster, witness: Witness): Promise<void> {
   for (const host of cluster.hosts)
     for (const line of (await host.logs('agent')).split('\n')) {
       if (/^Node\.js v|killing the process/.test(line)) witness.defect('the agent crashed', `${host.name}: ${line}`);
-      witness.log(host.name, /"level":"(\w+)"/.exec(line)?.[1] ?? 'info', line);
+      if (line !== '') witness.log(host.name, 'log', line);
     }
 }

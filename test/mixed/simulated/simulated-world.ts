@@ -7,6 +7,7 @@ import type { MemoryHost } from '../../framework/memory-host.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { pushing, putUpstream, testImage } from '../../sim/images/registry/image-scenario.ts';
 import type { Layout } from '../layout.ts';
+import { SECRET_MARK } from '../test-app.ts';
 import type { Answer, Fault, HttpRequest, PullRequest, Target, Witness, World } from '../world.ts';
 import { HostFaults, withFaults } from './faulty-adapters.ts';
 import { virtualizeRuntime } from './runtime.ts';
@@ -24,8 +25,8 @@ export class SimulatedWorld implements World {
   readonly backupTarget = {
     address: 's3:https://s3.test/backups',
     accessKeyId: 'id',
-    secretAccessKey: 'the-secret-key',
-    passphrase: 'a long passphrase',
+    secretAccessKey: `${SECRET_MARK}-of-the-bucket`,
+    passphrase: `${SECRET_MARK}-of-the-backups`,
     isPassphraseStored: true,
   };
   readonly #mesh: MemoryMesh;
