@@ -6,11 +6,12 @@ import { linkRecords } from '../../traffic/network/records.ts';
 import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
 import { containerSecrets } from '../../workloads/runtime/extension-points.ts';
+import { secretUsedOnWorker } from '../../workloads/secrets/extension-points.ts';
 import type { LinksApi } from './api.ts';
 import { linkCommands } from './commands.ts';
 import { checkHasNoLinks, checkNotLinked, checkNotSetByLink } from './core/checks.ts';
 import type { LinksModuleDeps } from './deps.ts';
-import { withLinkedVariables } from './linked-secrets.ts';
+import { isPasswordUsedOn, withLinkedVariables } from './linked-secrets.ts';
 import { createLinks } from './links.ts';
 import { linkRoutes } from './routes.ts';
 
@@ -25,6 +26,7 @@ export const linksModule = {
     link: commandHandler('database.link'),
     unlink: commandHandler('database.unlink'),
     containerSecrets,
+    passwordUsedOnWorker: secretUsedOnWorker,
   },
 };
 
@@ -49,6 +51,7 @@ export function createLinksModule(base: LinksModuleDeps) {
       return result;
     },
     containerSecrets: withLinkedVariables(deps, deps.containerSecrets),
+    passwordUsedOnWorker: (hostId, stack, name) => isPasswordUsedOn(deps, hostId, stack, name),
   };
   return { api, adds };
 }

@@ -1,8 +1,9 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
 import { fillPlaceholders, placeholdersIn } from '../../../protocol/link-variables.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
-import { brokenRuleOf, covers, storedLinksOf } from '../../traffic/network/core/database-links.ts';
+import { brokenRuleOf, covers, linksOf, storedLinksOf } from '../../traffic/network/core/database-links.ts';
 import type { ContainerSecrets, VariablesOwner } from '../../workloads/runtime/container-secrets.ts';
 import { namesOf } from './core/links.ts';
 import type { LinksDeps } from './deps.ts';
@@ -21,6 +22,21 @@ async function connectionStringsOf(deps: LinksDeps, { stack, app }: VariablesOwn
   }
   return values;
 }
+
+/** Checks whether a secret is the password of a database that is linked to a replica on a worker. */
+export const isPasswordUsedOn = (
+  { records, view }: LinksDeps,
+  hostId: HostId,
+  stack: string,
+  secret: string,
+): boolean =>
+  view
+    .assignmentsOn(hostId)
+    .flatMap((replica) => linksOf(records, replica.stack).filter((link) => covers(link, replica.app)))
+    .some(
+      ({ database }) =>
+        database.stack === stack && readDatabase(records, stack, database.name)?.passwordSecret === secret,
+    );
 
 /** Adds the connection strings of linked databases to the variables that containers get from secrets. */
 export function withLinkedVariables(deps: LinksDeps, secrets: ContainerSecrets): ContainerSecrets {

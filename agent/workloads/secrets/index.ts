@@ -9,7 +9,7 @@ import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
-import type { Implementations } from '../../foundation/lib/extensions.ts';
+import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { Log } from '../../foundation/lib/log.ts';
 import { specCommands, specOfCommand } from '../apps/core/command-spec.ts';
 import { stackEmptyCheck } from '../apps/extension-points.ts';
@@ -46,6 +46,7 @@ export interface SecretsAdapters {
 export type SecretsModuleDeps = SecretsAdapters &
   CatalogServices &
   EventsServices &
+  WithExtensions &
   HostsServices & { readonly hostId: HostId; readonly clock: Clock; readonly log: Log };
 
 /** Creates the services that store secrets and give them to this host's containers. */

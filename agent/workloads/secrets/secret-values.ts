@@ -11,9 +11,11 @@ import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
+import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineCall } from '../../foundation/mesh/define-call.ts';
+import { secretUsedOnWorker } from './extension-points.ts';
 import { secretPurposeOf, secretVersionRecords, stewardKeyOf } from './records.ts';
 
 /** A missing secret, or its mesh key, may still be replicating, so it is looked up several times. */
@@ -41,7 +43,7 @@ const isCurrentCall = defineCall('secrets.is-current', {
   timeoutMs: 3_000,
 });
 
-export interface SecretValuesDeps {
+export interface SecretValuesDeps extends WithExtensions {
   readonly calls: Calls;
   readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
   readonly cipher: SecretCipher;
@@ -55,7 +57,7 @@ export class SecretValues {
 
   constructor(deps: SecretValuesDeps) {
     this.#deps = deps;
-    const { calls, view } = deps;
+    const { calls, view, extensions } = deps;
     calls.serve(newerCall, ({ stack, known }) =>
       known.flatMap(({ name, id }) => this.#local(stack, name).filter((current) => current.id > id)),
     );
@@ -66,7 +68,13 @@ export class SecretValues {
         const isNewer = ({ name, id }: (typeof known)[number]) => this.#local(stack, name).some((one) => one.id > id);
         return !known.some(isNewer) && (await this.#askSteward(request, signal)).length === 0;
       },
-      { allowWorker: ({ stack }, from) => view.assignmentsOn(from).some((each) => each.stack === stack) },
+      {
+        allowWorker: ({ stack, known }, from) =>
+          view.assignmentsOn(from).some((each) => each.stack === stack) ||
+          extensions
+            .all(secretUsedOnWorker)
+            .some((isUsed) => known.length > 0 && known.every(({ name }) => isUsed(from, stack, name))),
+      },
     );
   }
 

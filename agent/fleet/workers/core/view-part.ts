@@ -1,8 +1,13 @@
+import type { DatabaseLinkRecord } from '../../../../protocol/schemas/data/database-link.ts';
 import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
 import type { AnyCommand } from '../../../foundation/catalog/core/command.ts';
 import type { RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
+import { linkRecords } from '../../../traffic/network/records.ts';
 import type { WorkerScope } from './scope.ts';
+
+/** Stands in for a required field that the worker must not learn. */
+export const HIDDEN = 'hidden';
 
 /** Decrypts a value with the mesh key, and encrypts it with the worker's key for the same purpose. */
 type Reencrypt = (encrypted: string, purpose: string) => string;
@@ -32,3 +37,9 @@ export const recordsAt = (catalog: CatalogView, keys: readonly RecordKey<unknown
     const value = catalog.get(key);
     return typeof value === 'object' && value !== null ? { key, value } : [];
   });
+
+/** Returns a database link without its author. */
+export const redactedLink = (link: DatabaseLinkRecord): ViewRecord => ({
+  key: linkRecords.key(link),
+  value: { ...link, createdBy: HIDDEN },
+});

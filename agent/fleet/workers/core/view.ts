@@ -5,11 +5,12 @@ import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { appsRunBy } from '../../../foundation/hosts/core/worker-rules.ts';
 import { pastAssignmentRecords } from '../../../foundation/hosts/records.ts';
 import { logForwardRecords } from '../../../inspection/logs/records.ts';
-import { copyRecords } from '../../../storage/volumes/records.ts';
+import { copyRecords, databaseRecords } from '../../../storage/volumes/records.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { appsPart } from './parts/apps.ts';
 import { hostPart } from './parts/host.ts';
+import { linksPart } from './parts/links.ts';
 import { networkPart } from './parts/network.ts';
 import { volumesPart } from './parts/volumes.ts';
 import type { WorkerScope } from './scope.ts';
@@ -28,7 +29,7 @@ const logsPart: ViewPart = {
 };
 
 /** If two parts give the same record, the earlier one wins. */
-const parts: readonly ViewPart[] = [hostPart, appsPart, logsPart, volumesPart, networkPart];
+const parts: readonly ViewPart[] = [hostPart, appsPart, linksPart, logsPart, volumesPart, networkPart];
 
 /** All that a worker learns about the mesh. */
 export interface WorkerView {
@@ -52,10 +53,13 @@ export function workerView(scope: WorkerScope): WorkerView {
   return { records, hosts };
 }
 
-/** Gives a worker the IDs for the volumes and file copies that it keeps without a replica. Other stacks have their name as ID. */
+/** Gives a worker the IDs for linked databases, and for the volumes and file copies that it keeps without a replica. Other stacks have their name as ID. */
 const renamedStacksOf = ({ catalog }: WorkerScope, records: WorkerView['records']): ViewRecord[] =>
   [...records.keys()].flatMap((key) => {
-    const kept = (copyRecords.owns(key) && catalog.get(key)) || (pastAssignmentRecords.owns(key) && catalog.get(key));
+    const kept =
+      (copyRecords.owns(key) && catalog.get(key)) ||
+      (pastAssignmentRecords.owns(key) && catalog.get(key)) ||
+      (databaseRecords.owns(key) && catalog.get(key));
     const stack = kept && readStack(catalog, kept.stack);
     if (!stack || stack.id === stack.name) return [];
     const { id, name, createdAt } = stack;

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { SecretCipher } from '../../../../agent/foundation/catalog/secret-cipher.ts';
+import { Extensions } from '../../../../agent/foundation/lib/extensions.ts';
 import { systemClock } from '../../../../agent/foundation/lib/system-clock.ts';
 import type { Transport } from '../../../../agent/foundation/mesh/transport.ts';
 import { versionsOf } from '../../../../agent/workloads/secrets/core/secrets.ts';
@@ -30,6 +31,7 @@ function member(
     cipher: new SecretCipher(new Uint8Array(32)),
     view: { isWorker: () => false, assignmentsOn: () => [], stewardOf: () => 'steward' as HostId },
     clock: systemClock,
+    extensions: new Extensions(),
   });
   for (const value of received)
     world.do({

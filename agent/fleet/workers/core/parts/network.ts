@@ -20,21 +20,13 @@ import {
 } from '../../../../foundation/hosts/records.ts';
 import { routesOfApp } from '../../../../traffic/ingress/core/awaited-ports.ts';
 import { routeRecords } from '../../../../traffic/ingress/records.ts';
-import {
-  appAddressRecords,
-  exceptionRecords,
-  linkRecords,
-  networkRecords,
-} from '../../../../traffic/network/records.ts';
+import { appAddressRecords, exceptionRecords, networkRecords } from '../../../../traffic/network/records.ts';
 import { runningOperation } from '../../../../workloads/apps/core/operations.ts';
 import { readVersion, versionIdOf } from '../../../../workloads/apps/core/versions.ts';
 import { appRecords, versionRecords } from '../../../../workloads/apps/records.ts';
 import { neighboursOf } from '../neighbours.ts';
 import type { WorkerScope } from '../scope.ts';
-import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
-
-/** Stands in for a required field that the worker must not learn. */
-const HIDDEN = 'hidden';
+import { HIDDEN, recordsAt, redactedLink, type ViewPart, type ViewRecord } from '../view-part.ts';
 
 /** Gives a worker its tunnel's peers, the egress rules of its replicas, and the names and addresses that they can reach. */
 export const networkPart: ViewPart = {
@@ -48,7 +40,7 @@ export const networkPart: ViewPart = {
       ...deployRecords(scope),
       ...apps.flatMap((app) => addressRecords(scope, app)),
       ...links.flatMap((link) => [
-        { key: linkRecords.key(link), value: { ...link, createdBy: HIDDEN } },
+        redactedLink(link),
         ...recordsAt(catalog, [ownerRecords.key('stack', link.stack), ownerRecords.key('stack', link.database.stack)]),
       ]),
     ];
