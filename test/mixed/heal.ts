@@ -8,7 +8,7 @@ import { countHistory } from './coverage.ts';
 import { perform } from './perform.ts';
 import type { Run } from './run.ts';
 import { adminDoes, settle } from './settle.ts';
-import { appOf, CLUSTER, isTemporary, SECRET, SECRET_MARK } from './test-app.ts';
+import { appOf, CLUSTER, isTemporary, LAST_RELEASE_PREFIX, SECRET, SECRET_MARK } from './test-app.ts';
 import { teams } from './users.ts';
 
 /** Longer than the backoff of any controller. */
@@ -73,7 +73,8 @@ async function deployAgain(run: Run, stack: string, followsGit: boolean): Promis
     const request = { params: { stack, secret: SECRET }, body: { value: SECRET_MARK } };
     await adminDoes(run, `secret set ${stack}/${SECRET}`, 'setSecret', request);
   }
-  const turn = new Turn(run, admin, run.dice.of(`last deploy of ${stack}`), `last-${stack}`).withoutCrashes();
+  const dice = run.dice.of(`last deploy of ${stack}`);
+  const turn = new Turn(run, admin, dice, LAST_RELEASE_PREFIX + stack).withoutCrashes();
   const intent = await (followsGit ? pushCommit(turn, stack) : deployCompose(turn, stack));
   const reply = await perform(run, admin, intent);
   if (!isAccepted(reply)) {

@@ -32,6 +32,9 @@ export interface Release {
   readonly command?: readonly string[];
 }
 
+/** Starts the name of the release that a stack gets after the faults have ended. */
+export const LAST_RELEASE_PREFIX = 'last-';
+
 export const isCrashing = (release: string): boolean => release.endsWith('-crash');
 
 /** Returns the app of a container as `STACK/APP`. */
@@ -81,7 +84,9 @@ export function filesOf(release: Release, dice: Dice, layout: Layout, isBuilt = 
   const has = (feature: Feature, label: string, probability: number) =>
     layout.features.includes(feature) && dice.chance(label, probability);
   const image = `${REPOSITORY}:1`;
-  const allowWorkers = (layout.workers > 0 && dice.chance('on workers', 0.7)) || undefined;
+  // The last release must deploy, and one that does not ask for workers is refused while a volume is on one.
+  const isLast = release.name.startsWith(LAST_RELEASE_PREFIX);
+  const allowWorkers = (layout.workers > 0 && (isLast || dice.chance('on workers', 0.7))) || undefined;
   const service = (settings: object, own: object = {}) => ({
     image,
     mem_limit: '16m',
