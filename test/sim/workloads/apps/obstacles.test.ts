@@ -301,6 +301,26 @@ describe('a rollback', () => {
     });
   });
 
+  it('that has failed halfway keeps the other replicas running, and replaces the new version once it can', async () => {
+    await onMesh(hosts(3), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 3, { volumes }));
+      let isBroken = true;
+      const { engine } = mesh.host(hostOf(mesh, 1));
+      const create = engine.create.bind(engine);
+      engine.create = async (container, signal) => {
+        if (isBroken) throw new ShoalError('create-failed', verbatim('the database is gone'));
+        return create(container, signal);
+      };
+      const { problem } = await mesh.finished(1, await begin(mesh, 1, upgradeOf(3, { volumes })), 300_000);
+      expect(problem?.detail).toMatch(/Rolling back to version 1 did not help/);
+      // The missing replica uses up `maxUnavailable`, so the one that was upgraded must not stop yet.
+      await mesh.advance(120_000);
+      expect(versions(mesh)).toEqual(['v2', 'v1']);
+      isBroken = false;
+      await mesh.until('the previous version', () => versions(mesh).join() === 'v1,v1,v1', 120_000);
+    });
+  });
+
   it('that a user has paused goes on after an abort', async () => {
     await onMesh(hosts(2), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 2));
