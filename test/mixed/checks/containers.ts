@@ -5,6 +5,8 @@ import type { DockerContainer } from '../world.ts';
 
 /** A container counts as a healthy replica once it has run for this long. */
 const HEALTHY_AFTER_MS = 3_000;
+/** A steward waits 10 seconds before it removes the containers of an app that no longer exists. The rest is for their stop. */
+const ORPHAN_MS = 15_000;
 
 const keyOf = ({ host, engineId, startedAt }: DockerContainer) => `${host} ${engineId} ${startedAt}`;
 const replicaOf = (container: DockerContainer) => `${appOf(container)}/${container.labels[labelKeys.replica]}`;
@@ -42,7 +44,8 @@ export class ContainerWatch {
     const keys = new Set(running.map(keyOf));
     const stopped = this.#running.filter((container) => !keys.has(keyOf(container)));
     for (const each of stopped) this.#run.journal.trace(`${each.host} stops ${replicaOf(each)} ${each.release}`);
-    const unasked = stopped.filter((container) => !this.#mayStop(container, nowMs));
+    const unasked: DockerContainer[] = [];
+    for (const each of stopped) if (!this.#mayStop(each, nowMs) && !(await this.#isUndone(each))) unasked.push(each);
     // Two duplicates that stop together do not excuse each other.
     const others = [...running, ...stopped.filter((container) => !unasked.includes(container))];
     for (const container of unasked) this.#checkStop(container, others, nowMs);
@@ -92,6 +95,15 @@ export class ContainerWatch {
     const isYoung = nowMs - (this.#startedMs.get(keyOf(container)) ?? 0) < HEALTHY_AFTER_MS;
     if (isYoung || isCrashing(release) || isTemporary(labels[labelKeys.stack] ?? '') || lost.has(host)) return true;
     return [appOf(container), `@${host}`].some((subject) => permits.find('stop', subject, this.#lookedAtMs).length > 0);
+  }
+
+  /** A first deploy that fails or is cancelled deletes its app and ends at once, so its containers stop after its permit has closed. */
+  async #isUndone(container: DockerContainer): Promise<boolean> {
+    const { labels } = container;
+    if (this.#run.permits.find('stop', appOf(container), this.#lookedAtMs - ORPHAN_MS).length === 0) return false;
+    const params = { stack: labels[labelKeys.stack] ?? '', app: labels[labelKeys.app] ?? '' };
+    const { status, body } = await this.#run.admin().send('getApp', { params });
+    return status === 404 || (body !== undefined && body.uid !== labels[labelKeys.appUid]);
   }
 
   #checkStop(container: DockerContainer, others: readonly DockerContainer[], nowMs: number): void {
