@@ -25,7 +25,7 @@ export const knownFailures: readonly KnownFailure[] = [
   },
   {
     issue: 88,
-    signature: /^stops have a reason: writer$/,
+    signature: /^stops have a reason: new writer is moved back after a failover$/,
     description: 'A host that returns after a failover acts on its old catalog, and stops the new writer.',
   },
 ];

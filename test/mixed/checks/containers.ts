@@ -1,4 +1,5 @@
 import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
+import { formatMessage, msg } from '../../../protocol/messages/message.ts';
 import type { Run } from '../run.ts';
 import { appOf, isCrashing, isTemporary } from '../test-app.ts';
 import type { DockerContainer } from '../world.ts';
@@ -12,6 +13,12 @@ const keyOf = ({ host, engineId, startedAt }: DockerContainer) => `${host} ${eng
 const replicaOf = (container: DockerContainer) => `${appOf(container)}/${container.labels[labelKeys.replica]}`;
 const isJob = ({ labels }: DockerContainer) => /^(cron|task)$|-release-command$/.test(labels[labelKeys.app] ?? '');
 
+interface StoppedWriter {
+  readonly container: DockerContainer;
+  readonly atMs: number;
+  readonly wasMeshHealthy: boolean;
+}
+
 /** Watches the Docker engines. It checks that no job runs twice, and that no healthy replica is stopped without a reason. */
 export class ContainerWatch {
   readonly #run: Run;
@@ -22,7 +29,7 @@ export class ContainerWatch {
   /** The operation of each tick of a cron job. */
   readonly #ticks = new Map<string, string>();
   /** Stopped replicas with a volume. They are judged once it is known which copy has won. */
-  #stoppedWriters: { readonly container: DockerContainer; readonly atMs: number }[] = [];
+  #stoppedWriters: StoppedWriter[] = [];
   #running: readonly DockerContainer[] = [];
   #lookedAtMs = 0;
 
@@ -50,8 +57,7 @@ export class ContainerWatch {
     const others = [...running, ...stopped.filter((container) => !unasked.includes(container))];
     for (const container of unasked) this.#checkStop(container, others, nowMs);
     [this.#running, this.#lookedAtMs] = [running, nowMs];
-    if (mesh.isHealthy)
-      for (const { container, atMs } of this.#stoppedWriters.splice(0)) await this.#judge(container, atMs);
+    if (mesh.isHealthy) for (const writer of this.#stoppedWriters.splice(0)) await this.#judge(writer);
   }
 
   #checkJob(container: DockerContainer, nowMs: number): void {
@@ -110,25 +116,37 @@ export class ContainerWatch {
     const { journal, mesh } = this.#run;
     const { host } = container;
     const isTwin = (other: DockerContainer) => replicaOf(other) === replicaOf(container);
-    if (container.volume !== undefined) this.#stoppedWriters.push({ container, atMs: nowMs });
+    if (container.volume !== undefined)
+      this.#stoppedWriters.push({ container, atMs: nowMs, wasMeshHealthy: mesh.isHealthy });
     else if (mesh.faultTimesMs.length > 0 && others.some(isTwin)) journal.count('surplus replica stops');
     else journal.fail('stops have a reason', 'replica', `${replicaOf(container)} was stopped on ${host}`);
   }
 
   /** A writer may be stopped if its copy has been replaced, or if its host has lost the majority. */
-  async #judge(container: DockerContainer, atMs: number): Promise<void> {
+  async #judge({ container, atMs, wasMeshHealthy }: StoppedWriter): Promise<void> {
     const { journal, mesh } = this.#run;
     const { host, labels } = container;
     const query = { stack: labels[labelKeys.stack] };
     const admin = this.#run.admin();
     const volumes = await admin.list('listVolumes', { query });
-    if (!volumes.some(({ hostName, dockerName }) => hostName === host && dockerName === container.volume))
-      return journal.count('writer of an old copy stops');
+    const volume = volumes.find(({ hostName, dockerName }) => hostName === host && dockerName === container.volume);
+    if (volume === undefined) return journal.count('writer of an old copy stops');
     const hostId = (await admin.get('getHost', { params: { host } }))?.id;
-    const fences = await admin.list('listEvents', { query: { ...query, kind: 'volume.fenced' } });
-    if (fences.some(({ at, host }) => host === hostId && Math.abs(Date.parse(at) - atMs) < 10_000 + mesh.clockErrorMs))
-      return journal.count('writer is fenced');
+    const eventsOf = async (kind: string) =>
+      (await admin.list('listEvents', { query: { ...query, kind } })).filter((event) => event.host === hostId);
+    const isNear = ({ at }: { readonly at: string }) => Math.abs(Date.parse(at) - atMs) < 10_000 + mesh.clockErrorMs;
+    if ((await eventsOf('volume.fenced')).some(isNear)) return journal.count('writer is fenced');
+    const removals = (await eventsOf('container.removed'))
+      .filter((event) => event.container === labels[labelKeys.container])
+      .map(({ message }) => message);
+    const wasMoved = removals.some((message) => message.includes(formatMessage(msg('runtime.removal-moved'))));
+    const wasPromoted = (await eventsOf('volume.failed-over')).some(
+      ({ at, message }) => Date.parse(at) < atMs + mesh.clockErrorMs && message.includes(`/${volume.name}`),
+    );
+    // Only a steward that has not heard of the failover takes the new writer for one that is on the wrong host.
+    const kind = wasPromoted && wasMoved && !wasMeshHealthy ? 'new writer is moved back after a failover' : 'writer';
     const seconds = ((journal.elapsedMs() - this.#run.world.nowMs() + atMs) / 1_000).toFixed(1);
-    journal.fail('stops have a reason', 'writer', `${replicaOf(container)} was stopped on ${host} at ${seconds} s`);
+    const detail = `${replicaOf(container)} was stopped on ${host} at ${seconds} s. ${removals.join(' ')}`;
+    journal.fail('stops have a reason', kind, detail.trim());
   }
 }
