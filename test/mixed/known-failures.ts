@@ -24,6 +24,12 @@ export const knownFailures: readonly KnownFailure[] = [
       'An app that crashes after its deploy has succeeded is rolled back alone, and its stack does not say so.',
   },
   {
+    issue: 87,
+    signature: /^data survives: old copy serves after a restore/,
+    description:
+      'The restore of a volume says that it is done while the old container still takes writes. Seen on real hosts.',
+  },
+  {
     issue: 88,
     signature: /^stops have a reason: new writer is moved back after a failover$/,
     description: 'A host that returns after a failover acts on its old catalog, and stops the new writer.',

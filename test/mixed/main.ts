@@ -95,8 +95,9 @@ async function search(): Promise<void> {
 
 async function report(found: Finding): Promise<void> {
   const { signature } = found.failure;
-  progress(`shrinking ${found.scenario.steps.length} steps: ${signature}`);
-  const { scenario, outcome } = options.shrink && !real ? await shrink(found, play) : found;
+  const shrinks = options.shrink && !real;
+  if (shrinks) progress(`shrinking ${found.scenario.steps.length} steps: ${signature}`);
+  const { scenario, outcome } = shrinks ? await shrink(found, play) : found;
   const name = `${signature.toLowerCase().replaceAll(/\W+/g, '-').slice(0, 60)}-${scenario.layout.seed}.json`;
   const file = relative('.', join(options.out, name));
   const steps = scenario.steps.map((step) => `    ${JSON.stringify(step)}`).join(',\n');

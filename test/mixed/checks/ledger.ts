@@ -3,6 +3,8 @@ import { DATABASE, storeOf } from '../test-app.ts';
 
 /** A volume that was created this shortly before a fault may be unknown on the other side of it. */
 const SPREAD_MS = 3_000;
+/** A loss this shortly after a restore has ended is a late effect of it. */
+const LATE_SWITCH_MS = 10_000;
 
 /** A write that an app has acknowledged. */
 interface Row {
@@ -107,7 +109,11 @@ export class Ledger {
       ({ atMs }) => permits.find('discard', name, Math.max(atMs, verified.atMs)).length === 0,
     );
     if (unasked.length < lost.length) journal.count('rows discarded on request');
-    if (unasked.length > 0) await this.#explain(name, unasked, text);
+    if (unasked.length === 0) return;
+    if (permits.find('discard', name, verified.atMs - LATE_SWITCH_MS).length === 0)
+      return this.#explain(name, unasked, text);
+    const detail = `${name} took writes after its restore or reset had ended, and lost them`;
+    journal.fail('data survives', 'old copy serves after a restore', detail);
   }
 
   /** Fails unless a reported failover, or a volume that two sides of a partition have created, explains the loss. */
