@@ -2,7 +2,12 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import { type AppOperationRecord, isAppOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import {
+  type AppOperationRecord,
+  isAppOperation,
+  isMoveOperation,
+  type MoveOperationRecord,
+} from '../../../protocol/schemas/foundation/operation.ts';
 import { revisioned } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
@@ -30,6 +35,7 @@ import { AppController } from './controller/app-controller.ts';
 import { appOfKey, definePerApp } from './controller/define-per-app.ts';
 import { OperationWriter } from './controller/operation-writer.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
+import { isCurrentMove, moveStewardKey } from './core/drains.ts';
 import { isReferencedByApp } from './core/operations.ts';
 import { isPausedByRestore } from './core/restore-pause.ts';
 import { readStackDefaults } from './core/stacks.ts';
@@ -143,6 +149,13 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
     subjectKey: ({ stack, app }) => appRecords.key(stack, app),
     isReferenced: isReferencedByApp,
     reason: msg('apps.superseded-in-partition'),
+  });
+  endOrphanedOperations<MoveOperationRecord>(deps, {
+    name: 'orphaned-move-operations',
+    isOfKind: isMoveOperation,
+    subjectKey: moveStewardKey,
+    isReferenced: isCurrentMove,
+    reason: msg('apps.move-superseded'),
   });
   const moves = new MoveController(controllerDeps);
   const adds: Implementations<typeof appsModule.adds> = {

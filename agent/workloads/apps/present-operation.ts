@@ -3,9 +3,9 @@ import type { Operation, OperationRecord } from '../../../protocol/schemas/found
 import { isAppOperation, isMoveOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
-import { hostIntentRecords, rebalanceRecord } from '../../foundation/hosts/records.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
+import { moveStewardKey } from './core/drains.ts';
 import { composeMoves } from './core/moves/compose-moves.ts';
 import { composeOperation } from './core/operation-view.ts';
 import { type ObserveMovesDeps, observeMoves } from './moves/observe-moves.ts';
@@ -24,7 +24,7 @@ export function appOperationPresenter(
   const nameOf = (hostId: HostId) => view.nameOf(hostId);
   return (record: OperationRecord, hasSteps: boolean): Operation | undefined => {
     if (isMoveOperation(record)) {
-      const stewardKey = record.hostId === undefined ? rebalanceRecord.key() : hostIntentRecords.key(record.hostId);
+      const stewardKey = moveStewardKey(record);
       const observed = { ...observeMoves(record, deps, clock.nowMs()), nameOf };
       const operation = composeMoves(record, observed, view.stewardOf(stewardKey), hasSteps);
       if (!hasSteps) return { ...operation, steps: [] };

@@ -11,7 +11,7 @@ import {
 } from '../../../foundation/catalog/core/verdict.ts';
 import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
 import { activeMember } from '../../../foundation/hosts/core/members.ts';
-import { hostIntentRecords, memberRecords } from '../../../foundation/hosts/records.ts';
+import { hostIntentRecords, memberRecords, rebalanceRecord } from '../../../foundation/hosts/records.ts';
 import {
   beginOperation,
   operationWrite,
@@ -25,6 +25,16 @@ const DEADLINE_MS = 10 * 60_000;
 export function readMoveOperation(view: Pick<CatalogView, 'get'>, id: string): MoveOperationRecord | undefined {
   const operation = readOperation(view, id);
   return operation !== undefined && isMoveOperation(operation) ? operation : undefined;
+}
+
+/** Returns the key of the record that names a drain or rebalance while it runs. The steward of that key ends the operation. */
+export const moveStewardKey = ({ hostId }: MoveOperationRecord): string =>
+  hostId === undefined ? rebalanceRecord.key() : hostIntentRecords.key(hostId);
+
+/** Checks whether a drain is the current one of its host, or a rebalance the current one of the mesh. */
+export function isCurrentMove(view: CatalogView, { id, hostId }: MoveOperationRecord): boolean {
+  const current = hostId === undefined ? view.get(rebalanceRecord.key()) : intentOf(view, hostId).drain;
+  return current?.operationId === id;
 }
 
 /**

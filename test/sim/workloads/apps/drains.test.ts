@@ -288,6 +288,27 @@ describe('a drain', () => {
     });
   });
 
+  it('is cancelled if a drain of the same host on the other side of a partition wins', async () => {
+    await onMesh({ ...five, hosts: 3 }, async (mesh) => {
+      // The volume keeps both drains waiting.
+      const volumes = [{ name: 'data', target: '/data', sharing: 'per-replica' as const }];
+      await deployed(mesh, 1, deployOf('db', 3, { volumes }));
+      mesh.partition([1], [2, 3]);
+      await mesh.advance(20_000);
+      const earlier = await drain(mesh, 2, 3);
+      await mesh.advance(1_000);
+      const later = await drain(mesh, 1, 3);
+      mesh.heal();
+      expect(await mesh.finished(2, earlier, 180_000)).toMatchObject({
+        state: 'cancelled',
+        problem: { code: 'superseded' },
+      });
+      await mesh.advance(65_000);
+      expect(operation(mesh, 2, later)?.state).toBe('running');
+      expect(hostOf(mesh, 2, 3)).toMatchObject({ cordoned: true, drainedBy: later });
+    });
+  });
+
   it('is refused if no other host accepts containers', async () => {
     await onMesh({ ...five, hosts: 3 }, async (mesh) => {
       await mesh.run(1, { kind: 'host.set', hostId: mesh.host(3).id, cordoned: true });
