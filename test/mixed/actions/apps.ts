@@ -69,7 +69,7 @@ export const appActions: Readonly<Record<string, Action>> = {
         memory: isTooBig && '1t',
       });
       return {
-        command: `deploy ${params.stack}/${app} --image ${spec.image} --route 80${options}`,
+        command: `${canary ? 'upgrade' : 'deploy'} ${params.stack}/${app} --image ${spec.image} --route 80${options}`,
         note: release.name,
         request: { params, body },
         dryRun: { isAccepted: isAccepted(plan) && plan.body?.fits === true, stack: params.stack, apps: [app] },
@@ -218,7 +218,7 @@ export const appActions: Readonly<Record<string, Action>> = {
     const host = turn.dice.pick('domain', ['www.red.test', 'www.blue.test']);
     const body = isTcp ? ({ protocol: 'tcp', port: 6_000, targetPort: 80 } as const) : { host, targetPort: 80 };
     const plan = await turn.client.send('planRoutes', { params: app.params, body: { routes: [body] } });
-    const command = `route add ${app.path} ${isTcp ? '6000:80/tcp' : `${host}:80`}`;
+    const command = `route add ${app.path} ${isTcp ? 'tcp/6000:80' : `${host}:80`}`;
     return { command, request: { params: app.params, body }, dryRun: { isAccepted: isAccepted(plan) } };
   }),
   'create-network': sends('createNetwork', { ...routes, weight: 1, isOpening: true }, () => ({

@@ -94,7 +94,7 @@ export const buildActions: Readonly<Record<string, Action>> = {
   }),
   'delete-build-webhook': sends('deleteBuildWebhook', { ...builds, weight: 0.3 }, async (turn) => {
     const found = await turn.buildDefinition();
-    return found && { command: `build webhook ${found.path} --off`, request: { params: found.params } };
+    return found && { command: `build webhook ${found.path} --disable`, request: { params: found.params } };
   }),
   'cancel-build': sends('cancelBuild', { ...builds, weight: 1 }, async (turn) => {
     const found = await build(turn);

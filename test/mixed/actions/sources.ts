@@ -206,7 +206,7 @@ export const sourceActions: Readonly<Record<string, Action>> = {
     const { name: stack } = (await gitStack(turn)) ?? {};
     return stack === undefined
       ? undefined
-      : { command: `stack webhook ${stack} --off`, request: { params: { stack } } };
+      : { command: `stack webhook ${stack} --disable`, request: { params: { stack } } };
   }),
 
   'set-previews': sends('setPreviews', { ...previews, weight: 1.5, isOpening: true }, async (turn) => {
