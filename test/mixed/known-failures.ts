@@ -6,7 +6,7 @@ export interface KnownFailure {
 }
 
 /** A run counts these and goes on. The list must be empty at a release. */
-export const knownFailures: readonly KnownFailure[] = [
+const knownFailures: readonly KnownFailure[] = [
   {
     issue: 83,
     signature: /^ended stays ended: /,

@@ -45,7 +45,7 @@ export interface DockerContainer {
   readonly volume?: string | undefined;
 }
 
-export interface DockerVolume {
+interface DockerVolume {
   readonly host: string;
   readonly name: string;
   readonly rows: string;

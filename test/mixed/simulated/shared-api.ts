@@ -5,7 +5,7 @@ import { type Log, silentLog } from '../../../agent/foundation/lib/log.ts';
 import type { HttpRequest, HttpResponse } from '../world.ts';
 
 /** The agent that serves a request. */
-export interface Server {
+interface Server {
   readonly platform: Platform;
   readonly log: Log;
 }
