@@ -1,6 +1,6 @@
 import type { Run } from './run.ts';
 
-/** The users besides the mesh admin, with their first roles. Nobody ever gives eve's team anything, so she may see nothing. */
+/** The users besides the mesh admin, with their first roles. No action gives eve's team anything, so she may see nothing. */
 const roles = {
   ann: { red: 'admin', blue: 'admin' },
   bob: { red: 'developer' },

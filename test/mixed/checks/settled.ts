@@ -132,7 +132,7 @@ async function untruthOf(run: Run, isJudged: (stack: string) => boolean): Promis
   return undefined;
 }
 
-/** Returns a check for the fault phase. It judges the stacks that nobody is changing, and fails if it finds the same thing twice in a row. */
+/** Returns a check for the fault phase. It judges the stacks that no user is changing, and fails if it finds the same thing twice in a row. */
 export function watchQuietStacks(run: Run): () => Promise<void> {
   const { mesh, permits, world, journal } = run;
   let last: Doubt | undefined;
