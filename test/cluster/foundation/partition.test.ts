@@ -58,12 +58,12 @@ async function historyOn(host: RealHost, key: string): Promise<readonly string[]
 
 describe('a network partition', () => {
   it('leaves both sides working, and heals without lost or duplicate replicas', async () => {
-    const minority = all.slice(0, 2);
-    const majority = all.slice(2);
-    const [left, right] = [cluster.host(1), cluster.host(3)];
-    await deployed(left, 'team/web', { replicas: 5 });
+    await deployed(cluster.host(1), 'team/web', { replicas: 5 });
     const before = await waitForReplicas(all, 'web', 5);
-    expect(new Set(before.map(({ host }) => host)).size).toBe(5);
+    // An auction does not wait for a busy host, so one may have no replica. The smaller side must have some to keep.
+    const minority = all.filter(({ name }) => before.some(({ host }) => host === name)).slice(0, 2);
+    const majority = all.filter((host) => !minority.includes(host));
+    const [left = cluster.host(1), right = cluster.host(3)] = [minority[0], majority[0]];
     const since = await lastEventId(left);
 
     for (const a of minority) for (const b of majority) await cluster.script('cut', a.name, b.name);
