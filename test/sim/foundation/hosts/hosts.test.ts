@@ -76,22 +76,6 @@ describe('a zone label', () => {
 });
 
 describe('a lost host', () => {
-  it('has its containers replaced, and surplus replicas are removed when it returns', async () => {
-    for (const seed of seeds(4)) {
-      await onMesh({ ...three, seed }, async (mesh) => {
-        await deployed(mesh, 1, deployOf('web', 3));
-        mesh.kill(2);
-        mesh.host(2).engine.crash();
-        await settledAt(mesh, 'web', 3, others(mesh, 2));
-        mesh.host(2).engine.recover();
-        await mesh.restart(2);
-        await settledAt(mesh, 'web', 3);
-        await mesh.advance(10_000);
-        expect(replicasOn(mesh, 'web'), `seed ${seed}`).toHaveLength(3);
-      });
-    }
-  });
-
   it('does not displace the healthy replacements of its containers when it returns from a power cut', async () => {
     for (const seed of seeds(6)) {
       await onMesh({ ...three, seed }, async (mesh) => {

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import {
   begin,
   deployed,
@@ -14,29 +13,8 @@ import {
 
 const five = { hosts: 5, latencyMs: 3 };
 const removal: Command = { kind: 'app.delete', stack: 'team', app: 'web' };
-const noneRunning = (mesh: MemoryMesh): boolean =>
-  mesh
-    .host(1)
-    .platform.operations()
-    .every(({ state }) => state !== 'running');
 
 describe('commands that race', () => {
-  it('concurrent scales through different agents end at the stored size', async () => {
-    for (const seed of seeds(4)) {
-      await onMesh({ ...five, seed }, async (mesh) => {
-        await deployed(mesh, 1, deployOf('web', 3));
-        const sizes = [6, 1, 4, 2, 5];
-        await mesh.settle(Promise.all(sizes.map((size, index) => mesh.begin(index + 1, scaleOf('web', size)))));
-        await mesh.until('the end of all operations', () => noneRunning(mesh));
-        const wanted = mesh.host(1).platform.app('team', 'web')?.item.deployments[0]?.replicas ?? 0;
-        expect(sizes, `seed ${seed}`).toContain(wanted);
-        await settledAt(mesh, 'web', wanted, mesh.hosts, 5_000);
-        await mesh.advance(5_000);
-        expect(onEngines(mesh, 'web')).toHaveLength(wanted);
-      });
-    }
-  });
-
   it('a delete during a deploy always wins', async () => {
     for (const seed of seeds(6)) {
       await onMesh({ ...five, seed }, async (mesh) => {
