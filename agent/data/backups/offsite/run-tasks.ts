@@ -100,8 +100,8 @@ class TaskRun {
       const giveUp = () => this.#late.abort(new ShoalError('timeout', msg('worker-data.too-slow', { hours })));
       cleanup.defer(clock.after(hours * 3_600_000, giveUp));
     }
-    await this.#save({ attempts: this.#task.attempts + 1 });
     try {
+      await this.#save({ attempts: this.#task.attempts + 1 });
       if (this.#task.attempts > ATTEMPTS_MAX)
         throw new ShoalError('conflict', msg('offsite.interrupted', { host: this.#hostName }));
       const { repository } = openTarget(this.#deps, target);

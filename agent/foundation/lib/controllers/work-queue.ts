@@ -4,6 +4,8 @@ import { KeyFailures, type KeyFailuresDeps } from './key-failures.ts';
 /** Catches a change that no watch has seen. It is the only periodic work. */
 const RESYNC_MS = 600_000;
 const DEFAULT_CONCURRENCY = 16;
+/** How long a key waits after a failed run during which it was woken. */
+const WOKEN_RETRY_MS = 1_000;
 /** The key under which a failure of `keys` or of a watch is reported. */
 const LISTING = '*';
 
@@ -138,6 +140,8 @@ export class WorkQueue implements Controller {
       this.failures.clear(key);
     } catch (error) {
       if (!signal.aborted) delayMs = this.failures.add(key, error);
+      // The run may have woken itself, as with a write that has reached the catalog but not the disk.
+      if (delayMs !== undefined && this.#due.delete(key)) delayMs = Math.min(delayMs, WOKEN_RETRY_MS);
     }
     this.#running.delete(key);
     if (!this.#owned.has(key)) this.#release(key);

@@ -108,6 +108,22 @@ it('retries only the failing key, logs it once, and reports it after a minute', 
   expect(logged).toHaveBeenCalledOnce();
 });
 
+it('does not let a failing run wake itself in a busy loop', async () => {
+  const changes = new Emitter<[string]>();
+  const { after } = await started(
+    {
+      keys: () => ['a'],
+      watches: [watch(changes, (key) => [key])],
+      reconcile(key) {
+        changes.emit(key);
+        throw new Error('the disk is full');
+      },
+    },
+    10,
+  );
+  expect((await after(10_000)).join('')).toMatch(/^a{9,11}$/);
+});
+
 it('runs all keys if a watch fails, because its change would be lost', async () => {
   const changes = new Emitter();
   const { after, logged } = await started({ watches: [watch(changes, () => JSON.parse(''))] });
