@@ -144,7 +144,7 @@ export const apps = {
   'apps.drain-last-host': 'Cannot drain the host: all other hosts are cordoned or drained. Uncordon one first.',
   'apps.drain-not-found': 'This host has no drain operation {id}.',
   'apps.rebalance-not-found': 'Rebalance operation {id} does not exist.',
-  'apps.move-superseded': 'Superseded by a change on the other side of a network partition.',
+  'apps.superseded-by-other-side': 'Superseded by a change on the other side of a network partition.',
   'apps.drain-incomplete': '{reasons*; }.',
   'apps.drain-no-other-host': 'no other host accepts containers',
   'apps.drain-stops-later': '{reason}, so its containers will be stopped when it is back',

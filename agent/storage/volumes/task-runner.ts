@@ -9,13 +9,14 @@ import {
   isVolumeOperation,
 } from '../../../protocol/schemas/foundation/operation.ts';
 import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
-import type { Write } from '../../foundation/catalog/core/verdict.ts';
+import type { CatalogView, Write } from '../../foundation/catalog/core/verdict.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { type Controller, type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { type LimitSlot, SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { recordEnds } from '../../foundation/operations/change-operation.ts';
 import { endOperation, operationWrite, readOperation } from '../../foundation/operations/core/lifecycle.ts';
+import { endOrphanedOperations } from '../../foundation/operations/end-orphaned-operations.ts';
 import { readMoveOperation } from '../../workloads/apps/core/drains.ts';
 import type { VolumesContext } from './context.ts';
 import { POLL } from './context.ts';
@@ -42,6 +43,12 @@ const AT_ONCE_MAX = 4;
 const PROGRESS_MS = 1_000;
 /** The steward ends an operation whose host has been unreachable for this long. */
 const HOST_LOST_MS = 15_000;
+
+const hasRunningParent = (view: CatalogView, { parentId }: VolumeOperationRecord): boolean =>
+  parentId !== undefined && readOperation(view, parentId)?.state === 'running';
+
+const isOnVolume = (view: CatalogView, { id, stack, volumes }: VolumeOperationRecord): boolean =>
+  volumes.some((name) => readVolume(view, stack, name)?.operationId === id);
 
 /** Performs the volume operations of this host and of the workers that it acts for, and ends those of lost hosts. */
 export class TaskRunner {
@@ -92,6 +99,13 @@ export class TaskRunner {
       requires: ['synced', 'connected'],
       reconcile: (key) => this.#endIfHostLost(key.split('/')[1] as OperationId),
     });
+    endOrphanedOperations<VolumeOperationRecord>(context, {
+      name: 'orphaned-volume-operations',
+      isOfKind: isVolumeOperation,
+      subjectKey: ({ stack }) => stewardKeyOf(stack),
+      isReferenced: (view, operation) => hasRunningParent(view, operation) || isOnVolume(view, operation),
+      reason: msg('apps.superseded-by-other-side'),
+    });
   }
 
   /** Waits for a slot of this host's limit. Its holder must not wait for another host, which may be waiting for a slot too. */
@@ -107,9 +121,8 @@ export class TaskRunner {
     const { records } = this.#context;
     const operation = readVolumeOperation(records, id);
     // The `deploys` module performs the parts of its operations, and decides what a lost host means for them.
-    if (operation?.parentId && readOperation(records, operation.parentId)?.state === 'running') return undefined;
-    const isWanted = operation?.volumes.some((name) => readVolume(records, operation.stack, name)?.operationId === id);
-    return isWanted && operation?.state === 'running' ? operation : undefined;
+    if (operation?.state !== 'running' || hasRunningParent(records, operation)) return undefined;
+    return isOnVolume(records, operation) ? operation : undefined;
   }
 
   /** Starts or aborts the task of an operation. The task outlives this run, so that a later one can abort it. */

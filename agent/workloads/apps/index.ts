@@ -155,7 +155,7 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
     isOfKind: isMoveOperation,
     subjectKey: moveStewardKey,
     isReferenced: isCurrentMove,
-    reason: msg('apps.move-superseded'),
+    reason: msg('apps.superseded-by-other-side'),
   });
   const moves = new MoveController(controllerDeps);
   const adds: Implementations<typeof appsModule.adds> = {

@@ -124,7 +124,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.drain-last-host': '无法排空该主机：其他主机都已封锁或排空。请先解除一台的封锁。',
   'apps.drain-not-found': '该主机没有排空操作 {id}。',
   'apps.rebalance-not-found': '重新均衡操作 {id} 不存在。',
-  'apps.move-superseded': '已被网络分区另一侧的更改取代。',
+  'apps.superseded-by-other-side': '已被网络分区另一侧的更改取代。',
   'apps.drain-incomplete': '{reasons*；}。',
   'apps.drain-no-other-host': '没有其他主机接收容器',
   'apps.drain-stops-later': '{reason}，其容器将在它恢复后停止',
