@@ -1,9 +1,11 @@
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { type DatabaseOperationRecord, isDatabaseOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { endOrphanedOperations } from '../../foundation/operations/end-orphaned-operations.ts';
 import { operationPresenter } from '../../foundation/operations/extension-points.ts';
 import { databaseOperationOf, readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
@@ -45,6 +47,13 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
   defineController(deps, uploads, 'removals');
   defineController(deps, uploads, 'replacements');
   const api = createDatabasesApi(deps, uploads);
+  endOrphanedOperations<DatabaseOperationRecord>(deps, {
+    name: 'orphaned-database-operations',
+    isOfKind: isDatabaseOperation,
+    subjectKey: ({ stack }) => stewardKeyOf(stack),
+    isReferenced: (view, { id, stack, database }) => readDatabase(view, stack, database)?.operationId === id,
+    reason: msg('apps.superseded-by-other-side'),
+  });
   const adds: Implementations<typeof databasesModule.adds> = {
     appNotManaged: (command) => ownCommands.has(command) || checkApp(records, command),
     volumeNotManaged: (command) => ownCommands.has(command) || checkVolume(records, command),
