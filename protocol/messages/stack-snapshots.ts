@@ -30,7 +30,8 @@ export const stackSnapshots = {
     'The snapshot of volume "{volume}" was deleted, or belongs to another team. Use another stack snapshot, or restore single volumes with shoal volume restore.',
   'stack-snapshots.stack-not-empty':
     'Stack "{stack}" still has {count} stack {count|snapshot|snapshots}. List them with shoal stack snapshots {stack}, and delete them first.',
-  'stack-snapshots.nothing-left': 'Without the skipped databases, there is nothing to restore.',
+  'stack-snapshots.nothing-left':
+    'There is no data to restore: this copy of stack "{stack}" has no volumes, or only those of skipped databases. To go back to earlier code, run shoal stack rollback {stack}.',
   'stack-snapshots.database-unknown': 'The snapshot has no database "{database}". Name a database as STACK/NAME.',
   'stack-snapshots.database-twice': 'Database "{database}" cannot be both included and skipped.',
   'stack-snapshots.database-shared':

@@ -24,7 +24,8 @@ export const stackSnapshots = {
     '卷“{volume}”的快照已被删除，或属于其他团队。请使用其他堆栈快照，或用 shoal volume restore 恢复单个卷。',
   'stack-snapshots.stack-not-empty':
     '堆栈“{stack}”仍有 {count} 个堆栈快照。请用 shoal stack snapshots {stack} 列出并先删除它们。',
-  'stack-snapshots.nothing-left': '除跳过的数据库外，没有可恢复的内容。',
+  'stack-snapshots.nothing-left':
+    '没有可恢复的数据：堆栈“{stack}”的这份副本不含卷，或只含已跳过的数据库的卷。如需回到先前的代码，请运行 shoal stack rollback {stack}。',
   'stack-snapshots.database-unknown': '快照中没有数据库“{database}”。请以 STACK/NAME 的形式指定数据库。',
   'stack-snapshots.database-twice': '数据库“{database}”不能同时被包含和跳过。',
   'stack-snapshots.database-shared':

@@ -121,7 +121,7 @@ export function planRestore<Member extends Pick<StackSnapshotMember, 'stack' | '
   }
   const deploy = runningOperationOf(view, stack);
   if (deploy) errors.push(msg('stacks.in-progress', { stack, id: deploy.id }));
-  if (errors.length === 0 && targets.length === 0) errors.push(msg('stack-snapshots.nothing-left'));
+  if (errors.length === 0 && targets.length === 0) errors.push(msg('stack-snapshots.nothing-left', { stack }));
   if (errors.length === 0) notices.push(...sideEffectsOf(view, stack, targets));
   return { targets, errors, notices: [...notices, ...revisionNotices(view, set)] };
 }
