@@ -69,6 +69,10 @@ const OUTAGES: ReadonlySet<string> = new Set<MessageCode>([
   'build-source.fetch-failed',
   'build-source.lfs-connection',
   'build-source.unknown-host',
+  'placement.engine-unreachable',
+  'placement.host-dead',
+  'placement.host-left',
+  'placement.no-response',
   'registry.upstream-unreachable',
   'volumes.host-down',
 ]);
