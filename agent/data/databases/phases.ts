@@ -207,7 +207,9 @@ async function switchOver(execution: Execution): Promise<void> {
   const { old, to, onApp, spec } = planOf(execution);
   const { extraImages, extraPlatforms } = old;
   await removeHelpers(execution);
-  await execution.perform('stop', { kind: 'app.undeploy', ...onApp });
+  // If this phase is repeated, the new server may already be taking writes.
+  if (deployedVersionOf(deps.records, database)?.version.number === old.number)
+    await execution.perform('stop', { kind: 'app.undeploy', ...onApp });
   const schedule = deps.records.get(scheduleRecords.key(stack, volume));
   if (schedule !== undefined) {
     const { updatedAt: _updatedAt, ...policy } = schedule;
