@@ -69,12 +69,15 @@ const OUTAGES: ReadonlySet<string> = new Set<MessageCode>([
   'build-source.fetch-failed',
   'build-source.lfs-connection',
   'build-source.unknown-host',
+  'images.not-replicated',
+  'mesh.host-timed-out',
   'placement.engine-unreachable',
   'placement.host-dead',
   'placement.host-left',
   'placement.no-response',
   'registry.upstream-unreachable',
   'volumes.host-down',
+  'volumes.host-unavailable',
 ]);
 
 /** Checks whether a reason says that a forge, a registry or a host did not respond. */
