@@ -46,6 +46,7 @@ import { pluginRoutes } from './plugin-routes.ts';
 import { PluginVolumes } from './plugin-volumes.ts';
 import type { PointInTime } from './point-in-time.ts';
 import { copyRecords, databaseRecords, deletionRecords, pluginSettingsRecord, volumeRecords } from './records.ts';
+import { restoreVolumeRecords } from './restore-volume-records.ts';
 import { volumeRoutes } from './routes.ts';
 import { StartGuard } from './start-guard.ts';
 import { TaskRunner } from './task-runner.ts';
@@ -90,6 +91,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const source: MoveSource = new MoveSource(context, hostOf, () => target);
   const target: MoveTarget = new MoveTarget(context, local, (id) => source.switchOver(id));
   const tasks = new TaskRunner(context, hostOf, target);
+  restoreVolumeRecords(context);
   const guard = new StartGuard(context, copies, deps.isWorkerHost ? createWorkerArrivals(context) : target, plugins);
   const stepServer = deps.isWorkerHost ? serveSteps(context, copies, local) : undefined;
   if (!deps.isWorkerHost) serveWorkerCalls(context, copyRecorder, target);

@@ -1,3 +1,4 @@
+import { timeOfUlid } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { VolumeCopy, VolumeDeletion } from '../../../../protocol/schemas/storage/volume.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
@@ -56,4 +57,16 @@ export function restoreVolume(view: CatalogView, { volume, copy }: VolumeDeletio
   if (copy === undefined) return writes;
   if (view.get(copyKey(copy)) !== undefined) return [...writes, copyWrite(copy)];
   return currentCopy(view, stack, name) === undefined ? [...writes, copyWrite({ ...copy, isMissing: true })] : writes;
+}
+
+/**
+ * Returns the writes that bring back the record of a volume that has a current copy. One side of a partition has deleted the volume, or
+ * failed to create it, while the other made that copy. Apps would mount it, but no list and no backup would have it.
+ */
+export function restoreRecordOfCopy(view: CatalogView, stack: string, name: string): Write[] {
+  const copy = readVolume(view, stack, name) === undefined ? currentCopy(view, stack, name) : undefined;
+  if (copy === undefined || mustRestore(view, stack, name)) return [];
+  const createdAt = new Date(timeOfUlid(copy.id)).toISOString();
+  const { volume = { stack, name, sharing: 'shared', createdAt } } = view.get(deletionRecords.key(stack, name)) ?? {};
+  return restoreVolume(view, { volume, seenBy: [] });
 }

@@ -174,6 +174,18 @@ describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
       }),
   );
 
+  it('a deleted volume is listed again if the other side has given it a new copy', () =>
+    onMesh(options, async (mesh) => {
+      await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
+      const { host } = onlyReplica(mesh);
+      await deployed(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'db' });
+      await cut(mesh, host.number);
+      await deployed(mesh, host.number, { kind: 'volume.reset', ...onData, toHostId: host.id });
+      await mesh.run(otherThan(mesh, host).number, { kind: 'volume.delete', ...onData });
+      await heal(mesh);
+      expect(volumesOf(mesh)).toMatchObject([{ name: 'data', status: 'ready' }]);
+    }));
+
   it('a deploy that follows the deletion of its volume keeps its new, empty volume', () =>
     onMesh(options, async (mesh) => {
       await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
