@@ -340,10 +340,11 @@ export class MeshView extends AddressView {
       if (containers === undefined || !this.isHost(hostId)) continue;
       const status = this.effectiveStatusOf(hostId);
       const isHandingOver = isUp(status.hostStatus) && this.#isHandingOver(hostId);
+      const engine = engineOf(this.#records.get(hostId));
       for (const container of containers) {
         // A replica that has stopped is replaced without waiting for the slower ones on its host.
         const hostStatus = isHandingOver && !mayBeRunning(container) ? 'left' : status.hostStatus;
-        found.push({ ...container, hostId, ...status, hostStatus });
+        found.push({ ...container, hostId, ...status, ...engine, hostStatus });
       }
     }
     return found;
@@ -369,7 +370,7 @@ export class MeshView extends AddressView {
     const cached = this.#containersByHost.get(hostId);
     if (cached !== undefined) return cached;
     const place = { hostId, hostName: name, hostStatus: status };
-    const engine = record?.engine.state === 'unreachable' ? { hostEngine: 'unreachable' as const } : {};
+    const engine = engineOf(record);
     const containers = (record?.containers ?? []).map((container) => ({ ...container, ...place, ...engine }));
     this.#containersByHost.set(hostId, containers);
     return containers;
@@ -402,3 +403,6 @@ export class MeshView extends AddressView {
     this.#containers = undefined;
   }
 }
+
+const engineOf = (record: HostView['record']) =>
+  record?.engine.state === 'unreachable' ? { hostEngine: 'unreachable' as const } : {};

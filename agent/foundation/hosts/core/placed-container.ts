@@ -8,6 +8,8 @@ export interface PlacedContainer extends ContainerState {
   readonly hostId: HostId;
   /** Also `dead` if the host's Docker engine has been unreachable for too long. See {@link effectiveStatusOf}. */
   readonly hostStatus: Liveness;
+  /** Present while the host's Docker engine does not respond. The container then has its last known state. */
+  readonly hostEngine?: 'unreachable';
   /** How long this member has considered the host dead or shut down, or 0 if it does not. */
   readonly hostLostMs: number;
 }
@@ -107,13 +109,17 @@ export const isGone = (container: ContainerState): boolean =>
 /** Returns whether a container is in its desired state: ready, or stopped by a user. */
 export const isSettled = (container: ContainerState): boolean => container.ready || container.wanted === 'stopped';
 
+/** Returns whether a container's state is current, because its host is alive and its Docker engine responds. */
+export const isObserved = ({ hostStatus, hostEngine }: Pick<PlacedContainer, 'hostStatus' | 'hostEngine'>): boolean =>
+  hostStatus === 'alive' && hostEngine === undefined;
+
 /**
- * Sorts containers so that the best one to keep comes first: those on live hosts, then those in their desired state, then the longest
+ * Sorts containers so that the best one to keep comes first: those that are observed, then those in their desired state, then the longest
  * running. Ties are broken by id, so that all members agree.
  */
 export function byKeepPriority(a: PlacedContainer, b: PlacedContainer): number {
-  const alive = Number(b.hostStatus === 'alive') - Number(a.hostStatus === 'alive');
-  if (alive !== 0) return alive;
+  const observed = Number(isObserved(b)) - Number(isObserved(a));
+  if (observed !== 0) return observed;
   const settled = Number(isSettled(b)) - Number(isSettled(a));
   if (settled !== 0) return settled;
   const since = (container: PlacedContainer) => container.startedAt ?? '9';

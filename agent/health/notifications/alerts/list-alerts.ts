@@ -2,6 +2,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import type { Alert } from '../../../../protocol/schemas/health/alert.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { isObserved } from '../../../foundation/hosts/core/placed-container.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { findIncidents, type IncidentSources, LASTING_SUBJECTS, markRepeats } from '../find-incidents.ts';
 import { activeSilences, covers } from '../silences/core/silences.ts';
@@ -14,7 +15,7 @@ export function listAlerts(sources: IncidentSources): Alert[] {
   const up = new Set(
     view
       .containers()
-      .filter(({ ready, hostStatus, hostEngine }) => ready && hostStatus === 'alive' && hostEngine === undefined)
+      .filter((container) => container.ready && isObserved(container))
       .map(({ stack, app }): string => appRecords.key(stack, app)),
   );
   const apps = catalog.keys(appRecords.prefix()).filter((key) => !up.has(key));

@@ -170,6 +170,26 @@ const cases: readonly Case[] = [
     expected: ['-h3/2 duplicate'],
   },
   {
+    name: 'keeps the duplicate that is known to run, rather than one whose Docker engine is down',
+    containers: [
+      container('h1/0'),
+      container('h2/1'),
+      container('h3/2', { hostEngine: 'unreachable' }),
+      container('h4/2', later),
+    ],
+    expected: ['-h3/2 duplicate'],
+  },
+  {
+    name: 'removes the surplus replica whose Docker engine is down',
+    containers: [
+      container('h1/0', { hostEngine: 'unreachable' }),
+      container('h2/1'),
+      container('h2/2'),
+      container('h3/3'),
+    ],
+    expected: ['-h1/0 surplus'],
+  },
+  {
     name: 'removes surplus replicas from the host that runs the most',
     containers: [container('h1/0'), container('h1/1'), container('h2/2'), container('h3/3')],
     expected: ['-h1/1 surplus'],

@@ -2,6 +2,7 @@ import { isPrimary } from '../../../../../protocol/held-roles.ts';
 import type { HostId } from '../../../../../protocol/ids.ts';
 import {
   byKeepPriority,
+  isObserved,
   isReachable,
   isSettled,
   type PlacedContainer,
@@ -108,7 +109,7 @@ function chooseReplicas(
 }
 
 /**
- * Chooses the containers to remove when there are too many: first those that must move anyway, then those that are not ready,
+ * Chooses the containers to remove when there are too many: first those that must move anyway, then those that are not known to be ready,
  * then those on the hosts with the most replicas, so that the rest stay spread. Within each class, the lowest-ranked goes first.
  * A primary stays if another replica can go.
  */
@@ -122,7 +123,7 @@ function chooseSurplus(all: readonly PlacedContainer[], wanted: number, { mustMo
     const most = Math.max(...candidates.map((c) => perHost.get(c.hostId) ?? 0));
     const victim =
       candidates.findLast(mustMove) ??
-      candidates.findLast((c) => !isSettled(c)) ??
+      candidates.findLast((c) => !isSettled(c) || !isObserved(c)) ??
       candidates.findLast((c) => perHost.get(c.hostId) === most);
     if (victim === undefined) break;
     surplus.push(victim);
