@@ -7,6 +7,7 @@ import { commandCheck } from '../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { endOrphanedOperations } from '../../foundation/operations/end-orphaned-operations.ts';
 import { operationPresenter } from '../../foundation/operations/extension-points.ts';
+import { stewardField } from '../../foundation/operations/steward-field.ts';
 import { databaseOperationOf, readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { databaseCommands } from './commands.ts';
@@ -60,7 +61,14 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
     versionNotNeeded: (command) => checkVersion(records, command),
     secretNotManaged: (command) => checkSecret(records, command),
     operationPresenter: (record) =>
-      isDatabaseOperation(record) ? { ...record, done: record.state === 'succeeded' ? 1 : 0, total: 1 } : undefined,
+      isDatabaseOperation(record)
+        ? {
+            ...record,
+            ...stewardField(deps.view, stewardKeyOf(record.stack)),
+            done: record.state === 'succeeded' ? 1 : 0,
+            total: 1,
+          }
+        : undefined,
   };
   return { api, services: api, adds };
 }

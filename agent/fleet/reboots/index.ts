@@ -1,6 +1,7 @@
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationPresenter } from '../../foundation/operations/extension-points.ts';
+import { stewardField } from '../../foundation/operations/steward-field.ts';
 import type { RebootsApi } from './api.ts';
 import { rebootCommands } from './commands.ts';
 import { isFinished } from './core/advance-reboot.ts';
@@ -43,7 +44,12 @@ export function createRebootsModule(base: RebootsModuleDeps) {
   const adds: Implementations<typeof rebootsModule.adds> = {
     operationPresenter: (record) =>
       isReboot(record)
-        ? { ...record, done: record.steps.filter(isFinished).length, total: record.steps.length }
+        ? {
+            ...record,
+            ...stewardField(deps.view, latestRebootRecord.key()),
+            done: record.steps.filter(isFinished).length,
+            total: record.steps.length,
+          }
         : undefined,
   };
   return { api, adds };

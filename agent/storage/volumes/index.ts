@@ -192,8 +192,9 @@ function placementOf(context: VolumesContext): VolumePlacement {
   };
 }
 
-const present = ({ view }: VolumesContext, record: VolumeOperationRecord): VolumeOperation => ({
+const present = ({ view, performerOf }: VolumesContext, record: VolumeOperationRecord): VolumeOperation => ({
   ...record,
+  steward: performerOf(record.hostId),
   hostName: view.nameOf(record.hostId),
   ...(record.toHostId && { toHostName: view.nameOf(record.toHostId) }),
   done: record.state === 'succeeded' ? 1 : 0,

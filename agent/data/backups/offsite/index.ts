@@ -12,6 +12,7 @@ import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import { operationPresenter } from '../../../foundation/operations/extension-points.ts';
+import { stewardField } from '../../../foundation/operations/steward-field.ts';
 import type { OffsiteApi } from './api.ts';
 import { TargetChecks } from './check-target.ts';
 import { offsiteCommands } from './commands.ts';
@@ -22,6 +23,7 @@ import type { OffsiteDeps, OffsiteModuleDeps } from './deps.ts';
 import { currentLeftOut } from './finish-backup.ts';
 import { indexBackups } from './maintenance.ts';
 import {
+  BACKUPS_STEWARD_KEY,
   backupRecords,
   backupScheduleRecord,
   pageRecords,
@@ -105,6 +107,7 @@ function present({ records, view }: OffsiteDeps, record: BackupOperationRecord):
   );
   return {
     ...record,
+    ...stewardField(view, BACKUPS_STEWARD_KEY),
     done: isRunning ? Math.min(done, record.total) : record.phase === 'catalog' ? record.total : 0,
     active: tasks
       .filter((task) => !task.isDone && (task.hostPath !== undefined || openVolumesOf(task).length > 0))

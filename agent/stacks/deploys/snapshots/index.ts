@@ -12,10 +12,12 @@ import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { counted } from '../../../foundation/lib/archive-file.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import { operationPresenter } from '../../../foundation/operations/extension-points.ts';
+import { stewardField } from '../../../foundation/operations/steward-field.ts';
 import { stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { readVolume, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
+import { stewardKeyOf } from '../../../storage/volumes/records.ts';
 import { stackEmptyCheck } from '../../../workloads/apps/extension-points.ts';
 import { restoreSource } from '../extension-points.ts';
 import type { StackSnapshotsApi } from './api.ts';
@@ -132,5 +134,6 @@ function present({ records, view }: StackSnapshotsDeps, record: StackDataOperati
     done: Number(part.state === 'succeeded'),
     total: 1,
   }));
-  return { ...record, steps, done: steps.filter(({ done }) => done).length, total: record.parts.length };
+  const done = steps.filter((step) => step.done).length;
+  return { ...record, ...stewardField(view, stewardKeyOf(record.stack)), steps, done, total: record.parts.length };
 }
