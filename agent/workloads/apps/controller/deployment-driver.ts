@@ -41,6 +41,8 @@ import type { Stuck } from './stuck-reporter.ts';
 const ALL_HOSTS = 'default';
 /** An operation without a rollout fails and is undone if one steward has worked on it for this long, or for twice the health deadline. */
 const OPERATION_MS = 15 * 60_000;
+/** A first start may exit a few times while it waits for its database. After this many restarts, its operation can time out. */
+const FIRST_START_RESTARTS = 10;
 /** A container that restarted during a rollout must stay ready this long to be proven, because its version may keep crashing. */
 const RESTARTED_MS = 30_000;
 
@@ -250,7 +252,8 @@ export class DeploymentDriver {
     const { healthyDeadlineMs = 0 } = healthyDeadlineOf(app, deployment, deployment.version);
     const limitMs = Math.max(OPERATION_MS, 2 * healthyDeadlineMs);
     // A timeout would remove a first start. Its stack stops waiting instead, and the next deploy joins this operation.
-    const isStarting = firstStarts(state).length > 0 || this.#placer.machineWait.isWaiting;
+    const isStarting =
+      firstStarts(state).some(({ restarts }) => restarts < FIRST_START_RESTARTS) || this.#placer.machineWait.isWaiting;
     if (this.#watched.id !== operation.id || isStarting)
       this.#watched = { id: isStarting ? '' : operation.id, sinceMs: clock.monotonicMs(), limitMs };
     if (activeRollout === undefined && this.#leftMs() < 0) {

@@ -222,6 +222,20 @@ describe('a slow first start', () => {
     }),
   );
 
+  it('times out if it keeps crashing', () =>
+    onMesh({ hosts: 1, latencyMs: 2 }, async (mesh) => {
+      const web = { ...checked, ...sh('sleep 12; exit 1'), restart: 'always' };
+      expect(await up(mesh, { web })).toContain('left running to finish: web');
+      const running = () =>
+        mesh
+          .host(1)
+          .platform.operations()
+          .filter(({ state }) => state === 'running');
+      expect(running()).toHaveLength(1);
+      await mesh.advance(19 * 60_000);
+      expect(running()).toEqual([]);
+    }));
+
   it(
     'outlives the failure of another app',
     scenario(async (mesh) => {
