@@ -47,3 +47,24 @@ scenario(20, {
     expectAgreement(mesh);
   },
 });
+
+scenario(29, {
+  name: 'a member that stalls while it is cut off notices that the partition has healed',
+  file,
+  network: calmNetwork,
+  run: (mesh) => {
+    const { world } = mesh;
+    world.run(3_000);
+    const minority = minorityOf(mesh);
+    world.network.partition([mesh.ids.filter((id) => !minority.has(id)), [...minority]]);
+    world.run(12_000);
+    expectIsolation(mesh, minority);
+    for (const hostId of minority) world.stall(hostId, 3_000);
+    world.network.heal();
+    world.run(3_000);
+    expectAgreement(mesh);
+    world.run(5_000);
+    for (const hostId of mesh.ids)
+      invariant(!mesh.member(hostId).mesh.membership.isIsolated, 'no member is isolated', () => hostId);
+  },
+});

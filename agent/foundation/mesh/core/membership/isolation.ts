@@ -68,7 +68,8 @@ function pingAll(state: MembershipState, peers: Iterable<HostId>): MembershipEff
 
 /** Advances the current roll call, and emits `isolated-changed` when this member becomes or stops being isolated. */
 export function checkIsolation(state: MembershipState, ctx: Context): MembershipEffect[] {
-  const effects = state.rollCall === undefined ? [] : continueRollCall(state, state.rollCall, ctx);
+  const effects =
+    state.rollCall === undefined ? repeatRollCall(state, ctx) : continueRollCall(state, state.rollCall, ctx);
   const isIsolated = state.hasFailedRollCall || isMajorityLost(state, ctx);
   if (isIsolated === state.isIsolated) return effects;
   state.isIsolated = isIsolated;
@@ -93,7 +94,12 @@ function continueRollCall(state: MembershipState, call: RollCall, ctx: Context):
   state.hasFailedRollCall = hasFailed;
   if (passedMs < timing.rollCallEveryMs) return [];
   state.rollCall = undefined;
-  if (!hasFailed) return [];
+  return repeatRollCall(state, ctx);
+}
+
+/** Only another roll call can end the isolation that a failed one has begun. That also holds if a stall has discarded the next one. */
+function repeatRollCall(state: MembershipState, ctx: Context): MembershipEffect[] {
+  if (!state.hasFailedRollCall) return [];
   const effects = startRollCall(state, ctx);
   state.hasFailedRollCall = state.rollCall !== undefined;
   return effects;
